@@ -40,7 +40,7 @@ void root_save(struct sharechain *chain)
                                  (struct bytes_view){bytes, buffer.size});
 }
 
-// What a root is made of, besides its spec.
+// The parts of a root besides its spec.
 struct root_parts {
     struct skeleton skeleton;
     const struct header_node *tip, *prev;

@@ -1,5 +1,5 @@
 // Reads the committed records of an LMDB store for the event loop, without waiting for the disk.
-// What the kernel has at hand is read at once. The reader thread fetches the rest, which is kept
+// Pages in the kernel's cache are read at once. The reader thread fetches the rest, which is kept
 // for the next attempt (lmdb_kept.h). Only the event loop's thread calls these functions.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_READER_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_READER_H

@@ -105,7 +105,7 @@ static bool has_valid_header(const uint8_t *meta, uint64_t number, size_t page_s
            lmdb_number_at(meta + META_FREE, 4) == page_size;
 }
 
-// What one meta page says. It has no checksum, but the number of its commit is also the highest key
+// One meta page. It has no checksum, but the number of its commit is also the highest key
 // in its tree of free pages.
 struct meta {
     struct lmdb_snapshot snapshot;

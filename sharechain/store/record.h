@@ -58,7 +58,7 @@ enum record_kind {
     RECORD_KINDS_COUNT
 };
 
-// What becomes of a kind when the node changes its pool, and with it its store.
+// The treatment of a kind when the node changes its pool, and with it its store.
 enum record_carry {
     CARRY_NONE,    // it belongs to the pool, and waits in its store for a return
     CARRY_RESET,   // it is out of date after a return, and is removed then

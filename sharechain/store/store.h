@@ -175,7 +175,7 @@ MUST_USE enum found store_each(struct store *store, const struct store_range *ra
 enum store_reading store_reading(const struct store *store);
 // True if waiting for late reads is of no use at present.
 bool store_is_silent(const struct store *store);
-// Ends the start: from now on no read waits for the disk. What arrives later is kept for the next
+// Ends the start: from now on no read waits for the disk. A late result is kept for the next
 // attempt, for a minute and up to 32 MB.
 void store_end_start(struct store *store);
 // Begins to commit all puts so far, and does not wait. For data that no peer can supply again.

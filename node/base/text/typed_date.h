@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// What 01/02/2026 means. With points, the day is always first.
+// The meaning of 01/02/2026. With points, the day is always first.
 enum date_order { DATE_DAY_FIRST, DATE_MONTH_FIRST };
 
 struct typed_date {

@@ -17,8 +17,8 @@
 #define READS_PER_MS     2
 #define READS_MAX        (4 * WORK_DAYS_KEPT) // at once
 
-// What a save adds to a commit: the record, with about WORKER_BYTES for each worker, and the pages
-// that lead to it.
+// A save adds its record to a commit, with about WORKER_BYTES for each worker, and the pages that
+// lead to it.
 #define WORKER_BYTES 24
 #define PAGES_BYTES  8192
 

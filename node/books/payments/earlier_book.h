@@ -1,5 +1,5 @@
-// What the documents need to know of earlier pools without waiting for the disk. It is loaded with
-// the ledger, and does not change while the node runs.
+// Facts about earlier pools that documents need without waiting for the disk. They are loaded with
+// the ledger, and do not change while the node runs.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
 

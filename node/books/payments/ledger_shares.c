@@ -108,7 +108,7 @@ static void make_aux_block(struct ledger_block *block, const struct share *share
     buffer_clear(&coinbase);
 }
 
-// What the share's coinbase commits to in a pool with an auxiliary chain.
+// Reads the commitment of the share's coinbase, in a pool with an auxiliary chain.
 static MUST_USE enum found find_commitment(struct ledger *ledger, const struct share *share,
                                            const struct hash256 *id,
                                            uint8_t commitment[COINBASE_AUX_SIZE])

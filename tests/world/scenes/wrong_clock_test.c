@@ -1,5 +1,5 @@
-// What a node keeps while the clock of its machine is wrong, and what it deletes when time has
-// really passed.
+// A node keeps its records while the clock of its machine is wrong, and deletes old ones when time
+// has really passed.
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
