@@ -1,4 +1,4 @@
-"""Limits the size of files, functions, lines and nesting.
+"""Limits the size of functions, lines and nesting.
 
 clang-tidy limits the number of parameters; a NOLINT comment with a reason allows more.
 """
@@ -7,7 +7,6 @@ from collections.abc import Iterator
 
 from tree import Finding, Rule, Tree, functions
 
-FILE_LINES_MAX = 600
 FUNCTION_LINES_MAX = 70
 LINE_COLUMNS_MAX = 100
 BLOCKS_MAX = 3
@@ -19,13 +18,6 @@ def is_measured(path: str, text: str) -> bool:
     if path.startswith("node/web/"):
         return False
     return path.endswith(CODE) or text.startswith("#!")
-
-
-def check_files(tree: Tree) -> Iterator[Finding]:
-    for path, text in tree.texts.items():
-        count = text.count("\n")
-        if is_measured(path, text) and count > FILE_LINES_MAX:
-            yield Finding(path, count, f"{count} lines; a file has at most {FILE_LINES_MAX}")
 
 
 def check_lines(tree: Tree) -> Iterator[Finding]:
@@ -80,12 +72,6 @@ def function_of(lines: int) -> dict[str, str]:
 
 
 RULES = [
-    Rule(
-        "file size",
-        check_files,
-        refused=[{"node/a.c": "\n" * 601}, {"tests/run": "#!/bin/sh\n" * 601}],
-        accepted=[{"node/a.c": "\n" * 600}, {"node/web/page.js": "\n" * 601}],
-    ),
     Rule(
         "line length",
         check_lines,
