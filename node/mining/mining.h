@@ -14,6 +14,7 @@
 #include "node/mining/merged.h"
 #include "node/mining/miners.h"
 #include "node/mining/own_shares.h"
+#include "node/mining/self_check_result.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/work.h"
@@ -31,6 +32,7 @@ struct mining {
     struct node_work work;
     struct node_own_shares own_shares;
     struct node_miners miners;
+    struct self_check_result self_checks[COINS_COUNT];
     bool has_tidied_bans; // the stored ones that had ended, once after the start
 };
 

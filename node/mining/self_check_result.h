@@ -1,0 +1,37 @@
+// The result of the self-check of one coin (docs/daemons.md, The self-check), as plain data for
+// documents, metrics and notifications.
+#ifndef SHOAL_NODE_MINING_SELF_CHECK_RESULT_H
+#define SHOAL_NODE_MINING_SELF_CHECK_RESULT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/time.h"
+
+enum self_check_state {
+    SELF_CHECK_NOT_YET, // no daemon has judged a block since the start
+    SELF_CHECK_VALID,
+    // The daemon has refused the block of a miner's share. The own work continues.
+    SELF_CHECK_REFUSED,
+    // The daemon has refused the block of a fresh job, so miners get no own work of this coin.
+    SELF_CHECK_STOPPED,
+    SELF_CHECK_UNSUPPORTED, // the daemon has no proposal mode
+};
+
+#define SELF_CHECK_TEXT_SIZE 160
+
+struct self_check_result {
+    enum self_check_state state;
+    // The check that has led to the state; all zero while the state is SELF_CHECK_NOT_YET.
+    struct wall_time checked_at;
+    char daemon[SELF_CHECK_TEXT_SIZE]; // its URL, without user and password
+    char reason[SELF_CHECK_TEXT_SIZE]; // the daemon's words, on one line; empty for a valid block
+    char user[SELF_CHECK_TEXT_SIZE];   // of the share's miner; empty for the block of a fresh job
+    int64_t height;
+    size_t payouts_count; // outputs of the coinbase that pay a miner
+    bool is_solo;         // the block is that of a solo job
+    // Answers since the start. Inconclusive ones include time-outs.
+    uint64_t valid_count, refused_count, inconclusive_count;
+};
+
+#endif
