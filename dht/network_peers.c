@@ -210,7 +210,7 @@ void network_open_peer(struct stream *stream, struct now now)
         return;
     }
     if (stream->kind == STREAM_OUTBOUND)
-        sync_peer_is_chosen(network->sync, stream->number);
+        sync_peer_set_outbound(network->sync, stream->number);
     stream->phase = STREAM_OPEN;
     stream->turn = network->answers_count;
     network->open_count++;

@@ -1,8 +1,65 @@
+// The sync engine's peers, phase and main step. The other files do one job each:
+//
+//   sync_lead.c     compares claims and proofs with the own chain; decides whether minting stops
+//   sync_claim.c    chooses the claim to prove next
+//   sync_prove.c    fetches and checks the skeletons of that claim
+//   sync_fetch.c    fetches the proven chain in batches, and handles their failures
+//   sync_choice.c   chooses the peer for a batch
+//   sync_batch.c    holds the data of one batch
+//   sync_add.c      adds the first batch to the share-chain
+//   sync_lack.c     requests what waiting objects refer to
+//   sync_loose.c    fetches shares that no link has credited yet
+//   sync_request.c  sends requests, and times them out
+//   sync_stats.c    estimates the progress
+//
+// A claim is the tip that a peer states in its HELLO. A claim of more work is first proven, then
+// fetched. The phase is derived from this after each event:
+//
+//   ALONE      there is no peer. Losing the last one ends the fetch and the synced state
+//   COMPARING  waits for three claims (after 3 s, for one), or for a claim to become due
+//   PROVING    a peer is sending skeletons
+//   FETCHING   a proven chain is being fetched
+//   DONE       synced: no claim of more work is due, or unproven claims have had their 60 s
+//
+// Once DONE, the engine proves and fetches better chains without leaving that phase. Only a proven
+// chain that is far ahead, and that most peers claim, ends it (sync_lead.c).
+//
+// A reorganisation. Sync never chooses the best chain: it adds shares, and the share-chain follows
+// the most work. Each step reads the own tip again and compares all claims with it, and a fetch
+// ends as soon as the own chain is as good. If a peer changes its chain during a proof, the proof
+// starts again without a penalty. During a fetch, that peer only lacks the data, and others are
+// asked.
+//
+// A slow disk. The proof keeps its last answer and requests nothing more. The first batch waits,
+// while later ones are downloaded up to 32 MB. Both ask the share-chain every 4 ms whether it is
+// ready. The wait counts against no peer, and a read that is late never leads to a penalty.
+//
+// A time-out (after 10 s or more, sync_request.c) is never penalised. A proof is paused for the
+// next peer, and the late peer's claim waits for 10 s or more. A batch, a missing object and the
+// search for loose shares go to the next peer.
+//
+// Penalties. A peer is penalised only for what an honest one cannot have sent:
+//
+//   BAD_PROOF    a ban: an invalid skeleton, a proof that starts at a link that this node never
+//                had, or a very long chain with less cumulative work than the own one
+//   BAD_HEADERS  a ban: headers that break the coin's rules
+//   BAD_ANSWER   half a ban: an answer or item that was not requested or is malformed; an invalid
+//                share that the peer must have checked; a body other than that of the valid link
+//   FALSE_CLAIM  less than a ban: the proof ends below the claim, comes in many short answers, or
+//                needs a header that the peer does not send. The peer may have just changed to a
+//                lighter chain, so it gets a second penalty only if it still claims that work later
+//
+// A peer that is late, lacks something, or sends an invalid share that it could not check itself,
+// is only asked after the others.
+//
+// Invariants:
+// - Only proven work counts: no batch is requested, and minting never stops, because of a claim.
+// - There is at most one proof or one fetch, never both.
+// - All loops run by slot, height or id, so the same events give the same actions.
 #include "dht/sync/sync_state.h"
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 
 _Static_assert(SYNC_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
@@ -31,7 +88,7 @@ struct sync *sync_new(const struct env *env, const struct sync_config *config)
     sync->chain = config->chain;
     sync->events = config->events;
     sync->deadline = MONO_NEVER;
-    sync->doubt_until = MONO_NEVER;
+    sync->claims_until = MONO_NEVER;
     return sync;
 }
 
@@ -65,13 +122,24 @@ void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct 
         sync->events.fault(sync->events.context, peer, fault, now);
 }
 
-// Attackers are rare among outbound peers, and can renew an inbound connection to shed its doubts.
+// An inbound peer starts two failures behind: attackers are rare among outbound peers, and an
+// inbound one can reset its count by reconnecting.
 unsigned sync_peer_rank(const struct sync_peer *peer)
 {
-    return peer->doubts + (peer->is_chosen ? 0 : 2);
+    return peer->failed_fetches + (peer->is_outbound ? 0 : 2);
 }
 
-static void look_at_claims(struct sync *sync, struct now now)
+// A peer that has started from a base took its oldest shares on trust, so it may serve an altered
+// one in good faith. It has checked all shares if it has the first link, and otherwise those near
+// its tip.
+bool sync_peer_has_checked(struct sync *sync, uint32_t number, uint32_t height)
+{
+    const struct sync_peer *peer = sync_find_peer(sync, number);
+    return peer != NULL && (peer->claim.oldest == 1 ||
+                            (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
+}
+
+static void compare_claims(struct sync *sync, struct now now)
 {
     size_t claims = 0;
     for (size_t i = 0; i < sync->slots_used; i++) {
@@ -79,7 +147,7 @@ static void look_at_claims(struct sync *sync, struct now now)
         if (peer->number == 0 || !peer->has_claim)
             continue;
         claims++;
-        sync_lead_weigh(sync, peer);
+        sync_lead_compare_claim(sync, peer);
         bool is_better = peer->claims_more;
         peer->is_checked = peer->is_checked || !is_better;
         if (!is_better)
@@ -100,18 +168,19 @@ static bool is_any_checked(const struct sync *sync)
     return false;
 }
 
-// Whether no peer has more work than we do. There may always be one that claims so: attackers can
-// reconnect as fast as they are banned. A claim alone expires, but not one of the only peers whose
-// proof has already passed the own height.
+// Whether the node may consider itself synced. It cannot wait until no peer claims more work,
+// because attackers can reconnect as fast as they are banned. So unproven claims count for
+// SYNC_UNPROVEN_MS only. After that, the node still waits for a promising proof, and for one that
+// has passed the own height while no other claim could be checked.
 static bool has_caught_up(struct sync *sync, struct now now)
 {
     if (!sync->is_compared || sync->fetching.proof != NULL) {
-        sync->doubt_until = MONO_NEVER;
+        sync->claims_until = MONO_NEVER;
         return false;
     }
-    if (sync->doubt_until.ms == MONO_NEVER.ms)
-        sync->doubt_until = mono_after(now.mono, SYNC_DOUBT_MS);
-    if (mono_is_due(sync->doubt_until, now))
+    if (sync->claims_until.ms == MONO_NEVER.ms)
+        sync->claims_until = mono_after(now.mono, SYNC_UNPROVEN_MS);
+    if (mono_is_due(sync->claims_until, now))
         return !sync_prove_is_promising(sync) &&
                (is_any_checked(sync) || sync->proving.state.tip.height <= sync->own.height);
     return is_any_checked(sync) && sync->proving.peer == 0 &&
@@ -135,21 +204,23 @@ static struct mono_time deadline(const struct sync *sync, struct now now)
 {
     if (sync->peers_count == 0)
         return MONO_NEVER;
-    if (sync_feed_is_busy(sync))
-        return mono_after(now.mono, sync->fetching.is_waiting ? READY_MS : 0);
+    if (sync_add_is_busy(sync))
+        return mono_after(now.mono, sync->fetching.is_waiting ? READY_POLL_MS : 0);
     struct mono_time earliest = sync_request_deadline(sync);
-    if (!sync->was_done && !mono_is_due(sync->doubt_until, now))
-        earliest = mono_min(earliest, sync->doubt_until);
+    if (!sync->was_done && !mono_is_due(sync->claims_until, now))
+        earliest = mono_min(earliest, sync->claims_until);
     earliest = mono_min(earliest, sync_prove_deadline(sync, now));
     earliest = mono_min(earliest, sync_fetch_deadline(sync, now));
     earliest = mono_min(earliest, sync_lead_deadline(sync, now));
     earliest = mono_min(earliest, sync_lack_deadline(sync, now));
     earliest = mono_min(earliest, sync_loose_deadline(sync, now));
-    // What could not be done now is not retried within the same millisecond.
+    // A deadline in the past belongs to work that this step could not do. Retrying it in the same
+    // millisecond would spin the event loop.
     return earliest.ms <= now.mono.ms ? mono_after(now.mono, 1) : earliest;
 }
 
-// `message` is the answer, or NULL if there was none in time.
+// Passes the answer to the part that sent the request. `message` is NULL after a time-out. Proofs
+// and turns for loose shares can end while their request is open; its answer is then dropped.
 static void end_request(struct sync *sync, struct sync_peer *peer,
                         const struct sync_request *request, const struct peer_message *message,
                         struct now now)
@@ -195,7 +266,7 @@ static void step(struct sync *sync, struct now now)
     }
     if (sync->peers_count > 0) {
         sync_fetch_step(sync, now);
-        look_at_claims(sync, now);
+        compare_claims(sync, now);
         sync_prove_step(sync, now);
         sync_lack_step(sync, now);
     }
@@ -223,7 +294,7 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
             .better_since = MONO_NEVER,
             .answered_at = {INT64_MIN},
             .silent_until = {INT64_MIN},
-            .shunned_until = {INT64_MIN},
+            .avoided_until = {INT64_MIN},
         };
         if (sync->peers_count == 0)
             sync->compare_until = mono_after(now.mono, SYNC_COMPARE_MS);
@@ -235,11 +306,11 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
     return false;
 }
 
-void sync_peer_is_chosen(struct sync *sync, uint32_t number)
+void sync_peer_set_outbound(struct sync *sync, uint32_t number)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
     if (peer != NULL)
-        peer->is_chosen = true;
+        peer->is_outbound = true;
 }
 
 void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
@@ -251,19 +322,20 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
         sync_prove_pause(sync, now);
     sync_fetch_forget_peer(sync, peer);
     sync_lack_forget_peer(sync, number, now);
-    sync_loose_give_up(sync, number);
+    sync_loose_forget_peer(sync, number);
     *peer = (struct sync_peer){0};
     sync->peers_count--;
     if (sync->peers_count == 0) {
         sync_fetch_clear(sync);
         sync->is_compared = false;
         sync->was_done = false;
-        sync->doubt_until = MONO_NEVER;
+        sync->claims_until = MONO_NEVER;
     }
     step(sync, now);
 }
 
-// A new share makes the node request its ancestors, beside the proven chain. Peers have these too.
+// Shares that become valid during such a fetch are not relayed, because the peers have them. This
+// includes the ancestors that a new share from gossip makes the node request.
 static bool fetches_far_ahead(const struct sync *sync)
 {
     return sync->fetching.proof != NULL && sync->fetching.is_far_ahead;
@@ -279,7 +351,7 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
     if (message->type == PEER_HELLO) {
         peer->has_claim = true;
         peer->claim = message->tip;
-        sync_lead_weigh(sync, peer);
+        sync_lead_compare_claim(sync, peer);
         sync_loose_claim(sync, peer);
     } else if (message->type == PEER_LINKS || message->type == PEER_HEADERS ||
                message->type == PEER_BODIES || message->type == PEER_SHARES ||
@@ -307,9 +379,10 @@ void sync_tick(struct sync *sync, struct now now)
 {
     if (!mono_is_due(sync->deadline, now))
         return;
-    // Only here, because one turn of the caller's loop may bring many answers.
+    // Shares are added only on a tick, not with each answer. One turn of the event loop may bring
+    // many answers, and adding after each of them would keep miners waiting.
     sync->is_catching_up = fetches_far_ahead(sync);
-    sync_feed_step(sync, now);
+    sync_add_step(sync, now);
     sync->is_catching_up = false;
     step(sync, now);
 }
@@ -317,11 +390,6 @@ void sync_tick(struct sync *sync, struct now now)
 struct mono_time sync_next_deadline(const struct sync *sync)
 {
     return sync->deadline;
-}
-
-enum sync_phase sync_phase(const struct sync *sync)
-{
-    return sync->phase;
 }
 
 bool sync_is_catching_up(const struct sync *sync)
@@ -332,25 +400,4 @@ bool sync_is_catching_up(const struct sync *sync)
 bool sync_is_far_behind(const struct sync *sync)
 {
     return sync->lead.stops_minting;
-}
-
-void sync_stats(const struct sync *sync, struct sync_stats *stats)
-{
-    const struct fetching *fetching = &sync->fetching;
-    const struct proving *proving = &sync->proving;
-    *stats = sync->stats;
-    stats->phase = sync->phase;
-    sync_progress_stats(sync, stats);
-    stats->target_height = fetching->proof != NULL ? fetching->tip.height : 0;
-    stats->proven_height = stats->target_height;
-    stats->fetched_height = fetching->fetched_height;
-    if (fetching->proof == NULL && proving->peer != 0) {
-        stats->target_height = proving->claim.height;
-        stats->proven_height = proving->links > 0 ? proving->state.tip.height : 0;
-    }
-    stats->memory = sizeof *sync + proving->rest.capacity + proving->headers.capacity;
-    for (size_t kind = 0; kind < MISSING_KINDS; kind++)
-        stats->lacking += sync->lacks.lists[kind].count + sync->batch_lacks.lists[kind].count;
-    for (size_t i = 0; i < fetching->count; i++)
-        stats->memory += sync_batch_memory(fetching->batches[i]);
 }

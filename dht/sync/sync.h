@@ -3,8 +3,8 @@
 //
 // It compares the tips of several peers and fetches headers and skeletons from one of them, then
 // bodies and shares of the proven chain from all peers in parallel, and at last shares that no link
-// has credited yet. It also requests what waiting objects lack, at any time. Only work proven by
-// skeletons counts.
+// has credited yet. It also requests what waiting objects lack, at any time. sync.c begins with the
+// states, the timers and the penalties.
 //
 // The engine does no I/O: as for gossip, the caller decodes and sends messages.
 #ifndef SHOAL_DHT_SYNC_SYNC_H
@@ -22,15 +22,15 @@
 #define SYNC_PEERS_MAX         96
 #define SYNC_TIPS_COMPARED     3      // number of tips to compare before a chain is fetched
 #define SYNC_COMPARE_MS        3000   // after this time, fewer are enough
-#define SYNC_DOUBT_MS          60000  // unproven claims can delay mining for this long
-#define SYNC_BEHIND_LINKS      20     // synced: at most this far behind the best proven tip
+#define SYNC_UNPROVEN_MS       60000  // unproven claims can delay mining for this long
+#define SYNC_BEHIND_LINKS      20     // a chain that leads by more links of work is "far ahead"
 #define SYNC_STALLED_MS        600000 // then a proven chain without progress may be ignored
 #define SYNC_BATCH_LINKS       32
 #define SYNC_BATCHES_PEER_MAX  10          // requests for bodies, and for shares, to one peer
 #define SYNC_AHEAD_BYTES_MAX   (32u << 20) // downloaded data that waits for earlier batches
 #define SYNC_TIMEOUT_MS        10000       // minimum for a request; longer for a slow connection
-#define SYNC_LACK_RETRY_MS     1000        // doubling up to:
-#define SYNC_LACK_RETRY_MAX_MS 600000
+#define SYNC_LACK_RETRY_MS     1000   // first delay after a failed request for a missing object
+#define SYNC_LACK_RETRY_MAX_MS 600000 // the delay doubles up to this
 
 struct sync;
 
@@ -66,8 +66,9 @@ void sync_free(struct sync *sync);
 
 // A connection is open. Its number is never 0 and never reused. False if there are SYNC_PEERS_MAX.
 bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now);
-// The peer is an outbound one. Attackers are rare among these, so their claims are checked first.
-void sync_peer_is_chosen(struct sync *sync, uint32_t number);
+// Marks a peer that this node has dialled. Attackers are rare among these, so their claims are
+// checked first.
+void sync_peer_set_outbound(struct sync *sync, uint32_t number);
 void sync_peer_closed(struct sync *sync, uint32_t number, struct now now);
 // Accepts HELLO (again after each change of the peer's tip), LINKS, HEADERS, BODIES, SHARES and
 // LOOSE.
@@ -78,7 +79,6 @@ void sync_poke(struct sync *sync, struct now now);
 void sync_tick(struct sync *sync, struct now now);
 struct mono_time sync_next_deadline(const struct sync *sync);
 
-enum sync_phase sync_phase(const struct sync *sync);
 // Whether objects that become valid now were fetched by a node that has just joined, or is far
 // behind. They are not relayed, as the other nodes have them.
 bool sync_is_catching_up(const struct sync *sync);

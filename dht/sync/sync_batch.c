@@ -1,13 +1,13 @@
-#include "dht/sync/sync_state.h"
+// Holds the data of one batch, and checks that an answer has the requested form. All received bytes
+// are in one buffer, in order of arrival, and items store offsets into it. So a batch of thousands
+// of shares needs only a few allocations.
+#include "dht/sync/sync_batch.h"
 
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
-
-// All received data is in one buffer, in order of arrival; items store offsets. So a batch of
-// thousands of shares needs two allocations.
 
 #define ID_SIZE sizeof(struct hash256)
 
@@ -172,7 +172,7 @@ size_t sync_batch_grains(const struct batch *batch, size_t link, const uint8_t *
 {
     const struct item *body = &batch->bodies[link];
     size_t count = 0;
-    // It was checked on arrival.
+    // This cannot fail, because the body was checked when it arrived.
     (void)read_body(batch->bytes.data + body->offset, body->size, ids, &count);
     return count;
 }
@@ -248,7 +248,7 @@ void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fet
         batch->side_bodies[batch->side_bodies_count++] = (struct item){.id = id};
     }
     if (batch->side_bodies_count == 0)
-        batch->stage = BATCH_IS_HERE;
+        batch->stage = BATCH_RECEIVED;
 }
 
 void sync_batch_suspect(struct batch *batch, size_t link)
@@ -262,9 +262,10 @@ void sync_batch_suspect(struct batch *batch, size_t link)
     sha256_once(batch->bytes.data + body->offset, body->size, &suspect->hash);
 }
 
-// The batch's own copy proves nothing: the link may have got its body in another way. Without
-// the stored body, the peer counts as innocent.
-bool sync_suspect_is_guilty(const struct suspect *suspect, const struct network_chain *chain)
+// The suspect is compared with the stored body. The batch's latest copy would prove nothing,
+// because the link may have received its body in another way. If the disk is late, the body counts
+// as true.
+bool sync_suspect_is_false(const struct suspect *suspect, const struct network_chain *chain)
 {
     struct buffer body;
     struct hash256 hash = suspect->hash;
@@ -309,6 +310,4 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain)
     batch->stage = BATCH_WANTS_BODIES;
     batch->link = 0;
     batch->grain = 0;
-    batch->is_fed = false;
-    batch->is_hashing = false;
 }

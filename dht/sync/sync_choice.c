@@ -1,9 +1,23 @@
-// Chooses the peer for a batch: the least busy one among the best that may have it. A batch rather
-// waits for a good peer than goes to one that was late or has failed.
-#include <limits.h>
-#include "dht/sync/sync_state.h"
+// Chooses the peer for a batch: the least busy one of the best class (enum peer_class) among those
+// that may have it. A batch waits for a busy peer of that class rather than go to a worse one.
+//
+// A node that starts from a base takes the oldest shares on trust. Any peer can alter such a share,
+// and the later coinbase that contradicts it does not show which share it was. So after a
+// contradiction, a single supplier sends that part. A second contradiction then identifies the
+// peer, which is chosen last from then on. A supplier that is gone, avoided or slow is replaced.
+#include "dht/sync/sync_batch.h"
 
-#define OUTVOTED_MS 30000 // a fetch has this long, so that false claims only slow it down
+#define GRACE_MS 10000 // a new supplier has this much extra time before it counts as slow
+
+// From best to worst.
+enum peer_class {
+    CLASS_SUPPLIER,
+    CLASS_GOOD,
+    CLASS_INBOUND_AFTER_FAILURE, // a faulty inbound peer could return with a new identity each time
+    CLASS_AVOIDED,
+    CLASS_LATE, // a request for this batch has timed out
+    CLASS_NONE,
+};
 
 bool sync_choice_serves(const struct sync_peer *peer, uint32_t first, uint32_t last)
 {
@@ -17,32 +31,31 @@ static bool may_have(const struct sync *sync, const struct sync_peer *peer,
     unsigned slot = sync_slot(sync, peer);
     return sync_choice_serves(peer, batch->heights[0], batch->heights[batch->links_count - 1]) &&
            !peer_set_has(&batch->tried, slot) && !peer_set_has(&batch->failed, slot) &&
-           !(batch->stage == BATCH_WANTS_BODIES && peer_set_has(&batch->doubted, slot));
+           !(batch->stage == BATCH_WANTS_BODIES && peer_set_has(&batch->suspected, slot));
 }
 
-void sync_choice_shun(struct sync_peer *peer, int64_t ms, struct now now)
+void sync_choice_avoid(struct sync_peer *peer, int64_t ms, struct now now)
 {
-    if (peer->shunned_until.ms < now.mono.ms + ms)
-        peer->shunned_until = mono_after(now.mono, ms);
+    if (peer->avoided_until.ms < now.mono.ms + ms)
+        peer->avoided_until = mono_after(now.mono, ms);
 }
 
 bool sync_choice_is_avoided(const struct sync_peer *peer, struct now now)
 {
-    return sync_request_is_silent(peer, now) || !mono_is_due(peer->shunned_until, now);
+    return sync_request_is_silent(peer, now) || !mono_is_due(peer->avoided_until, now);
 }
 
-// 0 for the best peers. After a failure, outbound peers come first: a faulty inbound one could
-// return under a new identity each time.
-static unsigned class_of(const struct sync *sync, const struct sync_peer *peer,
-                         const struct batch *batch, struct now now)
+static enum peer_class class_of(const struct sync *sync, const struct sync_peer *peer,
+                                const struct batch *batch, struct now now)
 {
     if (peer_set_has(&batch->late, sync_slot(sync, peer)))
-        return 4;
+        return CLASS_LATE;
     if (sync_supply_is_single(sync) && peer->number == sync->supply.peer)
-        return 0;
+        return CLASS_SUPPLIER;
     if (sync_choice_is_avoided(peer, now))
-        return 3;
-    return sync->fetching.has_failed && !peer->is_chosen ? 2 : 1;
+        return CLASS_AVOIDED;
+    return sync->fetching.has_failed && !peer->is_outbound ? CLASS_INBOUND_AFTER_FAILURE
+                                                           : CLASS_GOOD;
 }
 
 static size_t in_flight(const struct sync_peer *peer)
@@ -55,8 +68,8 @@ static bool has_answered(const struct sync_peer *peer)
     return peer->answered_at.ms != INT64_MIN;
 }
 
-// Requests for bodies have small answers and do not delay shares. A peer that has sent nothing yet
-// gets a single request.
+// Requests for bodies are counted apart from those for shares, because their answers are small. A
+// peer that has never answered gets one request of a kind, so it can hold up little.
 static bool is_free(const struct sync_peer *peer, enum batch_stage stage, struct now now)
 {
     enum purpose purpose = stage == BATCH_WANTS_SHARES ? FOR_BATCH_SHARES : FOR_BATCH_BODIES;
@@ -64,8 +77,8 @@ static bool is_free(const struct sync_peer *peer, enum batch_stage stage, struct
     return sync_request_can(peer, now) && sync_request_count(peer, purpose, purpose) < most;
 }
 
-// All other batches wait for the first one, so that one is not requested from unproven peers, which
-// may disconnect and return with a new identity.
+// All other batches wait for the first one. So that one goes to a peer that has answered before, if
+// possible: an attacker could take it, stay silent, and return with a new identity.
 static bool is_better(const struct sync_peer *peer, const struct sync_peer *best, bool is_first)
 {
     if (best == NULL)
@@ -82,12 +95,12 @@ struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch,
 {
     struct sync_peer *best = NULL;
     bool is_first = batch == sync->fetching.batches[0];
-    unsigned best_class = UINT_MAX;
+    enum peer_class best_class = CLASS_NONE;
     for (size_t i = 0; i < sync->slots_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
         if (!may_have(sync, peer, batch) || peer_set_has(&batch->requested, (unsigned)i))
             continue;
-        unsigned class = class_of(sync, peer, batch, now);
+        enum peer_class class = class_of(sync, peer, batch, now);
         if (class < best_class) {
             best_class = class;
             best = NULL;
@@ -96,7 +109,7 @@ struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch,
             is_better(peer, best, is_first))
             best = peer;
     }
-    *is_known = best_class != UINT_MAX;
+    *is_known = best_class != CLASS_NONE;
     return best;
 }
 
@@ -108,7 +121,7 @@ bool sync_choice_has_free_peer(struct sync *sync, struct now now)
     return peer != NULL && !sync_request_is_silent(peer, now);
 }
 
-bool sync_choice_has_prospect(const struct sync *sync, const struct batch *batch, uint32_t except)
+bool sync_choice_has_source(const struct sync *sync, const struct batch *batch, uint32_t except)
 {
     for (size_t i = 0; batch->links_count > 0 && i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
@@ -119,62 +132,84 @@ bool sync_choice_has_prospect(const struct sync *sync, const struct batch *batch
     return false;
 }
 
-// A peer whose chain is shorter still counts, so that a long branch of cheap links does not leave
-// its maker as the only voter.
-static bool has_say(const struct sync_peer *peer, const struct batch *batch)
+bool sync_supply_is_single(const struct sync *sync)
 {
-    return peer != NULL && peer->claims_more && peer->claim.oldest <= batch->heights[0];
+    return sync->supply.is_single && !sync->fetching.is_confirmed;
 }
 
-bool sync_choice_is_witnessed(struct sync *sync, const struct batch *batch, struct now now)
+static bool is_better_supplier(const struct sync_peer *peer, const struct sync_peer *best,
+                               struct now now)
 {
-    uint32_t voters[SYNC_PEERS_MAX];
-    size_t voters_count =
-        sync->events.voters == NULL ? 0 : sync->events.voters(sync->events.context, voters, now);
-    size_t count = 0;
-    size_t witnesses = 0;
-    for (size_t i = 0; i < voters_count; i++) {
-        const struct sync_peer *peer = sync_find_peer(sync, voters[i]);
-        count += has_say(peer, batch);
-        witnesses += has_say(peer, batch) && peer_set_has(&batch->witnesses, sync_slot(sync, peer));
-    }
-    if (count > 0)
-        return 2 * witnesses > count;
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        count += has_say(&sync->peers[i], batch);
-        witnesses +=
-            has_say(&sync->peers[i], batch) && peer_set_has(&batch->witnesses, (unsigned)i);
-    }
-    return 2 * witnesses > count;
+    if (best == NULL || sync_choice_is_avoided(peer, now) != sync_choice_is_avoided(best, now))
+        return best == NULL || !sync_choice_is_avoided(peer, now);
+    if (sync_peer_rank(peer) != sync_peer_rank(best))
+        return sync_peer_rank(peer) < sync_peer_rank(best);
+    return peer->number < best->number; // the older connection
 }
 
-static bool prefers_another_chain(const struct sync *sync, const struct sync_peer *peer,
-                                  struct now now)
+void sync_supply_step(struct sync *sync, struct now now)
 {
+    struct supply *supply = &sync->supply;
     const struct fetching *fetching = &sync->fetching;
-    uint32_t height = fetching->batches[0]->heights[0];
-    struct u256 work = fetching->tip.work;
-    if (!sync_claim_is_candidate(sync, peer, now) ||
-        (sync_choice_serves(peer, height, height) &&
-         !peer_set_has(&fetching->strangers, sync_slot(sync, peer))))
-        return false;
-    if (sync->chain->proof_work != NULL)
-        sync->chain->proof_work(fetching->proof, peer->claim.blocks, &work);
-    return u256_compare(&peer->claim.work, &work) > 0;
+    if (!sync_supply_is_single(sync))
+        return;
+    uint32_t height =
+        fetching->count > 0 ? fetching->batches[0]->heights[0] : fetching->next_height;
+    struct sync_peer *peer = sync_find_peer(sync, supply->peer);
+    bool is_slow =
+        peer != NULL && supply->link_ms > 0 &&
+        (double)(now.mono.ms - supply->since.ms) > GRACE_MS + supply->link_ms * supply->links;
+    if (is_slow) {
+        peer->failed_fetches++;
+        supply->link_ms *= 2; // the limit may be too tight for all peers
+    } else if (peer != NULL && sync_choice_serves(peer, height, height) &&
+               !sync_choice_is_avoided(peer, now)) {
+        return;
+    }
+    struct sync_peer *best = NULL;
+    for (size_t i = 0; i < sync->slots_used; i++) {
+        peer = &sync->peers[i];
+        if (sync_choice_serves(peer, height, height) && is_better_supplier(peer, best, now))
+            best = peer;
+    }
+    supply->peer = best == NULL ? 0 : best->number;
+    supply->since = now.mono;
+    supply->links = 0;
 }
 
-// No claim is proven during a fetch. A peer could otherwise keep a new node busy with a long chain
-// of cheap links, which it delivers slowly.
-bool sync_choice_is_outvoted(const struct sync *sync, struct now now)
+void sync_supply_batch_done(struct sync *sync, const struct batch *batch)
 {
-    size_t count = 0;
-    size_t against = 0;
-    if (sync->fetching.count == 0 || now.mono.ms - sync->progress.started.ms < OUTVOTED_MS)
-        return false;
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        const struct sync_peer *peer = &sync->peers[i];
-        count += peer->is_chosen;
-        against += peer->is_chosen && prefers_another_chain(sync, peer, now);
+    uint32_t last = 0;
+    sync->supply.links += (uint32_t)batch->links_now;
+    for (size_t i = 0; !sync->fetching.is_confirmed && i < batch->items_count; i++) {
+        struct sync_peer *peer =
+            batch->items[i].peer == last ? NULL : sync_find_peer(sync, batch->items[i].peer);
+        last = batch->items[i].peer;
+        if (peer != NULL)
+            peer->is_supplier = true;
     }
-    return 2 * against > count;
+}
+
+void sync_supply_end(struct sync *sync, bool is_contradicted)
+{
+    const struct progress *progress = &sync->progress;
+    struct supply *supply = &sync->supply;
+    size_t suppliers = 0;
+    for (size_t i = 0; i < sync->slots_used; i++) {
+        struct sync_peer *peer = &sync->peers[i];
+        suppliers += peer->is_supplier;
+        peer->failed_fetches += is_contradicted && supply->is_single && peer->is_supplier;
+        peer->is_supplier = false;
+        // Peers were avoided because their shares did not fit the altered one. They were honest.
+        if (is_contradicted)
+            peer->avoided_until = (struct mono_time){INT64_MIN};
+    }
+    if (!is_contradicted)
+        *supply = (struct supply){.is_single = false};
+    // A single supplier may take twice as long for a link as each supplier of this fetch did on
+    // average.
+    if (is_contradicted && !supply->is_single && progress->done > 0)
+        supply->link_ms = 2.0 * (double)suppliers *
+                          (double)(progress->updated.ms - progress->started.ms) / progress->done;
+    supply->is_single = is_contradicted;
 }

@@ -1,6 +1,15 @@
-// Chooses the claim to prove next. Outbound peers come first, then those waiting longest, then the
-// highest claims; so attackers that claim, stay silent and reconnect cannot block honest peers. A
-// claim that is not proven delays the peer's next one.
+// Chooses the claim to prove next, and penalises false claims that are not retracted.
+//
+// A claim of more work is due unless one of these delays it:
+//
+//   SETTLE_MS         the node is synced, and gossip will probably bring the missing links
+//   retry_at          the peer's last claim was not proven: 10 s, doubling up to an hour
+//   the proof budget  inbound peers have sent too many useless skeletons (sync_prove.c)
+//   a refused tip     this tip was given up, and is ignored for a while whichever peer claims it
+//
+// Among the due claims, the peer with the best rank comes first (outbound, few failed fetches),
+// then a claim that has waited for WAITED_MS, then the highest one. So attackers that claim much,
+// stay silent and reconnect cannot keep honest peers from their turn.
 #include "dht/sync/sync_state.h"
 #include "node/base/backoff.h"
 
@@ -8,7 +17,7 @@
 #define RETRY_MIN_MS 10000 // after an unproven claim
 #define RETRY_MAX_MS 3600000
 #define RETRACT_MS   15000 // a new HELLO follows a change of chain within ten seconds
-#define WAITED_MS    10000 // longest silence of a peer
+#define WAITED_MS    10000 // after this time, the older claim comes before the higher one
 
 void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until)
 {
@@ -30,8 +39,8 @@ static struct mono_time claim_time(const struct sync *sync, const struct sync_pe
     struct mono_time time = peer->better_since;
     if (sync->was_done)
         time.ms += SETTLE_MS;
-    if (!peer->is_chosen && time.ms < sync->futile[false].until.ms)
-        time = sync->futile[false].until;
+    if (!peer->is_outbound && time.ms < sync->proof_budgets[false].until.ms)
+        time = sync->proof_budgets[false].until;
     return time.ms < peer->retry_at.ms ? peer->retry_at : time;
 }
 
@@ -109,7 +118,8 @@ void sync_claim_delay(struct sync *sync, uint32_t number, struct now now)
 void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work)
 {
     peer->false_work = *work;
-    if (peer->retry_ms < RETRACT_MS / 2) // the next delay doubles it
+    // sync_claim_delay doubles this, which gives the peer at least RETRACT_MS for a new HELLO.
+    if (peer->retry_ms < RETRACT_MS / 2)
         peer->retry_ms = RETRACT_MS / 2;
 }
 
@@ -130,7 +140,8 @@ void sync_claim_judge(struct sync *sync, struct now now)
     }
 }
 
-// The peer kept mining: its links now show more than its HELLO did.
+// The peer may have received more links since its HELLO. Batches are requested only from peers
+// whose claim reaches their height, so the claim must include all that the peer has proven.
 void sync_claim_raise(struct sync *sync)
 {
     const struct chain_tip *tip = &sync->proving.state.tip;

@@ -1,11 +1,16 @@
-// Requests objects that others in the share-chain wait for. The peer that sent the waiting object
-// is asked first, then all others in turn.
+// Requests the shares, bodies and headers that objects in the share-chain wait for. The peer that
+// sent the waiting object is asked first, then all others in turn. A time-out or an answer without
+// the object moves on to the next peer, and is no fault. An unrequested item is penalised, and so
+// is an invalid share that the peer must have checked.
 //
-// There are two sets of lists. Gossip can leave invented objects waiting, so its requests come from
-// a small budget, at growing intervals. The first batch of a proven chain has a set of its own,
-// which nothing else can fill; it asks one peer after the other without a pause.
+// There are two sets of lists, because gossip can leave invented objects waiting:
+//
+//   for gossip     each peer gets two requests a second. The delay after a failed attempt doubles
+//                  from SYNC_LACK_RETRY_MS to SYNC_LACK_RETRY_MAX_MS
+//   for the fetch  has only what the first batch lacks, so gossip cannot fill it. Peers are asked
+//                  without a delay, and sync_add.c decides when to give up
 #include <stdlib.h>
-#include "dht/sync/sync_state.h"
+#include "dht/sync/sync_batch.h"
 #include "node/base/backoff.h"
 
 #define REFRESH_MS     100 // between two queries to the share-chain
@@ -34,7 +39,8 @@ bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct
     return lack != NULL && lack->is_listed;
 }
 
-// Objects that are no longer listed stay until their request is answered, if there is room.
+// An object that is no longer missing stays in the list until its request is answered, so that the
+// answer does not look unrequested. If the list is full, the peer is excused instead.
 static void keep_requested(struct sync *sync, const struct lack_list *old, struct lack_list *fresh)
 {
     size_t count = fresh->count;
@@ -53,7 +59,7 @@ static void keep_requested(struct sync *sync, const struct lack_list *old, struc
     qsort(fresh->lacks, fresh->count, sizeof *fresh->lacks, compare_lacks);
 }
 
-// An answer of the share-chain.
+// The missing objects of one kind, as the share-chain reports them.
 struct listing {
     enum missing_kind kind;
     size_t count;
@@ -135,8 +141,8 @@ bool sync_lack_is_hopeless(const struct sync *sync, const struct lack *lack)
     return lack->refusals >= ATTEMPTS_MAX || lack->refusals >= sync->peers_count;
 }
 
-// The peers in the order in which they are asked after the source: outbound ones first. Peers with
-// unanswered requests are asked only if there are no others.
+// The peers in the order in which they are asked after the source: outbound ones first. Silent
+// peers are included only if there are no others.
 struct order {
     struct sync_peer *peers[SYNC_PEERS_MAX];
     size_t count;
@@ -148,13 +154,15 @@ static void order_make(struct sync *sync, struct order *order, struct now now)
     for (unsigned pass = 0; pass < 3 && (pass < 2 || order->count == 0); pass++) {
         for (size_t i = 0; i < sync->slots_used; i++) {
             struct sync_peer *peer = &sync->peers[i];
-            unsigned class = sync_request_is_silent(peer, now) ? 2 : peer->is_chosen ? 0 : 1;
+            unsigned class = sync_request_is_silent(peer, now) ? 2 : peer->is_outbound ? 0 : 1;
             if (peer->number != 0 && class == pass)
                 order->peers[order->count++] = peer;
         }
     }
 }
 
+// The first attempt goes to the source, or to the single supplier. Later ones go through the other
+// peers in order.
 static struct sync_peer *choose(const struct sync *sync, const struct lack_set *set,
                                 const struct lack *lack, const struct order *order)
 {
@@ -184,7 +192,8 @@ static bool is_asked(const struct sync_peer *peer, const struct lack_set *set, e
     return false;
 }
 
-// Requests the lacks whose entry in `peers` is this peer; only one header at a time.
+// peers[i] is the peer to ask for the i-th lack, or NULL. Each peer gets one request for all its
+// lacks, except that a request can name only one header.
 static void request(struct sync *sync, struct lack_set *set, enum missing_kind kind,
                     struct sync_peer *const *peers, struct now now)
 {
@@ -248,8 +257,9 @@ static void request_set(struct sync *sync, struct lack_set *set, struct now now)
 
 void sync_lack_step(struct sync *sync, struct now now)
 {
-    // In the middle of a batch, many missing objects are in the rest of it.
-    if (sync_feed_is_busy(sync))
+    // While a batch is being added, most of what the share-chain lacks is in the rest of that
+    // batch.
+    if (sync_add_is_busy(sync))
         return;
     if (!sync->fetching.wants_check)
         request_set(sync, &sync->batch_lacks, now);
@@ -260,16 +270,17 @@ void sync_lack_step(struct sync *sync, struct now now)
     request_set(sync, &sync->lacks, now);
 }
 
-// The first batch is looked at often enough while it waits.
+// The lacks of the first batch need no deadline, because the fetch polls while it lasts.
 struct mono_time sync_lack_deadline(const struct sync *sync, struct now now)
 {
     struct mono_time earliest = sync->lacks_are_stale ? sync->lacks_refresh_at : MONO_NEVER;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++) {
         for (size_t i = 0; i < sync->lacks.lists[kind].count; i++) {
             const struct lack *lack = &sync->lacks.lists[kind].lacks[i];
-            // due, but the peer is busy or its queue is full
+            // A lack that is due here could not be requested: its peer is busy, or the queue is
+            // full.
             if (is_due(lack, now))
-                earliest = mono_min(earliest, mono_after(now.mono, FULL_MS));
+                earliest = mono_min(earliest, mono_after(now.mono, FULL_RETRY_MS));
             else if (lack->requested == 0 && lack->is_listed)
                 earliest = mono_min(earliest, lack->retry_at);
         }
@@ -310,7 +321,7 @@ struct lack_answer {
     const struct lack_list *list;
     const struct network_chain *chain;
     bool is_sync;
-    bool was_checked; // the peer has checked these coinbases, so it answers for an invalid one
+    bool was_checked; // by the peer, so an invalid share is its fault
 };
 
 static bool was_requested(const struct lack_answer *answer, const struct hash256 *id)
@@ -377,7 +388,7 @@ static void deliver(struct sync *sync, struct lack_answer *answer, enum missing_
 {
     uint32_t number = answer->peer->number;
     uint32_t height = answer->is_sync ? sync->fetching.batches[0]->heights[0] : sync->own.height;
-    answer->was_checked = sync_feed_was_checked(sync, number, height);
+    answer->was_checked = sync_peer_has_checked(sync, number, height);
     if (kind == MISSING_HEADER) {
         add_headers(sync, number, message, now);
         return;
@@ -395,7 +406,8 @@ void sync_lack_answer(struct sync *sync, struct sync_peer *peer, const struct sy
     enum missing_kind kind = (enum missing_kind)(request->purpose - FOR_LACKING_SHARES);
     bool is_sync = request->batch != 0;
     struct lack_set *set = is_sync ? &sync->batch_lacks : &sync->lacks;
-    // The batch may have started again, and the chain beside the own one may be gone.
+    // The answer is dropped if the batch has started again or the fetch has ended. The chain that
+    // would take it may be freed by now.
     if (is_sync && (!sync_fetch_lacks_links(sync, now) || set->batch != request->batch))
         return;
     struct lack_answer answer = {.peer = peer,
@@ -404,6 +416,8 @@ void sync_lack_answer(struct sync *sync, struct sync_peer *peer, const struct sy
                                  .is_sync = is_sync};
     if (message != NULL)
         deliver(sync, &answer, kind, message, now);
+    // A full answer may have had no room for the object, so only a shorter one shows that the peer
+    // lacks it.
     bool is_refusal = message != NULL && (kind == MISSING_HEADER || !peer_answer_is_full(message));
     end_attempts(set, kind, peer->number, is_refusal, now);
     if (sync_request_count(peer, FOR_LACKING_SHARES, FOR_LACKING_HEADERS) == 0)

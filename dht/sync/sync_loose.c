@@ -3,25 +3,30 @@
 // their uncredited shares, and fetches those it lacks. So work done by a disconnected node is
 // credited without a link of its own. One peer a minute is asked again, for what gossip has lost.
 //
+// One peer has its turn at a time, and only while the node is synced and fetches no chain. A turn
+// requests the ids, then bodies and shares for a part of them at a time. It ends after the last
+// part, a time-out or USELESS_ANSWERS_MAX answers without a valid share. An unrequested or invalid
+// share ends it with a penalty.
+//
 // Nodes ask instead of announcing all these ids to each new peer: a syncing node accepts no
 // announcements, and thousands at once would exceed its rate limit.
 //
-// The shares of a partition build on links of that partition, and few shares may wait. So they are
-// fetched in the peer's order, and the bodies before them.
+// Shares mined in a partition build on each other, and the share-chain lets only a few shares wait.
+// So they are fetched in the peer's order, which has parents first, and after their bodies.
 #include <stdlib.h>
 #include "dht/sync/sync_state.h"
 #include "node/base/memory.h"
 
-#define LOOSE_EXPECTED 512 // bytes of a grain
-#define AGAIN_MS       60000
-#define FRUITLESS_MAX  4 // answers of a peer; the shares that it lists may be invented or cheap
+#define LOOSE_EXPECTED      512 // bytes of a grain
+#define AGAIN_MS            60000
+#define USELESS_ANSWERS_MAX 4 // the shares that a peer lists may be invented or cheap
 // A node that has just joined fetches everything at once and does not relay it, as the others have
 // it. A node that was online relays what it gets from a new peer, so it fetches no faster than it
 // relays.
 #define CATCHING_UP_MS  60000
 #define CATCHING_UP_IDS PEER_GET_IDS_MAX
-#define PASSING_ON_IDS  64
-#define PASSING_ON_MS   1000
+#define RELAYING_IDS    64
+#define RELAYING_MS     1000
 
 static bool is_catching_up(const struct sync *sync, struct now now)
 {
@@ -45,7 +50,8 @@ static bool is_idle(const struct sync *sync)
     return sync->chain->loose != NULL && sync->phase == SYNC_DONE && sync->fetching.proof == NULL;
 }
 
-// By slot, after the last one. A peer that reconnects gets its old slot, not the next turn.
+// Peers take turns in the order of their slots. A peer that reconnects gets a free slot, usually
+// its old one, so it cannot take the turns of others.
 static void begin_turn(struct sync *sync, struct now now)
 {
     for (size_t i = 0; i < sync->slots_used; i++) {
@@ -82,7 +88,7 @@ static void request_next(struct sync *sync, struct now now)
 {
     struct loose *loose = &sync->loose;
     struct sync_peer *peer = sync_find_peer(sync, loose->peer);
-    size_t most = is_catching_up(sync, now) ? CATCHING_UP_IDS : PASSING_ON_IDS;
+    size_t most = is_catching_up(sync, now) ? CATCHING_UP_IDS : RELAYING_IDS;
     size_t left = loose->count - loose->next;
     if (!loose->has_bodies)
         loose->requested = left < most ? left : most;
@@ -95,7 +101,7 @@ static void request_next(struct sync *sync, struct now now)
     if (peer != NULL && sync_request_send(sync, peer, &spec, now))
         loose->request = sync->last_request;
     else
-        loose->next_at = mono_after(now.mono, FULL_MS);
+        loose->next_at = mono_after(now.mono, FULL_RETRY_MS);
 }
 
 void sync_loose_step(struct sync *sync, struct now now)
@@ -123,8 +129,8 @@ struct mono_time sync_loose_deadline(const struct sync *sync, struct now now)
     for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
         if (may_begin(sync, peer, now))
-            earliest =
-                mono_min(earliest, mono_after(now.mono, sync_request_can(peer, now) ? 0 : FULL_MS));
+            earliest = mono_min(
+                earliest, mono_after(now.mono, sync_request_can(peer, now) ? 0 : FULL_RETRY_MS));
     }
     return earliest;
 }
@@ -156,7 +162,7 @@ static bool add_shares(struct sync *sync, const struct peer_message *message, st
 {
     struct loose *loose = &sync->loose;
     struct bytes_view bytes;
-    bool is_fruitless = true;
+    bool is_useless = true;
     for (size_t offset = 0; peer_item_next(message, &offset, &bytes);) {
         struct hash256 id;
         if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id) ||
@@ -167,14 +173,14 @@ static bool add_shares(struct sync *sync, const struct peer_message *message, st
         enum verdict verdict = sync->chain->add_share(sync->chain->context, &arrival, now);
         if (verdict == VERDICT_INVALID)
             return false;
-        is_fruitless = is_fruitless && verdict != VERDICT_VALID;
+        is_useless = is_useless && verdict != VERDICT_VALID;
         sync->stats.shares_fetched++;
     }
     // A peer that has none of the shares it listed may have invented the others, too.
-    loose->fruitless += message->items.size == 0 ? FRUITLESS_MAX : is_fruitless;
+    loose->useless_answers += message->items.size == 0 ? USELESS_ANSWERS_MAX : is_useless;
     loose->next += loose->requested;
     loose->has_bodies = false;
-    loose->next_at = mono_after(now.mono, is_catching_up(sync, now) ? 0 : PASSING_ON_MS);
+    loose->next_at = mono_after(now.mono, is_catching_up(sync, now) ? 0 : RELAYING_MS);
     return true;
 }
 
@@ -192,27 +198,27 @@ void sync_loose_answer(struct sync *sync, const struct sync_request *request,
     else if (message != NULL)
         is_good = add_shares(sync, message, now);
     sync->is_catching_up = false;
-    if (message == NULL || !is_good || sync->loose.fruitless >= FRUITLESS_MAX)
+    if (message == NULL || !is_good || sync->loose.useless_answers >= USELESS_ANSWERS_MAX)
         end_turn(sync);
     if (!is_good)
         sync_blame(sync, peer, PEER_FAULT_BAD_ANSWER, now);
 }
 
-void sync_loose_give_up(struct sync *sync, uint32_t peer)
+void sync_loose_forget_peer(struct sync *sync, uint32_t peer)
 {
     if (sync->loose.peer == peer)
         end_turn(sync);
 }
 
-// A peer that comes over from a lighter chain has new uncredited shares: those that its own links
-// credited when it was asked.
+// A peer that changes from a lighter chain to ours is asked again. The shares that its former links
+// credited are loose now, and were not in its last list.
 void sync_loose_claim(struct sync *sync, struct sync_peer *peer)
 {
-    bool is_apart =
+    bool is_on_lighter_chain =
         !peer->claims_more && !sync->chain->has_link(sync->chain->context, &peer->claim.id);
-    if (peer->is_apart && !is_apart)
+    if (peer->is_on_lighter_chain && !is_on_lighter_chain)
         peer->was_asked_for_loose = false;
-    peer->is_apart = is_apart;
+    peer->is_on_lighter_chain = is_on_lighter_chain;
 }
 
 void sync_loose_begin(struct sync *sync, struct now now)

@@ -1,29 +1,60 @@
-// Proves one claim at a time: requests its skeletons, and the headers that they need, and hands a
-// better chain to sync_fetch.c. Only proven work counts.
-#include <assert.h>
-#include <string.h>
+// Proves one claim at a time: requests its skeletons and the coin headers that they need, and hands
+// a better chain to sync_fetch.c. The states are those of enum proof_step:
+//
+//   NONE           -> WANTS_LINKS    sync_claim.c has chosen a claim
+//   PAUSED         -> RESUMES        the same, while the proof of an earlier peer is kept
+//   PAUSED         -> NONE           no peer claims more work any longer
+//   RESUMES        -> WANTS_LINKS    the first answer; the kept proof is dropped unless it
+//   continues WANTS_LINKS    -> WANTS_HEADERS  a skeleton builds on an unknown header; back when
+//   that arrives WANTS_LINKS    -> HOLDS_LINKS    the answer waits for its hashes or for the disk
+//   WANTS_HEADERS  -> HOLDS_HEADERS  the same
+//   WANTS_LINKS    -> HOLDS_RESULT   the proof is complete, but accepting it waits for the disk
+//   HOLDS_*        -> back           the share-chain is ready; it is asked every READY_POLL_MS
+//   WANTS_LINKS    -> NONE           the proof is complete; a fetch begins if it shows more work
+//   any with peer  -> PAUSED         a time-out, a disconnection, a slow peer, or an empty budget.
+//                                    Without a proven link there is nothing to keep: NONE
+//   any with peer  -> NONE           the peer is penalised, or has changed its chain
+//
+// A peer is slow if it needs more than SYNC_TIMEOUT_MS plus ANSWER_MS for each answer while another
+// claim is due. A pause delays the peer's next claim, and is no penalty.
+//
+// Invariants:
+// - `peer` is 0 in NONE and PAUSED, and a connected peer in all other states.
+// - At most one request is open, and none in HOLDS_*. Time in HOLDS_* is not charged to the peer.
+// - Proven work is used even if the claim was higher and the peer is penalised for it.
 #include "dht/sync/sync_state.h"
 
-#define MOVES_MAX           3
-#define ANSWERS_OF_PROGRESS 8
-#define SHORT_ANSWERS_MAX   3
-#define HEADER_ROUNDS_MAX   1000
-// With cumulative work, a chain of this length with less work than ours is an attack.
+#define CHAIN_CHANGES_MAX   3    // restarts of a proof before the peer's claim is delayed
+#define ANSWERS_OF_PROGRESS 8    // a peer that sent more before a pause gets the shortest delay
+#define SHORT_ANSWERS_MAX   3    // an honest peer sends a short answer only at the end of its chain
+#define HEADER_ROUNDS_MAX   1000 // full answers with headers, in one proof
+// With cumulative work, a chain is an attack if it has less work than the own one after LINKS_FREE
+// links plus LINKS_FACTOR times the own height.
 #define LINKS_FREE   100000
 #define LINKS_FACTOR 4
-#define ANSWER_MS    2000 // average, if other peers could be asked instead
-#define PROOF_COST   16   // of a request, in skeletons
+#define ANSWER_MS    2000 // the average time for an answer while other claims wait
+#define PROOF_COST   16   // charged for each proof, in skeletons, so that empty ones cost too
 
-// Recent work shows only at the end of a proof, and old skeletons can be sent again at no cost. The
-// burst fits two whole chains; the rate is a fiftieth of a core with scrypt.
-static const struct token_limit futile_allowed = {.count = 64, .per_ms = 1000, .burst = 100000};
+// The budget for skeletons and headers that show no better chain. Recent work shows only at the end
+// of a proof, and a peer can send old skeletons again at no cost, so it could keep this node
+// hashing forever. The burst fits two whole chains; the rate is a fiftieth of a core with scrypt.
+static const struct token_limit proofs_allowed = {.count = 64, .per_ms = 1000, .burst = 100000};
+
+static bool is_holding(const struct proving *proving)
+{
+    return proving->step == PROOF_HOLDS_LINKS || proving->step == PROOF_HOLDS_HEADERS ||
+           proving->step == PROOF_HOLDS_RESULT;
+}
 
 bool sync_prove_is_promising(const struct sync *sync)
 {
     const struct proving *proving = &sync->proving;
-    // Recent work shows only in the last part of a proof.
-    return proving->peer != 0 && (proving->lacks_header || proving->is_better ||
-                                  (proving->links > 0 && sync->lead.has_majority));
+    bool lacks_header =
+        proving->step == PROOF_WANTS_HEADERS || proving->step == PROOF_HOLDS_HEADERS;
+    // Recent work shows only in the last part of a proof. Until then, the claims of most peers are
+    // the only sign that it will.
+    return proving->peer != 0 &&
+           (lacks_header || proving->is_better || (proving->links > 0 && sync->lead.has_majority));
 }
 
 static int64_t allowed_ms(const struct proving *proving)
@@ -37,10 +68,10 @@ struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
     if (!sync->is_compared)
         return mono_is_due(sync->compare_until, now) ? MONO_NEVER : sync->compare_until;
     if (proving->peer != 0 && proving->request == 0)
-        return mono_after(now.mono, proving->is_waiting ? READY_MS : FULL_MS);
+        return mono_after(now.mono, is_holding(proving) ? READY_POLL_MS : FULL_RETRY_MS);
     if (proving->peer != 0) {
         struct mono_time slow_at = mono_after(proving->started, allowed_ms(proving) + 1);
-        return mono_is_due(slow_at, now) ? mono_after(now.mono, FULL_MS) : slow_at;
+        return mono_is_due(slow_at, now) ? mono_after(now.mono, FULL_RETRY_MS) : slow_at;
     }
     return sync->fetching.proof == NULL ? sync_claim_deadline(sync) : MONO_NEVER;
 }
@@ -55,6 +86,7 @@ void sync_prove_clear(struct sync *sync)
     *proving = (struct proving){0};
 }
 
+// Drops the proof without a penalty, and lets other claims go first.
 static void give_up(struct sync *sync, struct now now)
 {
     sync_claim_delay(sync, sync->proving.peer, now);
@@ -69,13 +101,15 @@ void sync_prove_pause(struct sync *sync, struct now now)
         give_up(sync, now);
         return;
     }
-    // A long proof meets many late answers. Only silence without progress makes the delay grow.
+    // Even an honest peer is late now and then during a long proof. Its delay grows only if it
+    // makes little progress between pauses.
     if (proving->answers > ANSWERS_OF_PROGRESS)
         peer->retry_ms = 0;
     sync_claim_delay(sync, proving->peer, now);
     buffer_clear(&proving->rest);
     buffer_clear(&proving->headers);
     *proving = (struct proving){
+        .step = PROOF_PAUSED,
         .proof = proving->proof,
         .state = proving->state,
         .from = proving->from,
@@ -85,11 +119,10 @@ void sync_prove_pause(struct sync *sync, struct now now)
         .known = proving->known,
         .charged = proving->charged,
         .is_better = proving->is_better,
-        .is_inherited = true,
     };
 }
 
-static void refute(struct sync *sync, enum peer_fault fault, struct now now)
+static void penalise(struct sync *sync, enum peer_fault fault, struct now now)
 {
     uint32_t number = sync->proving.peer;
     struct sync_peer *peer = sync_find_peer(sync, number);
@@ -100,43 +133,50 @@ static void refute(struct sync *sync, enum peer_fault fault, struct now now)
     sync_blame(sync, number, fault, now);
 }
 
-// The peer has switched to another chain. This happens to honest peers, but rarely.
-static void has_moved(struct sync *sync, struct now now)
+// The peer's answer does not continue the proof, so it has changed to another chain. This happens
+// to honest peers, but rarely. A peer that does it again and again must not keep the others
+// waiting.
+static void restart_after_chain_change(struct sync *sync, struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, sync->proving.peer);
-    peer->moves++;
-    if (peer->moves > MOVES_MAX) {
-        peer->moves = 0;
+    peer->chain_changes++;
+    if (peer->chain_changes > CHAIN_CHANGES_MAX) {
+        peer->chain_changes = 0;
         give_up(sync, now);
         return;
     }
     sync_prove_clear(sync);
 }
 
-static void wait_until_ready(struct proving *proving, struct now now)
+static void hold(struct proving *proving, enum proof_step step, struct now now)
 {
-    proving->is_waiting = true;
-    proving->waits_since = now.mono;
+    proving->step = step;
+    proving->held_since = now.mono;
 }
 
-// Charges the skeletons and headers of a proof until it shows a better chain, and gives them back
-// then, except those of links that this node has. Returns false while the budget is overdrawn. A
-// node without recent work has nothing to compare with.
+// Charges the skeletons and headers of the proof to the budget of the peer's kind. A proof that
+// shows a better chain is refunded, except for the links that this node already has. Returns false
+// if the proof must pause because the budget is overdrawn.
+//
+// No budget applies with cumulative work, where LINKS_FREE bounds a proof, or if the own chain has
+// no recent work or is damaged, because the node then needs a whole chain.
 static bool charge_proof(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
-    struct futile *futile = &sync->futile[sync_find_peer(sync, proving->peer)->is_chosen];
+    struct proof_budget *budget =
+        &sync->proof_budgets[sync_find_peer(sync, proving->peer)->is_outbound];
     if (sync->chain->work_at == NULL || u256_is_zero(&sync->own.work) || sync->own.is_damaged)
         return true;
     uint32_t due = proving->is_better ? proving->known : proving->received + PROOF_COST;
-    token_bucket_fill(&futile->skeletons, &futile_allowed, now.mono);
-    token_bucket_charge(&futile->skeletons, &futile_allowed, (double)due - proving->charged);
+    token_bucket_fill(&budget->skeletons, &proofs_allowed, now.mono);
+    token_bucket_charge(&budget->skeletons, &proofs_allowed, (double)due - proving->charged);
     proving->charged = due;
-    return token_bucket_is_ready(&futile->skeletons, &futile_allowed, now.mono, &futile->until) ||
+    return token_bucket_is_ready(&budget->skeletons, &proofs_allowed, now.mono, &budget->until) ||
            proving->is_better;
 }
 
-// Whether the proof shows the claimed work, counted as the peer does. *is_known: it can tell.
+// Whether the proof shows the claimed work, counted at the coin height of the claim. *is_known is
+// false if the proof does not reach back far enough to tell.
 static bool shows_claim(const struct sync *sync, const struct chain_tip *claim, bool *is_known)
 {
     struct u256 work;
@@ -144,6 +184,8 @@ static bool shows_claim(const struct sync *sync, const struct chain_tip *claim, 
     return u256_compare(&work, &claim->work) >= 0;
 }
 
+// The peer has sent all its skeletons. Starts the fetch if they show a better chain, and penalises
+// a claim that they do not show.
 static void finish(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
@@ -155,8 +197,10 @@ static void finish(struct sync *sync, struct now now)
         shows_claim(sync, &peer->claim, &is_known) || shows_claim(sync, &proving->claim, &is_known);
     // Claims that we have overtaken in the meantime need no proof.
     bool is_overtaken = u256_compare(&own, &proving->claim.work) >= 0;
-    sync_lead_proven(sync, now);
+    sync_lead_compare_proof(sync, now);
     charge_proof(sync, now);
+    // The share-chain stores the skeletons of a long proof only after it has shown more work. The
+    // claim is not delayed, so the next step requests the proof again.
     if (proving->is_better && proving->state.is_partial) {
         sync_prove_clear(sync);
         return;
@@ -164,17 +208,17 @@ static void finish(struct sync *sync, struct now now)
     // Proven work counts even if the claim was higher; otherwise a false claim would make us repeat
     // the whole proof.
     if (proving->is_better && !sync_fetch_begin(sync, now)) {
-        proving->is_finished = true;
-        wait_until_ready(proving, now);
+        hold(proving, PROOF_HOLDS_RESULT, now);
         return;
     }
     if (!is_overtaken && !is_shown && is_known) {
-        refute(sync, PEER_FAULT_FALSE_CLAIM, now);
+        penalise(sync, PEER_FAULT_FALSE_CLAIM, now);
         return;
     }
     peer->is_checked = true;
-    peer->moves = 0;
-    // Without a better chain, the next proof waits as after a false claim.
+    peer->chain_changes = 0;
+    // If no fetch has begun and the claim still counts as better, the next step would prove it
+    // again. So it is delayed like a false one.
     if (sync->fetching.proof == NULL && (!is_overtaken || sync->own.is_damaged))
         sync_claim_delay(sync, peer->number, now);
     else
@@ -187,11 +231,12 @@ static void request_links(struct sync *sync, struct now now)
     struct proving *proving = &sync->proving;
     struct sync_peer *peer = sync_find_peer(sync, proving->peer);
     size_t count = 0;
+    // The last proven link comes first in the locator, so that the peer continues from there.
     if (proving->links > 0)
         sync->ids[count++] = proving->state.tip.id;
     count += sync->chain->link_locator(sync->chain->context, peer->claim.oldest, sync->ids + count);
     if (count > CHAIN_LOCATOR_MAX) {
-        sync->ids[CHAIN_LOCATOR_MAX - 1] = sync->ids[count - 1]; // the pool id stays last
+        sync->ids[CHAIN_LOCATOR_MAX - 1] = sync->ids[count - 1]; // the pool id must stay last
         count = CHAIN_LOCATOR_MAX;
     }
     struct request_spec spec = {
@@ -214,7 +259,8 @@ static void request_headers(struct sync *sync, struct now now)
         .ids_count = sync->chain->header_locator(sync->chain->context, sync->ids),
         .bytes_expected = (size_t)CHAIN_HEADERS_MAX * CHAIN_HEADER_SIZE,
     };
-    // Headers of the best chain in one request, then those of stale blocks one by one.
+    // The peer's best chain is requested first, because it brings many headers at once. A header
+    // that is still missing then belongs to a stale block, and is requested by its id.
     if (proving->has_best_headers)
         spec.wanted = proving->state.header;
     proving->best_header = sync->ids[0];
@@ -225,6 +271,7 @@ static void request_headers(struct sync *sync, struct now now)
 static void begin(struct sync *sync, const struct sync_peer *peer, struct now now)
 {
     struct proving *proving = &sync->proving;
+    proving->step = proving->step == PROOF_PAUSED ? PROOF_RESUMES : PROOF_WANTS_LINKS;
     proving->peer = peer->number;
     proving->claim = peer->claim;
     proving->started = now.mono;
@@ -233,43 +280,7 @@ static void begin(struct sync *sync, const struct sync_peer *peer, struct now no
     request_links(sync, now);
 }
 
-static void resume(struct sync *sync, struct now now);
-
-void sync_prove_step(struct sync *sync, struct now now)
-{
-    struct proving *proving = &sync->proving;
-    sync_claim_judge(sync, now);
-    if (proving->is_waiting)
-        resume(sync, now);
-    if (proving->is_waiting)
-        return;
-    // A slow peer delays all other claims.
-    if (proving->peer != 0 && now.mono.ms - proving->started.ms > allowed_ms(proving) &&
-        sync_claim_has_candidate(sync, 0, now))
-        sync_prove_pause(sync, now);
-    if (proving->peer != 0) {
-        if (proving->request == 0 && proving->lacks_header)
-            request_headers(sync, now);
-        else if (proving->request == 0)
-            request_links(sync, now);
-        return;
-    }
-    if (sync->fetching.proof != NULL || !sync->is_compared)
-        return;
-    const struct sync_peer *best = sync_claim_best(sync, now);
-    bool has_claims = false;
-    bool is_wanted = false;
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        has_claims = has_claims || sync->peers[i].has_claim;
-        is_wanted = is_wanted || sync->peers[i].claims_more;
-    }
-    if (best != NULL)
-        begin(sync, best, now);
-    else if (has_claims && !is_wanted && proving->proof != NULL)
-        sync_prove_clear(sync);
-}
-
-// Stores the skeletons from `item` on, to verify them later.
+// Keeps the skeletons from `item` on, to check them later. False if they do not fit.
 static bool keep_rest(struct proving *proving, const struct peer_message *message, size_t offset,
                       struct bytes_view item)
 {
@@ -283,7 +294,7 @@ static bool keep_rest(struct proving *proving, const struct peer_message *messag
     return !rest.failed;
 }
 
-enum following { FOLLOWED, WAITS_FOR_HEADER, WAITS_FOR_DISK, REFUTED, GIVEN_UP };
+enum following { FOLLOWED, WAITS_FOR_HEADER, WAITS_FOR_DISK, INVALID, GIVEN_UP };
 
 static enum following follow(struct sync *sync, const struct peer_message *message)
 {
@@ -301,7 +312,7 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
                 proving->known = proving->links;
             break;
         case CHAIN_PROOF_BAD:
-            return REFUTED;
+            return INVALID;
         case CHAIN_PROOF_LACKS_HEADER:
             return keep_rest(proving, message, offset, item) ? WAITS_FOR_HEADER : GIVEN_UP;
         case CHAIN_PROOF_AGAIN:
@@ -311,8 +322,9 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
     return FOLLOWED;
 }
 
-// All skeletons of an answer were accepted. `is_short`: there were fewer than requested.
-static void go_on(struct sync *sync, bool is_short, struct now now)
+// All skeletons of an answer were valid. `is_short` means that there were fewer than requested, so
+// the peer should have no more.
+static void continue_or_finish(struct sync *sync, bool is_short, struct now now)
 {
     struct proving *proving = &sync->proving;
     bool is_known;
@@ -322,11 +334,11 @@ static void go_on(struct sync *sync, bool is_short, struct now now)
         return;
     }
     proving->short_answers += is_short;
-    sync_lead_proven(sync, now);
+    sync_lead_compare_proof(sync, now);
     bool is_flood = sync->chain->work_at == NULL && !proving->is_better &&
                     proving->links > LINKS_FREE + (uint64_t)LINKS_FACTOR * sync->own.height;
     if (is_flood || proving->short_answers > SHORT_ANSWERS_MAX)
-        refute(sync, is_flood ? PEER_FAULT_BAD_PROOF : PEER_FAULT_FALSE_CLAIM, now);
+        penalise(sync, is_flood ? PEER_FAULT_BAD_PROOF : PEER_FAULT_FALSE_CLAIM, now);
     else if (charge_proof(sync, now))
         request_links(sync, now);
     else
@@ -349,19 +361,19 @@ static void follow_answer(struct sync *sync, const struct peer_message *message,
 {
     switch (follow(sync, message)) {
     case FOLLOWED:
-        go_on(sync, is_short, now);
+        continue_or_finish(sync, is_short, now);
         return;
     case WAITS_FOR_HEADER:
-        sync->proving.lacks_header = true;
+        sync->proving.step = PROOF_WANTS_HEADERS;
         sync->proving.is_rest_short = is_short;
         request_headers(sync, now);
         return;
     case WAITS_FOR_DISK:
         sync->proving.is_rest_short = is_short;
-        wait_until_ready(&sync->proving, now);
+        hold(&sync->proving, PROOF_HOLDS_LINKS, now);
         return;
-    case REFUTED:
-        refute(sync, PEER_FAULT_BAD_PROOF, now);
+    case INVALID:
+        penalise(sync, PEER_FAULT_BAD_PROOF, now);
         return;
     case GIVEN_UP:
         give_up(sync, now);
@@ -369,7 +381,8 @@ static void follow_answer(struct sync *sync, const struct peer_message *message,
     }
 }
 
-// False if no proof can begin after this link; that case is then handled.
+// Begins a proof after the link that the peer has chosen from the locator. If that is impossible,
+// ends the attempt and returns false.
 static bool start_proof(struct sync *sync, const struct hash256 *from, struct now now)
 {
     struct proving *proving = &sync->proving;
@@ -379,20 +392,21 @@ static bool start_proof(struct sync *sync, const struct hash256 *from, struct no
     proving->state = (struct chain_proof_state){.tip.id = *from};
     if (proving->proof != NULL)
         return true;
-    // The link of the locator may have been pruned since.
+    // The link may have been pruned since the locator was sent. So the peer is penalised only if
+    // this node is sure that it never had the link, which it is not while the disk is late.
     if (!chain->has_link(chain->context, from) &&
         (chain->is_old_link == NULL || chain->is_old_link(chain->context, from) == FOUND_NO))
-        refute(sync, PEER_FAULT_BAD_PROOF, now);
+        penalise(sync, PEER_FAULT_BAD_PROOF, now);
     else
         give_up(sync, now);
     return false;
 }
 
-// The proof of an earlier peer serves only if this one continues it.
-static void settle_inheritance(struct sync *sync, const struct hash256 *from)
+// The first answer after a pause has arrived. The kept proof is of use only if that continues it.
+static void check_resumed(struct sync *sync, const struct hash256 *from)
 {
     struct proving *proving = &sync->proving;
-    if (proving->is_inherited && !hash_equal(from, &proving->state.tip.id)) {
+    if (proving->step == PROOF_RESUMES && !hash_equal(from, &proving->state.tip.id)) {
         sync->chain->proof_free(proving->proof);
         proving->proof = NULL;
         proving->links = 0;
@@ -401,7 +415,7 @@ static void settle_inheritance(struct sync *sync, const struct hash256 *from)
         proving->charged = 0;
         proving->is_better = false;
     }
-    proving->is_inherited = false;
+    proving->step = PROOF_WANTS_LINKS;
 }
 
 void sync_prove_links(struct sync *sync, const struct peer_message *message, struct now now)
@@ -411,17 +425,17 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
     proving->request = 0;
     proving->answers++;
     if (count > CHAIN_SKELETONS_MAX) {
-        refute(sync, PEER_FAULT_BAD_ANSWER, now);
+        penalise(sync, PEER_FAULT_BAD_ANSWER, now);
         return;
     }
-    settle_inheritance(sync, &message->from);
+    check_resumed(sync, &message->from);
     proving->received += (uint32_t)count;
     charge_proof(sync, now);
     if (proving->proof == NULL && !start_proof(sync, &message->from, now))
         return;
     const struct hash256 *from = proving->links > 0 ? &proving->state.tip.id : &proving->from;
     if (!hash_equal(&message->from, from)) {
-        has_moved(sync, now);
+        restart_after_chain_change(sync, now);
         return;
     }
     bool is_short = count < CHAIN_SKELETONS_MAX && !peer_answer_is_full(message);
@@ -432,7 +446,7 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
     } else {
         write_bytes(&proving->rest, message->items.data, message->items.size);
         proving->is_rest_short = is_short;
-        wait_until_ready(proving, now);
+        hold(proving, PROOF_HOLDS_LINKS, now);
     }
 }
 
@@ -441,21 +455,21 @@ static void follow_rest(struct sync *sync, struct now now)
     struct proving *proving = &sync->proving;
     struct buffer rest = proving->rest;
     struct peer_message message = {.type = PEER_LINKS, .items = {rest.data, rest.size}};
-    proving->lacks_header = false;
+    proving->step = PROOF_WANTS_LINKS;
     buffer_init(&proving->rest, PEER_ANSWER_BYTES_MAX);
     follow_answer(sync, &message, proving->is_rest_short, now);
     buffer_clear(&rest);
 }
 
-// Whether another answer may contain the missing header: the peer's best chain continues, or has
-// ended and the header is on a stale branch.
+// Whether another request may bring the missing header. That is so if the peer's best chain goes on
+// beyond a full answer, and once more at its end, to request a stale header by its id.
 static bool may_still_come(struct sync *sync, size_t count)
 {
     struct proving *proving = &sync->proving;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
     sync->chain->header_locator(sync->chain->context, ids);
-    bool has_moved_on = !hash_equal(&ids[0], &proving->best_header);
-    if (count == CHAIN_HEADERS_MAX && has_moved_on)
+    bool has_new_best = !hash_equal(&ids[0], &proving->best_header);
+    if (count == CHAIN_HEADERS_MAX && has_new_best)
         return ++proving->header_rounds <= HEADER_ROUNDS_MAX;
     bool is_first = !proving->has_best_headers;
     proving->has_best_headers = true;
@@ -465,7 +479,7 @@ static bool may_still_come(struct sync *sync, size_t count)
 static void keep_headers(struct proving *proving, const struct bytes_view *headers, struct now now)
 {
     write_bytes(&proving->headers, headers->data, headers->size);
-    wait_until_ready(proving, now);
+    hold(proving, PROOF_HOLDS_HEADERS, now);
 }
 
 static void add_headers(struct sync *sync, const struct bytes_view *headers, struct now now)
@@ -477,17 +491,17 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
     if (count > 0 && count <= CHAIN_HEADERS_MAX)
         verdict = chain->add_headers(chain->context, proving->peer, headers->data, count, now);
     if (verdict == VERDICT_INVALID)
-        refute(sync, PEER_FAULT_BAD_HEADERS, now);
+        penalise(sync, PEER_FAULT_BAD_HEADERS, now);
     else if (chain->has_header(chain->context, &proving->state.header))
         follow_rest(sync, now);
     else if (verdict == VERDICT_LATER)
         keep_headers(proving, headers, now);
-    else if (verdict == VERDICT_IGNORED && count > 0) // cheap headers, above their budget
+    else if (verdict == VERDICT_IGNORED && count > 0) // over a limit of ours, which is no fault
         sync_prove_pause(sync, now);
     else if (may_still_come(sync, count))
         request_headers(sync, now);
     else
-        refute(sync, PEER_FAULT_FALSE_CLAIM, now);
+        penalise(sync, PEER_FAULT_FALSE_CLAIM, now);
 }
 
 void sync_prove_headers(struct sync *sync, const struct peer_message *message, struct now now)
@@ -503,21 +517,59 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
         keep_headers(proving, &message->items, now);
 }
 
-// Goes on with the answer that waits. The time of the wait is not the peer's.
-static void resume(struct sync *sync, struct now now)
+// Continues with what was held, if the share-chain is ready for it.
+static void release(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     struct buffer headers = proving->headers;
-    if (now.mono.ms == proving->waits_since.ms || !sync_is_ready(sync, proving->hashes))
+    // The step that began to hold would only get the same late answer from the disk again.
+    if (now.mono.ms == proving->held_since.ms || !sync_is_ready(sync, proving->hashes))
         return;
-    proving->is_waiting = false;
-    proving->started.ms += now.mono.ms - proving->waits_since.ms;
+    // The wait was caused by this node, so it must not make the peer count as slow.
+    proving->started.ms += now.mono.ms - proving->held_since.ms;
     buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
-    if (proving->is_finished)
+    if (proving->step == PROOF_HOLDS_RESULT) {
         finish(sync, now);
-    else if (headers.size > 0)
+    } else if (proving->step == PROOF_HOLDS_HEADERS) {
+        proving->step = PROOF_WANTS_HEADERS;
         add_headers(sync, &(struct bytes_view){headers.data, headers.size}, now);
-    else
+    } else {
         follow_rest(sync, now);
+    }
     buffer_clear(&headers);
+}
+
+void sync_prove_step(struct sync *sync, struct now now)
+{
+    struct proving *proving = &sync->proving;
+    sync_claim_judge(sync, now);
+    if (is_holding(proving))
+        release(sync, now);
+    if (is_holding(proving))
+        return;
+    // There is only one proof at a time, so a slow peer would delay all other claims.
+    if (proving->peer != 0 && now.mono.ms - proving->started.ms > allowed_ms(proving) &&
+        sync_claim_has_candidate(sync, 0, now))
+        sync_prove_pause(sync, now);
+    if (proving->peer != 0) {
+        // A proof without an open request found the peer's queue full, and tries again.
+        if (proving->request == 0 && proving->step == PROOF_WANTS_HEADERS)
+            request_headers(sync, now);
+        else if (proving->request == 0)
+            request_links(sync, now);
+        return;
+    }
+    if (sync->fetching.proof != NULL || !sync->is_compared)
+        return;
+    const struct sync_peer *best = sync_claim_best(sync, now);
+    bool has_claims = false;
+    bool is_wanted = false;
+    for (size_t i = 0; i < sync->slots_used; i++) {
+        has_claims = has_claims || sync->peers[i].has_claim;
+        is_wanted = is_wanted || sync->peers[i].claims_more;
+    }
+    if (best != NULL)
+        begin(sync, best, now);
+    else if (has_claims && !is_wanted && proving->proof != NULL)
+        sync_prove_clear(sync);
 }

@@ -1,13 +1,17 @@
+// Sends requests to peers, matches their answers, and times them out.
+//
+// A request times out after SYNC_TIMEOUT_MS plus twice the time that its answer should take at the
+// peer's measured rate. That is no fault, and one late answer is then dropped without a penalty. A
+// peer that has answered nothing since the request was sent is "silent": others are asked first for
+// SILENT_MS, or until it answers. Any other answer without a request is penalised.
 #include "dht/sync/sync_state.h"
 
-#include <string.h>
-
-#define BYTES_MS_GUESSED   200 // for a peer that has sent nothing yet
-#define BYTES_MS_MIN       16
-#define MEASURED_BYTES_MIN 16384
+#define BYTES_MS_GUESSED   200   // for a peer that has sent nothing yet
+#define BYTES_MS_MIN       16    // bounds the time-out that a slow peer can earn
+#define MEASURED_BYTES_MIN 16384 // a smaller answer shows the latency, not the rate
 #define SILENT_MS          60000
 
-// What each purpose asks for.
+// The message for each purpose, and the number of items that it asks for if it names no ids.
 static const struct {
     enum peer_message_type type;
     uint32_t max;
@@ -24,7 +28,7 @@ static const struct {
     [FOR_LOOSE_SHARES] = {PEER_GET_SHARES, 0},
 };
 
-static void free_up(struct sync_peer *peer, struct sync_request *request)
+static void remove_request(struct sync_peer *peer, struct sync_request *request)
 {
     request->number = 0;
     peer->requests_count--;
@@ -40,11 +44,13 @@ size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum
     return count;
 }
 
-// Requests that timed out may still fill the peer's queue. At one more, the peer drops the oldest,
-// and earlier releases give points.
+// Requests that timed out here may still be in the peer's queue. If that overflows, the peer drops
+// the oldest request, and earlier releases penalise this node. One request is always allowed,
+// because only its answer shows that the queue is empty.
 bool sync_request_has_room(const struct sync_peer *peer)
 {
-    return peer->requests_count == 0 || peer->requests_count + peer->owed < REQUESTS_PEER_MAX;
+    return peer->requests_count == 0 ||
+           peer->requests_count + peer->late_queued < REQUESTS_PEER_MAX;
 }
 
 bool sync_request_can(const struct sync_peer *peer, struct now now)
@@ -66,7 +72,7 @@ bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct r
     while (request->number != 0)
         request++;
     uint32_t number = sync->last_request + 1;
-    if (number == 0)
+    if (number == 0) // 0 marks a free entry
         number = 1;
     struct peer_message message = {
         .type = requested[spec->purpose].type,
@@ -80,10 +86,9 @@ bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct r
                                                       TRANSPORT_LANE_SHARE, message.type, bytes);
     shared_bytes_release(bytes);
     if (!is_sent) {
-        peer->full_until = mono_after(now.mono, FULL_MS);
+        peer->full_until = mono_after(now.mono, FULL_RETRY_MS);
         return false;
     }
-    // At least SYNC_TIMEOUT_MS, and twice the expected time at the measured rate.
     uint32_t rate = peer->bytes_ms == 0 ? BYTES_MS_GUESSED : peer->bytes_ms;
     rate = rate < BYTES_MS_MIN ? BYTES_MS_MIN : rate;
     int64_t timeout_ms = SYNC_TIMEOUT_MS + (int64_t)(2 * spec->bytes_expected / rate);
@@ -114,8 +119,8 @@ bool sync_request_answered(struct sync *sync, struct sync_peer *peer,
         if (peer_message_answer(requested[request->purpose].type) != message->type)
             break;
         *taken = *request;
-        free_up(peer, request);
-        peer->owed = 0; // a peer answers in order
+        remove_request(peer, request);
+        peer->late_queued = 0; // a peer answers in order, so older requests have left its queue
         peer->answered_at = now.mono;
         peer->silent_until = now.mono;
         if (bytes < MEASURED_BYTES_MIN)
@@ -132,7 +137,7 @@ bool sync_request_answered(struct sync *sync, struct sync_peer *peer,
         return false;
     }
     peer->late--;
-    peer->owed -= peer->owed > 0;
+    peer->late_queued -= peer->late_queued > 0;
     peer->answered_at = now.mono;
     peer->silent_until = now.mono;
     return false;
@@ -146,9 +151,9 @@ bool sync_request_next_overdue(struct sync *sync, struct sync_peer *peer, struct
         if (request->number == 0 || !mono_is_due(request->deadline, now))
             continue;
         *taken = *request;
-        free_up(peer, request);
+        remove_request(peer, request);
         peer->late++;
-        peer->owed++;
+        peer->late_queued++;
         sync->stats.time_outs++;
         // A peer that answers other requests is only slow.
         if (peer->answered_at.ms <= taken->sent.ms)

@@ -1,22 +1,7 @@
-// Internals of sync, for sync*.c only.
+// The state that all files of sync share, and the functions that they call in each other. Only
+// dht/sync/ includes it. sync.c explains how the parts work together.
 //
-//   sync_lead.c     compares claims and proofs with the own chain
-//   sync_claim.c    chooses the claim to prove next
-//   sync_prove.c    fetches the skeletons of one claim
-//   sync_fetch.c    divides a proven chain into batches, and handles their failures
-//   sync_choice.c   chooses the peer for a batch
-//   sync_supply.c   chooses the single supplier after a contradiction
-//   sync_batch.c    the data of one batch
-//   sync_feed.c     adds the first batch to the share-chain
-//   sync_lack.c     requests what waiting objects refer to
-//   sync_loose.c    fetches shares that no link has credited yet
-//   sync_request.c  sends requests, and times them out
-//
-// Only proof costs a peer points. A peer that is late, lacks something, or sends a share that does
-// not fit what this node took on trust, is merely asked after the others.
-//
-// A peer keeps its slot while it is connected, so sets of peers are bit sets. All loops run by
-// slot, height or id, so the same events give the same actions.
+// A peer keeps its slot while it is connected, so sets of peers are bit sets.
 #ifndef SHOAL_DHT_SYNC_SYNC_STATE_H
 #define SHOAL_DHT_SYNC_SYNC_STATE_H
 
@@ -29,11 +14,8 @@
 #define BATCHES_MAX       64 // started, not yet added to the share-chain
 #define LACKS_MAX         CHAIN_LACKING_MAX // per kind
 #define REFUSED_MAX       16                // tips ignored for a while
-#define BATCH_SHARES_MAX  4096              // fetched by several requests, one after another
-#define BATCH_BYTES_MAX   (9u << 20)        // one link with the maximum of grains, and more bodies
-#define FULL_MS           250               // delay before retrying a full queue
-#define SHUNNED_FAILED_MS 600000            // a peer whose data could not be used
-#define READY_MS          4                 // between two looks at hashes and disk
+#define FULL_RETRY_MS     250               // delay before retrying a full queue
+#define READY_POLL_MS     4                 // between two calls of is_ready while work waits
 
 enum purpose {
     FOR_PROOF_LINKS,
@@ -68,63 +50,86 @@ struct request_spec {
 
 struct sync_peer {
     uint32_t number; // 0: free slot
+    bool is_outbound;
+
     bool has_claim;
-    bool is_chosen;  // outbound
-    bool is_checked; // one of its claims was reached, proven or disproved
+    bool is_checked; // one of its claims was proven, disproved, or no better than the own chain
     struct chain_tip claim;
     bool claims_more;              // than the own chain has
     bool claims_far_more;          // by more than SYNC_BEHIND_LINKS links
-    unsigned doubts;               // fetches that failed while it was their prover or supplier
-    bool is_supplier;              // it has sent shares that were taken on trust
-    struct mono_time better_since; // since when it claims a better tip that was not checked
-    struct mono_time retry_at;     // its claims are not checked before
+    struct mono_time better_since; // since when its better claim waits for a proof
+    struct mono_time retry_at;     // its claims are not proven before this time
     int64_t retry_ms;
     struct u256 false_work; // a claim that it did not prove, and must retract by retry_at; 0: none
-    unsigned moves;         // how often its chain changed during a proof
-    struct mono_time full_until;    // its queue was full; retry at this time
-    struct mono_time answered_at;   // last answer
-    struct mono_time silent_until;  // after a time-out: until then, others are asked first
-    struct mono_time shunned_until; // the same after a failed or overtaken answer
-    unsigned late;                  // timed-out requests whose answers may still arrive
-    unsigned owed;                  // those of them that may still be in its queue
+    unsigned chain_changes; // during proofs, since the last complete one
+
+    unsigned failed_fetches;        // while it was their prover or supplier
+    bool is_supplier;               // it has sent shares that were taken on trust
+    struct mono_time avoided_until; // it sent unusable data or was slow, so others are asked first
+
     struct token_bucket lack_requests;
     bool has_dropped_lacks;   // its open requests name objects that are no longer listed
-    bool is_apart;            // its last claim was a lighter chain that this node does not have
-    uint32_t bytes_ms;        // measured rate in bytes per ms; 0: not known
-    bool was_asked_for_loose; // it has been asked for its uncredited shares
-    size_t requests_count;    // in use; usually 0
+    bool is_on_lighter_chain; // by its last claim, whose tip this node does not have
+    bool was_asked_for_loose;
+
+    struct mono_time full_until;   // its queue was full; retry at this time
+    struct mono_time answered_at;  // INT64_MIN: never
+    struct mono_time silent_until; // it has let a request time out, so others are asked first
+    unsigned late;                 // timed-out requests whose answers may still arrive
+    unsigned late_queued;          // those of them that may still be in its queue
+    uint32_t bytes_ms;             // measured rate in bytes per ms; 0: not known
+    size_t requests_count;
     struct sync_request requests[REQUESTS_PEER_MAX];
 };
 
+// sync_prove.c lists the transitions.
+enum proof_step {
+    PROOF_NONE,
+    PROOF_PAUSED,  // the links proven so far are kept for the next peer
+    PROOF_RESUMES, // the next peer is asked to continue them
+    PROOF_WANTS_LINKS,
+    PROOF_WANTS_HEADERS, // `rest` needs state.header
+    PROOF_HOLDS_LINKS,   // `rest` waits for hashes or the disk
+    PROOF_HOLDS_HEADERS, // `headers` does
+    PROOF_HOLDS_RESULT,  // the complete proof does
+};
+
 struct proving {
-    uint32_t peer;          // 0: none is asked; a proof may wait for the next one
-    struct chain_tip claim; // when the proof began
+    enum proof_step step;
+
+    // What has been proven. This survives a pause.
     struct chain_proof *proof;
     struct chain_proof_state state;
-    struct hash256 from;
-    uint32_t links; // proven so far
+    struct hash256 from; // the link after which the proof begins
+    uint32_t links;
     uint32_t first_height;
     uint32_t received; // skeletons and headers
     uint32_t known;    // links up to the last one that this node has
-    uint32_t charged;  // to the budget for proofs that show no better chain
-    bool is_inherited; // from an earlier peer, and this one has not continued it yet
-    bool is_better;    // than the own chain, so far
-    bool is_far_ahead; // by more than SYNC_BEHIND_LINKS links of work
-    uint32_t request;  // request in progress; 0: none could be sent
+    uint32_t charged;  // to the proof budget
+    bool is_better;    // than the own chain
+
+    // The exchange with the present peer.
+    uint32_t peer;
+    struct chain_tip claim; // when the exchange began
+    struct mono_time started;
+    bool is_far_ahead; // the proof leads by more than SYNC_BEHIND_LINKS links of work
+    uint32_t request;  // the open one; 0: none
     unsigned answers;
     unsigned short_answers;
     unsigned header_rounds;
-    bool lacks_header;
-    bool has_best_headers;      // all headers of its best chain were received
-    struct hash256 best_header; // our best header at the time of the request
-    struct buffer rest;         // skeletons that wait for a header, or until the chain is ready
-    struct buffer headers;      // that wait until the chain is ready
-    bool is_finished;           // the proof, but the disk was too slow to accept it
-    bool is_waiting;            // for is_ready with:
-    uint64_t hashes;
-    struct mono_time waits_since;
-    bool is_rest_short; // their answer had fewer than requested
-    struct mono_time started;
+    bool has_best_headers;      // all headers of the peer's best chain were received
+    struct hash256 best_header; // the own best header when headers were last requested
+    struct buffer rest;         // skeletons that are not checked yet
+    bool is_rest_short;         // their answer had fewer than requested
+    struct buffer headers;
+    uint64_t hashes; // the number for is_ready
+    struct mono_time held_since;
+};
+
+// Limits the skeletons and headers of proofs that show no better chain.
+struct proof_budget {
+    struct token_bucket skeletons;
+    struct mono_time until; // it is overdrawn until this time
 };
 
 struct refused_tip {
@@ -132,98 +137,28 @@ struct refused_tip {
     struct mono_time until;
 };
 
-// Received bytes of a share or of a link's body.
-struct item {
-    struct hash256 id;
-    uint32_t offset; // offset in the batch's bytes
-    uint32_t size;   // 0: not received
-    uint32_t peer;   // the sender
-};
-
-// A body that did not lead to a valid link. Once the link is valid, a comparison shows whether it
-// was false.
-struct suspect {
-    uint32_t peer;
-    struct hash256 link;
-    struct hash256 hash; // of the body
-};
-
-#define FAILURES_MAX 12 // of a batch: more than there are outbound peers
-
-enum batch_stage {
-    BATCH_WANTS_BODIES,
-    BATCH_WANTS_SHARES,
-    BATCH_WANTS_SIDE_BODIES, // of links beside the proven chain on which its grains are anchored
-    BATCH_IS_HERE
-};
-
-// Consecutive links with their grains.
-struct batch {
-    uint64_t serial;
-    enum batch_stage stage;
-    uint32_t heights[SYNC_BATCH_LINKS];
-    struct item bodies[SYNC_BATCH_LINKS]; // their ids are those of the links
-    size_t links_count;
-    size_t links_now; // the first ones, with up to BATCH_SHARES_MAX shares; the others follow later
-    struct item *items; // shares, sorted by id
-    size_t items_count;
-    size_t missing_count;
-    struct item *side_bodies;
-    size_t side_bodies_count;
-    struct buffer bytes;
-    unsigned requests; // in progress
-    struct peer_set requested;
-    struct mono_time requested_at;
-    struct peer_set tried;     // peers that did not have everything
-    struct peer_set late;      // peers whose request timed out; they are asked last
-    unsigned time_outs;        // of peers that were late before
-    struct peer_set failed;    // peers that sent data that cannot be used
-    struct peer_set doubted;   // peers whose body may be false; not asked for bodies in this round
-    struct peer_set witnesses; // peers whose data did not lead to a valid link
-    unsigned failures;
-    struct suspect suspects[FAILURES_MAX];
-    size_t suspects_count;
-    unsigned rounds; // rounds in which no peer was left to ask
-    struct mono_time round_at;
-    bool is_hashing; // its headers were given to hash_ahead, up to:
-    uint64_t hashes;
-    size_t link;  // the next one to add to the share-chain
-    size_t grain; // its next grain
-    bool is_fed;
-    size_t pending; // then, the first link that is not valid yet
-    struct mono_time pending_since;
-};
-
 struct fetching {
     struct chain_proof *proof; // NULL: nothing is being fetched
     struct chain_tip tip;
-    const struct network_chain *chain; // that takes the links
-    uint32_t bodies_only_to;
+    uint32_t peer;                     // the peer that proved it
+    bool is_far_ahead;                 // only such a chain prolongs a stop of minting
+    const struct network_chain *chain; // takes the links: the own chain, or the other chain
+    uint32_t bodies_only_to;           // links up to this height need no grains
     uint32_t first_height;
-    bool is_waiting;              // until the chain is ready
-    bool wants_check;             // of the first batch, because a missing object has arrived
-    bool has_failed;              // a peer has sent data that could not be used
-    bool is_confirmed;            // as in struct network_chain
-    struct mono_time progress_at; // when requested data last arrived
-    int64_t side_bytes_left;      // for objects that no body of the proven chain names
-    uint32_t peer;                // the peer that proved it
-    struct peer_set strangers;    // peers that had none of the bodies of a batch
-    uint32_t next_height;         // first height without a batch
+    uint32_t next_height; // first height without a batch
     uint32_t fetched_height;
-    bool is_far_ahead;                  // only such a chain prolongs a stop of minting
     struct batch *batches[BATCHES_MAX]; // by height
     size_t count;
-    uint32_t share_size; // average sizes
+    bool is_waiting;               // the first batch waits for hashes, the disk or the daemon
+    bool wants_check;              // an object has arrived, so the first batch may be valid now
+    bool has_failed;               // a batch had to start again
+    bool is_confirmed;             // the shares are no longer taken on trust
+    struct mono_time progress_at;  // when requested data last arrived
+    int64_t side_bytes_left;       // for objects that no body of the proven chain names
+    struct peer_set without_chain; // peers that had none of the bodies of a batch
+    uint32_t share_size;           // average sizes, to predict those of answers
     uint32_t body_size;
 };
-
-// How many objects beside the proven chain may be requested at once.
-static inline size_t sync_side_count(const struct fetching *fetching, enum missing_kind kind)
-{
-    int64_t size = kind == MISSING_BODY ? 4096 : 1024;
-    int64_t count = (fetching->side_bytes_left + size - 1) / size;
-    return count < 0 ? 0 : count < PEER_GET_IDS_MAX ? (size_t)count : PEER_GET_IDS_MAX;
-}
 
 // After a contradiction, one peer at a time supplies the shares that are taken on trust. Another
 // contradiction then shows which peer altered them.
@@ -235,25 +170,26 @@ struct supply {
     double link_ms; // the time that one peer may take for a link; 0: not known
 };
 
-// A proven chain that is far ahead. It stays between attempts to fetch it.
+// A proven chain that is far ahead. It is remembered between attempts to fetch it.
 struct lead {
     bool is_proven;
-    struct u256 work; // counted at:
-    uint32_t blocks;
+    struct u256 work;
+    uint32_t blocks;              // the coin height at which the work is counted
     struct mono_time progress_at; // when it was first proven, or last got a link
     bool has_majority;            // most voters claim a chain that is far ahead
     bool stops_minting;
 };
 
-// Of the proof or the fetch in progress.
+// The progress of the present proof or fetch.
 struct progress {
     struct mono_time started, updated;
     uint32_t done, total; // links
 };
 
+// An object that the share-chain needs and does not have.
 struct lack {
     struct hash256 id;
-    uint32_t source;
+    uint32_t source;    // the peer that sent the object that waits for it
     uint32_t requested; // the peer that was asked; 0: none at the moment
     bool is_listed;     // the share-chain listed it as missing at the last query
     struct mono_time retry_at;
@@ -273,15 +209,16 @@ struct lack_set {
     struct lack_list lists[MISSING_KINDS];
 };
 
+// One peer's turn to send its loose shares.
 struct loose {
     uint32_t peer;       // the peer being asked; 0: none
     uint32_t request;    // its open request; 0: none
     struct hash256 *ids; // shares that it has and we lack
     size_t count;
-    size_t next;        // index of the first one not requested before
-    size_t requested;   // number of those requested now
-    bool has_bodies;    // of those
-    unsigned fruitless; // answers without a share that was kept
+    size_t next;              // index of the first one not requested before
+    size_t requested;         // number of those requested now
+    bool has_bodies;          // their bodies have arrived, so the shares are next
+    unsigned useless_answers; // without a valid share
     struct mono_time next_at;
 };
 
@@ -290,8 +227,8 @@ struct sync {
     const struct network_chain *chain;
     struct mono_time deadline;
     enum sync_phase phase;
-    bool is_catching_up; // what becomes valid now is known to the other nodes
-    bool is_compared;
+    bool is_catching_up;  // what becomes valid now is known to the other nodes
+    bool is_compared;     // enough claims have arrived to choose among them
     bool was_done;        // since the first peer connected
     bool lacks_are_stale; // query the share-chain in a later step
     struct fetching fetching;
@@ -304,13 +241,9 @@ struct sync {
     size_t slots_used; // slots from here on were never used
     size_t peers_count;
     struct mono_time compare_until;
-    struct mono_time doubt_until; // then unproven claims no longer count; MONO_NEVER: not started
+    struct mono_time claims_until; // then unproven claims no longer count; MONO_NEVER: not started
     struct proving proving;
-    // Skeletons of proofs that show no better chain: of inbound, and of outbound peers.
-    struct futile {
-        struct token_bucket skeletons;
-        struct mono_time until; // the budget is overdrawn
-    } futile[2];
+    struct proof_budget proof_budgets[2]; // indexed by is_outbound
     struct refused_tip refused[REFUSED_MAX];
     struct ring refused_ring;
     struct loose loose;
@@ -330,23 +263,27 @@ struct sync {
 struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number);
 unsigned sync_slot(const struct sync *sync, const struct sync_peer *peer);
 void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct now now);
-// Orders peers by how far their word can be trusted: the lower, the better.
+// Whether the peer must have checked the shares at this height, so that an invalid one is its
+// fault.
+bool sync_peer_has_checked(struct sync *sync, uint32_t number, uint32_t height);
+// Orders peers by how likely they are to be honest: the lower, the better.
 unsigned sync_peer_rank(const struct sync_peer *peer);
 
 // sync_lead.c: claims and proofs, compared with the own chain.
 //
 // Sets claims_more and claims_far_more.
-void sync_lead_weigh(const struct sync *sync, struct sync_peer *peer);
+void sync_lead_compare_claim(const struct sync *sync, struct sync_peer *peer);
 // The work of the own chain, and of the proof in progress, counted at this height of the coin. The
 // second returns false if the proof is too short to tell.
 struct u256 sync_own_work(const struct sync *sync, uint32_t blocks);
 bool sync_proven_work(const struct sync *sync, uint32_t blocks, struct u256 *work);
-// The proof in progress has grown.
-void sync_lead_proven(struct sync *sync, struct now now);
+// Sets is_better and is_far_ahead of the proof after it has grown, and remembers a lead.
+void sync_lead_compare_proof(struct sync *sync, struct now now);
 void sync_lead_step(struct sync *sync, struct now now);
 struct mono_time sync_lead_deadline(const struct sync *sync, struct now now);
+
+// sync_stats.c.
 void sync_progress_set(struct sync *sync, uint32_t done, uint32_t total, struct now now);
-void sync_progress_stats(const struct sync *sync, struct sync_stats *stats);
 
 // sync_request.c: requests to peers.
 //
@@ -355,6 +292,7 @@ bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct r
                        struct now now);
 size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum purpose last);
 bool sync_request_has_room(const struct sync_peer *peer);
+// Whether a request to the peer would be sent now.
 bool sync_request_can(const struct sync_peer *peer, struct now now);
 // Whether it recently left a request without any answer.
 bool sync_request_is_silent(const struct sync_peer *peer, struct now now);
@@ -369,6 +307,7 @@ struct mono_time sync_request_deadline(const struct sync *sync);
 // Calls hash_ahead for an item of an answer, and returns its number or `before`.
 uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
                          const struct bytes_view *item, uint64_t before);
+// Whether the hashes up to this number are computed, and nothing waits for the disk.
 bool sync_is_ready(const struct sync *sync, uint64_t hashes);
 
 // sync_claim.c.
@@ -381,7 +320,7 @@ bool sync_claim_is_candidate(const struct sync *sync, const struct sync_peer *pe
 bool sync_claim_has_candidate(const struct sync *sync, uint32_t except, struct now now);
 struct mono_time sync_claim_deadline(const struct sync *sync);
 void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until);
-// The peer's next claim waits, twice as long as the last one.
+// Delays the peer's next claim, for twice as long as the last time.
 void sync_claim_delay(struct sync *sync, uint32_t number, struct now now);
 // The peer has not shown this work. Call it before sync_claim_delay.
 void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work);
@@ -401,39 +340,13 @@ void sync_prove_clear(struct sync *sync);
 bool sync_prove_is_promising(const struct sync *sync);
 struct mono_time sync_prove_deadline(const struct sync *sync, struct now now);
 
-// sync_batch.c: one batch, plain data.
-struct batch *sync_batch_new(uint64_t serial);
-void sync_batch_free(struct batch *batch);
-size_t sync_batch_memory(const struct batch *batch);
-// Ids of missing objects, at most PEER_GET_IDS_MAX.
-size_t sync_batch_missing(const struct batch *batch, struct hash256 *ids);
-// False if the message contains unrequested or malformed bodies. *added is the number of new ones.
-bool sync_batch_add_bodies(struct batch *batch, const struct peer_message *message, uint32_t peer,
-                           size_t *added);
-bool sync_batch_add_shares(struct batch *batch, const struct peer_message *message, uint32_t peer,
-                           size_t *added);
-// All bodies are present: lists the missing shares.
-void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching);
-// All shares are present: lists the bodies of their anchors that are beside the proven chain.
-void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fetching);
-// NULL if the batch does not need this share.
-struct item *sync_batch_find_share(const struct batch *batch, const struct hash256 *id);
-bool sync_batch_has_share_of(const struct batch *batch, uint32_t peer);
-// Returns the number of ids in the body of a link.
-size_t sync_batch_grains(const struct batch *batch, size_t link, const uint8_t **ids);
-// Remembers the body of a link as suspect.
-void sync_batch_suspect(struct batch *batch, size_t link);
-// Whether the link is valid now, with another body.
-bool sync_suspect_is_guilty(const struct suspect *suspect, const struct network_chain *chain);
-// The first link whose body refers to a missing share; false if there is none.
-bool sync_batch_find_missing(const struct batch *batch, size_t *link);
-// Drops all received data and removes links that have become valid.
-void sync_batch_reset(struct batch *batch, const struct network_chain *chain);
-
 // sync_fetch.c: creates batches and requests their data.
-// Follows the proof, or refuses its tip. False if a read is late: try again.
+//
+// Starts to fetch the proven chain, unless the share-chain refuses it. False if a read is late;
+// call it again then.
 bool sync_fetch_begin(struct sync *sync, struct now now);
-// Ends the fetch if its chain needs no more links. Call it before that chain is used.
+// Whether a fetch is in progress and needs more links. This ends a finished fetch, so call it
+// before each use of fetching.chain, which may have been freed.
 bool sync_fetch_lacks_links(struct sync *sync, struct now now);
 void sync_fetch_step(struct sync *sync, struct now now);
 // `message` is NULL if there was no answer in time. The same holds for missing objects and shares.
@@ -442,57 +355,17 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        struct now now);
 void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer);
 void sync_fetch_clear(struct sync *sync);
-// The peer's data did not lead to a valid link: fetches the whole batch again from other peers. The
-// batch may be gone afterwards.
-void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t number,
-                             struct now now);
-// The same, but the peer may be only slow: it is no witness, and is still asked after the others.
-void sync_fetch_batch_late(struct sync *sync, struct batch *batch, uint32_t number, struct now now);
-// The first batch is complete.
-void sync_fetch_batch_done(struct sync *sync, struct now now);
 struct mono_time sync_fetch_deadline(const struct sync *sync, struct now now);
 
-// sync_choice.c.
-//
-// NULL if none can be asked now. *is_known: some peer may still have the missing data.
-struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch, struct now now,
-                                   bool *is_known);
-// Whether a peer that may have the next links can be asked for their bodies.
-bool sync_choice_has_free_peer(struct sync *sync, struct now now);
-// Whether a peer other than this one may have what the batch lacks, and has not been late.
-bool sync_choice_has_prospect(const struct sync *sync, const struct batch *batch, uint32_t except);
-// Whether most peers that should have the batch are among its witnesses.
-bool sync_choice_is_witnessed(struct sync *sync, const struct batch *batch, struct now now);
-// Whether most outbound peers lack the chain being fetched, and wait to prove a heavier one.
-bool sync_choice_is_outvoted(const struct sync *sync, struct now now);
-void sync_choice_shun(struct sync_peer *peer, int64_t ms, struct now now);
-// Whether the peer is asked after the others, because it is silent or shunned.
-bool sync_choice_is_avoided(const struct sync_peer *peer, struct now now);
-// Whether the peer may serve the links of these heights, by its HELLO.
-bool sync_choice_serves(const struct sync_peer *peer, uint32_t first, uint32_t last);
-
-// sync_supply.c.
-//
-// Whether one peer supplies the batches at the moment.
-bool sync_supply_is_single(const struct sync *sync);
-// Replaces a supplier that is gone, late or slow.
-void sync_supply_step(struct sync *sync, struct now now);
-void sync_supply_batch_done(struct sync *sync, const struct batch *batch);
-// The fetch has ended: the chain is valid, or a coinbase has contradicted it.
-void sync_supply_end(struct sync *sync, bool is_contradicted);
-
-// sync_feed.c: adds the first batch to the share-chain, in small steps.
-void sync_feed_step(struct sync *sync, struct now now);
+// sync_add.c: adds the first batch to the share-chain, in small steps.
+void sync_add_step(struct sync *sync, struct now now);
 // A batch is being added, so much of what the chain lacks is about to arrive.
-bool sync_feed_is_busy(const struct sync *sync);
-// Whether an invalid share at this height of the proven chain is the fault of its sender.
-bool sync_feed_was_checked(struct sync *sync, uint32_t number, uint32_t height);
+bool sync_add_is_busy(const struct sync *sync);
 
 // sync_lack.c: missing objects.
 void sync_lack_step(struct sync *sync, struct now now);
 void sync_lack_answer(struct sync *sync, struct sync_peer *peer, const struct sync_request *request,
                       const struct peer_message *message, struct now now);
-// The peer disconnected.
 void sync_lack_forget_peer(struct sync *sync, uint32_t peer, struct now now);
 // Queries the fetched chain for what this link of the first batch lacks.
 void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now now);
@@ -500,18 +373,20 @@ void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now 
 bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct hash256 *id);
 // Of the objects that the first batch lacks, the one with most refusals; NULL if it lacks none.
 const struct lack *sync_lack_worst(const struct sync *sync);
+// Whether so many peers lack the object that no more are asked.
 bool sync_lack_is_hopeless(const struct sync *sync, const struct lack *lack);
 struct mono_time sync_lack_deadline(const struct sync *sync, struct now now);
 
 // sync_loose.c: uncredited shares that gossip has not brought.
-void sync_loose_begin(struct sync *sync, struct now now); // we are online again
-// A peer has named its tip.
+//
+// The node has become synced, so all peers are asked again.
+void sync_loose_begin(struct sync *sync, struct now now);
+// The peer has sent a HELLO.
 void sync_loose_claim(struct sync *sync, struct sync_peer *peer);
 void sync_loose_step(struct sync *sync, struct now now);
 void sync_loose_answer(struct sync *sync, const struct sync_request *request,
                        const struct peer_message *message, struct now now);
-// The peer disconnected.
-void sync_loose_give_up(struct sync *sync, uint32_t peer);
+void sync_loose_forget_peer(struct sync *sync, uint32_t peer);
 struct mono_time sync_loose_deadline(const struct sync *sync, struct now now);
 
 #endif

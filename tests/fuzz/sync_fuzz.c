@@ -96,11 +96,17 @@ static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct
     assert(peer != HONEST && fault < PEER_FAULTS_COUNT);
 }
 
+static enum sync_phase phase_of(const struct trial *trial)
+{
+    struct sync_stats stats;
+    sync_stats(trial->sync, &stats);
+    return stats.phase;
+}
+
 static void on_phase(void *context, enum sync_phase phase, struct now now)
 {
-    const struct trial *trial = context;
     (void)now;
-    assert(phase == sync_phase(trial->sync));
+    assert(phase == phase_of(context));
 }
 
 static void receive(struct trial *trial, uint32_t peer, const struct peer_message *message)
@@ -249,7 +255,7 @@ static void expect_convergence(struct trial *trial)
             come_or_go(trial, i);
     }
     // One proof may wait for the next peer.
-    assert(sync_phase(trial->sync) == SYNC_ALONE && trial->own.proofs <= 1);
+    assert(phase_of(trial) == SYNC_ALONE && trial->own.proofs <= 1);
     bool is_taken = sync_peer_opened(trial->sync, HONEST, now_of(trial));
     assert(is_taken);
     greet(trial, HONEST, &world->good, 0);

@@ -56,7 +56,7 @@ static void whom_we_called_is_asked_before_a_crowd_that_called_us(void **state)
     (void)state;
     const struct toy_growth growth = {.links = 200, .grains = 10, .work = 1000};
     struct world *world = crowded_world(12, 10, &growth);
-    sync_peer_is_chosen(world->nodes[0].sync, 12);
+    sync_peer_set_outbound(world->nodes[0].sync, 12);
     // The first peer that sent HELLO has had its turn.
     assert_true(world_run_until(world, 0, SYNC_FETCHING, 15000));
     assert_true(world_run_until(world, 0, SYNC_DONE, 120000));

@@ -55,7 +55,7 @@ static void claim_of_a_peer_without_room_sets_no_deadline(void **state)
     struct sync_peer *peer = sync_find_peer(sync, 2);
     peer->claims_more = true;
     peer->better_since = world_now(world).mono;
-    peer->owed = REQUESTS_PEER_MAX;
+    peer->late_queued = REQUESTS_PEER_MAX;
     peer->requests_count = 1;
     assert_true(sync_claim_deadline(sync).ms == MONO_NEVER.ms);
     peer->requests_count = 0;
@@ -390,7 +390,7 @@ static uint32_t height_after_a_slow_chain(struct world *world, uint32_t link_wor
     for (size_t i = 2; i < world->count; i++)
         world_connect(world, 0, i);
     for (size_t i = 1; i < world->count; i++)
-        sync_peer_is_chosen(world->nodes[0].sync, (uint32_t)i + 1);
+        sync_peer_set_outbound(world->nodes[0].sync, (uint32_t)i + 1);
     world_run(world, 60000);
     return toy_tip(&world->nodes[0].toy).height;
 }

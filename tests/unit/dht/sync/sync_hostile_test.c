@@ -71,7 +71,7 @@ static void unproven_claim_of_the_only_peer_delays_mining_by_a_minute(void **sta
     claim(world, 1, 1000000000);
     world->nodes[1].answers_left = 0;
     connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, SYNC_COMPARE_MS + SYNC_DOUBT_MS + 100));
+    assert_true(world_run_until(world, 0, SYNC_DONE, SYNC_COMPARE_MS + SYNC_UNPROVEN_MS + 100));
     for (unsigned i = 0; i < 300; i++) {
         world_run(world, 1000);
         sync_stats(world->nodes[0].sync, &stats);

@@ -178,7 +178,7 @@ static void progress_grows_and_the_estimate_holds(void **state)
     world->nodes[1].bytes_ms = 100;
     world_connect(world, 0, 1);
     int64_t expected_ms = 0;
-    for (uint32_t before = 0; sync_phase(world->nodes[0].sync) != SYNC_DONE;) {
+    for (uint32_t before = 0; world->nodes[0].phase != SYNC_DONE;) {
         struct sync_stats stats = stats_of(world);
         assert_true(stats.is_behind);
         assert_in_range(stats.done_permille, before, 1000);

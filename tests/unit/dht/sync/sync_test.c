@@ -41,9 +41,9 @@ static void new_node_catches_up_from_four_peers_at_once(void **state)
     (void)state;
     struct world *world = world_of(5, &plain);
     struct world_node *node = &world->nodes[0];
-    assert_int_equal(sync_phase(node->sync), SYNC_ALONE);
+    assert_int_equal(node->phase, SYNC_ALONE);
     connect_all(world);
-    assert_int_equal(sync_phase(node->sync), SYNC_COMPARING);
+    assert_int_equal(node->phase, SYNC_COMPARING);
     assert_true(world_run_until(world, 0, SYNC_FETCHING, 5000));
     assert_true(sync_is_far_behind(node->sync));
     assert_true(world_run_until(world, 0, SYNC_DONE, 20000));
@@ -130,7 +130,7 @@ static void nothing_is_fetched_before_it_is_proven(void **state)
     world->nodes[1].answers_left = 3;
     connect_all(world);
     world_run(world, SYNC_COMPARE_MS + 5000);
-    assert_int_equal(sync_phase(node->sync), SYNC_PROVING);
+    assert_int_equal(node->phase, SYNC_PROVING);
     struct sync_stats stats;
     sync_stats(node->sync, &stats);
     assert_true(stats.proven_height >= 512);
@@ -141,7 +141,7 @@ static void nothing_is_fetched_before_it_is_proven(void **state)
     assert_int_equal(node->toy.shares_judged, 0);
     assert_int_equal(node->faults_of[1], 0);
     // The part that is proven shows that the node is behind.
-    assert_int_equal(sync_phase(node->sync), SYNC_COMPARING);
+    assert_int_equal(node->phase, SYNC_COMPARING);
     world_free(world);
 }
 
@@ -286,7 +286,7 @@ static void the_last_peer_takes_everything_with_it(void **state)
     connect_all(world);
     assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
     world_disconnect(world, 0, 1);
-    assert_int_equal(sync_phase(node->sync), SYNC_ALONE);
+    assert_int_equal(node->phase, SYNC_ALONE);
     assert_false(sync_is_far_behind(node->sync));
     assert_int_equal(node->toy.proofs, 0);
     assert_int_equal(sync_next_deadline(node->sync).ms, MONO_NEVER.ms);
@@ -320,7 +320,7 @@ static void synced_node_follows_a_growing_chain_without_a_break(void **state)
     world_tell(world, 2);
     world_run(world, 20000);
     assert_true(node->was_fetching);
-    assert_int_equal(sync_phase(node->sync), SYNC_DONE);
+    assert_int_equal(node->phase, SYNC_DONE);
     assert_true(world_same_tip(world, 0, 1));
     world_free(world);
 }
@@ -486,7 +486,7 @@ static void the_same_events_give_the_same_requests(void **state)
         worlds[i]->nodes[2].answers_left = 4;
         connect_all(worlds[i]);
         world_run(worlds[i], 60000);
-        assert_int_equal(sync_phase(worlds[i]->nodes[0].sync), SYNC_DONE);
+        assert_int_equal(worlds[i]->nodes[0].phase, SYNC_DONE);
     }
     const struct world_node *a = &worlds[0]->nodes[0];
     const struct world_node *b = &worlds[1]->nodes[0];

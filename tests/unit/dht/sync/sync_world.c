@@ -277,7 +277,7 @@ void world_run(struct world *world, int64_t ms)
 bool world_run_until(struct world *world, size_t number, enum sync_phase phase, int64_t ms)
 {
     int64_t until = world->ms + ms;
-    while (sync_phase(world->nodes[number].sync) != phase) {
+    while (world->nodes[number].phase != phase) {
         if (!step(world, until))
             return false;
     }

@@ -1,27 +1,28 @@
-// Adds batches to the share-chain, one after another by height, and each link after its grains. So
-// nearly all referenced objects are present. The exceptions, such as a grain that only a side link
-// credits, are requested as missing objects. The batch is kept until its links are valid, so that
-// nothing has to be fetched twice.
+// Adds the first batch to the share-chain, SHARES_STEP shares in a tick, each link after its
+// grains. In this order nearly all referenced objects are present. The exceptions, such as a grain
+// that only a side link credits, are requested by sync_lack.c. The batch is kept until its links
+// are valid, so that nothing has to be fetched twice.
+//
+// Nothing is added or judged while the share-chain waits for hashes or for the disk, and that time
+// is charged to no peer. Otherwise the batch starts again (sync_fetch.c) if:
+//
+// - a share is invalid. Its sender is penalised only if it must have checked the share.
+// - a link does not accept its body. Either may be false, so the body's sender is penalised only
+//   after the link has become valid with another body.
+// - a link lacks an object that the peers do not have, or stays invalid for PENDING_MS. Each
+//   further attempt has PENDING_MS more. No peer is penalised.
 #include <string.h>
-#include "dht/sync/sync_state.h"
+#include "dht/sync/sync_batch.h"
 
 #define SHARES_STEP    256   // added at once, before the event loop continues
-#define HASHED_BATCHES 4     // the first ones are hashed ahead
+#define HASHED_BATCHES 4     // this many batches are hashed on other threads before their turn
 #define PENDING_MS     30000 // for a link that is held or lacks something
 
-bool sync_feed_is_busy(const struct sync *sync)
+bool sync_add_is_busy(const struct sync *sync)
 {
     const struct fetching *fetching = &sync->fetching;
-    return fetching->count > 0 && fetching->batches[0]->stage == BATCH_IS_HERE &&
-           !fetching->batches[0]->is_fed;
-}
-
-// A node that has started from a base serves old shares whose coinbases it could not check.
-bool sync_feed_was_checked(struct sync *sync, uint32_t number, uint32_t height)
-{
-    const struct sync_peer *peer = sync_find_peer(sync, number);
-    return peer != NULL && (peer->claim.oldest == 1 ||
-                            (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
+    return fetching->count > 0 && sync_batch_is_received(fetching->batches[0]) &&
+           fetching->batches[0]->stage != BATCH_ADDED;
 }
 
 static enum verdict add_share(struct sync *sync, const struct batch *batch,
@@ -49,8 +50,8 @@ static void add_body(struct sync *sync, const struct batch *batch, const struct 
 // Adds a grain, or a link with its body. The two may come from different peers: if they do not
 // match, the share is added alone, and check_batch learns whether the body was false. Returns
 // false if the batch was dropped or starts again.
-static bool feed(struct sync *sync, struct batch *batch, const struct item *share,
-                 const struct item *body, struct now now)
+static bool add_item(struct sync *sync, struct batch *batch, const struct item *share,
+                     const struct item *body, struct now now)
 {
     enum verdict verdict = add_share(sync, batch, share, body, now);
     if (verdict == VERDICT_INVALID && body != NULL)
@@ -58,13 +59,13 @@ static bool feed(struct sync *sync, struct batch *batch, const struct item *shar
     if (verdict == VERDICT_VALID || verdict == VERDICT_UNKNOWN)
         return true;
     if (verdict == VERDICT_INVALID &&
-        sync_feed_was_checked(sync, share->peer, batch->heights[batch->link]))
+        sync_peer_has_checked(sync, share->peer, batch->heights[batch->link]))
         sync_blame(sync, share->peer, PEER_FAULT_BAD_ANSWER, now);
     sync_fetch_batch_failed(sync, batch, share->peer, now);
     return false;
 }
 
-static bool feed_next(struct sync *sync, struct batch *batch, struct now now)
+static bool add_next(struct sync *sync, struct batch *batch, struct now now)
 {
     const struct item *body = &batch->bodies[batch->link];
     const uint8_t *ids;
@@ -73,7 +74,7 @@ static bool feed_next(struct sync *sync, struct batch *batch, struct now now)
     if (is_grain)
         memcpy(id.bytes, ids + batch->grain * sizeof id, sizeof id);
     const struct item *share = sync_batch_find_share(batch, &id);
-    if (share != NULL && !feed(sync, batch, share, is_grain ? NULL : body, now))
+    if (share != NULL && !add_item(sync, batch, share, is_grain ? NULL : body, now))
         return false;
     batch->grain = is_grain ? batch->grain + 1 : 0;
     batch->link += !is_grain;
@@ -99,7 +100,9 @@ static bool lacks_body(struct sync *sync, const struct batch *batch, size_t link
     return sync_lack_has(sync, MISSING_BODY, id);
 }
 
-// The sender of a share that waits in vain may have altered what it refers to.
+// The link does not become valid. The likely cause is the sender of the share that waits, which may
+// have altered what that refers to. If that peer has failed already, the sender of the link is
+// next.
 static void give_up_link(struct sync *sync, struct batch *batch, size_t link,
                          const struct lack *lack, struct now now)
 {
@@ -115,16 +118,17 @@ static void judge_suspects(struct sync *sync, struct batch *batch, struct now no
 {
     for (size_t i = 0; i < batch->suspects_count; i++) {
         struct sync_peer *peer = sync_find_peer(sync, batch->suspects[i].peer);
-        if (peer == NULL || !sync_suspect_is_guilty(&batch->suspects[i], sync->fetching.chain))
+        if (peer == NULL || !sync_suspect_is_false(&batch->suspects[i], sync->fetching.chain))
             continue;
-        sync_choice_shun(peer, SHUNNED_FAILED_MS, now);
+        sync_choice_avoid(peer, AVOID_FAILED_MS, now);
         sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
     }
     batch->suspects_count = 0;
 }
 
-// Objects that arrive do not prolong the wait: a peer can invent each one with a further one to
-// wait for. It may also be just slow, so it is no witness, and the next attempt has more time.
+// Only a link that becomes valid restarts the time. Objects that arrive do not, because a peer can
+// invent each one so that it lacks a further one. If no peer has denied having the object, its
+// source may be only slow, so that does not count as a failure of its data.
 static void check_time(struct sync *sync, struct batch *batch, size_t link, struct now now)
 {
     const struct lack *lack = sync_lack_worst(sync);
@@ -151,8 +155,8 @@ static void check_batch(struct sync *sync, struct batch *batch, struct now now)
         check_time(sync, batch, link, now);
         return;
     }
-    // A link with a time ahead of the clock is held, without its body if that is large. If the body
-    // is still missing after it was added again, it or the share is false.
+    // The share-chain holds a link whose time is ahead of the clock, but drops its body if that is
+    // large. So the body is added once more. If it is still missing then, it or the share is false.
     const struct item *body = &batch->bodies[link];
     add_body(sync, batch, body);
     sync->fetching.wants_check = true;
@@ -164,9 +168,9 @@ static void check_batch(struct sync *sync, struct batch *batch, struct now now)
 
 static void hash_ahead(struct sync *sync, struct batch *batch)
 {
-    if (batch->stage != BATCH_IS_HERE || batch->is_hashing)
+    if (batch->stage != BATCH_RECEIVED)
         return;
-    batch->is_hashing = true;
+    batch->stage = BATCH_ADDING;
     for (size_t i = 0; i < batch->items_count; i++) {
         const struct item *item = &batch->items[i];
         const struct bytes_view share = {batch->bytes.data + item->offset, item->size};
@@ -174,7 +178,7 @@ static void hash_ahead(struct sync *sync, struct batch *batch)
     }
 }
 
-void sync_feed_step(struct sync *sync, struct now now)
+void sync_add_step(struct sync *sync, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
     fetching->wants_check = false;
@@ -186,23 +190,24 @@ void sync_feed_step(struct sync *sync, struct now now)
     for (size_t i = 0; i < fetching->count && i < HASHED_BATCHES; i++)
         hash_ahead(sync, fetching->batches[i]);
     struct batch *batch = fetching->batches[0];
-    fetching->is_waiting = batch->stage == BATCH_IS_HERE && !sync_is_ready(sync, batch->hashes);
+    fetching->is_waiting = sync_batch_is_received(batch) && !sync_is_ready(sync, batch->hashes);
     // This node's own delays do not count against the peers.
-    if (batch->stage == BATCH_IS_HERE && (fetching->is_waiting || !batch->is_fed)) {
-        sync->supply.since.ms += fetching->is_waiting ? READY_MS : 0;
+    if (fetching->is_waiting || batch->stage == BATCH_ADDING) {
+        sync->supply.since.ms += fetching->is_waiting ? READY_POLL_MS : 0;
         batch->pending_since = now.mono;
     }
-    if (batch->stage != BATCH_IS_HERE || fetching->is_waiting)
+    if (!sync_batch_is_received(batch) || fetching->is_waiting)
         return;
     for (size_t i = 0; batch->link == 0 && batch->grain == 0 && i < batch->side_bodies_count; i++)
         add_body(sync, batch, &batch->side_bodies[i]);
     for (size_t i = 0; i < SHARES_STEP && batch->link < batch->links_now; i++) {
-        if (!feed_next(sync, batch, now))
+        if (!add_next(sync, batch, now))
             return;
     }
-    batch->is_fed = batch->link == batch->links_now;
-    // A share that waits for the disk is not missing.
+    if (batch->link == batch->links_now)
+        batch->stage = BATCH_ADDED;
+    // The shares just added may wait for the disk, and must not be taken for missing meanwhile.
     fetching->is_waiting = !sync_is_ready(sync, batch->hashes);
-    if (batch->is_fed && !fetching->is_waiting)
+    if (batch->stage == BATCH_ADDED && !fetching->is_waiting)
         check_batch(sync, batch, now);
 }
