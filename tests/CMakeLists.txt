@@ -15,9 +15,10 @@ if(CMOCKA_FOUND)
 else()
   message(STATUS "cmocka not found: no unit tests (node/packaging/install-packages test)")
 endif()
-# The program is build/tests/vectors, so its folder in the build is called otherwise.
+# These programs have the names of their folders, so the folders in the build are called otherwise.
 add_subdirectory(vectors vectors-build)
 add_subdirectory(sim sim-build)
+add_subdirectory(chain_data chain_data-build)
 add_subdirectory(e2e)
 add_subdirectory(bench)
 add_subdirectory(wire)

@@ -162,6 +162,7 @@ STEPS = [
     Step("tools-build", "default", ["build"], count_one, build_more("dev", "tests/all")),
     Step("second", "default", [], count_totals, [[SECOND, "tests/vectors/cases"]], True),
     Step("wire", "default", ["tools-build"], count_totals, [["tests/wire/run"]], True),
+    Step("chain-data", "default", ["tools-build"], count_totals, [["tests/chain_data/run"]], True),
     Step(
         "sim",
         "default",

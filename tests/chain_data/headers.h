@@ -1,0 +1,18 @@
+// Gives real headers, or headers with real times, to the node's header chain. Each function checks
+// one kind of file and prints its result.
+#ifndef SHOAL_TESTS_CHAIN_DATA_HEADERS_H
+#define SHOAL_TESTS_CHAIN_DATA_HEADERS_H
+
+#include "tests/chain_data/data_file.h"
+
+// Consecutive headers of 80 bytes must be valid, with their proof of work.
+bool headers_check_run(const struct data_file *file);
+// Lines of chain, height and header must confirm the anchors of the built-in pools, and the
+// retargets between them.
+bool headers_check_anchors(const struct data_file *file);
+// Lines of a period's last height, its time and the next bits must follow from each other.
+bool headers_check_retargets(const struct data_file *file);
+// The times of all blocks from the first one on must give the published work of the chain.
+bool headers_check_times(const struct data_file *file);
+
+#endif

@@ -1,0 +1,132 @@
+// chain_data FOLDER: checks the node's code against the real headers and blocks in a folder
+// (docs/testing.md). The form of a file's name selects its check. Exit status 1 if a check failed,
+// or if the folder has no known file.
+#include <dirent.h>
+#include <errno.h>
+#include <limits.h>
+#include <regex.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include "node/base/log.h"
+#include "tests/chain_data/blocks.h"
+#include "tests/chain_data/headers.h"
+
+#define FILE_SIZE_MAX (512u << 20)
+
+// The groups of a pattern, as far as it has them.
+enum { GROUP_CHAIN = 1, GROUP_FIRST, GROUP_LAST, GROUPS_COUNT };
+
+struct form {
+    const char *pattern;
+    bool (*check)(const struct data_file *file);
+};
+
+#define CHAIN  "([a-z0-9-]+)"
+#define HEIGHT "([0-9]{1,9})"
+
+static const struct form forms[] = {
+    {"^anchor-headers\\.txt$", headers_check_anchors},
+    {"^" CHAIN "-headers-" HEIGHT "-" HEIGHT "\\.bin$", headers_check_run},
+    {"^" CHAIN "-retargets\\.txt$", headers_check_retargets},
+    {"^" CHAIN "-times-(0)-" HEIGHT "\\.txt\\.gz$", headers_check_times},
+    // The blocks of a testnet have the format and the subsidy of its main chain.
+    {"^" CHAIN "-testnet-" HEIGHT "\\.block$", blocks_check},
+    {"^" CHAIN "-" HEIGHT "\\.block$", blocks_check},
+};
+
+struct totals {
+    size_t passed, failed;
+};
+
+// The header chain needs random numbers only as keys of its hash maps.
+static void constant_bytes(void *context, void *out, size_t size)
+{
+    (void)context;
+    memset(out, 0x5a, size);
+}
+
+static const struct chain_params *chain_in(const char *name, regmatch_t group)
+{
+    char text[NAME_MAX + 1];
+    snprintf(text, sizeof text, "%.*s", (int)(group.rm_eo - group.rm_so), name + group.rm_so);
+    const struct aux_chain *aux = aux_chain_by_name(text);
+    return aux != NULL ? &aux->params : chain_params_by_name(text);
+}
+
+static uint32_t height_in(const char *name, regmatch_t group)
+{
+    return group.rm_so < 0 ? 0 : (uint32_t)strtoul(name + group.rm_so, NULL, 10);
+}
+
+// Sets the chain and the heights of the file. False if its name has another form or an unknown
+// chain.
+static bool read_name(struct data_file *file, const struct form *form)
+{
+    regex_t pattern;
+    regmatch_t groups[GROUPS_COUNT];
+    int error = regcomp(&pattern, form->pattern, REG_EXTENDED);
+    assert(error == 0);
+    bool is_match = regexec(&pattern, file->name, GROUPS_COUNT, groups, 0) == 0;
+    regfree(&pattern);
+    if (!is_match || groups[GROUP_CHAIN].rm_so < 0)
+        return is_match;
+    file->chain = chain_in(file->name, groups[GROUP_CHAIN]);
+    file->first = height_in(file->name, groups[GROUP_FIRST]);
+    file->last = height_in(file->name, groups[GROUP_LAST]);
+    return file->chain != NULL;
+}
+
+static void check_file(struct data_file *file, const char *folder, struct totals *totals)
+{
+    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+        if (!read_name(file, &forms[i]))
+            continue;
+        char path[PATH_MAX];
+        snprintf(path, sizeof path, "%s/%s", folder, file->name);
+        buffer_init(&file->content, FILE_SIZE_MAX);
+        bool is_good = data_file_read(file, path) && forms[i].check(file);
+        buffer_clear(&file->content);
+        totals->passed += is_good;
+        totals->failed += !is_good;
+        return;
+    }
+    printf("skipped: %s, whose name has no known form or chain\n", file->name);
+}
+
+static int is_data(const struct dirent *entry)
+{
+    return entry->d_name[0] != '.' && strcmp(entry->d_name, "README.md") != 0;
+}
+
+static struct totals check_folder(const struct env *env, const char *folder)
+{
+    struct totals totals = {0};
+    struct dirent **entries;
+    int count = scandir(folder, &entries, is_data, alphasort);
+    if (count < 0) {
+        printf("FAILED %s: %s\n", folder, strerror(errno));
+        return (struct totals){.failed = 1};
+    }
+    for (int i = 0; i < count; i++) {
+        check_file(&(struct data_file){.env = env, .name = entries[i]->d_name}, folder, &totals);
+        free(entries[i]);
+    }
+    free(entries);
+    if (totals.passed + totals.failed > 0)
+        return totals;
+    printf("FAILED %s: the folder has no known file; docs/testing.md lists the names\n", folder);
+    return (struct totals){.failed = 1};
+}
+
+int main(int argc, char **argv)
+{
+    if (argc != 2) {
+        fputs("usage: chain_data FOLDER\ndocs/testing.md describes the files in it.\n", stderr);
+        return 2;
+    }
+    const struct env env = {.random = constant_bytes, .log = log_new_silent()};
+    struct totals totals = check_folder(&env, argv[1]);
+    log_free(env.log);
+    printf("%zu passed, %zu failed\n", totals.passed, totals.failed);
+    return totals.failed == 0 ? 0 : 1;
+}
