@@ -140,6 +140,13 @@ static enum template_result build_trees(struct template_parse *parse)
 
     // Some daemons send a commitment before the rule is active, when a block with one is invalid.
     made->has_witness = (parse->has_segwit && parse->has_commitment) || has_witness_tx(made);
+    // The coinbase of a chain without segwit has no commitment, so its block is valid only without
+    // any witness, whatever rules the daemon has.
+    if (parse->params->bech32_prefix == NULL) {
+        made->has_witness = false;
+        parse->field = "transactions";
+        return has_witness_tx(made) ? TEMPLATE_RULES_UNKNOWN : TEMPLATE_OK;
+    }
     // For the same transactions the daemon must compute the same commitment; otherwise the block
     // would be invalid.
     parse->field = "default_witness_commitment";

@@ -73,7 +73,8 @@ struct coinbase_needs {
 //
 // Merkle branch and witness commitment are computed for the kept transactions. If none was dropped,
 // default_witness_commitment must be equal. has_witness is set if the segwit rule is active and the
-// daemon sent a commitment, or if any transaction has a witness.
+// daemon sent a commitment, or if any transaction has a witness. On a chain without segwit it is
+// never set, and a transaction with a witness gives TEMPLATE_RULES_UNKNOWN.
 //
 // On failure *field (static text) is the name of the wrong field.
 enum template_result block_template_parse(const struct chain_params *params,

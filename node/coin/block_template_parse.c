@@ -74,6 +74,8 @@ void block_template_unknown_rule(struct json_value result, char name[TEMPLATE_RU
         if (is_unknown(&rule))
             snprintf(name, TEMPLATE_RULE_SIZE, "%.*s", (int)rule.size, rule.name);
     }
+    if (name[0] == '\0') // the template has a witness, and its chain has no segwit
+        snprintf(name, TEMPLATE_RULE_SIZE, "segwit");
 }
 
 static enum template_result read_rules(struct template_parse *parse)

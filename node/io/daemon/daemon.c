@@ -380,8 +380,8 @@ void daemon_call_cancel(struct daemon_call *call)
 void daemon_write_rules(const struct daemon_client *client, struct json_writer *writer)
 {
     json_begin_array(writer, "rules");
-    if (client->params->bech32_prefix != NULL)
-        json_write_text(writer, NULL, "segwit");
+    // Dogecoin has no segwit, but Dogecoin Core 1.21 gives no template without this rule.
+    json_write_text(writer, NULL, "segwit");
     if (client->params->has_mweb)
         json_write_text(writer, NULL, "mweb");
     // Without it, a daemon does not signal for BIP 54, and gives no template once that is active.

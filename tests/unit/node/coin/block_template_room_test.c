@@ -295,6 +295,28 @@ static void block_without_witnesses_has_the_coinbase_as_it_is(void **state)
     block_template_release(made);
 }
 
+// The node declares the rule segwit to every daemon, but a Dogecoin coinbase has no commitment.
+static void chain_without_segwit_gets_no_witness_in_its_blocks(void **state)
+{
+    (void)state;
+    char rule[TEMPLATE_RULE_SIZE];
+    struct source source = usual();
+    source.chain = "dogecoin";
+    source.coinbasevalue = "2000000000000";
+    assert_refused(&source, TEMPLATE_RULES_UNKNOWN, "transactions");
+    static const char rules[] = "{\"rules\":[\"csv\",\"!segwit\"]}";
+    struct json *json = json_parse(rules, strlen(rules), 16);
+    block_template_unknown_rule(json_root(json), rule);
+    json_free(json);
+    assert_string_equal(rule, "segwit");
+
+    source.transactions = LIST_1(FIRST("'depends':[],'fee':1000,'sigops':8"));
+    source.default_witness_commitment = "'" HEAD COMMITMENT_ONE "'";
+    struct block_template *made = parse_good(&source);
+    assert_false(made->has_witness);
+    block_template_release(made);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -309,6 +331,7 @@ int main(void)
         cmocka_unit_test(chains_without_extension_blocks_ignore_one),
         cmocka_unit_test(block_is_written_as_submitblock_wants_it),
         cmocka_unit_test(block_without_witnesses_has_the_coinbase_as_it_is),
+        cmocka_unit_test(chain_without_segwit_gets_no_witness_in_its_blocks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

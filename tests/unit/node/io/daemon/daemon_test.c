@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/coin/chain_params.h"
+#include "node/io/daemon/daemon.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 static bool is_refused(struct world *world)
@@ -349,6 +350,21 @@ static void backend_may_be_freed_at_any_moment(void **state)
     }
 }
 
+static void dogecoind_is_sent_the_rule_segwit(void **state)
+{
+    (void)state;
+    char text[64] = "";
+    struct buffer out;
+    struct json_writer writer;
+    const struct daemon_client client = {.params = &aux_chain_by_name("dogecoin")->params};
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    json_writer_init(&writer, &out);
+    json_begin_object(&writer, NULL);
+    daemon_write_rules(&client, &writer);
+    json_end_object(&writer);
+    assert_string_equal(text, "{\"rules\":[\"segwit\"]}");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -366,6 +382,7 @@ int main(void)
         cmocka_unit_test(url_without_a_port_goes_to_the_usual_one),
         cmocka_unit_test(wrong_configs_are_refused_with_what_would_be_right),
         cmocka_unit_test(backend_may_be_freed_at_any_moment),
+        cmocka_unit_test(dogecoind_is_sent_the_rule_segwit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
