@@ -200,7 +200,8 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     if (worker == NULL)
         worker = group_add_worker(book, group, session->worker, now);
     struct session_owner *owner = memory_new(1, sizeof(*owner));
-    *owner = (struct session_owner){group, worker};
+    *owner = (struct session_owner){.group = group, .worker = worker};
+    team_from_text(session->team, strlen(session->team), &owner->team);
     map_set_number(book->sessions, session->session, owner);
     if (group->connections++ == 0)
         TAILQ_REMOVE(&book->idle_groups, group, entry);
@@ -214,7 +215,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     if (worker->connections == 0)
         worker_begin(worker, now);
     snprintf(worker->facts.device, sizeof(worker->facts.device), "%s", session->kind);
-    team_from_text(session->team, strlen(session->team), &worker->facts.team);
+    worker->facts.team = owner->team;
     worker->facts.solo_percent = (uint8_t)session->solo_percent;
     set_ignored_options(worker, session->ignored_options);
     worker_arrive(book, worker, session->address, now);
@@ -310,6 +311,7 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
     if (worker == NULL)
         return NULL;
     worker->proxy = checked->session;
+    worker->facts.team = owner->team;
     worker->facts.solo_percent = own == NULL ? 0 : own->facts.solo_percent;
     worker_touch(book, worker, now);
     if (worker->facts.device[0] == '\0' && own != NULL)

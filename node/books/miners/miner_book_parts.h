@@ -121,6 +121,7 @@ struct miner_book {
 struct session_owner {
     struct payout_group *group;
     struct worker *worker; // NULL: over the limit of workers
+    struct team team;      // of all shares of the session, also those of further workers
 };
 
 // miner_book.c

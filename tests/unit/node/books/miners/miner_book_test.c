@@ -521,6 +521,25 @@ static void new_book_counts_by_an_unconfirmed_clock(void **state)
     assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
 }
 
+// The shares of a connection carry the team of its first user name, whichever worker sends them.
+static void worker_behind_a_proxy_has_the_team_of_its_connection(void **state)
+{
+    struct fixture *fixture = *state;
+    struct worker_view worker;
+    struct script payout = maker_script(1);
+    const char *const teams[] = {"reef", ""};
+    for (uint64_t session = 1; session <= 2; session++) {
+        const char *team = teams[session - 1];
+        const struct stratum_session_view proxy = {
+            .session = session, .worker = "proxy", .kind = "", .team = team, .payout = &payout};
+        miner_book_connected(fixture->book, &proxy, fixture->now);
+        fixture->workers[session] = "a";
+        judge(fixture, session, STRATUM_ACCEPTED, 1);
+        assert_true(find_worker(fixture, 1, "a", &worker));
+        assert_string_equal(worker.facts->team.name, team);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -547,6 +566,7 @@ int main(void)
         BOOK_TEST(clock_that_is_set_back_breaks_nothing),
         BOOK_TEST(new_book_counts_by_an_unconfirmed_clock),
         BOOK_TEST(history_goes_on_after_a_clock_that_was_far_ahead),
+        BOOK_TEST(worker_behind_a_proxy_has_the_team_of_its_connection),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
