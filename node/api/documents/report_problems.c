@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/api/documents/report_parts.h"
 #include "node/api/notify/notify.h"
+#include "node/coin/chain_names.h"
 #include "node/mining/swarm/swarm.h"
 
 // Where the problems go.
@@ -52,7 +53,7 @@ static void find_aux_daemons(const struct report_sources *sources, const struct 
     if (!view.is_failing && !is_late)
         return;
     snprintf(text, sizeof(text), "no %s daemon is ready",
-             aux_chain_possible(sources->pool->chain)->params.title);
+             chain_title(&sources->pool->aux_chain->params));
     const char *cause = daemons_advice(&view);
     snprintf(advice, sizeof(advice), "%s%s %s", cause, cause[strlen(cause) - 1] == '.' ? "" : ".",
              aux_effect(sources));
