@@ -65,5 +65,9 @@ size_t shoal_logged(const struct shoal *shoal, const char *text);
 // Advances until the answer is there, which lasts as long as the world.
 __attribute__((format(printf, 2, 3))) struct json_value shoal_ask(struct shoal *shoal,
                                                                   const char *format, ...);
+// Sends a command to the control socket like a client that then waits. The connection stays open
+// until shoal_hang_up.
+struct net_loop *shoal_ask_and_stay(struct shoal *shoal, const char *command);
+void shoal_hang_up(struct net_loop *client);
 
 #endif

@@ -72,3 +72,36 @@ struct json_value shoal_ask(struct shoal *shoal, const char *format, ...)
     buffer_clear(&question.answer);
     return answer;
 }
+
+static void send_line(void *line, struct net_connection *connection)
+{
+    net_connection_write(connection, line, strlen(line));
+}
+
+static void ignore_answer(void *line, struct net_connection *connection, const uint8_t *data,
+                          size_t size)
+{
+    (void)line, (void)connection, (void)data, (void)size;
+}
+
+static void ignore_close(void *line, struct net_connection *connection, const char *reason)
+{
+    (void)line, (void)connection, (void)reason;
+}
+
+struct net_loop *shoal_ask_and_stay(struct shoal *shoal, const char *command)
+{
+    static const struct net_connection_events events = {
+        .connected = send_line, .received = ignore_answer, .closed = ignore_close};
+    struct world *world = shoal_world(shoal);
+    struct net_loop *loop = host_loop(shoal_host(shoal));
+    const char *path = world_text(world, "unix:%s/control.sock", shoal_data(shoal));
+    char *line = strchr(world_text(world, "{\"command\":\"%s\"}\n", command), '{');
+    net_connect(loop, &(struct net_connect_options){.host = path}, &events, line);
+    return loop;
+}
+
+void shoal_hang_up(struct net_loop *client)
+{
+    net_loop_free(client);
+}

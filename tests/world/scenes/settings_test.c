@@ -148,6 +148,29 @@ WORLD_TEST(stored_password_stays_with_its_url)
     assert_refused(post(&owner, "daemon", "{'url':'%s'}", other_url), 400, "rejected the user");
 }
 
+// The node sends daemon-user and daemon-password to every daemon. The other daemon would accept
+// them, so a saved URL would prove that it has received them.
+WORLD_TEST(password_of_the_file_goes_to_no_url_of_a_browser)
+{
+    struct owner owner = begin(scene_prepare_merged(world));
+    static const char *const cards[][2] = {{"daemon", "devchain-scrypt"},
+                                           {"aux-daemon", "devchain-aux"}};
+    static const char *const logins[][3] = {{"password", "secret", ":secret"},
+                                            {"user", "ada", "ada:"}};
+    for (size_t i = 0; i < 2; i++) {
+        const char *card = cards[i][0];
+        struct coin_daemon *other = coin_daemon_new(world, cards[i][1], cards[i][1]);
+        for (size_t k = 0; k < 2; k++) {
+            const char *key = world_text(world, "%s-%s", card, logins[k][0]);
+            coin_daemon_require(other, logins[k][2]);
+            shoal_configure(owner.scene.node, "%s = %s", key, logins[k][1]);
+            assert_refused(post(&owner, card, "{'url':'%s'}", coin_daemon_url(other)), 409,
+                           world_text(world, "sets %s.", key));
+            shoal_configure(owner.scene.node, "%s =", key);
+        }
+    }
+}
+
 static const char *write_cookie(struct world *world, const char *login)
 {
     const char *folder = world_text(world, "%s/.devchain", world_folder(world));
@@ -327,6 +350,28 @@ WORLD_TEST(earlier_pool_keeps_its_payments_and_takes_the_node_back)
     assert_string_equal(value_of(&owner, "secret"), "");
     assert_string_equal(text_at(shoal_ask(node, "blocks"), "blocks.0.id"), block);
     assert_contains(client_get(owner.admin, payments).text, block);
+}
+
+// The restart would cut off the backup, and would race with the new process of the upgrade.
+WORLD_TEST(pool_is_not_changed_during_a_backup_or_an_upgrade)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    const char *first = pool_name(&owner);
+    const char *invitation = invitation_of(add_other_pool(world, owner.scene.daemon, "other", ""));
+    const char *body = world_text(world, "{'pool':'%s'}", invitation);
+    struct net_loop *backup = shoal_ask_and_stay(node, "backup/begin");
+    assert_refused(post(&owner, "pool", "%s", body), 409, "a backup is in progress");
+    assert_saved(post(&owner, "prices", "{'coin_price':'7'}")); // needs no restart
+    shoal_hang_up(backup);
+
+    world_advance(world, SECOND);
+    shoal_ask(node, "upgrade");
+    assert_refused(client_post(owner.admin, "settings/pool", body), 409, "An upgrade or a backup");
+    world_advance(world, MINUTE);
+    assert_string_equal(pool_name(&owner), first);
+    await_restart(&owner, post(&owner, "pool", "%s", body));
+    assert_string_equal(pool_name(&owner), "other");
 }
 
 static const char *file_of(struct shoal *node)
