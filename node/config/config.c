@@ -9,11 +9,13 @@
 #include "node/config/config_check.h"
 #include "node/config/config_reader.h"
 #include "node/config/config_setup.h"
+#include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
 #include "node/base/text/text.h"
 
 #define VARIABLE_PREFIX "SHOAL_"
 #define HELP_SIZE_MAX   4096 // of one key
+#define HINT_SIZE       256  // for an unknown key
 
 static void make_printable(char *text)
 {
@@ -63,6 +65,9 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
                            where, wrong);
         return true;
     }
+    // In bitcoin.conf, "daemon" is a switch.
+    if (row->kind == CONFIG_URLS && (strcmp(value, "0") == 0 || strcmp(value, "1") == 0))
+        snprintf(wrong, sizeof(wrong), "is a setting of the coin daemon, not of shoal");
     plain_text_note(text_span_of(value), note);
     if (!config_row_is_secret_value(row, text_span_of(value)))
         snprintf(shown, sizeof(shown), "\"%.120s\"", value);
@@ -93,23 +98,26 @@ bool config_reader_set(struct config_reader *reader, const struct config_row *ro
     return is_set;
 }
 
-static void describe_nearest(const char *name, char out[128])
+static void describe_nearest(const char *name, char out[HINT_SIZE])
 {
     char plain[64];
     plain_text_name(name, plain);
     const struct config_row *nearest = config_row_nearest(plain);
-    if (nearest == NULL)
-        snprintf(out, 128, "\"shoal help config\" lists all keys");
+    const char *advice = daemon_setting_advice(name);
+    if (advice != NULL)
+        snprintf(out, HINT_SIZE, "it is %s", advice);
+    else if (nearest == NULL)
+        snprintf(out, HINT_SIZE, "\"shoal help config\" lists all keys");
     else if (nearest->section[0] == '\0')
-        snprintf(out, 128, "did you mean \"%s\"?", nearest->name);
+        snprintf(out, HINT_SIZE, "did you mean \"%s\"?", nearest->name);
     else
-        snprintf(out, 128, "did you mean \"%s\" (in a file: \"%s\" in [%s])?", nearest->name,
+        snprintf(out, HINT_SIZE, "did you mean \"%s\" (in a file: \"%s\" in [%s])?", nearest->name,
                  nearest->name + strlen(nearest->section) + 1, nearest->section);
 }
 
 bool config_reader_unknown(struct config_reader *reader, const char *name, const char *where)
 {
-    char nearest[128], note[PLAIN_TEXT_NOTE_SIZE];
+    char nearest[HINT_SIZE], note[PLAIN_TEXT_NOTE_SIZE];
     describe_nearest(name, nearest);
     plain_text_note(text_span_of(name), note);
     return config_reader_fail(reader, "%.64s: unknown key (%s)%s; %s", name, where, note, nearest);
@@ -166,7 +174,7 @@ static bool read_environment(struct config_reader *reader)
         const char *equals = strchr(*entry, '=');
         if (equals == NULL || strncmp(*entry, VARIABLE_PREFIX, sizeof(VARIABLE_PREFIX) - 1) != 0)
             continue;
-        char name[64], nearest[128];
+        char name[64], nearest[HINT_SIZE];
         const char *key = *entry + sizeof(VARIABLE_PREFIX) - 1;
         snprintf(name, sizeof(name), "%.*s", (int)(equals - key), key);
         if (config_row_find(name) != NULL)
@@ -192,6 +200,9 @@ static bool next_flag(struct config_reader *reader, int argc, const char *const 
     const char *text = argv[*i];
     if (strncmp(text, "--", 2) != 0 || text[2] == '\0') {
         char note[PLAIN_TEXT_NOTE_SIZE];
+        const char *advice = daemon_setting_advice(text);
+        if (advice != NULL)
+            return config_reader_fail(reader, "%.*s is %s", (int)strcspn(text, "="), text, advice);
         plain_text_note(text_span_of(text), note);
         return config_reader_fail(reader, "\"%.80s\" is not a flag%s; write --key value", text,
                                   note);

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include "node/base/text/text.h"
 #include "node/config/config_reader.h"
+#include "node/config/daemon_setting.h"
 #include "node/config/text_file.h"
 
 #define NAME_SIZE 128
@@ -89,6 +90,13 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
                                   "%s: unknown key (%s); [%s] is not a section: remove that line, "
                                   "or move \"%s\" above it",
                                   name, where, section, key);
+    if (daemon_setting_advice(key) != NULL)
+        return config_reader_unknown(source->reader, key, where);
+    if (daemon_setting_is_network(section))
+        return config_reader_fail(source->reader,
+                                  "%s: unknown key (%s); [%s] is a section of the coin daemon's "
+                                  "configuration, not of shoal's: remove it with its lines",
+                                  key, where, section);
     list_elsewhere(key, meant);
     for (size_t i = 0; section[0] != '\0' && (row = config_row(i)) != NULL; i++) {
         if (is_meant(source, key, row))

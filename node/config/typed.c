@@ -5,6 +5,7 @@
 #include <strings.h>
 #include "node/base/plain_text.h"
 #include "node/config/config_check.h"
+#include "node/config/daemon_setting.h"
 
 static bool fail(char problem[CONFIG_MESSAGE_SIZE], const char *text)
 {
@@ -36,6 +37,11 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     struct buffer whole;
     if (url[0] == '\0')
         return true;
+    // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is none.
+    if (url[strcspn(url, "=:/")] == '=' && daemon_setting_advice(url) != NULL)
+        return fail(problem,
+                    "This is a line of the daemon's own configuration. Write the URL as "
+                    "http://192.168.1.20:8332, with the values of rpcconnect and rpcport.");
     if (has_separator(url))
         return fail(problem, "The URL has a line break, a space, a comma or a quote. Write it as "
                              "http://192.168.1.20:8332, and the password in its own field.");

@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_table.h"
+#include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
 #include "node/cli/setup/notice.h"
 #include "node/cli/setup/setup.h"
@@ -181,6 +182,16 @@ static bool nearest_pool_key(const char *name, size_t *least, struct command_poo
     return is_found;
 }
 
+// Explains a flag of bitcoind, such as -rpcuser=NAME, without its value. False for any other text.
+static bool explain_daemon_flag(const struct command_line *line, const char *text)
+{
+    const char *advice = daemon_setting_advice(text);
+    if (advice == NULL || line->command->keys == COMMAND_KEYS_NONE)
+        return false;
+    command_fail(EXIT_MISUSED, "%.*s is %s", (int)strcspn(text, "="), text, advice);
+    return true;
+}
+
 static bool refuse_flag(const struct command_line *line, const char *name)
 {
     struct command_pool_key pool_key;
@@ -239,7 +250,7 @@ static bool add_flag(struct gathering *gathering, const char *text)
     bool is_off;
     const struct config_row *row = config_flag_find(name, &is_off);
     if (row == NULL || line->command->keys == COMMAND_KEYS_NONE)
-        return refuse_flag(line, name);
+        return !explain_daemon_flag(line, text) && refuse_flag(line, name);
     return add_key(gathering, row, is_off);
 }
 
@@ -342,6 +353,7 @@ static bool gather(struct gathering *gathering)
             is_good = add_flag(gathering, text);
         else if (!gathering->is_rest && text[0] == '-' && text[1] != '\0')
             is_good =
+                !explain_daemon_flag(gathering->line, text) &&
                 refuse(gathering->line, "\"%.100s\" is not a flag; flags begin with --", text);
         else
             is_good = add_argument(gathering, text);

@@ -281,6 +281,52 @@ static void password_in_a_file_that_all_can_read_is_a_warning(void **state)
     assert_int_equal(fixture->config.warnings.count, 1);
 }
 
+static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const sections[] = {"", "[daemon]\n", "[aux]\n", "[log]\n", "[main]\n"};
+    static const char *const lines[][2] = {
+        {"rpcuser=hunter", "daemon-user"},
+        {"RPC_Password = hunter", "daemon-password"},
+        {"main.rpcpassword=hunter", "daemon-password"},
+        {"rpcauth=ada:12$hunter", "Your password"},
+        {"rpccookiefile=/a", "daemon-cookie"},
+        {"rpcport=8332", "http://HOST:PORT"},
+        {"rpcconnect=10.0.0.2", "http://HOST:PORT"},
+        {"rpcallowip=10.0.0.0/8", "remove it here"},
+        {"server=1", "remove it here"},
+        {"zmqpubrawblock=tcp://127.0.0.1:28332", "remove it here"},
+    };
+    for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++) {
+        for (size_t k = 0; k < sizeof(lines) / sizeof(lines[0]); k++) {
+            char text[128];
+            snprintf(text, sizeof(text), "%s%s\n", sections[i], lines[k][0]);
+            assert_file_fails(fixture, text, lines[k][1]);
+            assert_says(fixture, "a setting of the coin daemon");
+            assert_null(strstr(fixture->error.text, "hunter"));
+        }
+    }
+    assert_file_fails(fixture, "[test]\nwallet=a\n", "[test] is a section of the coin daemon's");
+    assert_file_fails(fixture, "[Main]\nlisten=1\n", "[Main] is a section of the coin daemon's");
+    assert_file_fails(fixture, "daemon=1\n", "a setting of the coin daemon");
+}
+
+static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_false(READ(fixture, REQUIRED, "--aux-rpcuser", "ada"));
+    assert_says(fixture, "aux-daemon-user");
+    assert_says(fixture, "a setting of the coin daemon");
+    assert_false(READ(fixture, REQUIRED, "-rpcpassword=hunter"));
+    assert_says(fixture, "daemon-password");
+    assert_null(strstr(fixture->error.text, "hunter"));
+    setenv("SHOAL_DAEMON_RPC_PORT", "8332", 1);
+    bool is_read = READ(fixture, REQUIRED);
+    unsetenv("SHOAL_DAEMON_RPC_PORT");
+    assert_true(is_read);
+    assert_non_null(strstr(fixture->config.warnings.items[0], "http://HOST:PORT"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -312,6 +358,10 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(password_in_a_file_that_all_can_read_is_a_warning, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(setting_of_the_daemons_own_file_says_what_to_write_instead,
+                                        set_up, tear_down),
+        cmocka_unit_test_setup_teardown(setting_of_the_daemon_is_explained_in_flags_and_variables,
+                                        set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

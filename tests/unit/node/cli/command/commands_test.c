@@ -211,6 +211,10 @@ static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state
     assert_fails(&what, EXIT_MISUSED, "unexpected argument \"x\"");
     what.argv = ARGV("--data", "x");
     assert_fails(&what, EXIT_MISUSED, "unknown flag --data");
+    what = (struct run){"status", ARGV("--rpcport", "8332")};
+    assert_fails(&what, EXIT_MISUSED, "--rpcport is a setting of the coin daemon");
+    what.argv = ARGV("-rpcpassword=secret");
+    assert_fails(&what, EXIT_MISUSED, "-rpcpassword is a setting of the coin daemon");
     what = (struct run){"man", ARGV("shoal.txt")};
     assert_fails(&what, EXIT_MISUSED, "\"shoal.txt\" must be one of shoal|shoal.conf");
     what = (struct run){"completion", ARGV(NULL)};

@@ -56,6 +56,7 @@ static void wrong_answer_names_its_part_of_the_page(void **state)
         {"{\"url\":\"http://a:99999\"}", "url"},
         {"{\"url\":\"a\\nupnp = 1\"}", "url"},
         {"{\"aux_url\":\"a:99999\"}", "aux_url"},
+        {"{\"url\":\"rpcconnect=10.0.0.2\"}", "url"},
         {"{\"seed\":\"pool.example\"}", "seed"},
         {"{\"seed\":\"pool.example:8400/abc\"}", "seed"},
         {"{\"pool_file\":\"0\"}", "file"},
