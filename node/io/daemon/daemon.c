@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/limits.h"
 #include "node/base/memory.h"
+#include "node/io/daemon/daemon_conf.h"
 #include "node/io/daemon/local.h"
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
@@ -129,6 +130,15 @@ static bool is_queue_full(const struct http_answer *answer)
            (body->size == sizeof(words) - 1 && memcmp(body->data, words, body->size) == 0);
 }
 
+static const char *login_advice(const struct daemon_client *client)
+{
+    if (client->cookie_file[0] != '\0')
+        return "check that the cookie file belongs to this daemon";
+    const char *mistake = daemon_conf_login_mistake(client->url.user, client->url.password);
+    return mistake != NULL ? mistake
+                           : "check rpcuser and rpcpassword, or configure its cookie file";
+}
+
 // Handles answers of the HTTP layer that contain no JSON-RPC. False if there is a body to parse.
 static bool describe_refusal(const struct daemon_client *client, const struct http_answer *answer,
                              char error[DAEMON_ERROR_SIZE])
@@ -136,10 +146,8 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
     const char *name = client->params->daemon_name;
     const char *url = client->shown;
     if (answer->status == 401) {
-        snprintf(error, DAEMON_ERROR_SIZE, "%s rejected the user and password: check %s", url,
-                 client->cookie_file[0] != '\0'
-                     ? "that the cookie file belongs to this daemon"
-                     : "rpcuser and rpcpassword, or configure its cookie file");
+        snprintf(error, DAEMON_ERROR_SIZE, "%s rejected the user and password: %s", url,
+                 login_advice(client));
         return true;
     }
     if (answer->status == 403) {
@@ -204,10 +212,15 @@ static bool send_call(struct daemon_call *call)
     struct daemon_client *client = call->client;
     bool has_secrets =
         client->url.user[0] != '\0' || client->url.password[0] != '\0' || client->cookies_count > 0;
+    const char *user = client->url.user, *password = client->url.password;
+    if (client->skips_keys) {
+        user = daemon_conf_skip_key(user, "rpcuser");
+        password = daemon_conf_skip_key(password, "rpcpassword");
+    }
     const struct http_call request = {
         .url = client->url.url,
-        .user = has_secrets ? client->url.user : NULL,
-        .password = client->url.password,
+        .user = has_secrets ? user : NULL,
+        .password = password,
         .body = call->body,
         .body_size = call->body_size,
         .timeout_ms = call->timeout_ms,
@@ -216,6 +229,7 @@ static bool send_call(struct daemon_call *call)
         .context = call,
     };
     call->cookie = client->cookies_count;
+    call->skips_keys = client->skips_keys;
     call->exchange = http_client_start(client->http, &request);
     return call->exchange != NULL;
 }
@@ -329,6 +343,21 @@ static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SI
     return true;
 }
 
+// Operators paste whole lines of bitcoin.conf as user and password, but a real password may begin
+// with "rpcpassword=" too. Only the daemon can tell, so a rejected call is sent once more in the
+// other form, which later calls then use. False if there is no other form.
+static bool retry_pasted_login(struct daemon_call *call)
+{
+    struct daemon_client *client = call->client;
+    const char *user = client->url.user, *password = client->url.password;
+    if (call->has_retried || (daemon_conf_skip_key(user, "rpcuser") == user &&
+                              daemon_conf_skip_key(password, "rpcpassword") == password))
+        return false;
+    call->has_retried = true;
+    client->skips_keys = !call->skips_keys;
+    return send_call(call);
+}
+
 // After status 401, reads the cookie file again, unless another call has already done so.
 static void on_answer(void *context, const struct http_answer *answer)
 {
@@ -336,6 +365,8 @@ static void on_answer(void *context, const struct http_answer *answer)
     char error[DAEMON_ERROR_SIZE];
     call->exchange = NULL;
     bool has_file = call->client->cookie_file[0] != '\0' || call->client->searches_cookie;
+    if (answer->status == 401 && !has_file && retry_pasted_login(call))
+        return;
     if (answer->status != 401 || call->has_retried || !has_file) {
         report(call, answer);
         return;

@@ -20,6 +20,7 @@ struct daemon_client {
     bool is_local;                      // as in struct backend_daemon_config
     bool searches_cookie;               // cookie_file is the last one tried; empty before the first
     unsigned cookies_count;             // number of different cookies read so far
+    bool skips_keys;                    // a leading rpcuser= or rpcpassword= is not sent
     struct net_lane *reader;            // of the cookie file; NULL before the first reading
     bool is_reading;
     LIST_HEAD(, daemon_call) waiting; // calls until the cookie file is read
@@ -52,7 +53,8 @@ struct daemon_call {
     size_t body_size;
     int64_t timeout_ms;
     unsigned cookie;  // number of the cookie that was sent
-    bool has_retried; // sent again after the cookie changed
+    bool skips_keys;  // as in the client, when the call was sent
+    bool has_retried; // sent again with other credentials
     daemon_answered *answered;
     void *context;
 };

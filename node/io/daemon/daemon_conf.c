@@ -1,5 +1,8 @@
 #include "node/io/daemon/daemon_conf.h"
 #include <string.h>
+#include <strings.h>
+
+#define HASH_DIGITS 64 // of the HMAC-SHA256 in rpcauth=USER:SALT$HASH
 
 static bool equals(struct text_span span, const char *text)
 {
@@ -34,4 +37,36 @@ struct text_span daemon_conf_value(struct text_span text, const char *network, c
             general = plain_text_trim(line);
     }
     return general.at == NULL ? text_span_of("") : general;
+}
+
+const char *daemon_conf_skip_key(const char *text, const char *key)
+{
+    // The key may be that of a flag, -rpcuser, or of one network, main.rpcuser.
+    const char *name = text + strspn(text, "-");
+    size_t scope_size = strcspn(name, ".=");
+    if (name[scope_size] == '.')
+        name += scope_size + 1;
+    if (strncasecmp(name, key, strlen(key)) != 0)
+        return text;
+    const char *equals = name + strlen(key) + strspn(name + strlen(key), " \t");
+    return *equals == '=' ? equals + 1 + strspn(equals + 1, " \t") : text;
+}
+
+static bool is_from_rpcauth(const char *text)
+{
+    const char *dollar = strrchr(text, '$');
+    return daemon_conf_skip_key(text, "rpcauth") != text ||
+           (dollar != NULL && strspn(dollar + 1, "0123456789abcdefABCDEF") == HASH_DIGITS);
+}
+
+const char *daemon_conf_login_mistake(const char *user, const char *password)
+{
+    if (is_from_rpcauth(user) || is_from_rpcauth(password))
+        return "the rpcauth line has only a hash of the password. The user is the name before its "
+               "colon, and the password is the text that rpcauth.py printed after \"Your "
+               "password\"";
+    if (strcasestr(user, "rpcpassword") != NULL || strcasestr(password, "rpcuser") != NULL)
+        return "enter only the value of rpcuser as the user, and only that of rpcpassword as the "
+               "password";
+    return NULL;
 }

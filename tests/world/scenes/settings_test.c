@@ -134,6 +134,31 @@ WORLD_TEST(changed_password_of_the_daemon_is_repaired_and_never_shown)
     assert_contains(texts[2], "refused: The test failed");
 }
 
+WORLD_TEST(lines_of_the_daemons_own_file_work_or_are_explained)
+{
+    struct owner owner = begin(scene_prepare_merged(world));
+    const char *hash = "5a8257571875d0d6ee80df0741c45e5b$"
+                       "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
+    const char *form = "{'url':'%s','user':'%s','password':'%s'}";
+    for (int is_aux = 0; is_aux <= 1; is_aux++) {
+        struct coin_daemon *daemon = is_aux ? owner.scene.aux_daemon : owner.scene.daemon;
+        const char *card = is_aux ? "aux-daemon" : "daemon", *url = coin_daemon_url(daemon);
+        coin_daemon_require(daemon, world_text(world, "ada:%s", hash)); // it may be the password
+        assert_saved(post(&owner, card, form, url, "ada", hash));
+        coin_daemon_require(daemon, "ada:secret");
+        struct answer wrong = post(&owner, card, form, url, "ada", hash);
+        assert_refused(wrong, 400, "Your password");
+        assert_string_equal(text_at(wrong.json, "parameter"), "password");
+        assert_null(strstr(wrong.text, "5a82"));
+        assert_refused(post(&owner, card, form, "rpcconnect=daemon", "ada", "secret"), 400,
+                       "is a line of the daemon's own configuration");
+        assert_saved(post(&owner, card, form, url, "rpcuser=ada", "rpcpassword=secret"));
+    }
+    restart(&owner);
+    scene_await_work(owner.scene.node);
+    assert_int_equal(integer_at(shoal_ask(owner.scene.node, "status"), "aux_daemons.ready"), 1);
+}
+
 WORLD_TEST(stored_password_stays_with_its_url)
 {
     struct owner owner = begin(scene_prepare(world));

@@ -365,6 +365,27 @@ static void dogecoind_is_sent_the_rule_segwit(void **state)
     assert_string_equal(text, "{\"rules\":[\"segwit\"]}");
 }
 
+static void pasted_keys_are_removed_only_if_the_daemon_rejects_them(void **state)
+{
+    (void)state;
+    // alice:opensesame, and alice:rpcpassword=opensesame
+    static const char *const required[] = {"Basic YWxpY2U6b3BlbnNlc2FtZQ==",
+                                           "Basic YWxpY2U6cnBjcGFzc3dvcmQ9b3BlbnNlc2FtZQ=="};
+    for (size_t i = 0; i < 2; i++) {
+        struct world world;
+        world_init(&world, 1);
+        world.config.daemons[0].user = i == 0 ? "rpcuser=alice" : "alice";
+        world.config.daemons[0].password = "rpcpassword=opensesame";
+        // A daemon that rejects both forms for a while must not settle the question.
+        fake_daemon_settings(world.daemons[0])->authorization = "Basic none";
+        world_start(&world);
+        world_run_until(&world, is_refused);
+        fake_daemon_settings(world.daemons[0])->authorization = required[i];
+        world_run_until(&world, has_work);
+        world_clear(&world);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -383,6 +404,7 @@ int main(void)
         cmocka_unit_test(wrong_configs_are_refused_with_what_would_be_right),
         cmocka_unit_test(backend_may_be_freed_at_any_moment),
         cmocka_unit_test(dogecoind_is_sent_the_rule_segwit),
+        cmocka_unit_test(pasted_keys_are_removed_only_if_the_daemon_rejects_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
