@@ -167,8 +167,9 @@ static void on_checked(void *context, struct ledger_block *block, enum block_sta
     if (block->state != before)
         publish(blocks, block);
     // The daemon has crashed and lost its last blocks, or the block has never reached it.
-    bool is_missing = is_above_chain || before == BLOCK_IN_CHAIN || find->fate == BLOCK_UNREACHABLE;
-    if (!is_paying && is_missing && find->is_kept && find->has_fate && !find->is_offered &&
+    bool is_missing = is_above_chain ||
+                      (!is_paying && (before == BLOCK_IN_CHAIN || find->fate == BLOCK_UNREACHABLE));
+    if (is_missing && find->is_kept && find->has_fate && !find->is_offered &&
         !block_is_refused(block))
         offer_again(blocks, block, "not on the daemon's chain");
 }

@@ -76,9 +76,10 @@ static enum block_state next_state(const struct ledger_block *block, const struc
 {
     if (id != NULL && hash_equal(id, &block->id))
         return is_deep || block->state == BLOCK_MATURE ? BLOCK_MATURE : BLOCK_IN_CHAIN;
-    // A daemon whose chain ends below a block has lost its last ones, or is catching up.
+    // Only another block at the same height makes an orphan. A daemon whose chain ends below the
+    // block is catching up, reindexes, or has lost its last blocks.
     if (id == NULL)
-        return block->state == BLOCK_IN_CHAIN ? BLOCK_ORPHANED : block->state;
+        return block->state;
     // A refused block was not orphaned by another one.
     return block_is_refused(block) && !block_is_paying(block) ? block->state : BLOCK_ORPHANED;
 }
