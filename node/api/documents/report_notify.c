@@ -14,6 +14,8 @@
 #define PAYMENT_DEPTH 6
 // A backlog is reported in parts. Each ends with the block that reaches this number of payments.
 #define PAYMENTS_AT_ONCE 4096
+// A daemon that is more than a day behind gives no templates, so its tip is never this far back.
+#define AHEAD_MAX_S (INT64_C(2) * 86400)
 // A block of this age without an answer from a daemon does not hold back the next ones.
 #define UNDECIDED_S 3600
 
@@ -270,7 +272,8 @@ static int64_t each_payment(void *context, enum coin coin, int64_t above, notify
     int64_t deep = ledger_tip_height(sources->ledger, coin) - PAYMENT_DEPTH + 1;
     if (!ledger_has_tip(sources->ledger, coin))
         return -1;
-    if (above == INT64_MAX)
+    // A mark this far above the tip comes from a daemon of another chain.
+    if (above > deep + AHEAD_MAX_S / report_chain_params(sources, coin)->spacing)
         return deep > 0 ? deep : 0;
     deep = deep < complete ? deep : complete;
     // Without all pairs, a payment could miss its miner, and would never be reported.

@@ -5,6 +5,7 @@
 // A coinbase shows that a shoal pool made it, but not which one. It counts if most of its value
 // goes to miners of this pool. So a recorded payment is always one that the chain has made.
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/block_payouts.h"
@@ -51,11 +52,40 @@ static bool pass(struct ledger *ledger, struct coin_book *book, int64_t height,
     return begins_gap;
 }
 
+// The scan has followed a daemon of another chain, or one that reported a wrong height. It would
+// read nothing until the real chain is as long, so it returns below the tip. Reading a block twice
+// changes nothing, in case the present daemon is the one that is wrong.
+static void return_to_tip(struct ledger *ledger, struct coin_book *book)
+{
+    struct scan *scan = &book->scan;
+    struct unread *unread = &book->unread;
+    int64_t lowest = lowest_height(ledger, book->coin), height = book->tip.height - SCAN_MARKS;
+    bool is_first = false;
+    scan->height = height > lowest ? height : lowest;
+    memset(scan->marks, 0, sizeof(scan->marks));
+    while (unread->count > 0 && unread->items[unread->count - 1].low > scan->height) {
+        const struct unread_range *above = &unread->items[--unread->count];
+        scan->until_s = above->since_s;
+        is_first = above->is_first;
+    }
+    unread_cut(unread, scan->height);
+    if (is_first)
+        scan->height = -1; // the first start is repeated
+    for (size_t i = 0; i < book->blocks.count; i++)
+        coin_book_recheck(book, book->blocks.items[i]);
+    // In this order, a crash in between loses no range.
+    ledger_store_scan(ledger, book);
+    unread_save(unread, ledger->store, book->coin);
+}
+
 void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
 {
     int64_t spacing = spacing_s(ledger, book->coin), lowest = lowest_height(ledger, book->coin);
-    if (book->serial == 1)
+    if (book->serial == 1 || book->start_height > book->tip.height + SCAN_MARKS)
         book->start_height = book->tip.height;
+    // The marks repair a smaller step back when the chain has grown again.
+    if (book->scan.height > book->tip.height + SCAN_MARKS && book->scan.height > lowest)
+        return_to_tip(ledger, book);
     if (book->scan.height < 0) {
         int64_t height = book->tip.height - FIRST_BACK_S / spacing;
         book->scan.height = height > lowest ? height : lowest;

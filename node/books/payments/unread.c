@@ -138,6 +138,19 @@ bool unread_take(struct unread *unread, struct unread_range *range, int64_t time
     return true;
 }
 
+void unread_cut(struct unread *unread, int64_t height)
+{
+    for (size_t i = 0; i < unread->count; i++) {
+        struct unread_range *range = &unread->items[i];
+        if (range->high <= height)
+            continue;
+        range->high = height;
+        range->until_s = 0;
+        range->refusals = 0;
+        range->is_seeking = false;
+    }
+}
+
 void unread_retry(struct unread *unread)
 {
     for (size_t i = 0; i < unread->count; i++)

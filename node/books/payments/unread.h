@@ -52,6 +52,8 @@ bool unread_seek(struct unread_range *range, int64_t time_s);
 // above become a range of their own. False if there is no room for that: the range stays whole.
 bool unread_take(struct unread *unread, struct unread_range *range, int64_t time_s);
 void unread_remove(struct unread *unread, struct unread_range *range);
+// Takes the blocks above this height out of the ranges, which all begin at or below it.
+void unread_cut(struct unread *unread, int64_t height);
 // The refused blocks are requested again.
 void unread_retry(struct unread *unread);
 

@@ -198,6 +198,88 @@ static void reorganisation_below_an_unread_range_is_read_again(void **state)
     assert_all_read(test, 1, 2050);
 }
 
+// The daemon has the blocks of another chain, of which the scan reads some.
+static void report_high_tip(struct test *test)
+{
+    test->fork = 1;
+    make_chain(test);
+    restart(test, BLOCKS);
+    for (int i = 0; i < 2 * NEWEST_BLOCKS; i++)
+        supply(test);
+    test->fork = 0;
+    make_chain(test);
+    memset(test->is_read, 0, sizeof(test->is_read));
+}
+
+static void scan_returns_from_a_tip_that_was_far_too_high(void **state)
+{
+    struct test *test = *state;
+    restart(test, 1000);
+    supply_all(test);
+    report_high_tip(test);
+    set_tip(test, 1010);
+    assert_int_equal(supply_all(test), SCAN_MARKS);
+    restart(test, 1020);
+    supply_all(test);
+    assert_all_read(test, 1001, 1020);
+}
+
+static void blocks_found_while_the_tip_was_far_too_high_are_read(void **state)
+{
+    struct test *test = *state;
+    restart(test, 1000);
+    supply_all(test);
+    report_high_tip(test);
+    set_tip(test, 2000);
+    supply_all(test);
+    assert_all_read(test, 1001, 2000);
+}
+
+static void first_start_with_a_tip_that_was_far_too_high_is_repeated(void **state)
+{
+    struct test *test = *state;
+    report_high_tip(test);
+    set_tip(test, 1000);
+    supply_all(test);
+    assert_all_read(test, 1, 1000);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
+}
+
+static void answer_questions(const struct test *test)
+{
+    struct watch_question question;
+    while (ledger_questions(test->ledger, COIN_AUX, &question, 1) == 1)
+        ledger_receive(
+            test->ledger, COIN_AUX,
+            &(struct ledger_answer){.question = &question, .id = &test->ids[question.height]});
+}
+
+static void orphan_of_a_tip_that_was_far_too_high_is_checked_again(void **state)
+{
+    struct test *test = *state;
+    restart(test, 1000);
+    const struct ledger_block *block = ledger_add(
+        test->ledger, &(struct ledger_block){.coin = COIN_AUX, .id = test->ids[50], .height = 50});
+    test->ids[50].bytes[0] ^= 1;
+    set_tip(test, BLOCKS);
+    answer_questions(test);
+    assert_int_equal(block->state, BLOCK_ORPHANED);
+    test->ids[50].bytes[0] ^= 1;
+    set_tip(test, 1000);
+    answer_questions(test);
+    assert_int_equal(block->state, BLOCK_MATURE);
+}
+
+static void daemon_that_lacks_some_blocks_does_not_move_the_scan(void **state)
+{
+    struct test *test = *state;
+    restart(test, 1000);
+    supply_all(test);
+    set_tip(test, 900);
+    set_tip(test, 1001);
+    assert_int_equal(supply_all(test), 1);
+}
+
 static void gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week(void **state)
 {
     struct test *test = *state;
@@ -469,6 +551,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
         SCAN_TEST(newest_blocks_come_first_and_restarts_lose_no_range),
         SCAN_TEST(reorganisation_below_an_unread_range_is_read_again),
+        SCAN_TEST(scan_returns_from_a_tip_that_was_far_too_high),
+        SCAN_TEST(blocks_found_while_the_tip_was_far_too_high_are_read),
+        SCAN_TEST(first_start_with_a_tip_that_was_far_too_high_is_repeated),
+        SCAN_TEST(orphan_of_a_tip_that_was_far_too_high_is_checked_again),
+        SCAN_TEST(daemon_that_lacks_some_blocks_does_not_move_the_scan),
         SCAN_TEST(gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week),
         SCAN_TEST(damaged_block_does_not_hide_older_ones),
         SCAN_TEST(many_refused_blocks_are_all_read_later),
