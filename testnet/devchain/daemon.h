@@ -28,6 +28,15 @@ struct daemon_options {
     const char *directory; // where blocks are stored; NULL: in memory
 };
 
+// Real daemons hold their main lock while they create a template or check a proposal, and answer
+// no other call until then.
+struct main_lock {
+    int64_t template_ms, proposal_ms; // how long these take
+    bool is_held;
+    struct mono_time holder; // arrival of the request that holds it
+    struct mono_time until;
+};
+
 struct daemon {
     struct daemon_options options;
     const struct env *env;
@@ -39,6 +48,9 @@ struct daemon {
     // For tests that link the daemon: getblock refuses blocks below this height, and counts calls.
     int64_t pruned_below;
     uint64_t getblock_count;
+    // For the same tests: slow calls, and the height of headers whose blocks it lacks.
+    struct main_lock lock;
+    int64_t headers_height;
     struct now started;
     struct mono_time generated_until; // transactions up to this time have been created
     bool is_stopping;

@@ -130,7 +130,9 @@ static void on_tick(void *context, struct now now)
     struct http *http = context;
     daemon_tick(http->daemon, now.mono);
     call_held(http);
-    net_timer_start(http->tick, mono_after(now.mono, http->tick_ms));
+    const struct main_lock *lock = &http->daemon->lock;
+    bool is_locked = lock->is_held && !mono_is_due(lock->until, now);
+    net_timer_start(http->tick, is_locked ? lock->until : mono_after(now.mono, http->tick_ms));
 }
 
 static bool set_password(struct http *http, const char *password)
@@ -186,6 +188,7 @@ void http_close(struct http *http)
         return;
     http_server_close(http->server);
     net_timer_free(http->tick);
+    http->daemon->lock.is_held = false; // its holder is among these
     while (http->held != NULL) {
         struct long_poll *held = http->held;
         http->held = held->next;

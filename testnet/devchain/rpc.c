@@ -221,6 +221,9 @@ static enum rpc_outcome answer(struct answering *answering, struct json_value ro
     enum rpc_outcome outcome;
     if (apply_fault(transport_fault(answering->daemon, root), reply, &outcome))
         return outcome;
+    const struct main_lock *lock = &answering->daemon->lock;
+    if (lock->is_held && !mono_is_due(lock->until, answering->now))
+        return RPC_HOLD;
     if (!json_is_array(root))
         return answer_single(answering, root, reply);
     answer_batch(answering, root);

@@ -70,7 +70,8 @@ void rpc_getblockchaininfo(struct rpc_call *call)
     json_write_text(out, "chain",
                     call->is_spoiled ? "main" : chain_params(chain)->rpc_chain_names[0]);
     json_write_i64(out, "blocks", tip->height);
-    json_write_i64(out, "headers", tip->height);
+    int64_t headers = call->daemon->headers_height;
+    json_write_i64(out, "headers", headers > tip->height ? headers : tip->height);
     rpc_write_hash(out, "bestblockhash", &tip->block.id);
     if (!chain_is_aux(chain)) { // newer than Dogecoin Core
         rpc_write_hex32(out, "bits", chain_bits(chain));

@@ -26,6 +26,20 @@ static bool must_wait(const struct rpc_call *call, struct json_value request)
     return !(has_other_txs && is_over);
 }
 
+// Takes the main lock for this time. True if the call is held, because that time has not passed.
+static bool takes_time(struct rpc_call *call, int64_t ms)
+{
+    struct main_lock *lock = &call->daemon->lock;
+    if (!lock->is_held) {
+        lock->holder = call->arrived.mono;
+        lock->until = mono_after(call->now.mono, ms);
+    }
+    bool is_own = lock->holder.ms == call->arrived.mono.ms;
+    call->is_held = !is_own || !mono_is_due(lock->until, call->now);
+    lock->is_held = call->is_held;
+    return call->is_held;
+}
+
 static bool has_rule(struct json_value request, const char *name)
 {
     struct json_value rules = json_get(request, "rules");
@@ -179,7 +193,8 @@ void rpc_getblocktemplate(struct rpc_call *call)
     struct json_value request = rpc_param(call, 0, "template_request");
     struct json_value mode = json_get(request, "mode");
     if (json_text_equals(mode, "proposal")) {
-        propose(call, request);
+        if (!takes_time(call, call->daemon->lock.proposal_ms))
+            propose(call, request);
         return;
     }
     if (json_is_present(mode) && !json_text_equals(mode, "template")) {
@@ -202,6 +217,8 @@ void rpc_getblocktemplate(struct rpc_call *call)
         call->is_held = true;
         return;
     }
+    if (takes_time(call, call->daemon->lock.template_ms))
+        return;
     struct template template;
     template_build(call->daemon->chain, call->daemon->mempool, call->now.wall, &template);
     if (bip54 == BIP54_STARTED && has_rule(request, BIP54_RULE))

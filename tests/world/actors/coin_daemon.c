@@ -227,6 +227,17 @@ void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const 
         http_wake(daemon->server);
 }
 
+void coin_daemon_set_slow(struct coin_daemon *daemon, int64_t template_ms, int64_t proposal_ms)
+{
+    daemon->core->lock.template_ms = template_ms;
+    daemon->core->lock.proposal_ms = proposal_ms;
+}
+
+void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height)
+{
+    daemon->core->headers_height = height;
+}
+
 void coin_daemon_prune(struct coin_daemon *daemon, int64_t height)
 {
     daemon->core->pruned_below = height;

@@ -48,6 +48,11 @@ void coin_daemon_require(struct coin_daemon *daemon, const char *login);
 void coin_daemon_use_usual_port(struct coin_daemon *daemon);
 // Replaces the fault, for one RPC or for all if `method` is NULL.
 void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
+// From now on each template and each proposal takes this long, and no other call is answered
+// meanwhile.
+void coin_daemon_set_slow(struct coin_daemon *daemon, int64_t template_ms, int64_t proposal_ms);
+// From now on it reports headers up to this height, as long as its chain is shorter.
+void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height);
 // From now on it refuses to supply the blocks below this height; 0: none.
 void coin_daemon_prune(struct coin_daemon *daemon, int64_t height);
 // The calls of getblock that it has answered or refused so far.
