@@ -2,6 +2,9 @@
 
 Like the image of the Dockerfile, it is the Debian package on Debian 12, and it takes its settings
 from that file. Of Debian it has only what the package needs, a shell, and the basic commands.
+
+umoci cannot write this image. It knows only the settings of the OCI format, so it has no option for
+the health check, and drops one that an image has. It also writes no manifest.json for Docker.
 """
 
 import hashlib
