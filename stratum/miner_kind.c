@@ -20,6 +20,8 @@
 
 // The first matching row applies, so specific patterns come first. Each device has the extranonce
 // in the place for which its limit was measured. The late one suits all devices.
+// Forks add to the name ("ckpool-lhr/1.0.0") and keep the limits, so a pattern ends with a slash
+// only if a longer name is another product.
 // clang-format off
 static const struct miner_kind kinds[] = {
     // name                match           pattern          bytes en2 H/s   extranonce, others
@@ -32,10 +34,10 @@ static const struct miner_kind kinds[] = {
     // Scrypt models. Their limit is unknown: if there is one, their invalid shares show it.
     {"Antminer L",         MINER_PREFIX,   "Antminer L",        0, 8, 0,      LATE, POWERS_OF_TWO},
     {"Antminer (stock)",   MINER_PREFIX,   "Antminer",        755, 8, 100e12, LATE, POWERS_OF_TWO},
-    {"Antminer (bmminer)", MINER_PREFIX,   "bmminer/",        755, 8, 50e12,  LATE, POWERS_OF_TWO},
+    {"Antminer (bmminer)", MINER_PREFIX,   "bmminer",         755, 8, 50e12,  LATE, POWERS_OF_TWO},
     {"Braiins OS",         MINER_CONTAINS, "bosminer-plus",  2250, 8, 80e12,  EARLY},
     {"bosminer",           MINER_PREFIX,   "bosminer",       2250, 8, 80e12,  EARLY},
-    {"Whatsminer",         MINER_PREFIX,   "whatsminer/",    6500, 8, 100e12, EARLY},
+    {"Whatsminer",         MINER_PREFIX,   "whatsminer",     6500, 8, 100e12, EARLY},
     {"ePIC",               MINER_PREFIX,   "PowerPlay-BM",  16000, 8, 100e12, EARLY},
     {"Vnish",              MINER_PREFIX,   "xminer-",       16000, 8, 100e12, EARLY},
     // Stratum V2, where devices do not report their version. Only ESP-Miner 2.14 asks for six bytes
@@ -74,7 +76,7 @@ static const struct miner_kind kinds[] = {
     // Avalon controllers identify themselves as plain cgminer and accept slightly more than 6 KiB.
     {"cgminer",            MINER_PREFIX,   "cgminer",        6200, 8, 0,      LATE},
     // A proxy for many miners.
-    {"ckpool",             MINER_PREFIX,   "ckpool/",           0, 8, 0,      LATE,
+    {"ckpool",             MINER_PREFIX,   "ckpool",            0, 8, 0,      LATE,
      .reads_late = true},
     {"bfgminer",           MINER_PREFIX,   "bfgminer",          0, 8, 0,      LATE},
     {"cpuminer",           MINER_PREFIX,   "cpuminer",          0, 8, 20e6,   LATE},

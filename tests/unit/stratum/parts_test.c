@@ -131,6 +131,10 @@ static void user_agents_of_the_field_are_told_apart(void **state)
     assert_kind("bmminer/2.0", "Antminer (bmminer)", 755);
     assert_kind("2026-04-14-0-912d084c-26.04-plus;bosminer-plus-tuner 0.9.0-912d084c", "Braiins OS",
                 2250);
+    assert_kind("bmminer-fork/2.0", "Antminer (bmminer)", 755);
+    assert_kind("ckpool/0.9.4", "ckpool", 0);
+    assert_kind("ckpool-lhr/1.0.0", "ckpool", 0);
+    assert_kind("whatsminer-fork/v1.0", "Whatsminer", 6500);
     assert_kind("whatsminer/v1.0", "Whatsminer", 6500);
     assert_kind("PowerPlay-BM/1.0", "ePIC", 16000);
     assert_kind("xminer-1.2.7", "Vnish", 16000);
