@@ -106,7 +106,8 @@ struct stratum_network {
 
 // One block template for all miners of a feed. Everything is copied, including the prefix. `owner`
 // identifies it in job_commitment and share_found; after work_released the engine no longer uses
-// it. Jobs have `version` without the bits of version_mask, which the miner can roll.
+// it. Jobs have `version` without the bits that miners can roll: those of version_mask that are
+// not in version_fixed.
 struct stratum_work {
     struct stratum_feed *feed;
     struct hash256 prev;

@@ -131,10 +131,12 @@ static void report_job(struct upstream *upstream)
 void upstream_announce(struct upstream *upstream, const char *name)
 {
     struct upstream_job *job = &upstream->job;
-    job->version_mask = upstream->version_mask;
+    // Pools disagree on a bit that the job sets within the mask: BIP 310 takes it from the share,
+    // while ckpool and DATUM keep it. If no miner clears it, both build the same header.
+    job->version_mask = upstream->version_mask & ~job->version;
     struct upstream_old_job old = {.extranonce2_size = job->extranonce2_size,
                                    .version = job->version,
-                                   .version_mask = job->version_mask};
+                                   .version_mask = upstream->version_mask};
     memcpy(old.name, name, strlen(name) + 1);
     upstream->jobs_count++;
     old.id = job->id = (uint64_t)upstream->options.number << 32 | (uint32_t)upstream->jobs_count;

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/log.h"
+#include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 #include "stratum/login.h"
@@ -83,21 +84,53 @@ static struct job *find_job(const struct channel *channel, const struct line_val
     return NULL;
 }
 
-// The sixth parameter replaces the job's version bits within the mask. Without it, the job's
-// version applies.
-static bool parse_version(const struct channel *channel, const struct line *line,
-                          struct submit *submit)
+static bool meets_target(const struct submit *submit, uint32_t version)
+{
+    struct job_solution solution = submit->solution;
+    uint8_t header[HEADER_SIZE];
+    struct hash256 hash;
+    solution.version = version;
+    job_header(submit->job, &solution, header);
+    sha256d_80(header, &hash);
+    return target_is_met(&hash, &submit->job->target);
+}
+
+// The job of another pool can set a bit within the mask that the miner negotiated. Firmware that
+// ignores the smaller mask may then clear that bit, which its submit does not show. Only the hash
+// tells such a share from an invalid one, for which the miner would be banned. Devices for slow
+// algorithms roll no version.
+static void detect_cleared_bits(const struct session *session, uint32_t bits, struct submit *submit)
 {
     uint32_t version = submit->job->work->version;
-    uint32_t bits;
-    submit->solution.version = version;
+    if ((version & session->version_mask) == 0 || session->engine->algorithm->is_slow)
+        return;
+    // Most firmware sends all bits of its mask; ESP-Miner sends those that differ from the job.
+    const uint32_t readings[] = {submit->solution.version,
+                                 (version & ~session->version_mask) | bits, version ^ bits};
+    for (size_t i = 0; i < sizeof(readings) / sizeof(readings[0]); i++) {
+        if (meets_target(submit, readings[i])) {
+            submit->solution.version = readings[i];
+            return;
+        }
+    }
+}
+
+// The sixth parameter replaces those bits of the job's version that the miner may roll. Without it,
+// the job's version applies. Returns the bits of that parameter, too.
+static bool parse_version(const struct channel *channel, const struct line *line,
+                          struct submit *submit, uint32_t *bits)
+{
+    const struct workbase *work = submit->job->work;
+    submit->solution.version = work->version;
+    *bits = 0;
     if (line->params_count < 6 || line->params[5].kind == LINE_NULL)
         return true;
-    if (!line_to_hex_u32(&line->params[5], &bits))
+    if (!line_to_hex_u32(&line->params[5], bits))
         return false;
     // Also use bits outside the mask. The hash shows whether the miner used them, and a block is
     // valid with them.
-    submit->solution.version = (version & ~channel->session->version_mask) | bits;
+    uint32_t rollable = channel->session->version_mask & ~work->version_fixed;
+    submit->solution.version = (work->version & ~rollable) | *bits;
     return true;
 }
 
@@ -133,12 +166,15 @@ static enum stratum_verdict submit_parse(struct channel *channel, const struct l
     if (submit->job == NULL)
         return channel->is_authorized ? STRATUM_JOB_UNKNOWN : STRATUM_UNAUTHORIZED;
     uint8_t rolled[EXTRANONCE2_SIZE];
+    uint32_t bits;
     const struct extranonce_parts parts = submit->job->extranonce;
     if (!parse_extranonce2(&params[2], rolled, parts.rolled) ||
         !line_to_hex_u32(&params[3], &solution->time) ||
-        !line_to_hex_u32(&params[4], &solution->nonce) || !parse_version(channel, line, submit))
+        !line_to_hex_u32(&params[4], &solution->nonce) ||
+        !parse_version(channel, line, submit, &bits))
         return STRATUM_MALFORMED;
     extranonce_write(parts, channel->number, rolled, solution->extranonce);
+    detect_cleared_bits(channel->session, bits, submit);
     return STRATUM_ACCEPTED;
 }
 

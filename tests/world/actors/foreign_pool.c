@@ -19,7 +19,6 @@
 #define LINE_SIZE  1024
 #define USER_SIZE  256
 #define PARAMS_MAX 6
-#define VERSION    0x20000000u
 #define BITS       0x1d00ffffu
 #define BRANCH     "5555555555555555555555555555555555555555555555555555555555555555"
 // Around the script's size; the script is a height, the job's number and the extranonce.
@@ -29,7 +28,7 @@
 
 struct foreign_job {
     uint32_t number; // 0: none
-    uint32_t time;
+    uint32_t version, time;
     double difficulty;
     struct hash256 prev;
     uint32_t extranonce1;
@@ -122,6 +121,7 @@ static void send_job(struct foreign_session *session, bool is_clean)
     if (!is_served(session))
         return;
     const struct foreign_job job = {.number = ++pool->jobs_count,
+                                    .version = pool->settings.version,
                                     .time = (uint32_t)wall_seconds(net_loop_now(pool->loop).wall),
                                     .difficulty = pool->settings.difficulty,
                                     .prev = pool->tip,
@@ -141,7 +141,8 @@ static void send_job(struct foreign_session *session, bool is_clean)
     send_line(session,
               "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"%" PRIx32 "\",\"%s\",\"%s\","
               "\"" COINBASE_TAIL "\",[\"" BRANCH "\"],\"%08x\",\"%08x\",\"%08" PRIx32 "\",%s]}",
-              job.number, prev, coinbase1, VERSION, BITS, job.time, is_clean ? "true" : "false");
+              job.number, prev, coinbase1, job.version, BITS, job.time,
+              is_clean ? "true" : "false");
 }
 
 // The session is freed when its connection has closed.
@@ -168,7 +169,8 @@ static uint32_t number_of(const char *hex)
     return (uint32_t)strtoul(hex, NULL, 16);
 }
 
-static struct hash256 hash_share(const struct foreign_job *job, const struct foreign_params *share)
+static struct hash256 hash_share(const struct foreign_session *session,
+                                 const struct foreign_job *job, const struct foreign_params *share)
 {
     char coinbase1[LINE_SIZE], hex[2 * LINE_SIZE];
     uint8_t coinbase[LINE_SIZE], bytes[HEADER_SIZE];
@@ -179,7 +181,9 @@ static struct hash256 hash_share(const struct foreign_job *job, const struct for
     assert_true(hex_decode(hex, size, coinbase, size / 2));
     sha256d(coinbase, size / 2, &pair[0]);
     assert_true(hash_from_hex(&pair[1], BRANCH));
-    struct header header = {.version = VERSION | number_of(share->texts[SUBMIT_VERSION]),
+    uint32_t replaced = session->pool->settings.replaces_version ? session->version_mask : 0;
+    struct header header = {.version = (job->version & ~replaced) |
+                                       number_of(share->texts[SUBMIT_VERSION]),
                             .prev = job->prev,
                             .time = number_of(share->texts[SUBMIT_TIME]),
                             .bits = BITS,
@@ -204,7 +208,8 @@ static const char *find_error(const struct foreign_session *session, const struc
                               const struct foreign_params *share, const struct hash256 *hash)
 {
     struct u256 target = target_from_difficulty(job->difficulty, pow_algorithm(POW_SHA256D));
-    if (session->pool->settings.fault == FOREIGN_REJECTS)
+    if (session->pool->settings.fault == FOREIGN_REJECTS ||
+        hash_equal(hash, &session->pool->settings.rejected))
         return "20,\"Rejected\"";
     if (strcmp(share->texts[SUBMIT_USER], session->user) != 0)
         return "24,\"Worker mismatch\"";
@@ -228,7 +233,7 @@ static const char *judge(struct foreign_session *session, const struct foreign_p
         return "21,\"Job not found\"";
     if (strlen(share->texts[SUBMIT_EXTRANONCE2]) != 2 * job->extranonce2_size)
         return "20,\"Invalid extranonce2\"";
-    struct foreign_share received = {.hash = hash_share(job, share)};
+    struct foreign_share received = {.hash = hash_share(session, job, share)};
     if (find_share(pool, &received.hash) != NULL)
         return "22,\"Duplicate share\"";
     const char *error = find_error(session, job, share, &received.hash);
@@ -465,8 +470,10 @@ struct foreign_pool *foreign_pool_new(struct world *world, const char *name)
     pool->world = world;
     pool->loop = host_loop(world_host(world, name));
     pool->url = world_text(world, "stratum+tcp://%s:%d", name, PORT);
-    pool->settings = (struct foreign_settings){
-        .difficulty = FOREIGN_POOL_DIFFICULTY, .extranonce2_size = 8, .version_mask = 0x1fffe000};
+    pool->settings = (struct foreign_settings){.difficulty = FOREIGN_POOL_DIFFICULTY,
+                                               .extranonce2_size = 8,
+                                               .version_mask = 0x1fffe000,
+                                               .version = 0x20000000};
     pool->timer = net_timer_new(pool->loop, on_timer, pool);
     world_at_end(world, end, pool);
     foreign_pool_send_job(pool, true);

@@ -30,6 +30,11 @@ struct foreign_settings {
     double difficulty;
     size_t extranonce2_size; // 8
     uint32_t version_mask;   // 1fffe000; 0: no version rolling
+    uint32_t version;        // of its jobs: 20000000
+    // The bits of a share replace those of the job within the mask, as BIP 310 says. Otherwise they
+    // are ORed into the job's version, as ckpool and DATUM do.
+    bool replaces_version;
+    struct hash256 rejected; // the hash of a share that it rejects although it is valid
     bool ignores_configure;  // does not answer mining.configure
     const char *password;    // that it demands; NULL: any
     // The parameters of a client.reconnect that follows each login, in place of the job, except on

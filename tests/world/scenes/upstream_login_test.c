@@ -249,6 +249,86 @@ WORLD_TEST(shares_with_forbidden_version_bits_count_against_the_pool_and_not_the
                      1);
 }
 
+#define BIT_28 0x10000000u // regtest signals it from height 144 on
+
+static void assert_bit_28_stays_set(struct world *world, bool replaces_version)
+{
+    // ESP-Miner ORs its bits into the job's version, so it never clears one, whatever its mask is.
+    const uint32_t others = 0x1fffe000 & ~BIT_28;
+    const struct rig_options miners[] = {
+        {.name = "ana.cpu", .has_fixed_version = true},
+        {.name = "ana.asic"},
+        {.name = "ana.bitaxe", .version_mask = others, .ignores_version_mask = true},
+        {.name = "ben.standard", .version_mask = others, .protocol = RIG_V2_STANDARD},
+        {.name = "ben.extended", .version_mask = others, .protocol = RIG_V2_EXTENDED}};
+    struct stage stage = begin(world);
+    stage.settings->version |= BIT_28;
+    stage.settings->replaces_version = replaces_version;
+    for (size_t i = 0; i < sizeof miners / sizeof *miners; i++) {
+        struct rig *rig = connect_rig(stage.node, miners[i]);
+        assert_mines_for(world, rig, stage.first);
+        assert_int_equal(rig_job(rig)->version, stage.settings->version);
+    }
+    assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.warning")));
+}
+
+WORLD_TEST(version_bit_of_a_job_stays_set_at_a_pool_that_ors)
+{
+    assert_bit_28_stays_set(world, false);
+}
+
+WORLD_TEST(version_bit_of_a_job_stays_set_at_a_pool_that_replaces)
+{
+    assert_bit_28_stays_set(world, true);
+}
+
+WORLD_TEST(miner_follows_a_version_bit_that_comes_and_goes)
+{
+    struct stage stage = begin(world);
+    struct rig *rig = connect_plain(&stage);
+    for (int i = 0; i < 3; i++) {
+        assert_mines_for(world, rig, stage.first);
+        stage.settings->version ^= BIT_28;
+        foreign_pool_send_job(stage.first, true);
+    }
+}
+
+// A rig counts through the bits of its mask, one step with each job.
+static const char *await_cleared_bit(const struct stage *stage, struct rig *rig)
+{
+    world_until(stage->world, rig_works_on(rig, foreign_pool_tip(stage->first)), MINUTE);
+    for (int i = 0;; i++) {
+        struct rig_share share = rig_find(rig, SHARE_FOREIGN);
+        assert_in_range(i, 0, 4);
+        if ((share.task.version & BIT_28) == 0)
+            return rig_send(rig, &share);
+        foreign_pool_send_job(stage->first, false);
+        world_advance(stage->world, SECOND);
+    }
+}
+
+WORLD_TEST(miner_that_clears_a_version_bit_of_the_job_gets_the_next_pool)
+{
+    const uint32_t mask = BIT_28 | 0x2000;
+    const struct rig_options miners[] = {
+        {.name = "ana.asic",
+         .version_mask = mask,
+         .ignores_version_mask = true,
+         .password = "d=0.00001"},
+        {.name = "ben.extended", .version_mask = mask, .protocol = RIG_V2_EXTENDED}};
+    struct stage stage = begin(world);
+    stage.settings->version |= BIT_28;
+    struct rig *obeying = connect_plain(&stage);
+    for (size_t i = 0; i < sizeof miners / sizeof *miners; i++) {
+        struct rig *rig = connect_rig(stage.node, miners[i]);
+        assert_contains(await_cleared_bit(&stage, rig), "ersion");
+        assert_mines_for(world, rig, stage.second);
+    }
+    assert_mines_for(world, obeying, stage.first);
+    assert_int_equal(foreign_pool_counts(stage.first).rejected, 0);
+    assert_contains(status_text(&stage, "upstream.warning"), "only with mask 0fffe000");
+}
+
 WORLD_TEST(each_miner_logs_in_with_its_own_options)
 {
     static const char *const passwords[][2] = {
