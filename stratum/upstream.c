@@ -7,10 +7,6 @@
 #include "node/base/memory.h"
 #include "stratum/upstream_state.h"
 
-// A pool that rejects everything wastes the miners' work. A few rejections in a row are normal
-// after a new block.
-#define REJECTED_MAX    10
-#define REJECTED_MS     60000
 #define OUTPUT_SIZE_MAX 65536
 
 const char *upstream_end_text(enum upstream_end end)
@@ -200,24 +196,15 @@ bool upstream_submit(struct upstream *upstream, const struct upstream_share *sha
     if (order->count == upstream->pending_capacity)
         upstream->pending = ring_grow(order, upstream->pending, &upstream->pending_capacity,
                                       sizeof(*upstream->pending));
-    upstream->pending[ring_push(order, upstream->pending_capacity)] =
-        (struct upstream_pending){.is_open = true, .sent = now.mono};
+    upstream->pending[ring_push(order, upstream->pending_capacity)] = (struct upstream_pending){
+        .is_open = true, .was_stale = job->is_stale, .miner = share->miner, .sent = now.mono};
     write_submit(upstream, job, share);
     upstream->submits_count++;
     flush(upstream);
     return true;
 }
 
-void upstream_count_rejected(struct upstream *upstream, const char *reason, struct now now)
-{
-    if (upstream->rejected_in_a_row++ == 0)
-        upstream->rejected_since = now.mono;
-    if (upstream->rejected_in_a_row >= REJECTED_MAX &&
-        mono_is_due(mono_after(upstream->rejected_since, REJECTED_MS), now))
-        upstream_fail(upstream, UPSTREAM_REJECTING, "pool rejects all shares: %s", reason);
-}
-
-void upstream_answer(struct upstream *upstream, uint64_t number, const char *rejection)
+void upstream_report_answer(struct upstream *upstream, uint64_t number, const char *rejection)
 {
     struct ring *order = &upstream->pending_order;
     uint64_t oldest = upstream->submits_count - order->count;
@@ -226,14 +213,11 @@ void upstream_answer(struct upstream *upstream, uint64_t number, const char *rej
     struct upstream_pending *pending = pending_at(upstream, (size_t)(number - oldest));
     if (!pending->is_open)
         return;
+    const struct upstream_answer answer = {pending->miner, pending->was_stale, rejection};
     pending->is_open = false;
     while (order->count > 0 && !pending_at(upstream, 0)->is_open)
         ring_pop(order, upstream->pending_capacity);
-    upstream->events.answered(upstream->events.context, rejection);
-    if (rejection == NULL)
-        upstream->rejected_in_a_row = 0;
-    else
-        upstream_count_rejected(upstream, rejection, upstream->now);
+    upstream->events.answered(upstream->events.context, &answer);
 }
 
 static struct mono_time share_answer_by(const struct upstream *upstream)

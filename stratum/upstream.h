@@ -35,7 +35,7 @@ struct upstream_job {
     size_t after_size;
     struct merkle_branch branch;
     uint32_t version;
-    uint32_t version_mask; // bits of the version that miners may change; 0: none
+    uint32_t version_mask; // bits that the pool grants and `version` does not set; 0: none
     uint32_t bits;
     uint32_t time;
     bool is_clean;     // earlier jobs are stale
@@ -48,18 +48,26 @@ struct upstream_share {
     uint32_t time;
     uint32_t nonce;
     uint32_t version; // of the header
+    uint64_t miner;   // any number of the caller's, which the answer repeats
+};
+
+// The pool's answer to a share.
+struct upstream_answer {
+    uint64_t miner;
+    bool was_stale;        // the pool had replaced the share's job before the share was sent
+    const char *rejection; // the pool's reason, in printable ASCII; NULL: accepted
 };
 
 enum upstream_end {
-    UPSTREAM_OPEN,      // not ended
-    UPSTREAM_SILENT,    // a request had no answer in time
-    UPSTREAM_NO_JOB,    // no job after the login, or no new one for a long time
-    UPSTREAM_REFUSED,   // the pool refuses this user name
-    UPSTREAM_REJECTING, // the pool rejects every share
-    UPSTREAM_INVALID,   // the pool sent something that is not Stratum, or an unusable job
+    UPSTREAM_OPEN,    // not ended
+    UPSTREAM_SILENT,  // a request had no answer in time
+    UPSTREAM_NO_JOB,  // no job after the login, or no new one for a long time
+    UPSTREAM_REFUSED, // the pool refuses this user name
+    UPSTREAM_INVALID, // the pool sent something that is not Stratum, or an unusable job
     UPSTREAM_MEMORY,
     // Found by the owner of the connection
     UPSTREAM_UNREACHABLE, // no connection, or a certificate that is not valid
+    UPSTREAM_REJECTING,   // the pool rejects most shares
     UPSTREAM_CLOSED,      // by the pool
     UPSTREAM_RECONNECT,   // the pool asks too often to connect again
     UPSTREAM_ENDS_COUNT
@@ -77,8 +85,7 @@ struct upstream_events {
     void *context;
     void (*send)(void *context, const void *bytes, size_t size);
     void (*job)(void *context, const struct upstream_job *job);
-    // The answer to a share. `rejection` is the pool's reason; NULL if it has accepted the share.
-    void (*answered)(void *context, const char *rejection);
+    void (*answered)(void *context, const struct upstream_answer *answer);
     // A text of the pool for its miners, or a request that is not followed. Printable ASCII.
     void (*message)(void *context, const char *text);
     // The connection stays usable until the caller or the pool closes it.
@@ -114,7 +121,5 @@ const struct upstream_job *upstream_job(const struct upstream *upstream);
 // False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
 // follows, unless the connection ends first.
 bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now);
-// Counts a share that the pool's rules forbid, and that is not sent, like one that it has rejected.
-void upstream_count_rejected(struct upstream *upstream, const char *reason, struct now now);
 
 #endif

@@ -159,11 +159,11 @@ static void on_share_answered(struct upstream *upstream, uint64_t number, struct
 {
     char reason[UPSTREAM_REASON_SIZE];
     if (!is_refused(message)) {
-        upstream_answer(upstream, number, NULL);
+        upstream_report_answer(upstream, number, NULL);
         return;
     }
     read_error(message, reason);
-    upstream_answer(upstream, number, reason);
+    upstream_report_answer(upstream, number, reason);
 }
 
 static void read_answer(struct upstream *upstream, struct json_value message)
@@ -269,6 +269,8 @@ static void on_notify(struct upstream *upstream, struct json_value params)
     }
     put_extranonce(&job, &upstream->extranonce);
     job.difficulty = upstream->difficulty > 0 ? upstream->difficulty : 1;
+    for (size_t i = 0; i < UPSTREAM_JOBS && job.is_clean; i++)
+        upstream->jobs[i].is_stale = true;
     upstream->job = job;
     upstream_announce(upstream, name);
 }

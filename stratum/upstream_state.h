@@ -39,10 +39,13 @@ struct upstream_old_job {
     char name[UPSTREAM_JOB_ID_MAX + 1]; // at the pool
     size_t extranonce2_size;
     uint32_t version, version_mask;
+    bool is_stale;
 };
 
 struct upstream_pending {
     bool is_open;
+    bool was_stale;
+    uint64_t miner;
     struct mono_time sent;
 };
 
@@ -75,8 +78,6 @@ struct upstream {
     struct ring pending_order;
     size_t pending_capacity;
     uint64_t submits_count;
-    uint32_t rejected_in_a_row;
-    struct mono_time rejected_since;
 };
 
 // upstream.c
@@ -93,7 +94,7 @@ void upstream_revise(struct upstream *upstream);
 void upstream_fail(struct upstream *upstream, enum upstream_end end, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 // Handles the answer to a share. Ignores one that is not expected.
-void upstream_answer(struct upstream *upstream, uint64_t number, const char *rejection);
+void upstream_report_answer(struct upstream *upstream, uint64_t number, const char *rejection);
 
 // upstream_receive.c: handles one line.
 void upstream_read_line(struct upstream *upstream, const char *line, size_t size);

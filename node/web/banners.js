@@ -19,6 +19,7 @@ const REPAIRS = {
     network: { words: 'Change the seeds', href: '#/settings/seeds' },
     solo: { words: 'Change the seeds', href: '#/settings/seeds' },
     upstream: { words: 'Change the fall-back pools', href: '#/settings/fall-back' },
+    upstream_rejects: { words: 'Change the fall-back pools', href: '#/settings/fall-back' },
     notify: { words: 'Change the notifications', href: '#/settings/notifications' },
     drained: { words: 'Resume in Settings', href: '#/settings' },
 };

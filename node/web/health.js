@@ -91,6 +91,23 @@ function workRow({ stratum, job }) {
                    'since the node started' };
 }
 
+/**
+ * A pool's last failure matters only while miners need a fall-back pool.
+ * @param {Api['Status']} status
+ * @returns {Fact[]} A fact for each fall-back pool that is in use, fails, or has answered shares.
+ */
+function fallBackRows({ upstream }) {
+    return (upstream?.pools ?? []).flatMap((pool) => {
+        const { url, is_in_use: isInUse, shares_accepted: accepted, shares_rejected: rejected } = pool;
+        const problem = upstream?.is_away && !isInUse ? pool.problem ?? '' : '';
+        if (!isInUse && problem === '' && accepted + rejected === 0)
+            return [];
+        return [{ label: 'Fall-back pool', tone: problem !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
+                  words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem,
+                  note: `${url}: ${counted(accepted, 'share')} accepted, ${count(rejected)} rejected` }];
+    });
+}
+
 /** @param {Api['Status']} status @param {number} now @returns {Fact} */
 function recordRow({ tip, job }, now) {
     const label = 'Record of work';
@@ -165,8 +182,8 @@ function rowsOf(documents, now) {
     return [...all.map((daemon) => daemonRow(daemon, `${OWN_MONEY.chain()} daemon`)),
             ...aux.map((daemon) => daemonRow(daemon, `${AUX_MONEY.chain()} daemon`)),
             templateRow(status, all), ...auxRows(status, aux), workRow(status),
-            ...troubledRows(documents), ...refusedRows(documents), recordRow(status, now),
-            networkRow(status), diskRow(status)];
+            ...fallBackRows(status), ...troubledRows(documents), ...refusedRows(documents),
+            recordRow(status, now), networkRow(status), diskRow(status)];
 }
 
 /**

@@ -55,7 +55,8 @@ def served() -> dict[str, str]:
                        capture_output=True, check=True)
         flags = [f"--pool={home}/pool", f"--data={home}/data", f"--http-listen={http}",
                  f"--daemon=http://127.0.0.1:{no_daemon.getsockname()[1]}", "--first-node=1",
-                 f"--stratum-listen=unix:{home}/stratum", "--peer-listen=", "--upnp=0"]
+                 f"--stratum-listen=unix:{home}/stratum", "--peer-listen=", "--upnp=0",
+                 f"--upstream-url=127.0.0.1:{no_daemon.getsockname()[1]}"]
         with subprocess.Popen([SHOAL, "node", *flags], env=environment,
                               stderr=subprocess.DEVNULL) as node:
             try:

@@ -48,11 +48,11 @@ static void check_text(const char *text)
         assert(*text >= ' ' && *text <= '~');
 }
 
-static void on_answered(void *context, const char *rejection)
+static void on_answered(void *context, const struct upstream_answer *answer)
 {
     struct pool *pool = context;
     assert(!pool->has_ended);
-    check_text(rejection != NULL ? rejection : "");
+    check_text(answer->rejection != NULL ? answer->rejection : "");
     pool->answers++;
 }
 

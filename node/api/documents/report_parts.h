@@ -256,9 +256,13 @@ void report_put_banner_for(struct sink *sink, enum api_role role);
 extern const struct schema report_delivery_schema;
 void report_put_delivery(struct sink *sink, enum api_role role);
 
-#define REPORT_HOST_SIZE 256
-// The other pool that miners of this node work for. False if there is none.
+#define REPORT_HOST_SIZE 272
+// Host and port of the other pool that miners of this node work for. False if there is none.
 bool report_upstream_host(const struct report_sources *sources, char host[REPORT_HOST_SIZE]);
+// The first fall-back pool that miners cannot use now because it has rejected most shares. False if
+// there is none.
+bool report_upstream_rejecting(const struct report_sources *sources, char host[REPORT_HOST_SIZE],
+                               const char **reason);
 // What miners do while they are not served, as a sentence.
 const char *report_pause_effect(const struct report_sources *sources);
 // Payees of the payout window that ends with this link, those with most work first. The caller

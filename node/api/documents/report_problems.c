@@ -98,6 +98,21 @@ static void find_upstream(const struct report_sources *sources, const struct pro
                           false});
 }
 
+static void find_rejecting_upstream(const struct report_sources *sources,
+                                    const struct problem_list *list)
+{
+    char host[REPORT_HOST_SIZE], text[2 * REPORT_HOST_SIZE];
+    const char *reason;
+    if (!report_upstream_rejecting(sources, host, &reason))
+        return;
+    snprintf(text, sizeof(text), "fall-back to %s failed: %.200s", host, reason);
+    add_problem(list, &(struct report_problem){
+                          "upstream_rejects", "warning", text,
+                          "Miners use the next fall-back pool or their own backup pool, and try "
+                          "this one again later. If it keeps failing, replace it in upstream-url.",
+                          false});
+}
+
 static void find_network(const struct report_sources *sources, const char *clock_hint,
                          const struct problem_list *list)
 {
@@ -192,6 +207,7 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     // A twin loses its peers repeatedly, and each loss would cause a notification.
     if (!find_twin(sources, &list))
         find_network(sources, clock.hint, &list);
+    find_rejecting_upstream(sources, &list);
     find_upstream(sources, &list);
     find_solo(sources, &list);
     if (totals.is_paused && has_begun)

@@ -40,17 +40,46 @@ static void show_receivers(struct json_value document, struct show_out *out)
     }
 }
 
+// A line for each pool that has answered shares, and its failure while miners need a pool.
+static void show_fall_back_pools(struct json_value upstream, struct show_out *out)
+{
+    // The line "no work from" already has the first failure.
+    bool is_shown = json_is_present(json_get(upstream, "problem"));
+    struct json_value pool = json_first(json_get(upstream, "pools"));
+    for (; json_exists(pool); pool = json_next(pool)) {
+        struct show_text url = show_get_text(pool, "url");
+        int64_t accepted = show_get_number(pool, "shares_accepted"),
+                rejected = show_get_number(pool, "shares_rejected");
+        if (accepted > 0 || rejected > 0)
+            show_line(out, "fall-back", "%s: shares: %" PRId64 " accepted, %" PRId64 " rejected",
+                      url.value, accepted, rejected);
+        if (!json_is_present(json_get(pool, "problem")) || !show_get_bool(upstream, "is_away"))
+            continue;
+        char words[sizeof(url.value) + 2];
+        snprintf(words, sizeof(words), "%s: ", url.value);
+        if (!is_shown)
+            show_problem_of(out, "fall-back", words, pool, "problem");
+        is_shown = false;
+    }
+}
+
+static void show_fall_back(struct json_value upstream, struct show_out *out)
+{
+    show_problem_of(out, "fall-back", "no work from ", upstream, "problem");
+    show_fall_back_pools(upstream, out);
+    show_problem_of(out, "fall-back", "", upstream, "warning");
+    int64_t lost = show_get_number(upstream, "shares_lost");
+    if (lost > 0)
+        show_line(out, "fall-back", "%lld %s lost with failed connections", (long long)lost,
+                  lost == 1 ? "share" : "shares");
+}
+
 static void show_miners_summary(struct json_value document, struct show_out *out)
 {
     struct json_value stratum = json_get(document, "stratum");
     if (show_get_bool(stratum, "is_paused") && !is_in_banner(document, stratum, "pause_reason"))
         show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
-    show_problem_of(out, "fall-back", "no work from ", json_get(document, "upstream"), "problem");
-    show_problem_of(out, "fall-back", "", json_get(document, "upstream"), "warning");
-    int64_t lost = show_get_number(json_get(document, "upstream"), "shares_lost");
-    if (lost > 0)
-        show_line(out, "fall-back", "%lld %s lost with failed connections", (long long)lost,
-                  lost == 1 ? "share" : "shares");
+    show_fall_back(json_get(document, "upstream"), out);
     int64_t connected = show_get_number(stratum, "sessions"),
             mining = show_get_number(stratum, "sessions_authorized");
     if (mining > 0)

@@ -47,14 +47,10 @@ void choice_worked(struct pool_choice *choice, size_t pool, struct now now)
         state->healthy_since = now.mono;
 }
 
-void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time began, struct now now)
+static void leave(struct pool_choice *choice, size_t pool, int64_t wait_ms, struct now now)
 {
     struct choice_pool *state = &choice->pools[pool];
-    if (began.ms <= state->failed_at.ms)
-        return;
     state->failed_at = now.mono;
-    state->failures++;
-    int64_t wait_ms = backoff_after(state->failures, CHOICE_RETRY_MS, CHOICE_RETRY_MAX_MS);
     state->retry_at = mono_after(now.mono, wait_ms);
     bool was_healthy = state->healthy_since.ms != INT64_MAX;
     state->healthy_since = MONO_NEVER;
@@ -67,6 +63,37 @@ void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time beg
     size_t best = find_best(choice, 0, now);
     if (best != pool)
         change(choice, best, now);
+}
+
+void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time began, struct now now)
+{
+    struct choice_pool *state = &choice->pools[pool];
+    if (began.ms <= state->failed_at.ms)
+        return;
+    state->failures++;
+    leave(choice, pool, backoff_after(state->failures, CHOICE_RETRY_MS, CHOICE_RETRY_MAX_MS), now);
+}
+
+void choice_suspend(struct pool_choice *choice, size_t pool, struct now now)
+{
+    struct choice_pool *state = &choice->pools[pool];
+    if (mono_is_due(mono_after(state->suspended_until, CHOICE_LASTING_MS), now))
+        state->suspensions = 0;
+    state->suspensions++;
+    int64_t wait_ms = backoff_after(state->suspensions, CHOICE_SUSPEND_MS, CHOICE_SUSPEND_MAX_MS);
+    state->suspended_until = mono_after(now.mono, wait_ms);
+    leave(choice, pool, wait_ms, now);
+}
+
+bool choice_is_suspended(const struct pool_choice *choice, size_t pool, struct now now)
+{
+    return !mono_is_due(choice->pools[pool].suspended_until, now);
+}
+
+static struct mono_time probe_at(const struct choice_pool *state)
+{
+    return state->probe_at.ms > state->suspended_until.ms ? state->probe_at
+                                                          : state->suspended_until;
 }
 
 static struct mono_time return_at(const struct pool_choice *choice, size_t pool)
@@ -96,14 +123,14 @@ struct mono_time choice_next_deadline(const struct pool_choice *choice)
 {
     struct mono_time next = MONO_NEVER;
     for (size_t i = 0; i < choice->current; i++)
-        next = mono_min(next, mono_min(return_at(choice, i), choice->pools[i].probe_at));
+        next = mono_min(next, mono_min(return_at(choice, i), probe_at(&choice->pools[i])));
     return next;
 }
 
 size_t choice_probe(struct pool_choice *choice, struct now now)
 {
     for (size_t i = 0; i < choice->current; i++) {
-        if (mono_is_due(choice->pools[i].probe_at, now)) {
+        if (mono_is_due(probe_at(&choice->pools[i]), now)) {
             choice->pools[i].probe_at = mono_after(now.mono, CHOICE_PROBE_MS);
             return i;
         }

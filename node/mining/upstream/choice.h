@@ -15,14 +15,16 @@
 #define CHOICE_POOLS_MAX 8
 #define CHOICE_NONE      SIZE_MAX
 
-#define CHOICE_RETRY_MS     15000 // until a failed pool is tried again; doubles up to the maximum
-#define CHOICE_RETRY_MAX_MS 120000
-#define CHOICE_PROBE_MS     30000   // between two tests of a better pool
-#define CHOICE_HEALTHY_MS   300000  // before the return to it; doubles up to the maximum
-#define CHOICE_DOUBLINGS    6       // of that time
-#define CHOICE_KNOWN_MS     120000  // without a test, it is unknown whether a pool works
-#define CHOICE_LASTING_MS   3600000 // a return that lasts so long counts as a success
-#define CHOICE_SWITCH_MS    60000   // between a change and the next return
+#define CHOICE_RETRY_MS       15000 // until a failed pool is tried again; doubles up to the maximum
+#define CHOICE_RETRY_MAX_MS   120000
+#define CHOICE_PROBE_MS       30000   // between two tests of a better pool
+#define CHOICE_HEALTHY_MS     300000  // before the return to it; doubles up to the maximum
+#define CHOICE_DOUBLINGS      6       // of that time
+#define CHOICE_KNOWN_MS       120000  // without a test, it is unknown whether a pool works
+#define CHOICE_LASTING_MS     3600000 // a return that lasts so long counts as a success
+#define CHOICE_SWITCH_MS      60000   // between a change and the next return
+#define CHOICE_SUSPEND_MS     600000 // doubles up to the maximum if the pool is soon suspended again
+#define CHOICE_SUSPEND_MAX_MS 4800000
 
 struct choice_pool {
     struct mono_time retry_at;      // not used before; 0: it has not failed lately
@@ -30,8 +32,10 @@ struct choice_pool {
     struct mono_time worked_at;     // last
     struct mono_time failed_at;     // the same
     struct mono_time probe_at;
-    unsigned failures; // in a row
-    unsigned relapses; // returns that did not last
+    struct mono_time suspended_until;
+    unsigned suspensions; // each within an hour after the one before
+    unsigned failures;    // in a row
+    unsigned relapses;    // returns that did not last
 };
 
 struct pool_choice {
@@ -48,6 +52,10 @@ void choice_worked(struct pool_choice *choice, size_t pool, struct now now);
 // An attempt to use the pool, begun at `began`, has failed. May change the current pool. Attempts
 // that were under way at the pool's last failure belong to that one, and do not count again.
 void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time began, struct now now);
+// The pool has failed in a way that a test does not show, so it is neither used nor tested for a
+// long time. May change the current pool. The caller ends all attempts to use it.
+void choice_suspend(struct pool_choice *choice, size_t pool, struct now now);
+bool choice_is_suspended(const struct pool_choice *choice, size_t pool, struct now now);
 // Returns to a better pool if it is time. True if the current pool has changed.
 bool choice_tick(struct pool_choice *choice, struct now now);
 struct mono_time choice_next_deadline(const struct pool_choice *choice);

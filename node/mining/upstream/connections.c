@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/log_limit.h"
 #include "node/base/memory.h"
 #include "node/mining/upstream/upstreams_state.h"
 
@@ -13,6 +14,7 @@
 #define NODES_TRIED    4      // of the own pool, before it counts as failed
 #define SPREAD_MS      30000  // miners return to a better pool in groups
 #define FRUITLESS_MAX  2      // connections whose shares fail, before the pool counts as failed
+#define SUSPICION_MS   600000 // for which the status shows that a single miner is rejected
 // Requests to connect again
 #define REDIRECTS_MAX    5     // in quick succession; more are a loop
 #define REDIRECT_CALM_MS 10000 // of work between two that are not in quick succession
@@ -71,10 +73,14 @@ static void remove_login(struct upstreams *upstreams, size_t i)
 
 void connections_clear(struct upstreams *upstreams)
 {
-    for (size_t i = 0; i < upstreams->pools_count; i++)
+    for (size_t i = 0; i < upstreams->pools_count; i++) {
         drop(upstreams->tests[i]);
+        answers_clear(&upstreams->pools[i].answers);
+    }
     while (upstreams->logins_count > 0)
         remove_login(upstreams, upstreams->logins_count - 1);
+    for (struct pool_connection *each = upstreams->retired; each != NULL; each = each->next_retired)
+        each->pool = CHOICE_NONE; // another pool may get its number
 }
 
 // True if the coinbase contains the miner's script: a solo pool that pays the miner itself.
@@ -201,14 +207,6 @@ static void on_job(void *context, const struct upstream_job *job)
     schedule_tick(upstreams);
 }
 
-static void on_answered(void *context, const char *rejection)
-{
-    struct pool_connection *connection = context;
-    if (rejection == NULL && !connection->is_retired)
-        connection->upstreams->pools[connection->pool].fruitless = 0;
-    pool_feed_count_answer(connection, rejection);
-}
-
 static void log_failure(struct upstreams *upstreams, struct pool_state *pool, enum upstream_end end,
                         const char *reason)
 {
@@ -231,11 +229,10 @@ static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
            mono_is_due(mono_after(connection->job_since, ms), upstreams_now(connection->upstreams));
 }
 
-// True if the pool gave the connection jobs, but no credit for its shares.
+// True if the pool gave the connection jobs, but no answer to its shares.
 static bool is_fruitless(const struct pool_connection *connection, enum upstream_end end)
 {
-    return connection->feed != NULL && (end == UPSTREAM_SILENT || end == UPSTREAM_REJECTING) &&
-           (connection->login->rolled & ~connection->version_mask) == 0;
+    return connection->feed != NULL && end == UPSTREAM_SILENT;
 }
 
 static void fail(struct pool_connection *connection, enum upstream_end end, const char *reason)
@@ -267,6 +264,97 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         if (login != NULL)
             delay(login, pool, mono_after(now.mono, RETRY_MS));
     }
+}
+
+// Takes all miners from a pool that rejects their shares. It still sends jobs, so a test would find
+// that it works: only the suspension keeps the miners away.
+static void suspend(struct upstreams *upstreams, size_t pool, const char *rejection)
+{
+    char reason[REASON_SIZE];
+    snprintf(reason, sizeof(reason), "pool rejects most shares: %.400s", rejection);
+    log_failure(upstreams, &upstreams->pools[pool], UPSTREAM_REJECTING, reason);
+    choice_suspend(&upstreams->choice, pool, upstreams_now(upstreams));
+    answers_clear(&upstreams->pools[pool].answers);
+    upstreams->pools[pool].suspicion_until = upstreams_now(upstreams).mono;
+    drop(upstreams->tests[pool]);
+    for (size_t i = 0; i < upstreams->logins_count; i++) {
+        struct pool_login *login = upstreams->logins[i];
+        if (login->next != NULL && login->next->pool == pool)
+            drop(login->next);
+        if (login->current != NULL && login->current->pool == pool)
+            drop(login->current);
+    }
+}
+
+// The miners that work for one pool, and the name of the suspect among them.
+struct witnesses {
+    size_t pool;
+    struct now now;
+    uint64_t *ids;
+    size_t count, capacity;
+    uint64_t suspect;
+    char suspect_name[256];
+};
+
+static void add_witness(void *context, const struct stratum_session_view *miner)
+{
+    struct witnesses *all = context;
+    const struct pool_connection *connection = connection_of(miner, all->now);
+    if (connection == NULL || connection->pool != all->pool)
+        return;
+    all->ids = memory_grow(all->ids, all->count, &all->capacity, sizeof(*all->ids));
+    all->ids[all->count++] = miner->session;
+    if (miner->session == all->suspect)
+        snprintf(all->suspect_name, sizeof(all->suspect_name), "%s", miner->user);
+}
+
+// The status has no name of the miner, because visitors see it, too.
+static void warn_of_suspect(struct upstreams *upstreams, const struct witnesses *all,
+                            const char *rejection)
+{
+    struct pool_state *pool = &upstreams->pools[all->pool];
+    snprintf(pool->suspicion, sizeof(pool->suspicion),
+             "pool rejects most shares of a miner, which the log names: %.400s", rejection);
+    pool->suspicion_until = mono_after(all->now.mono, SUSPICION_MS);
+    if (log_take_turn(&upstreams->suspect_log_again_at, all->now))
+        log_event(upstreams->options.env->log, LOG_WARN, "upstream",
+                  "fall-back pool rejects most shares of one miner", LOG_TEXT("pool", pool->text),
+                  LOG_TEXT("miner", all->suspect_name), LOG_TEXT("reason", rejection),
+                  LOG_TEXT("what_to_do", "restart that miner, and check its firmware"));
+}
+
+void connections_judge(struct pool_connection *connection, uint64_t miner, const char *rejection)
+{
+    struct upstreams *upstreams = connection->upstreams;
+    struct pool_answers *answers = &upstreams->pools[connection->pool].answers;
+    struct witnesses all = {
+        .pool = connection->pool, .now = upstreams_now(upstreams), .suspect = miner};
+    if (!answers_count(answers, miner, rejection != NULL, all.now))
+        return;
+    stratum_each_session(upstreams->options.stratum, all.now, add_witness, &all);
+    if (answers_blame_pool(answers, all.ids, all.count, all.now))
+        suspend(upstreams, all.pool, rejection);
+    else
+        warn_of_suspect(upstreams, &all, rejection);
+    free(all.ids);
+}
+
+static void on_answered(void *context, const struct upstream_answer *answer)
+{
+    struct pool_connection *connection = context;
+    bool is_rejected = answer->rejection != NULL;
+    pool_feed_count_answer(connection, answer->rejection);
+    if (connection->pool == CHOICE_NONE)
+        return;
+    struct pool_state *pool = &connection->upstreams->pools[connection->pool];
+    *(is_rejected ? &pool->rejected : &pool->accepted) += 1;
+    // A pool rightly rejects a stale share. The miners of a retired connection have left it, and
+    // its answers must not prolong a suspension.
+    if (connection->is_retired || (is_rejected && answer->was_stale))
+        return;
+    if (!is_rejected)
+        pool->fruitless = 0;
+    connections_judge(connection, answer->miner, answer->rejection);
 }
 
 // A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a

@@ -25,6 +25,7 @@ struct pool_client {
     struct client_stream *stream;
     struct upstream *upstream; // NULL until connected
     char host[CONFIG_HOST_SIZE];
+    uint16_t port;
     char user[256], password[512];
     bool is_password_secret;
     char refused_host[UPSTREAM_REASON_SIZE]; // to which the pool asked to connect; "": none
@@ -98,13 +99,17 @@ static void on_job(void *context, const struct upstream_job *job)
         client->events.job(client->context, job);
 }
 
-static void on_answered(void *context, const char *rejection)
+static void on_answered(void *context, const struct upstream_answer *answer)
 {
     struct pool_client *client = context;
+    struct upstream_answer public = *answer;
     char text[TEXT_SIZE];
-    copy_public(client, rejection != NULL ? rejection : "", text);
+    if (answer->rejection != NULL) {
+        copy_public(client, answer->rejection, text);
+        public.rejection = text;
+    }
     if (!client->is_closed)
-        client->events.answered(client->context, rejection != NULL ? text : NULL);
+        client->events.answered(client->context, &public);
 }
 
 static void on_message(void *context, const char *message)
@@ -113,7 +118,8 @@ static void on_message(void *context, const char *message)
     char text[TEXT_SIZE];
     copy_public(client, message, text);
     log_event(client->log, LOG_INFO, "upstream", "message of the pool",
-              LOG_TEXT("host", client->host), LOG_TEXT("text", text));
+              LOG_TEXT("host", client->host), LOG_U64("port", client->port),
+              LOG_TEXT("text", text));
 }
 
 // Letter case, the brackets of IPv6 and the dot at the end of a full name make no difference.
@@ -138,7 +144,7 @@ static void on_reconnect(void *context, const struct upstream_reconnect *request
     }
     log_event(client->log, client->refused_host[0] == '\0' ? LOG_WARN : LOG_DEBUG, "upstream",
               "refused to connect to another host", LOG_TEXT("host", client->host),
-              LOG_TEXT("other_host", request->host),
+              LOG_U64("port", client->port), LOG_TEXT("other_host", request->host),
               LOG_TEXT("what_to_do", "add the other host to upstream-url if you trust it"));
     snprintf(client->refused_host, sizeof(client->refused_host), "%s", request->host);
 }
@@ -211,6 +217,7 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
     client->loop = options->loop;
     client->log = options->log;
     client->number = options->number;
+    client->port = options->pool->port;
     client->is_password_secret = options->is_password_secret;
     snprintf(client->host, sizeof(client->host), "%s", options->pool->host);
     snprintf(client->user, sizeof(client->user), "%s", options->user);
@@ -251,12 +258,4 @@ bool pool_client_submit(struct pool_client *client, const struct upstream_share 
     bool is_sent = upstream_submit(client->upstream, share, net_loop_now(client->loop));
     watch(client);
     return is_sent;
-}
-
-void pool_client_count_rejected(struct pool_client *client, const char *reason)
-{
-    if (client->upstream == NULL)
-        return;
-    upstream_count_rejected(client->upstream, reason, net_loop_now(client->loop));
-    watch(client);
 }

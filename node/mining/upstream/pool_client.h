@@ -16,7 +16,7 @@ struct pool_client;
 // Events never come from inside a call of these functions, and may close the client.
 struct pool_client_events {
     void (*job)(void *context, const struct upstream_job *job);
-    void (*answered)(void *context, const char *rejection);
+    void (*answered)(void *context, const struct upstream_answer *answer);
     // The pool asks for a new connection to its own host. `port` 0: the same. This connection stays
     // usable meanwhile.
     void (*reconnect)(void *context, uint16_t port, int64_t wait_ms);
@@ -40,6 +40,5 @@ void pool_client_close(struct pool_client *client); // accepts NULL
 
 // As in stratum/upstream.h.
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);
-void pool_client_count_rejected(struct pool_client *client, const char *reason);
 
 #endif

@@ -36,7 +36,8 @@ static void count_lost(const struct pool_connection *connection, uint64_t count)
     if (count > 0 && log_take_turn(&upstreams->lost_log_again_at, upstreams_now(upstreams)))
         log_event(upstreams->options.env->log, LOG_WARN, "upstream",
                   "shares lost with a failed connection to a fall-back pool",
-                  LOG_TEXT("host", connection->url.host), LOG_U64("total", upstreams->shares.lost));
+                  LOG_TEXT("host", connection->url.host), LOG_U64("port", connection->url.port),
+                  LOG_U64("total", upstreams->shares.lost));
 }
 
 static void log_rejected(struct upstreams *upstreams, const char *reason)
@@ -50,7 +51,7 @@ static void log_rejected(struct upstreams *upstreams, const char *reason)
 }
 
 // A miner has rolled version bits that its job forbids: the share counts as rejected by the pool.
-static void count_forbidden(const struct pool_connection *connection, uint32_t bits)
+static void count_forbidden(struct pool_connection *connection, uint64_t miner, uint32_t bits)
 {
     const char *reason = connection->upstreams->pools[connection->pool].warning;
     connection->login->rolled |= bits;
@@ -59,7 +60,7 @@ static void count_forbidden(const struct pool_connection *connection, uint32_t b
         return; // the pool has granted them since
     rolling_warn(connection);
     log_rejected(connection->upstreams, reason);
-    pool_client_count_rejected(connection->client, reason);
+    connections_judge(connection, miner, reason);
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
@@ -70,7 +71,8 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     header_decode(share->header, &header);
     if (share->verdict == STRATUM_VERSION_INVALID && !share->is_block) {
         if (!connection->is_retired)
-            count_forbidden(connection, (header.version ^ work->version) & ~work->version_mask);
+            count_forbidden(connection, share->session,
+                            (header.version ^ work->version) & ~work->version_mask);
         return 0;
     }
     uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX] = {0};
@@ -79,7 +81,8 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
                                          .extranonce2 = extranonce2,
                                          .time = header.time,
                                          .nonce = header.nonce,
-                                         .version = header.version};
+                                         .version = header.version,
+                                         .miner = share->session};
     if (connection->client == NULL || !pool_client_submit(connection->client, &found)) {
         count_lost(connection, 1);
         return 0;

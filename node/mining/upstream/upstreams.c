@@ -234,15 +234,20 @@ static size_t pool_in_use(const struct upstreams *upstreams)
     return chosen;
 }
 
-static const char *warning_of(const struct pool_state *pool)
+static const char *warning_of(const struct pool_state *pool, struct now now)
 {
-    return pool->warning[0] == '\0' && pool->refuses_options
+    if (pool->warning[0] != '\0')
+        return pool->warning;
+    if (!mono_is_due(pool->suspicion_until, now))
+        return pool->suspicion;
+    return pool->refuses_options
                ? "pool refuses options, so miners work there without second address and team"
-               : pool->warning;
+               : "";
 }
 
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view)
 {
+    struct now now = upstreams_now(upstreams);
     *view =
         (struct upstreams_view){.shares = upstreams->shares, .pools_count = upstreams->pools_count};
     for (size_t i = 0; i < upstreams->logins_count; i++) {
@@ -253,23 +258,23 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
     }
     for (size_t i = 0; i < upstreams->pools_count; i++) {
         const struct pool_state *pool = &upstreams->pools[i];
-        view->pools[i] = (struct upstreams_pool){.url = pool->text,
-                                                 .is_current = i == pool_in_use(upstreams),
-                                                 .error = pool->error,
-                                                 .warning = warning_of(pool)};
+        view->pools[i] =
+            (struct upstreams_pool){.url = pool->text,
+                                    .is_current = i == pool_in_use(upstreams),
+                                    .error = pool->error,
+                                    .is_in_use = pool->connections > 0,
+                                    .is_suspended = choice_is_suspended(&upstreams->choice, i, now),
+                                    .warning = warning_of(pool, now),
+                                    .accepted = pool->accepted,
+                                    .rejected = pool->rejected};
     }
 }
 
 const char *upstreams_url_of(const struct upstreams *upstreams,
                              const struct stratum_session_view *miner)
 {
-    if (miner->feed == NULL)
-        return NULL;
-    struct stratum_feed_view feed = stratum_feed_view(miner->feed, upstreams_now(upstreams));
-    if (!feed.has_work)
-        return NULL;
-    const struct pool_connection *connection = feed.context;
-    return upstreams->pools[connection->pool].text;
+    const struct pool_connection *connection = connection_of(miner, upstreams_now(upstreams));
+    return connection != NULL ? upstreams->pools[connection->pool].text : NULL;
 }
 
 struct upstreams *upstreams_new(const struct upstreams_options *options, upstreams_changed *changed,

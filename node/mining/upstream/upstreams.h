@@ -73,8 +73,11 @@ void upstreams_continue(struct upstreams *upstreams, const struct upstreams_shar
 struct upstreams_pool {
     const char *url;
     bool is_current;
-    const char *error;   // of the last failure since it worked; "" if none
-    const char *warning; // why it does not suit some miners; "" if it suits all
+    bool is_in_use;              // a login has work from it
+    bool is_suspended;           // because it has rejected most shares; `error` has the reason
+    const char *error;           // of the last failure since it worked; "" if none
+    const char *warning;         // why it does not suit some miners; "" if it suits all
+    uint64_t accepted, rejected; // shares, since the start or the last change of the configuration
 };
 struct upstreams_view {
     size_t miners;

@@ -5,6 +5,7 @@
 #define SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_STATE_H
 
 #include "node/config/pool_url.h"
+#include "node/mining/upstream/answers.h"
 #include "node/mining/upstream/choice.h"
 #include "node/mining/upstream/credentials.h"
 #include "node/mining/upstream/pool_client.h"
@@ -18,7 +19,7 @@ struct pool_state {
     char text[CONFIG_TEXT_SIZE]; // as configured
     char error[REASON_SIZE];     // since it worked last
     unsigned nodes_failed;       // of the own pool, in a row
-    unsigned fruitless;          // connections that failed by their shares, since it accepted one
+    unsigned fruitless;          // connections with unanswered shares, since it accepted one
     size_t connections;          // that serve a login
     uint32_t version_mask;       // of its last job
     struct mono_time mask_until; // after that, it may have changed
@@ -26,7 +27,11 @@ struct pool_state {
     size_t room;                 // bytes of extranonce2 in its last job
     struct mono_time room_until; // after that, it may have changed
     bool is_payment_logged;
-    bool refuses_options; // it has accepted a login only with fewer
+    bool refuses_options;        // it has accepted a login only with fewer
+    uint64_t accepted, rejected; // shares
+    struct pool_answers answers;
+    char suspicion[REASON_SIZE]; // that it rejects the shares of a single miner
+    struct mono_time suspicion_until;
 };
 
 // With its first job, a connection becomes a feed and serves its login. When the login leaves it,
@@ -34,7 +39,7 @@ struct pool_state {
 struct pool_connection {
     struct upstreams *upstreams;
     struct pool_login *login;   // NULL: a test of a better pool, or retired
-    size_t pool;                // not valid once it is retired
+    size_t pool;                // CHOICE_NONE: retired, and the configuration has changed since
     struct pool_client *client; // NULL: it has failed
     struct stratum_feed *feed;  // NULL before its first job
     struct pool_url url;
@@ -102,6 +107,7 @@ struct upstreams {
     uint64_t rejected; // shares, since the last log line
     struct mono_time rejected_log_again_at;
     struct mono_time lost_log_again_at;
+    struct mono_time suspect_log_again_at;
 };
 
 static inline struct now upstreams_now(const struct upstreams *upstreams)
@@ -115,11 +121,23 @@ static inline struct stratum_feed *login_feed(const struct pool_login *login)
     return login->current != NULL ? login->current->feed : login->waiting;
 }
 
+// The connection whose jobs the miner gets; NULL if it waits for one, or has the node's own work.
+static inline const struct pool_connection *connection_of(const struct stratum_session_view *miner,
+                                                          struct now now)
+{
+    if (miner->feed == NULL)
+        return NULL;
+    struct stratum_feed_view feed = stratum_feed_view(miner->feed, now);
+    return feed.has_work ? feed.context : NULL;
+}
+
 // connections.c
 // Connects, changes the pool, and removes unused connections, when these are due.
 net_timer_fired connections_tick;
 // Lets the timer do that in the next turn, and tells the caller of upstreams_new.
 void connections_wake(struct upstreams *upstreams);
+// Counts a share for or against the connection's pool. `rejection` NULL: it was accepted.
+void connections_judge(struct pool_connection *connection, uint64_t miner, const char *rejection);
 // Removes all logins and tests. Their miners return to the node's own feed.
 void connections_clear(struct upstreams *upstreams);
 

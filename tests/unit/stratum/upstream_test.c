@@ -24,6 +24,7 @@ struct rig {
     unsigned jobs;
     char reason[UPSTREAM_REASON_SIZE]; // of the last answer or the end
     unsigned answers;
+    struct upstream_answer answer; // the last one
     char message[UPSTREAM_REASON_SIZE + 64];
     char reconnect[UPSTREAM_REASON_SIZE + 64]; // "HOST PORT WAIT"
     enum upstream_end end;
@@ -49,9 +50,11 @@ static void on_job(void *context, const struct upstream_job *job)
     memcpy(rig->coinbase + job->before_size, job->after, job->after_size);
 }
 
-static void on_answered(void *context, const char *rejection)
+static void on_answered(void *context, const struct upstream_answer *answer)
 {
     struct rig *rig = context;
+    const char *rejection = answer->rejection;
+    rig->answer = *answer;
     rig->answers++;
     snprintf(rig->reason, sizeof(rig->reason), "%s", rejection != NULL ? rejection : "accepted");
 }
@@ -159,7 +162,9 @@ static bool submit(struct rig *rig)
                                          .extranonce2 = (const uint8_t *)"\1\2\3\4\5\6\7\10",
                                          .time = 0x504e86ba,
                                          .nonce = 0xb2957c02,
-                                         .version = 0x20000000 | (0x4000 & rig->job.version_mask)};
+                                         .version =
+                                             rig->job.version | (0x4000 & rig->job.version_mask),
+                                         .miner = rig->job.id};
     return upstream_submit(rig->upstream, &share, rig->now);
 }
 
@@ -433,25 +438,14 @@ static void share_under_way_at_a_new_block_is_submitted(void **state)
     rig->job.id = first;
     assert_true(submit(rig));
     assert_sent(rig, "[\"bc1qme.rig\",\"1\",");
+    rig->job.id = first + 1;
+    assert_true(submit(rig));
+    receive(rig, "{\"id\":101,\"result\":true}");
+    assert_true(rig->answer.miner == first + 1 && !rig->answer.was_stale);
+    receive(rig, "{\"id\":100,\"result\":false}");
+    assert_true(rig->answer.miner == first && rig->answer.was_stale);
     rig->job.id = first + 2;
     assert_false(submit(rig));
-}
-
-static void pool_that_rejects_every_share_is_given_up(void **state)
-{
-    struct rig *rig = *state;
-    log_in(rig);
-    receive(rig, NOTIFY("1", "true"));
-    for (unsigned i = 0; i < 10; i++) {
-        char line[64];
-        assert_int_equal(rig->end, UPSTREAM_OPEN);
-        assert_true(submit(rig));
-        rig->now.mono.ms += 7000;
-        snprintf(line, sizeof(line), "{\"id\":%u,\"result\":false,\"error\":null}", 100 + i);
-        receive(rig, line);
-    }
-    assert_int_equal(rig->answers, 10);
-    assert_int_equal(rig->end, UPSTREAM_REJECTING);
 }
 
 static void pool_that_does_not_answer_shares_is_given_up(void **state)
@@ -542,7 +536,6 @@ int main(void)
         TEST(version_bits_are_sent_only_if_granted),
         TEST(reasons_of_rejections_are_recognised),
         TEST(share_under_way_at_a_new_block_is_submitted),
-        TEST(pool_that_rejects_every_share_is_given_up),
         TEST(pool_that_does_not_answer_shares_is_given_up),
         TEST(shares_without_answer_are_limited),
         TEST(request_to_connect_again_is_read_in_each_form),

@@ -245,7 +245,7 @@ WORLD_TEST(shares_with_forbidden_version_bits_count_against_the_pool_and_not_the
     }
     assert_true(rig_is_connected(rig));
     assert_true(shoal_logged(stage.node, "fall-back pool rejects shares") > 0);
-    assert_int_equal(shoal_logged(stage.node, "rejects all shares: pool does not grant version"),
+    assert_int_equal(shoal_logged(stage.node, "rejects most shares: pool does not grant version"),
                      1);
 }
 

@@ -180,6 +180,37 @@ static void refused_miner_gets_another_pool_and_the_others_stay(void **state)
     assert_int_equal(choice_retry_at(&rig.choice, 3).ms, INT64_MAX);
 }
 
+static void suspended_pool_is_not_tested_before_its_time(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(3);
+    choice_suspend(&rig.choice, 0, rig.now);
+    fail_pool(&rig, 1);
+    assert_int_equal(pass(&rig, CHOICE_SUSPEND_MS + CHOICE_HEALTHY_MS - 1, 1), 0);
+    assert_int_equal(pass(&rig, 1, 1), 1);
+    assert_int_equal(pool_of(&rig), 0);
+}
+
+static void assert_suspended_for(struct rig *rig, int64_t ms)
+{
+    choice_suspend(&rig->choice, 0, rig->now);
+    pass(rig, ms - 1, 1);
+    assert_true(pool_of(rig) == CHOICE_NONE && choice_is_suspended(&rig->choice, 0, rig->now));
+    pass(rig, 1, 1);
+    assert_int_equal(pool_of(rig), 0);
+    choice_worked(&rig->choice, 0, rig->now);
+}
+
+static void suspension_doubles_until_the_pool_has_lasted_an_hour(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(1);
+    for (int i = 0; i < 5; i++)
+        assert_suspended_for(&rig, i < 4 ? CHOICE_SUSPEND_MS << i : CHOICE_SUSPEND_MAX_MS);
+    pass(&rig, CHOICE_LASTING_MS, 1);
+    assert_suspended_for(&rig, CHOICE_SUSPEND_MS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -192,6 +223,8 @@ int main(void)
         cmocka_unit_test(returns_are_a_minute_apart),
         cmocka_unit_test(pool_that_was_not_tested_is_unknown),
         cmocka_unit_test(refused_miner_gets_another_pool_and_the_others_stay),
+        cmocka_unit_test(suspended_pool_is_not_tested_before_its_time),
+        cmocka_unit_test(suspension_doubles_until_the_pool_has_lasted_an_hour),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

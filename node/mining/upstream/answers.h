@@ -1,0 +1,37 @@
+// Judges one fall-back pool by its answers to shares. No I/O; upstreams.c acts on the verdict.
+//
+// The node checks each share before it forwards it, so a good pool rejects almost none. Three
+// things still cause rejections at a good pool, and the rules allow for each:
+//
+// - A new block makes many shares stale at once. So a miner's answers within five seconds form one
+//   sample, which is bad if most of them are rejections.
+// - A small miner sends few shares, and a few may be rejected by chance. So a miner becomes a
+//   suspect only when 12 of its last 20 samples are bad, however long they take.
+// - A broken or hostile miner can send any number of shares that the pool rejects. So the pool is
+//   to blame only if the other miners, which have one vote each, confirm the suspect.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
+#define SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/time.h"
+
+// All zero at first. It outlasts connections, because pools end those whose shares they reject.
+struct pool_answers {
+    struct miner_answers *miners; // sorted by id
+    size_t count, capacity;
+    struct mono_time judge_at; // the earliest time of the next verdict
+};
+
+// Forgets all answers and frees their memory.
+void answers_clear(struct pool_answers *answers);
+// Counts the answer to a share of this miner. Returns true if the miner is a suspect and a verdict
+// is due, which is at most once in five seconds.
+bool answers_count(struct pool_answers *answers, uint64_t miner, bool is_rejected, struct now now);
+// The verdict: true if the pool is to blame, false if the suspect may be. `miners` are the ids of
+// all that work for the pool now.
+bool answers_blame_pool(const struct pool_answers *answers, const uint64_t *miners, size_t count,
+                        struct now now);
+
+#endif

@@ -1,0 +1,176 @@
+// When rejected shares are the fault of a pool, and when they are not.
+#include "node/mining/upstream/answers.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <cmocka.h>
+
+#define SAMPLE_MS 5000
+#define MINUTE_MS INT64_C(60000)
+#define MINERS    100
+
+struct rig {
+    struct pool_answers answers;
+    struct now now;
+    size_t miners; // at the pool; their ids count from 0
+};
+
+static int set_up(void **state)
+{
+    struct rig *rig = calloc(1, sizeof(*rig));
+    assert_non_null(rig);
+    rig->miners = 1;
+    *state = rig;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct rig *rig = *state;
+    answers_clear(&rig->answers);
+    free(rig);
+    return 0;
+}
+
+// Returns true if the answer makes the pool fail.
+static bool answer(struct rig *rig, uint64_t miner, bool is_rejected)
+{
+    uint64_t ids[MINERS];
+    for (size_t i = 0; i < rig->miners; i++)
+        ids[i] = i;
+    return answers_count(&rig->answers, miner, is_rejected, rig->now) &&
+           answers_blame_pool(&rig->answers, ids, rig->miners, rig->now);
+}
+
+// The same for several answers, each a sample of its own.
+static bool samples(struct rig *rig, uint64_t miner, bool is_rejected, unsigned count)
+{
+    bool has_failed = false;
+    for (unsigned i = 0; i < count; i++) {
+        rig->now.mono.ms += SAMPLE_MS;
+        has_failed = answer(rig, miner, is_rejected) || has_failed;
+    }
+    return has_failed;
+}
+
+static void only_miner_fails_the_pool_with_twelve_bad_samples_of_twenty(void **state)
+{
+    struct rig *rig = *state;
+    for (int i = 0; i < 50; i++)
+        assert_false(samples(rig, 0, i % 2 == 0, 1));
+    assert_false(samples(rig, 0, false, 20));
+    assert_false(samples(rig, 0, true, 11));
+    assert_true(samples(rig, 0, true, 1));
+}
+
+static void burst_of_rejections_is_one_sample(void **state)
+{
+    struct rig *rig = *state;
+    for (int i = 0; i < 1000; i++, rig->now.mono.ms++)
+        assert_false(answer(rig, 0, true));
+}
+
+static void sample_follows_most_of_its_answers(void **state)
+{
+    struct rig *rig = *state;
+    for (int i = 0; i < 30; i++) {
+        assert_false(samples(rig, 0, true, 1));
+        for (int k = 0; k < 4; k++)
+            assert_false(answer(rig, 0, k == 3));
+    }
+}
+
+static void verdict_is_due_once_in_a_sample_and_only_after_a_rejection(void **state)
+{
+    struct rig *rig = *state;
+    assert_true(samples(rig, 0, true, 12));
+    assert_false(answer(rig, 0, true));
+    assert_false(samples(rig, 0, false, 1));
+}
+
+static void single_suspect_waits_five_minutes_for_the_other_miners(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = 2;
+    assert_false(samples(rig, 1, true, 1)); // one rejection is no vote
+    assert_false(samples(rig, 0, true, 12 + 59));
+    assert_true(samples(rig, 0, true, 1));
+}
+
+static void accepted_share_of_another_miner_protects_the_pool_for_half_an_hour(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = 2;
+    samples(rig, 1, false, 1);
+    samples(rig, 1, true, 1);
+    assert_false(samples(rig, 0, true, 30 * MINUTE_MS / SAMPLE_MS - 1));
+    assert_true(samples(rig, 0, true, 1));
+}
+
+static void slow_miner_confirms_the_suspect_with_three_rejections(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = 2;
+    samples(rig, 1, false, 20);
+    samples(rig, 1, true, 2);
+    assert_false(samples(rig, 0, true, 12));
+    samples(rig, 1, true, 1);
+    assert_true(samples(rig, 0, true, 1));
+}
+
+static void miner_with_many_connections_cannot_outvote_a_recent_proof(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = 4;
+    samples(rig, 3, false, 8);
+    for (uint64_t miner = 0; miner < 3; miner++)
+        assert_false(samples(rig, miner, true, 12));
+    rig->now.mono.ms += 2 * MINUTE_MS;
+    assert_true(samples(rig, 0, true, 1));
+}
+
+static void miners_that_have_left_have_no_vote(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = 2;
+    samples(rig, 0, false, 1);
+    for (uint64_t miner = 5; miner > 0; miner--)
+        assert_false(samples(rig, miner, true, 12));
+}
+
+static void lucky_miners_of_a_farm_do_not_protect_the_pool(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = MINERS;
+    for (uint64_t miner = MINERS; miner-- > 0;)
+        samples(rig, miner, miner % 5 != 4, miner % 5 != 4 ? 3 : 1);
+    assert_true(samples(rig, 0, true, 9));
+}
+
+static void miners_without_recent_answers_are_forgotten(void **state)
+{
+    struct rig *rig = *state;
+    for (uint64_t miner = 0; miner < 1000; miner++, rig->now.mono.ms += MINUTE_MS)
+        answer(rig, miner, false);
+    assert_in_range(rig->answers.count, 30, 128);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(only_miner_fails_the_pool_with_twelve_bad_samples_of_twenty),
+        TEST(burst_of_rejections_is_one_sample),
+        TEST(sample_follows_most_of_its_answers),
+        TEST(verdict_is_due_once_in_a_sample_and_only_after_a_rejection),
+        TEST(single_suspect_waits_five_minutes_for_the_other_miners),
+        TEST(accepted_share_of_another_miner_protects_the_pool_for_half_an_hour),
+        TEST(slow_miner_confirms_the_suspect_with_three_rejections),
+        TEST(miner_with_many_connections_cannot_outvote_a_recent_proof),
+        TEST(miners_that_have_left_have_no_vote),
+        TEST(lucky_miners_of_a_farm_do_not_protect_the_pool),
+        TEST(miners_without_recent_answers_are_forgotten),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
