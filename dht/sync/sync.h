@@ -71,7 +71,8 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now);
 void sync_peer_set_outbound(struct sync *sync, uint32_t number);
 void sync_peer_closed(struct sync *sync, uint32_t number, struct now now);
 // Accepts HELLO (again after each change of the peer's tip), LINKS, HEADERS, BODIES, SHARES and
-// LOOSE.
+// LOOSE. The message comes from peer_message_decode, which has checked the number and size of its
+// items.
 void sync_receive(struct sync *sync, uint32_t number, const struct peer_message *message,
                   struct now now);
 // Our tip changed, or new objects are waiting: looks for work at the next tick.

@@ -138,8 +138,7 @@ bool sync_batch_add_bodies(struct batch *batch, const struct peer_message *messa
         peer_id_at(&message->ids, count, &id);
         struct item *body = find_body(batch, &id);
         size_t ids_count;
-        if (body == NULL || bytes.size > CHAIN_BODY_MAX ||
-            !read_body(bytes.data, bytes.size, &ids, &ids_count))
+        if (body == NULL || !read_body(bytes.data, bytes.size, &ids, &ids_count))
             return false;
         if (body->size == 0 && keep(batch, body, bytes, peer))
             (*added)++;
@@ -155,7 +154,7 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
     *added = 0;
     while (peer_item_next(message, &offset, &bytes)) {
         struct hash256 id;
-        if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id))
+        if (!peer_share_id(&bytes, &id))
             return false;
         struct item *item = sync_batch_find_share(batch, &id);
         if (item == NULL)

@@ -144,21 +144,21 @@ static bool fails_with_most_peers(struct sync *sync, const struct batch *batch, 
     size_t voters_count =
         sync->events.voters == NULL ? 0 : sync->events.voters(sync->events.context, voters, now);
     size_t count = 0;
-    size_t witnesses = 0;
+    size_t failures = 0;
     for (size_t i = 0; i < voters_count; i++) {
         const struct sync_peer *peer = sync_find_peer(sync, voters[i]);
         count += can_vote(peer, batch);
-        witnesses +=
+        failures +=
             can_vote(peer, batch) && peer_set_has(&batch->ended_invalid, sync_slot(sync, peer));
     }
     if (count > 0)
-        return 2 * witnesses > count;
+        return 2 * failures > count;
     for (size_t i = 0; i < sync->slots_used; i++) {
         count += can_vote(&sync->peers[i], batch);
-        witnesses +=
+        failures +=
             can_vote(&sync->peers[i], batch) && peer_set_has(&batch->ended_invalid, (unsigned)i);
     }
-    return 2 * witnesses > count;
+    return 2 * failures > count;
 }
 
 static bool prefers_another_chain(const struct sync *sync, const struct sync_peer *peer,

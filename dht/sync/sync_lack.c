@@ -338,7 +338,7 @@ static bool add_shares(struct sync *sync, const struct lack_answer *answer,
     struct bytes_view bytes;
     for (size_t offset = 0; peer_item_next(message, &offset, &bytes);) {
         struct hash256 id;
-        if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id))
+        if (!peer_share_id(&bytes, &id))
             return false;
         if (!was_requested(answer, &id))
             return answer->peer->has_dropped_lacks;
@@ -362,7 +362,7 @@ static bool add_bodies(const struct lack_answer *answer, const struct peer_messa
     size_t offset = 0;
     for (size_t i = 0; peer_item_next(message, &offset, &bytes); i++) {
         struct hash256 id;
-        if (i >= peer_ids_count(&message->ids) || bytes.size > CHAIN_BODY_MAX)
+        if (i >= peer_ids_count(&message->ids))
             return false;
         peer_id_at(&message->ids, i, &id);
         if (!was_requested(answer, &id))
@@ -377,9 +377,8 @@ static void add_headers(struct sync *sync, uint32_t peer, const struct peer_mess
                         struct now now)
 {
     size_t count = message->items.size / CHAIN_HEADER_SIZE;
-    if (count > 0 && count <= CHAIN_HEADERS_MAX &&
-        sync->chain->add_headers(sync->chain->context, peer, message->items.data, count, now) ==
-            VERDICT_INVALID)
+    if (count > 0 && sync->chain->add_headers(sync->chain->context, peer, message->items.data,
+                                              count, now) == VERDICT_INVALID)
         sync_blame(sync, peer, PEER_FAULT_BAD_HEADERS, now);
 }
 

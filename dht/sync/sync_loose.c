@@ -165,8 +165,7 @@ static bool add_shares(struct sync *sync, const struct peer_message *message, st
     bool is_useless = true;
     for (size_t offset = 0; peer_item_next(message, &offset, &bytes);) {
         struct hash256 id;
-        if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id) ||
-            !was_requested(loose, &id))
+        if (!peer_share_id(&bytes, &id) || !was_requested(loose, &id))
             return false;
         const struct share_arrival arrival = {
             .source = loose->peer, .bytes = bytes.data, .size = bytes.size, .id = &id};

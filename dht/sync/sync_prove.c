@@ -424,10 +424,6 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
     size_t count = peer_items_count(message);
     proving->request = 0;
     proving->answers++;
-    if (count > CHAIN_SKELETONS_MAX) {
-        penalise(sync, PEER_FAULT_BAD_ANSWER, now);
-        return;
-    }
     check_resumed(sync, &message->from);
     proving->received += (uint32_t)count;
     charge_proof(sync, now);
@@ -488,7 +484,7 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
     const struct network_chain *chain = sync->chain;
     size_t count = headers->size / CHAIN_HEADER_SIZE;
     enum verdict verdict = VERDICT_IGNORED;
-    if (count > 0 && count <= CHAIN_HEADERS_MAX)
+    if (count > 0)
         verdict = chain->add_headers(chain->context, proving->peer, headers->data, count, now);
     if (verdict == VERDICT_INVALID)
         penalise(sync, PEER_FAULT_BAD_HEADERS, now);
