@@ -42,7 +42,7 @@ static void sync_while_they_come_and_go(struct world *world, size_t liars)
     assert_true(world_same_tip(world, 0, world->count - 1));
 }
 
-static void claims_of_who_comes_again_and_again_keep_nobody_from_work(void **state)
+static void claims_of_reconnecting_peers_do_not_delay_mining(void **state)
 {
     (void)state;
     const struct toy_growth growth = {.links = 200, .grains = 10, .work = 1000};
@@ -51,7 +51,7 @@ static void claims_of_who_comes_again_and_again_keep_nobody_from_work(void **sta
     world_free(world);
 }
 
-static void whom_we_called_is_asked_before_a_crowd_that_called_us(void **state)
+static void outbound_peer_is_asked_before_many_inbound_ones(void **state)
 {
     (void)state;
     const struct toy_growth growth = {.links = 200, .grains = 10, .work = 1000};
@@ -64,7 +64,7 @@ static void whom_we_called_is_asked_before_a_crowd_that_called_us(void **state)
     world_free(world);
 }
 
-static void batches_do_not_wait_for_who_comes_again_and_again(void **state)
+static void batches_do_not_wait_for_reconnecting_peers(void **state)
 {
     (void)state;
     const struct toy_growth growth = {.links = 100, .grains = 1, .work = 1000};
@@ -90,9 +90,9 @@ static void what_a_liar_proves_is_not_proven_again(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(claims_of_who_comes_again_and_again_keep_nobody_from_work),
-        cmocka_unit_test(whom_we_called_is_asked_before_a_crowd_that_called_us),
-        cmocka_unit_test(batches_do_not_wait_for_who_comes_again_and_again),
+        cmocka_unit_test(claims_of_reconnecting_peers_do_not_delay_mining),
+        cmocka_unit_test(outbound_peer_is_asked_before_many_inbound_ones),
+        cmocka_unit_test(batches_do_not_wait_for_reconnecting_peers),
         cmocka_unit_test(what_a_liar_proves_is_not_proven_again),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

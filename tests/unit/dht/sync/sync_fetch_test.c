@@ -1,5 +1,5 @@
 // Fetching from peers that are late, lack data or alter it.
-#include "dht/sync/sync_state.h"
+#include "dht/sync/sync_batch.h"
 #include "tests/unit/dht/sync/sync_hostile.h"
 
 // Connects the honest peers after node 1 has been detected.
@@ -428,6 +428,266 @@ static void one_witness_of_three_causes_no_start_from_the_base(void **state)
     world_free(world);
 }
 
+static void batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    node->toy.is_busy = true;
+    world_run(world, 45000);
+    assert_int_equal(node->toy.shares_judged, 0);
+    unsigned requests = REQUESTS(node, PEER_GET_SHARES);
+    node->toy.is_busy = false;
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    assert_int_equal(REQUESTS(node, PEER_GET_SHARES), requests);
+    world_free(world);
+}
+
+// The last link stays invalid, and lacks nothing. If the disk is late, the chain is busy with it.
+static enum verdict add_all_but_the_tip(void *context, const struct share_arrival *arrival,
+                                        struct now now)
+{
+    struct toy_chain *toy = context;
+    if (arrival->body == NULL || toy->best_count + 1 < plain.links)
+        return toy_add_share(context, arrival, now);
+    toy->is_busy = toy->is_disk_late;
+    return VERDICT_UNKNOWN;
+}
+
+// Returns when node 0 has added all shares, and waits for the last link.
+static struct world *world_with_pending_tip(bool is_disk_late)
+{
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    node->served.add_share = add_all_but_the_tip;
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    node->toy.is_disk_late = is_disk_late;
+    world_run(world, 5000);
+    assert_int_equal(toy_tip(&node->toy).height, plain.links - 1);
+    return world;
+}
+
+static void link_that_stays_invalid_is_fetched_again_after_half_a_minute(void **state)
+{
+    (void)state;
+    struct world *world = world_with_pending_tip(false);
+    struct world_node *node = &world->nodes[0];
+    node->served.add_share = toy_add_share;
+    assert_false(world_run_until(world, 0, SYNC_DONE, 20000));
+    assert_true(world_run_until(world, 0, SYNC_DONE, 15000));
+    assert_true(world_same_tip(world, 0, 1));
+    assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 0);
+    world_free(world);
+}
+
+static void time_in_which_a_link_waits_for_the_disk_does_not_count(void **state)
+{
+    (void)state;
+    struct world *world = world_with_pending_tip(true);
+    struct world_node *node = &world->nodes[0];
+    unsigned requests = REQUESTS(node, PEER_GET_BODIES);
+    world_run(world, 45000);
+    node->toy.is_busy = false;
+    world_run(world, 20000);
+    assert_int_equal(REQUESTS(node, PEER_GET_BODIES), requests);
+    world_free(world);
+}
+
+// No chain of the tests is then far ahead.
+static void tip_with_heavy_links(void *context, struct chain_tip *tip)
+{
+    toy_table(context).tip(context, tip);
+    tip->link_work = u256_from_u64(1000000);
+}
+
+static void small_lead_that_fails_with_all_peers_causes_no_start_from_the_base(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    node->served.tip = tip_with_heavy_links;
+    world->nodes[1].served.share_bytes = altered_share;
+    world->nodes[2].served.share_bytes = altered_share;
+    connect_all(world);
+    world_run(world, 60000);
+    assert_true(node->faults_of[1] > 0 && node->faults_of[2] > 0);
+    assert_int_equal(node->toy.stuck, 0);
+    world_free(world);
+}
+
+// Two of three peers alter a share, and the third is silent.
+static size_t calls_of_stuck_with_voter(size_t voter)
+{
+    struct world *world = world_of(4);
+    world->nodes[1].served.share_bytes = altered_share;
+    world->nodes[2].served.share_bytes = altered_share;
+    world->nodes[3].answers_left = 0;
+    world->nodes[voter].has_vote = true;
+    connect_all(world);
+    world_run(world, 200000);
+    size_t calls = world->nodes[0].toy.stuck;
+    world_free(world);
+    return calls;
+}
+
+static void only_voters_cause_a_start_from_the_base(void **state)
+{
+    (void)state;
+    assert_true(calls_of_stuck_with_voter(1) > 0);
+    assert_int_equal(calls_of_stuck_with_voter(3), 0);
+}
+
+static void start_from_the_base_begins_at_once(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    node->toy.starts_from_base = true;
+    world->nodes[1].served.share_bytes = altered_share;
+    connect_all(world);
+    while (node->toy.stuck == 0 && world->ms < 60000)
+        world_run(world, 100);
+    world_run(world, 1000);
+    assert_int_equal(node->toy.proofs_begun, 2);
+    world_free(world);
+}
+
+static enum found body_with_a_wrong_count(void *context, const struct hash256 *id,
+                                          struct buffer *out)
+{
+    size_t start = out->size;
+    enum found found = toy_table(context).body_bytes(context, id, out);
+    out->data[start]++;
+    return found;
+}
+
+static void malformed_body_is_a_fault_at_once(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    world->nodes[1].served.body_bytes = body_with_a_wrong_count;
+    connect_all(world);
+    world_run(world, 5000);
+    assert_true(node->faults[PEER_FAULT_BAD_ANSWER] > 0);
+    assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 0);
+    world_free(world);
+}
+
+// The empty links make the node expect small bodies, so one batch gets too many shares.
+static void batch_with_too_many_shares_is_fetched_in_parts(void **state)
+{
+    (void)state;
+    struct world *world = world_new(2);
+    world_add_sync(world, 0);
+    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 800, .work = 5});
+    toy_grow(&world->nodes[1].toy,
+             &(struct toy_growth){.links = 40, .grains = 300, .work = 5, .salt = 3});
+    connect_all(world);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
+    world_free(world);
+}
+
+static enum chain_fetch never_done(struct chain_proof *proof, struct now now)
+{
+    (void)proof;
+    (void)now;
+    return CHAIN_FETCH_LACKS_LINKS;
+}
+
+static enum chain_fetch refused(struct chain_proof *proof, struct now now)
+{
+    (void)proof;
+    (void)now;
+    return CHAIN_FETCH_REFUSED;
+}
+
+static void fetch_ends_if_the_chain_wants_more_links_than_were_proven(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    world->nodes[0].served.proof_fetched = never_done;
+    connect_all(world);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    assert_int_equal(world->nodes[0].toy.proofs, 0);
+    world_free(world);
+}
+
+static void chain_that_is_not_followed_is_ignored_for_a_minute(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    node->served.proof_fetched = refused;
+    connect_all(world);
+    world_run(world, 60000);
+    assert_int_equal(node->toy.proofs_begun, 1);
+    world_run(world, 10000);
+    assert_int_equal(node->toy.proofs_begun, 2);
+    world_free(world);
+}
+
+static void batches_whose_links_arrive_by_gossip_are_dropped(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 2000, .work = 5, .salt = 3});
+    world->nodes[1].served.share_bytes = altered_share; // so that the first batch starts again
+    node->served.proof_fetched = never_done;
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    unsigned requests = REQUESTS(node, PEER_GET_BODIES);
+    toy_copy(&world->nodes[1].toy, &node->toy);
+    world_run(world, 2000);
+    assert_int_equal(node->toy.proofs, 0);
+    assert_int_equal(REQUESTS(node, PEER_GET_BODIES), requests);
+    world_free(world);
+}
+
+static void batch_is_requested_again_after_a_full_queue(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    node->is_full = true;
+    world_run(world, 1000);
+    node->is_full = false;
+    assert_true(world_run_until(world, 0, SYNC_DONE, 3000));
+    assert_true(world_same_tip(world, 0, 1));
+    world_free(world);
+}
+
+static void batch_that_reconnecting_peers_spoil_is_given_up_at_last(void **state)
+{
+    (void)state;
+    struct world *world = world_new(3);
+    struct world_node *node = &world->nodes[0];
+    world_add_sync(world, 0);
+    for (size_t i = 1; i < 3; i++) {
+        toy_grow(&world->nodes[i].toy, &(struct toy_growth){.links = 10, .grains = 2, .work = 5});
+        world->nodes[i].served.share_bytes = altered_share;
+    }
+    connect_all(world);
+    for (size_t turn = 0; turn < 6000; turn++) {
+        size_t peer = 1 + turn % 2;
+        world_run(world, 5);
+        if (node->faults_of[peer] == 0)
+            continue;
+        node->faults_of[peer] = 0;
+        world_disconnect(world, 0, peer);
+        world_connect(world, 0, peer);
+    }
+    assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], FAILURES_MAX);
+    world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -453,6 +713,19 @@ int main(void)
         cmocka_unit_test(slow_light_chain_does_not_keep_a_node_from_that_of_most_peers),
         cmocka_unit_test(slow_heavy_chain_is_fetched_although_most_peers_lack_it),
         cmocka_unit_test(one_witness_of_three_causes_no_start_from_the_base),
+        cmocka_unit_test(batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed),
+        cmocka_unit_test(link_that_stays_invalid_is_fetched_again_after_half_a_minute),
+        cmocka_unit_test(time_in_which_a_link_waits_for_the_disk_does_not_count),
+        cmocka_unit_test(small_lead_that_fails_with_all_peers_causes_no_start_from_the_base),
+        cmocka_unit_test(only_voters_cause_a_start_from_the_base),
+        cmocka_unit_test(start_from_the_base_begins_at_once),
+        cmocka_unit_test(malformed_body_is_a_fault_at_once),
+        cmocka_unit_test(batch_with_too_many_shares_is_fetched_in_parts),
+        cmocka_unit_test(fetch_ends_if_the_chain_wants_more_links_than_were_proven),
+        cmocka_unit_test(chain_that_is_not_followed_is_ignored_for_a_minute),
+        cmocka_unit_test(batches_whose_links_arrive_by_gossip_are_dropped),
+        cmocka_unit_test(batch_is_requested_again_after_a_full_queue),
+        cmocka_unit_test(batch_that_reconnecting_peers_spoil_is_given_up_at_last),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

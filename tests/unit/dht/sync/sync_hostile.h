@@ -30,6 +30,35 @@ static inline void connect_all(struct world *world)
         world_connect(world, 0, i);
 }
 
+// The node claims this work, with a tip that it does not have.
+static inline void claim(struct world *world, size_t number, uint64_t work)
+{
+    struct world_node *node = &world->nodes[number];
+    node->claim = toy_tip(&node->toy);
+    node->claim.work = u256_from_u64(work);
+    node->claim.id.bytes[0] ^= 1;
+    node->claim.height += 1000;
+}
+
+// With this function, a toy chain counts recent work.
+static inline void same_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
+                                struct u256 *work)
+{
+    (void)context;
+    (void)blocks;
+    *work = tip->work;
+}
+
+// Runs until node 0 has sent this many requests of a type.
+static inline void run_until_requests(struct world *world, enum peer_message_type type,
+                                      unsigned count)
+{
+    for (unsigned ms = 0; REQUESTS(&world->nodes[0], type) < count; ms++) {
+        assert_true(ms < 60000);
+        world_run(world, 1);
+    }
+}
+
 static inline enum found no_body(void *context, const struct hash256 *id, struct buffer *out)
 {
     (void)context;

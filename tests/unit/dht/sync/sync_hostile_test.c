@@ -3,15 +3,6 @@
 #include "tests/support/no_headers.h"
 #include "tests/unit/dht/sync/sync_hostile.h"
 
-static void claim(struct world *world, size_t number, uint64_t work)
-{
-    struct world_node *node = &world->nodes[number];
-    node->claim = toy_tip(&node->toy);
-    node->claim.work = u256_from_u64(work);
-    node->claim.id.bytes[0] ^= 1;
-    node->claim.height += 1000;
-}
-
 static void liar_with_a_high_claim_is_found_out(void **state)
 {
     (void)state;
@@ -242,14 +233,6 @@ static void peer_whose_chain_moves_while_it_is_followed_is_not_at_fault(void **s
     assert_int_equal(node->faults_of[1], 0);
     toy_clear(&other);
     world_free(world);
-}
-
-static void same_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
-                         struct u256 *work)
-{
-    (void)context;
-    (void)blocks;
-    *work = tip->work;
 }
 
 // Only a request that continues the proof begins with a link below the newest ones.

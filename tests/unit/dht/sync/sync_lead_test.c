@@ -192,6 +192,24 @@ static void progress_grows_and_the_estimate_holds(void **state)
     world_free(world);
 }
 
+// Two of three peers have a chain that is far ahead.
+static bool stops_with_voter(size_t voter)
+{
+    struct world *world = world_with_lead(2);
+    world->nodes[voter].has_vote = true;
+    world_run(world, 10000);
+    bool stops = sync_is_far_behind(world->nodes[0].sync);
+    world_free(world);
+    return stops;
+}
+
+static void only_voters_stop_minting(void **state)
+{
+    (void)state;
+    assert_true(stops_with_voter(1));
+    assert_false(stops_with_voter(3));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -203,6 +221,7 @@ int main(void)
         cmocka_unit_test(proof_waits_for_a_slow_disk),
         cmocka_unit_test(headers_that_wait_for_the_disk_are_no_fault),
         cmocka_unit_test(progress_grows_and_the_estimate_holds),
+        cmocka_unit_test(only_voters_stop_minting),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

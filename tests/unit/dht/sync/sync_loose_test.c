@@ -82,7 +82,7 @@ static struct world *world_of(size_t count)
     return world;
 }
 
-static void who_has_just_come_fetches_all_once_and_passes_nothing_on(void **state)
+static void new_node_fetches_all_once_and_relays_nothing(void **state)
 {
     (void)state;
     struct world *world = world_of(4);
@@ -106,7 +106,7 @@ static void who_has_just_come_fetches_all_once_and_passes_nothing_on(void **stat
     world_free(world);
 }
 
-static void who_was_there_passes_on_the_grains_of_who_comes_slowly(void **state)
+static void synced_node_relays_the_grains_of_a_new_peer_slowly(void **state)
 {
     (void)state;
     struct world *world = world_of(3);
@@ -125,7 +125,7 @@ static void who_was_there_passes_on_the_grains_of_who_comes_slowly(void **state)
     world_free(world);
 }
 
-static void who_is_ahead_is_asked_when_we_have_its_links(void **state)
+static void peer_that_is_ahead_is_asked_after_its_links_are_fetched(void **state)
 {
     (void)state;
     static const struct toy_growth more = {.links = 40, .grains = 2, .work = 1000};
@@ -142,7 +142,7 @@ static void who_is_ahead_is_asked_when_we_have_its_links(void **state)
     world_free(world);
 }
 
-static void who_does_not_answer_is_passed_over(void **state)
+static void silent_peer_is_passed_over(void **state)
 {
     (void)state;
     struct world *world = world_of(3);
@@ -157,7 +157,7 @@ static void who_does_not_answer_is_passed_over(void **state)
     world_free(world);
 }
 
-static void who_comes_again_and_again_takes_nobodys_turn(void **state)
+static void reconnecting_peer_takes_no_turn_of_another(void **state)
 {
     (void)state;
     struct world *world = world_of(4);
@@ -175,7 +175,7 @@ static void who_comes_again_and_again_takes_nobodys_turn(void **state)
     world_free(world);
 }
 
-static void who_announces_what_nobody_has_costs_a_few_requests(void **state)
+static void invented_ids_cost_few_requests(void **state)
 {
     (void)state;
     struct world *world = world_of(3);
@@ -198,7 +198,7 @@ static enum verdict refuse(void *context, const struct share_arrival *arrival, s
     return VERDICT_INVALID;
 }
 
-static void who_sends_an_invalid_grain_is_at_fault(void **state)
+static void invalid_grain_is_a_fault(void **state)
 {
     (void)state;
     struct world *world = world_of(2);
@@ -230,17 +230,95 @@ static void peer_that_leaves_in_its_turn_is_forgotten(void **state)
     world_free(world);
 }
 
+static enum found link_instead(void *context, const struct hash256 *id, struct buffer *out)
+{
+    (void)id;
+    return toy_table(context).share_bytes(context, &toy_link_at(context, 1)->id, out);
+}
+
+static void unrequested_share_is_a_fault(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    world->nodes[1].served.share_bytes = link_instead;
+    add_grains(&world->nodes[1], 0, 5);
+    world_connect(world, 0, 1);
+    world_run(world, 30000);
+    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 1);
+    world_free(world);
+}
+
+static void turn_continues_after_a_full_queue(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    add_grains(&world->nodes[1], 0, 5);
+    world_connect(world, 0, 1);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
+    node->is_full = true;
+    world_run(world, 1000);
+    node->is_full = false;
+    world_run(world, 1000);
+    assert_int_equal(count_loose(&node->toy), 5);
+    assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 1);
+    world_free(world);
+}
+
+static void peer_that_comes_over_from_a_lighter_chain_is_asked_again(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    world->nodes[1].claim = (struct chain_tip){.id = {{9}}, .height = 1, .work = u256_from_u64(1)};
+    world_connect(world, 0, 1);
+    world_run(world, 10000);
+    assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 1);
+    for (size_t i = 0; i < 2; i++) {
+        world_tell(world, 1);
+        world_run(world, 1000);
+        assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 2);
+    }
+    world_free(world);
+}
+
+static void more_bodies_than_requested_are_a_fault(void **state)
+{
+    (void)state;
+    static const uint8_t items[] = {1, 0, 0, 0, 0, 1, 0, 0, 0, 0};
+    static const uint8_t ids[2 * sizeof(struct hash256)];
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    add_grains(&world->nodes[1], 0, 1);
+    world->nodes[1].answers_left = 1;
+    world_connect(world, 0, 1);
+    world_run(world, 5000);
+    assert_int_equal(REQUESTS(node, PEER_GET_BODIES), 1);
+    const struct peer_message answer = {.type = PEER_BODIES,
+                                        .request = 2,
+                                        .ids = {ids, sizeof ids},
+                                        .items = {items, sizeof items}};
+    world_send(world, 1, 0, &answer);
+    world_run(world, 1000);
+    assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 1);
+    world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(who_has_just_come_fetches_all_once_and_passes_nothing_on),
-        cmocka_unit_test(who_was_there_passes_on_the_grains_of_who_comes_slowly),
-        cmocka_unit_test(who_is_ahead_is_asked_when_we_have_its_links),
-        cmocka_unit_test(who_does_not_answer_is_passed_over),
-        cmocka_unit_test(who_comes_again_and_again_takes_nobodys_turn),
-        cmocka_unit_test(who_announces_what_nobody_has_costs_a_few_requests),
-        cmocka_unit_test(who_sends_an_invalid_grain_is_at_fault),
+        cmocka_unit_test(new_node_fetches_all_once_and_relays_nothing),
+        cmocka_unit_test(synced_node_relays_the_grains_of_a_new_peer_slowly),
+        cmocka_unit_test(peer_that_is_ahead_is_asked_after_its_links_are_fetched),
+        cmocka_unit_test(silent_peer_is_passed_over),
+        cmocka_unit_test(reconnecting_peer_takes_no_turn_of_another),
+        cmocka_unit_test(invented_ids_cost_few_requests),
+        cmocka_unit_test(invalid_grain_is_a_fault),
         cmocka_unit_test(peer_that_leaves_in_its_turn_is_forgotten),
+        cmocka_unit_test(unrequested_share_is_a_fault),
+        cmocka_unit_test(turn_continues_after_a_full_queue),
+        cmocka_unit_test(peer_that_comes_over_from_a_lighter_chain_is_asked_again),
+        cmocka_unit_test(more_bodies_than_requested_are_a_fault),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

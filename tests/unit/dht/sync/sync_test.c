@@ -498,6 +498,23 @@ static void the_same_events_give_the_same_requests(void **state)
     world_free(worlds[1]);
 }
 
+static void peer_without_a_free_slot_is_refused_and_ignored(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2, &plain);
+    struct world_node *node = &world->nodes[0];
+    const uint32_t extra = SYNC_PEERS_MAX + 1;
+    for (uint32_t number = 1; number <= SYNC_PEERS_MAX; number++)
+        assert_true(sync_peer_opened(node->sync, number, world_now(world)));
+    assert_false(sync_peer_opened(node->sync, extra, world_now(world)));
+    sync_peer_set_outbound(node->sync, extra);
+    sync_receive(node->sync, extra, &(struct peer_message){.type = PEER_SHARES}, world_now(world));
+    sync_peer_closed(node->sync, extra, world_now(world));
+    assert_false(sync_peer_opened(node->sync, extra + 1, world_now(world)));
+    assert_int_equal(all_faults(node), 0);
+    world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -525,6 +542,7 @@ int main(void)
         cmocka_unit_test(what_nobody_has_is_asked_for_ever_more_rarely),
         cmocka_unit_test(what_is_lacking_no_more_is_forgotten),
         cmocka_unit_test(the_same_events_give_the_same_requests),
+        cmocka_unit_test(peer_without_a_free_slot_is_refused_and_ignored),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -57,9 +57,13 @@ struct toy_chain {
     struct toy_share **best; // links by height - 1
     size_t best_count;
     size_t best_capacity;
-    uint32_t window;     // for proof_accept: number of links that need their grains; 0: all
-    bool refuses_proofs; // proof_accept returns false
-    size_t proofs;       // not freed yet
+    uint32_t window;       // for proof_accept: number of links that need their grains; 0: all
+    bool refuses_proofs;   // proof_accept returns false
+    bool is_busy;          // is_ready returns false
+    bool is_disk_late;     // proof_step returns CHAIN_PROOF_AGAIN
+    size_t partial_proofs; // this many of the first proofs keep no skeletons
+    bool starts_from_base; // the result of proof_stuck
+    size_t proofs;         // not freed yet
     size_t proofs_begun;
     size_t shares_judged; // calls of add_share
     size_t stuck;         // calls of proof_stuck

@@ -170,6 +170,9 @@ static enum chain_proof_result toy_proof_step(struct chain_proof *proof, const u
     uint32_t height;
     uint32_t work;
     state->tip = proof->tip;
+    state->is_partial = proof->toy->proofs_begun <= proof->toy->partial_proofs;
+    if (proof->toy->is_disk_late)
+        return CHAIN_PROOF_AGAIN;
     if (size != CHAIN_HEADER_SIZE)
         return CHAIN_PROOF_BAD;
     memcpy(coin.bytes, skeleton + 32, 32);
@@ -247,7 +250,13 @@ static bool toy_proof_stuck(struct chain_proof *proof, uint32_t height, struct n
     (void)height;
     (void)now;
     proof->toy->stuck++;
-    return false;
+    return proof->toy->starts_from_base;
+}
+
+static bool toy_is_ready(void *context, uint64_t hashes)
+{
+    (void)hashes;
+    return !((const struct toy_chain *)context)->is_busy;
 }
 
 struct network_chain toy_table(struct toy_chain *toy)
@@ -276,6 +285,7 @@ struct network_chain toy_table(struct toy_chain *toy)
         .proof_accept = toy_proof_accept,
         .proof_link = toy_proof_link,
         .proof_stuck = toy_proof_stuck,
+        .is_ready = toy_is_ready,
         .lacking = toy_lacking,
         .link_lacking = toy_link_lacking,
         .forget_fetched = toy_forget_fetched,

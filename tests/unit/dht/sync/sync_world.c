@@ -117,12 +117,28 @@ static void on_phase(void *context, enum sync_phase phase, struct now now)
         node->done_ms = now.mono.ms;
 }
 
+static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now)
+{
+    const struct world_node *node = context;
+    size_t count = 0;
+    (void)now;
+    for (size_t i = 0; i < node->world->count; i++) {
+        if (node->is_connected[i] && node->world->nodes[i].has_vote)
+            peers[count++] = (uint32_t)i + 1;
+    }
+    return count;
+}
+
 void world_add_sync(struct world *world, size_t number)
 {
     struct world_node *node = &world->nodes[number];
     struct sync_config config = {
         .chain = &node->served,
-        .events = {.context = node, .send = on_send, .fault = on_fault, .phase_changed = on_phase},
+        .events = {.context = node,
+                   .send = on_send,
+                   .fault = on_fault,
+                   .phase_changed = on_phase,
+                   .voters = list_voters},
     };
     node->sync = sync_new(&node->toy.env, &config);
     assert(node->sync != NULL);

@@ -35,6 +35,7 @@ struct world_node {
     int64_t busy_until_ms; // when its up-link is free again
     int answers_left;      // then it stops answering; -1: unlimited
     bool is_full;          // its queues to all peers are full
+    bool has_vote;         // on the clock of other nodes
     unsigned requests[PEER_TYPES_END - PEER_HELLO];
     unsigned requests_of[WORLD_NODES_MAX]; // received, by type
     // Events of its engine
