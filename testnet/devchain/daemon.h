@@ -37,6 +37,15 @@ struct main_lock {
     struct mono_time until;
 };
 
+// For tests that link the daemon: how it treats proposals in place of checking them.
+struct proposal_script {
+    unsigned count;    // of the next proposals that get this answer:
+    const char *text;  // the result, or the message of the error
+    int code;          // of an RPC error; 0: none
+    bool is_held;      // no proposal is answered
+    bool ignores_mode; // the answer is a template
+};
+
 struct daemon {
     struct daemon_options options;
     const struct env *env;
@@ -51,6 +60,8 @@ struct daemon {
     // For the same tests: slow calls, and the height of headers whose blocks it lacks.
     struct main_lock lock;
     int64_t headers_height;
+    struct proposal_script proposal_script;
+    uint64_t proposals_count; // that were answered
     struct now started;
     struct mono_time generated_until; // transactions up to this time have been created
     bool is_stopping;

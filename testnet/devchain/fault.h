@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#define FAULT_CHOICES     "off|hang|slow|garbage|error500|empty|warmup|other-chain"
+#define FAULT_CHOICES     "off|hang|slow|garbage|error500|empty|warmup|overpay|other-chain"
 #define FAULT_METHOD_SIZE 32
 
 enum fault_kind {
@@ -15,6 +15,7 @@ enum fault_kind {
     FAULT_ERROR500,    // HTTP 500 with an HTML page
     FAULT_EMPTY,       // HTTP 200 with an empty body
     FAULT_WARMUP,      // RPC error -28, like bitcoind while it starts
+    FAULT_OVERPAY,     // the coinbasevalue of its templates is one satoshi too high
     FAULT_OTHER_CHAIN, // reports the chain "main" and builds templates on an unknown block
 };
 

@@ -209,6 +209,7 @@ static bool apply_fault(enum fault_kind kind, struct rpc_response *reply, enum r
         return true;
     case FAULT_OFF:
     case FAULT_WARMUP:
+    case FAULT_OVERPAY:
     case FAULT_OTHER_CHAIN:
         break;
     }

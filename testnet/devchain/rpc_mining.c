@@ -141,7 +141,9 @@ static void write_template(struct rpc_call *call, const struct template *templat
     if (!template->has_segwit)
         json_write_text(out, "flags", "");
     json_end_object(out);
-    json_write_u64(out, "coinbasevalue", template->coinbase_value);
+    const struct fault *fault = &call->daemon->fault;
+    bool overpays = fault->kind == FAULT_OVERPAY && fault_hits(fault, "getblocktemplate");
+    json_write_u64(out, "coinbasevalue", template->coinbase_value + (overpays ? 1 : 0));
     json_write_text(out, "longpollid", longpoll_id);
     static const char *const mutable[] = {"time", "transactions", "prevblock"};
     rpc_write_target(out, "target", template->bits);
@@ -174,17 +176,41 @@ static void write_verdict(struct rpc_call *call, enum block_verdict verdict)
         json_write_text(&call->result, NULL, verdict_text(verdict));
 }
 
+// True if a test has prescribed the answer.
+static bool follow_script(struct rpc_call *call)
+{
+    struct proposal_script *script = &call->daemon->proposal_script;
+    if (script->count == 0)
+        return false;
+    script->count--;
+    if (script->code != 0)
+        rpc_fail(call, script->code, "%s", script->text);
+    else
+        json_write_text(&call->result, NULL, script->text);
+    return true;
+}
+
 static void propose(struct rpc_call *call, struct json_value request)
 {
     struct rpc_call inner = *call; // its parameters are the members of the request
     size_t size;
+    call->is_held = call->may_hold && call->daemon->proposal_script.is_held;
+    if (call->is_held)
+        return;
+    call->daemon->proposals_count++;
+    if (follow_script(call))
+        return;
     inner.params = request;
     uint8_t *bytes = rpc_param_hex(&inner, 0, "data", &size);
     if (bytes == NULL) {
         rpc_fail(call, inner.code, "%s", inner.message);
         return;
     }
-    write_verdict(call, chain_propose(call->daemon->chain, bytes, size, call->now.wall));
+    enum block_verdict verdict = chain_propose(call->daemon->chain, bytes, size, call->now.wall);
+    if (verdict == VERDICT_NO_COINBASE_FIRST) // only submitblock has an error for this
+        json_write_text(&call->result, NULL, verdict_text(verdict));
+    else
+        write_verdict(call, verdict);
     free(bytes);
 }
 
@@ -192,12 +218,13 @@ void rpc_getblocktemplate(struct rpc_call *call)
 {
     struct json_value request = rpc_param(call, 0, "template_request");
     struct json_value mode = json_get(request, "mode");
-    if (json_text_equals(mode, "proposal")) {
+    bool knows_modes = !call->daemon->proposal_script.ignores_mode;
+    if (knows_modes && json_text_equals(mode, "proposal")) {
         if (!takes_time(call, call->daemon->lock.proposal_ms))
             propose(call, request);
         return;
     }
-    if (json_is_present(mode) && !json_text_equals(mode, "template")) {
+    if (knows_modes && json_is_present(mode) && !json_text_equals(mode, "template")) {
         rpc_fail(call, RPC_INVALID_PARAMETER, "Invalid mode");
         return;
     }

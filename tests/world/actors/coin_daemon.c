@@ -248,6 +248,18 @@ uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon)
     return daemon->core->getblock_count;
 }
 
+void coin_daemon_script_proposals(struct coin_daemon *daemon, struct proposal_script script)
+{
+    daemon->core->proposal_script = script;
+    if (daemon->server != NULL)
+        http_wake(daemon->server);
+}
+
+uint64_t coin_daemon_proposals(const struct coin_daemon *daemon)
+{
+    return daemon->core->proposals_count;
+}
+
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count)
 {
     struct script script;

@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
 
 #include "sharechain/pool.h"
-#include "testnet/devchain/chain.h"
+#include "testnet/devchain/daemon.h"
 #include "testnet/devchain/fault.h"
 #include "tests/world/world.h"
 
@@ -57,6 +57,10 @@ void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height);
 void coin_daemon_prune(struct coin_daemon *daemon, int64_t height);
 // The calls of getblock that it has answered or refused so far.
 uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon);
+// Replaces its way to treat proposals; all zero: it checks them.
+void coin_daemon_script_proposals(struct coin_daemon *daemon, struct proposal_script script);
+// The proposals that it has answered so far.
+uint64_t coin_daemon_proposals(const struct coin_daemon *daemon);
 
 // Adds blocks of other pools, at once: advance to let nodes notice them.
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);

@@ -350,6 +350,21 @@ struct rig_share rig_find_difficulty(struct rig *rig, double difficulty)
     return with_ids(rig, find_between(rig, u256_shift_right(&met, 1), met));
 }
 
+struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce)
+{
+    struct device_channel channel = *working_channel(rig);
+    struct scan_hits hits = {0};
+    struct rig_share share = {0};
+    channel.counter = extranonce - 1;
+    channel.unit_next = channel.unit_end; // the next task begins a header
+    while (hits.count == 0) {
+        assert_true(channel_take(&channel, scanner_lanes(rig->scanner), &share.task));
+        scanner_scan(rig->scanner, &share.task.work, share.task.first, share.task.count, &hits);
+    }
+    share.hit = hits.hits[0];
+    return with_ids(rig, share);
+}
+
 static struct rig_share find_kind(struct rig *rig, enum rig_share_kind kind)
 {
     const struct pool *pool = shoal_pool(rig->node);

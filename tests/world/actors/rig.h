@@ -81,6 +81,8 @@ struct rig_share {
 };
 
 struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind);
+// A share of any kind whose part of the extranonce begins with these bytes, the lowest first.
+struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce);
 // A share of at least this difficulty and less than twice as much.
 struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
 // Advances until the share is answered and its effects have reached daemons and miners, a tenth of
