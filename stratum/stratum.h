@@ -164,7 +164,8 @@ struct stratum_commitment {
     uint64_t tag;      // any value of the owner's, for example to find the share_info again
 };
 
-// A hash that meets the grain target, the network target or the auxiliary target.
+// A solution of a job. share_found gets those that meet the grain target, the network target or the
+// auxiliary target.
 struct stratum_share {
     uint64_t session; // 0 if it has closed meanwhile (slow algorithms)
     const char *user; // name under which it was submitted; "" if the session is gone
@@ -197,6 +198,7 @@ struct stratum_checked_share {
     bool is_own;            // the work was the node's own
     bool is_grain;
     bool is_block;
+    const struct stratum_share *share; // of an accepted share, whatever its target; else NULL
 };
 
 // A miner that was refused because of its user name, its protocol or its firmware's coinbase limit.

@@ -264,8 +264,8 @@ static void watch_for_spoiler(struct channel *channel, const struct submit *subm
         device_refuse_spoiler(channel, submit->job);
 }
 
-static uint64_t report_share(const struct channel *channel, const struct submit *submit,
-                             const struct hash256 *hash, struct stratum_share *share)
+static void describe_share(const struct channel *channel, const struct submit *submit,
+                           const struct hash256 *hash, struct stratum_share *share)
 {
     const struct job *job = submit->job;
     share->session = channel != NULL ? channel->id : 0;
@@ -277,8 +277,6 @@ static uint64_t report_share(const struct channel *channel, const struct submit 
     memcpy(share->header, submit->header, HEADER_SIZE);
     memcpy(share->extranonce, submit->solution.extranonce, COINBASE_EXTRANONCE_SIZE);
     share->hash = *hash;
-    const struct stratum_feed_events *events = &job->work->feed->events;
-    return events->share_found(events->context, share);
 }
 
 // The difficulty for which a share counts; 0 if it meets none. Miners apply a new difficulty at
@@ -378,8 +376,10 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
     uint64_t sequence = 0;
     bool is_good = share.verdict == STRATUM_ACCEPTED;
     bool is_forbidden = difficulty > 0 && has_forbidden_bits(channel, submit);
+    const struct stratum_feed_events *events = &job->work->feed->events;
+    describe_share(channel, submit, hash, &share);
     if (share.is_block || share.is_aux_block || (share.is_grain && is_good) || is_forbidden)
-        sequence = report_share(channel, submit, hash, &share);
+        sequence = events->share_found(events->context, &share);
     bool is_kept = sequence != STRATUM_NOT_KEPT;
     struct u256 reached = target_of_hash(hash);
     struct stratum_checked_share checked = {
@@ -388,6 +388,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         .hash_difficulty = target_to_difficulty(&reached, stratum->algorithm),
         .is_own = job->work->feed == stratum->own,
         .is_block = share.is_block,
+        .share = is_good ? &share : NULL,
     };
     checked.is_grain = share.is_grain && is_good && is_kept && checked.is_own;
     count(stratum, channel, submit, &checked);
