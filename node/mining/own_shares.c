@@ -10,21 +10,10 @@
 #include "node/base/limits.h"
 #include "node/base/log_limit.h"
 #include "node/mining/jobs.h"
-#include "node/mining/solo.h"
+#include "node/mining/share_block.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/work.h"
-
-// Initialises the buffer.
-static void write_coinbase(const struct node_workbase *work, const struct stratum_share *found,
-                           struct buffer *coinbase)
-{
-    struct coinbase_end end = {&found->commitment->share_info_hash, found->extranonce,
-                               work->mint->height};
-    buffer_init(coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) + COINBASE_EARLY_SIZE +
-                              COINBASE_TAIL_SIZE);
-    coinbase_write(found->prefix, &end, coinbase);
-}
 
 // Completes the block and adds it to the ledger. Its outputs are those of the job: a share that
 // misses the grain target can be a block, too.
@@ -63,30 +52,6 @@ static struct ledger_block *note_block(struct node_own_shares *own,
     return blocks_add(block->coin == COIN_AUX ? own->aux_blocks : own->blocks, block);
 }
 
-static bool write_aux_block(const struct node_workbase *work, const struct stratum_share *found,
-                            struct buffer *out)
-{
-    struct buffer parent, coinbase;
-    uint8_t header[HEADER_SIZE];
-    const struct payee paid = jobs_payee(work, found->payee);
-    write_coinbase(work, found, &parent);
-    buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
-    if (found->commitment->is_solo)
-        solo_aux_block(work, &paid, &coinbase, header);
-    else
-        mint_aux_block(work->mint, &paid, &coinbase, header);
-    const struct aux_proof proof = {.coinbase = parent.data,
-                                    .coinbase_size = parent.size,
-                                    .branch = &work->block_template->branch,
-                                    .parent = found->header};
-    aux_block_write_begin(header, &proof, out);
-    bool is_written =
-        block_template_write_txs(work->aux_template, coinbase.data, coinbase.size, out);
-    buffer_clear(&parent);
-    buffer_clear(&coinbase);
-    return is_written;
-}
-
 static void log_fault(struct node_own_shares *own, const struct buffer *block,
                       const struct stratum_share *found)
 {
@@ -106,7 +71,7 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
     struct buffer bytes;
     bool is_news = false;
     buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
-    if (write_aux_block(work, found, &bytes)) {
+    if (share_block_write(found, COIN_AUX, &bytes)) {
         struct hash256 id, txid = {{0}};
         header_id(bytes.data, &id);
         struct ledger_block *block = ledger_find(own->aux_blocks->books->ledger, COIN_AUX, &id);
@@ -157,11 +122,7 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
                          const struct stratum_share *found, const struct hash256 *id,
                          struct buffer *bytes)
 {
-    struct buffer coinbase;
-    write_coinbase(work, found, &coinbase);
-    bool is_written = block_template_write_block(work->block_template, found->header, coinbase.data,
-                                                 coinbase.size, bytes);
-    buffer_clear(&coinbase);
+    bool is_written = share_block_write(found, COIN_OWN, bytes);
     if (is_written)
         daemons_submit_block(own->daemons, id, bytes->data, bytes->size);
     else
