@@ -92,6 +92,19 @@ void merged_drop_template(struct node_merged *merged, const char *reason)
     forget_template(merged);
 }
 
+void merged_set_refused(struct node_merged *merged, bool is_refused)
+{
+    merged->is_refused = is_refused;
+    if (is_refused)
+        log_plain(merged->core->log, LOG_ERROR, "merged",
+                  "no work of the auxiliary chain while its daemon refuses the node's blocks");
+}
+
+bool merged_has_work(const struct node_merged *merged)
+{
+    return merged->block_template != NULL && !merged->is_refused;
+}
+
 bool merged_is_awaited(const struct node_merged *merged)
 {
     return merged->block_template == NULL &&

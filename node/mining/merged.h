@@ -21,6 +21,7 @@ struct node_merged {
     struct node_daemons *daemons; // of the auxiliary chain
     // State
     struct block_template *block_template; // the newest; NULL: none
+    bool is_refused; // the daemon refuses the blocks made of it, so miners do not get it
     // Until then no miner is refused, and the first work waits for the auxiliary daemon, because it
     // may answer a little later than the other.
     struct mono_time awaited_until;
@@ -41,6 +42,9 @@ bool merged_set_template(struct node_merged *merged, struct block_template *bloc
                          bool is_new_block);
 // No daemon confirms the template any more.
 void merged_drop_template(struct node_merged *merged, const char *reason);
+void merged_set_refused(struct node_merged *merged, bool is_refused);
+// True if jobs get a block of the auxiliary chain.
+bool merged_has_work(const struct node_merged *merged);
 
 // A peer sent a block of the auxiliary chain that this share proves. It fits the share, and our
 // daemon knows its parent.

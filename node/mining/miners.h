@@ -15,6 +15,7 @@ struct hasher;
 struct miners_tls;
 struct node_own_shares;
 struct node_work;
+struct self_check;
 struct stopwatch;
 struct swarm;
 struct tls_identity;
@@ -27,6 +28,7 @@ struct node_miners {
     const struct books *books;
     struct node_work *work;
     struct node_own_shares *own_shares;
+    struct self_check *const *checks; // by coin
     // Created by miners_init
     struct stratum *stratum;
     struct feeds *feeds; // gives miners the work of other pools

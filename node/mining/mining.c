@@ -149,7 +149,8 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                           .swarm = swarm,
                                           .books = books,
                                           .work = &mining->work,
-                                          .own_shares = &mining->own_shares};
+                                          .own_shares = &mining->own_shares,
+                                          .checks = mining->checks};
     miners_init(&mining->miners); // makes the engine that gets the work
     mining->work = (struct node_work){.core = core,
                                       .stopwatch = stopwatch,
@@ -160,6 +161,10 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                       .merged = &mining->merged,
                                       .clock = &mining->clock};
     work_open(&mining->work);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        mining->checks[coin] = self_check_new(
+            &mining->work, coin == COIN_AUX ? &mining->aux_daemons : &mining->daemons,
+            &mining->self_checks[coin]);
 }
 
 bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_ERROR_SIZE])
@@ -167,6 +172,7 @@ bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_
     if (coin == COIN_AUX) {
         if (!merged_open(&mining->merged, error))
             return false;
+        self_check_daemons_changed(mining->checks[coin]);
         blocks_resume(&mining->aux_blocks);
         if (mining->core->pool->aux_chain != NULL && mining->aux_daemons.backend == NULL)
             work_want(&mining->work); // without the template of the former daemon
@@ -177,6 +183,7 @@ bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_
         return false;
     if (is_change)
         work_daemons_changed(&mining->work);
+    self_check_daemons_changed(mining->checks[coin]);
     blocks_resume(&mining->blocks);
     return true;
 }
@@ -231,6 +238,8 @@ void mining_turn_ended(struct mining *mining, struct now now)
     commit_shares(mining, now);
     if (mining->merged.block_template != NULL && daemons_adopt(&mining->aux_daemons))
         blocks_resume(&mining->aux_blocks);
+    for (size_t i = 0; i < COINS_COUNT && !mining->core->is_stopping; i++)
+        self_check_turn_ended(mining->checks[i], now);
     if (mining->work.is_wanted && !mining->core->is_stopping)
         work_make(&mining->work);
     stratum_defer_jobs(mining->miners.stratum, work_is_almost_replaced(&mining->work));
@@ -266,6 +275,8 @@ void mining_stop(struct mining *mining)
 
 void mining_close(struct mining *mining)
 {
+    for (size_t i = 0; i < COINS_COUNT; i++)
+        self_check_free(mining->checks[i]);
     daemons_close(&mining->daemons);
     daemons_close(&mining->aux_daemons);
     miners_close(&mining->miners);

@@ -14,7 +14,7 @@
 #include "node/mining/merged.h"
 #include "node/mining/miners.h"
 #include "node/mining/own_shares.h"
-#include "node/mining/self_check_result.h"
+#include "node/mining/self_check.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/work.h"
@@ -30,6 +30,7 @@ struct mining {
     struct node_clock clock;
     struct node_merged merged;
     struct node_work work;
+    struct self_check *checks[COINS_COUNT]; // they keep self_checks up to date
     struct node_own_shares own_shares;
     struct node_miners miners;
     struct self_check_result self_checks[COINS_COUNT];

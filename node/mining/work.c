@@ -1,5 +1,6 @@
 #include "node/mining/work.h"
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -108,15 +109,19 @@ void work_leave_to_next_block(struct node_work *work)
     net_timer_start(work->timer, mono_after(now, NEXT_BLOCK_MS));
 }
 
-void work_released(void *context, void *owner)
+void work_clear_base(struct node_workbase *base)
 {
-    (void)context;
-    struct node_workbase *base = owner;
     mint_release(base->mint);
     block_template_release(base->block_template);
     block_template_release(base->aux_template);
     buffer_clear(&base->prefix);
-    free(base);
+}
+
+void work_released(void *context, void *owner)
+{
+    (void)context;
+    work_clear_base(owner);
+    free(owner);
 }
 
 void work_continue(struct node_work *work, const struct node_workbase *base)
@@ -325,6 +330,15 @@ void work_unsafe(void *context, const char *reason)
     feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->core->config));
 }
 
+void work_set_refused(struct node_work *work, enum coin coin, bool is_refused)
+{
+    if (coin == COIN_AUX)
+        merged_set_refused(work->merged, is_refused);
+    else
+        work->is_refused = is_refused;
+    work_want(work);
+}
+
 static struct node_workbase *work_new(const struct node_work *work, struct mint *mint)
 {
     struct node_workbase *base = memory_new(1, sizeof(*base));
@@ -336,6 +350,10 @@ static struct node_workbase *work_new(const struct node_work *work, struct mint 
     base->block_template = block_template_hold(work->block_template);
     if (mint->aux_work.height > 0)
         base->aux_template = block_template_hold(work->merged->block_template);
+    snprintf(base->daemons[COIN_OWN], PROPOSAL_URL_SIZE, "%s",
+             proposal_daemon(work->daemons->backend));
+    snprintf(base->daemons[COIN_AUX], PROPOSAL_URL_SIZE, "%s",
+             proposal_daemon(work->merged->daemons->backend));
     if (!base->prefix.failed)
         return base;
     work_released(NULL, base);
@@ -369,7 +387,7 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work_stop(work, reason);
 }
 
-static struct mint *make_mint(struct node_work *work, bool is_alone)
+static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_aux)
 {
     const struct block_template *block_template = work->block_template;
     struct mint_spec spec = {
@@ -381,7 +399,7 @@ static struct mint *make_mint(struct node_work *work, bool is_alone)
         .is_alone = is_alone,
     };
     struct aux_work aux_work;
-    if (merged_work(work->merged, &aux_work))
+    if (wants_aux && merged_work(work->merged, &aux_work))
         spec.aux_work = &aux_work;
     memcpy(spec.node_tag, swarm_node_tag(work->swarm), sizeof(spec.node_tag));
     struct mint *mint = NULL;
@@ -427,6 +445,34 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
         LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool file"));
 }
 
+struct node_workbase *work_draft(struct node_work *work, enum coin coin)
+{
+    if (work->block_template == NULL || work->block_template->is_provisional)
+        return NULL;
+    struct mint *mint = make_mint(work, alone_reason(work) != NULL,
+                                  coin == COIN_AUX || merged_has_work(work->merged));
+    bool is_usable = mint != NULL && template_agrees(work, mint) &&
+                     (coin != COIN_AUX || mint->aux_work.height > 0);
+    struct node_workbase *base = is_usable ? work_new(work, mint) : NULL;
+    mint_release(mint);
+    return base;
+}
+
+static uint32_t time_min(const struct node_workbase *base)
+{
+    uint32_t of_pool = base->mint->header_time_min, of_daemon = base->block_template->min_time;
+    return of_pool > of_daemon ? of_pool : of_daemon;
+}
+
+// The earlier of the daemon's clock and this machine's clock. With a clock that is hours ahead,
+// miners could not roll the time any further and other nodes would refuse the blocks.
+uint32_t work_time(const struct node_workbase *base)
+{
+    uint32_t of_node = base->mint->info.time, of_daemon = base->block_template->time;
+    uint32_t time = of_node < of_daemon ? of_node : of_daemon;
+    return time > time_min(base) ? time : time_min(base);
+}
+
 static void serve(struct node_work *work, struct mint *mint, const char *solo)
 {
     struct block_template *block_template = work->block_template;
@@ -436,11 +482,6 @@ static void serve(struct node_work *work, struct mint *mint, const char *solo)
     struct node_workbase *base = work_new(work, mint);
     if (base == NULL)
         return;
-    uint32_t min_time = mint->header_time_min > block_template->min_time ? mint->header_time_min
-                                                                         : block_template->min_time;
-    // The earlier of the daemon's clock and this machine's clock. With a clock that is hours ahead,
-    // miners could not roll the time any further and other nodes would refuse the blocks.
-    uint32_t time = mint->info.time < block_template->time ? mint->info.time : block_template->time;
     // Compared with the last work served, also before a pause: shares on it are still valid.
     bool is_new_block = work->mint == NULL || !hash_equal(&work->mint->prev, &block_template->prev);
     struct stratum_work stratum_work = {
@@ -448,8 +489,8 @@ static void serve(struct node_work *work, struct mint *mint, const char *solo)
         .height = block_template->height,
         .version = block_template->version,
         .bits = block_template->bits,
-        .time = time > min_time ? time : min_time,
-        .min_time = min_time,
+        .time = work_time(base),
+        .min_time = time_min(base),
         .branch = block_template->branch,
         .network_target = network_target,
         .has_toy_blocks = chain_is_toy(work->core->pool->chain),
@@ -528,6 +569,8 @@ static bool store_has_room(struct node_work *work)
 static bool may_serve(struct node_work *work, bool is_alone)
 {
     const char *refusal = clock_refuses_work(work->clock, work->block_template);
+    if (refusal == NULL && work->is_refused)
+        refusal = "the coin daemon refuses the blocks of this node";
     if (refusal == NULL && !is_alone)
         refusal = swarm_refuses_work(work->swarm);
     if (refusal != NULL && refusal != work->refusal_logged)
@@ -544,7 +587,7 @@ static bool may_serve(struct node_work *work, bool is_alone)
         return true;
     work->solo_logged = NULL;
     work_stop(work, refusal);
-    if (swarm_lacks_many_links(work->swarm))
+    if (work->is_refused || swarm_lacks_many_links(work->swarm))
         feeds_expect_none(work->feeds);
     return false;
 }
@@ -578,7 +621,7 @@ static void make(struct node_work *work, const char *solo)
         (work->mint == NULL && merged_is_awaited(work->merged)) || !store_has_room(work))
         return;
     watch_daemon_chain(work);
-    struct mint *mint = make_mint(work, solo != NULL);
+    struct mint *mint = make_mint(work, solo != NULL, merged_has_work(work->merged));
     if (mint == NULL)
         return;
     if (template_agrees(work, mint)) {

@@ -5,6 +5,7 @@
 #define SHOAL_NODE_MINING_WORK_H
 
 #include "node/io/daemon/backend.h"
+#include "node/io/daemon/proposal.h"
 #include "node/mining/core.h"
 #include "node/mining/grain_shift.h"
 #include "node/mining/surge.h"
@@ -24,6 +25,8 @@ struct node_workbase {
     struct block_template *block_template;
     struct block_template *aux_template; // of the auxiliary chain; NULL: none
     struct buffer prefix; // of the coinbase; if mint->is_solo, each miner has its own
+    // The daemons that sent the templates; empty after a live upgrade.
+    char daemons[COINS_COUNT][PROPOSAL_URL_SIZE];
 };
 
 struct node_work {
@@ -48,6 +51,7 @@ struct node_work {
     struct mono_time renew_at; // of the work that is served
     bool is_wanted;            // create new work at the end of this turn
     bool is_drained;           // the operator has sent the miners away
+    bool is_refused;           // the daemon refuses the blocks of this work (self_check.h)
     bool is_paused_for_store;
     struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;
@@ -92,6 +96,13 @@ void work_aux_template_changed(void *context, struct block_template *block_templ
 void work_aux_unsafe(void *context, const char *reason);
 // Creates new work from the newest template and the best link, or logs why it cannot.
 void work_make(struct node_work *work);
+// Creates the same work without serving it, also while its blocks are refused. It has a block of
+// this coin, on a template of a daemon. NULL if there is none now; else call work_released.
+struct node_workbase *work_draft(struct node_work *work, enum coin coin);
+// The first header time of its jobs.
+uint32_t work_time(const struct node_workbase *base);
+// While the daemon of a coin refuses the node's blocks, miners are treated as if it were down.
+void work_set_refused(struct node_work *work, enum coin coin, bool is_refused);
 // Stops serving work until work_make succeeds again. Miners get the work of a fall-back pool, if
 // one is configured; else they are disconnected and fail over.
 void work_stop(struct node_work *work, const char *reason);
@@ -102,6 +113,8 @@ void work_undrain(struct node_work *work);
 void work_stay_drained(struct node_work *work);
 // The drain as the reason why no miner is served; NULL if the node is not drained.
 const char *work_drain_reason(const struct node_work *work);
+void work_clear_base(struct node_workbase *base);
+// Clears and frees a struct node_workbase.
 void work_released(void *context, void *owner);
 // Serves a work of the process that this one continues. New jobs have it until the daemons send a
 // template.

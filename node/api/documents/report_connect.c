@@ -232,8 +232,7 @@ static void put_connect(const struct report_sources *sources, struct report_call
     if (miners->certificate == NULL && miners->tls != NULL)
         miners_tls_certificate(miners->tls, page.certificate);
     page.has_aux_daemon = sources->aux_daemons->backend != NULL;
-    page.is_aux_refused =
-        sources->merged->block_template == NULL && merged_is_required(sources->merged);
+    page.is_aux_refused = !merged_has_work(sources->merged) && merged_is_required(sources->merged);
     check_addresses(sources->pool, &page);
     find_own_ip(sources, &page);
     stratum_each_refused(sources->stratum, add_refusal, &page);

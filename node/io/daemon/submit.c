@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/backoff.h"
 #include "node/io/daemon/internal.h"
+#include "node/io/daemon/proposal.h"
 #include "node/base/memory.h"
 
 #define RETRY_FIRST_MS 250
@@ -347,4 +348,16 @@ size_t submit_pending_count(const struct backend *backend)
             count += submission->deliveries[i].is_settled ? 0 : 1;
     }
     return count;
+}
+
+bool proposal_is_in_the_way(const struct backend *backend)
+{
+    const struct submission *submission;
+    LIST_FOREACH(submission, &backend->submissions, list_entry) {
+        for (size_t i = 0; i < backend->config.daemons_count; i++) {
+            if (daemon_call_is_pending(&submission->deliveries[i].call))
+                return true;
+        }
+    }
+    return false;
 }
