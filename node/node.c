@@ -115,24 +115,23 @@ static void on_replaced(void *context)
 }
 
 // A first node would mint a chain of its own beside that of the public pool.
-static bool check_built_in(const struct node_options *options, char error[NODE_ERROR_SIZE])
+static bool check_built_in(const struct node_options *options, struct error *error)
 {
     if (!pool_is_built_in(options->pool))
         return true;
-    if (options->config->is_first_node) {
-        snprintf(error, NODE_ERROR_SIZE,
-                 "first-node: not allowed in the built-in pool %s; remove the setting. Without "
-                 "peers, miners mine solo",
-                 options->pool->name);
-        return false;
-    }
+    if (options->config->is_first_node)
+        return error_set(
+            error,
+            "first-node: not allowed in the built-in pool %s; remove the setting. Without "
+            "peers, miners mine solo",
+            options->pool->name);
     log_event(options->log, LOG_WARN, "node", "joining a public pool",
               LOG_TEXT("pool", options->pool->name),
               LOG_TEXT("what_becomes_public", POOL_BUILT_IN_PUBLIC));
     return true;
 }
 
-static bool open_store(struct node *node, char error[NODE_ERROR_SIZE])
+static bool open_store(struct node *node, struct error *error)
 {
     const struct node_options *options = &node->options;
     const struct data_store_options data = {.loop = options->loop,
@@ -142,7 +141,7 @@ static bool open_store(struct node *node, char error[NODE_ERROR_SIZE])
                                             .lock = takeover_lock(options->takeover),
                                             .woken = on_store_woken,
                                             .context = node};
-    snprintf(error, NODE_ERROR_SIZE, "the operating system provides no random numbers");
+    error_set(error, "the operating system provides no random numbers");
     if (!net_env_init(&node->env, options->log) || !data_store_open(&node->data, &data, error))
         return false;
     node->intake = (struct intake){.log = options->log,
@@ -185,10 +184,10 @@ static void make_mining(struct node *node)
                                        .replaced = options->replaced == NULL ? NULL : on_replaced}};
 }
 
-static bool load_chain(struct node *node, char error[NODE_ERROR_SIZE])
+static bool load_chain(struct node *node, struct error *error)
 {
     const struct node_core *core = &node->core;
-    if (!sharechain_load(core->sharechain, error, NODE_ERROR_SIZE))
+    if (!sharechain_load(core->sharechain, error))
         return false;
     struct sharechain_counts counts;
     struct link_view tip;
@@ -204,7 +203,7 @@ static bool load_chain(struct node *node, char error[NODE_ERROR_SIZE])
 }
 
 // The intake comes second: it may fill the disk, and the swarm must save a new identity.
-static bool open_swarm_and_take_in(struct node *node, char error[NODE_ERROR_SIZE])
+static bool open_swarm_and_take_in(struct node *node, struct error *error)
 {
     struct net_loop *loop = node->core.loop;
     if (!swarm_open(node->mining.swarm, error) ||
@@ -214,15 +213,15 @@ static bool open_swarm_and_take_in(struct node *node, char error[NODE_ERROR_SIZE
     return true;
 }
 
-static bool open_books(struct node *node, char error[NODE_ERROR_SIZE])
+static bool open_books(struct node *node, struct error *error)
 {
     if (!books_open(&node->books, error))
         return false;
-    snprintf(error, NODE_ERROR_SIZE, "the stored blocks cannot be read");
+    error_set(error, "the stored blocks cannot be read");
     return mining_load_blocks(&node->mining);
 }
 
-static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
+static bool open_documents(struct node *node, struct error *error)
 {
     const struct node_core *core = &node->core;
     node->access = access_open(core->config->data, core->env, error);
@@ -257,7 +256,7 @@ static void restart(void *context)
     node->wants_restart = true;
 }
 
-static bool open_servers(struct node *node, char error[NODE_ERROR_SIZE])
+static bool open_servers(struct node *node, struct error *error)
 {
     const struct node_options *options = &node->options;
     node->operate = (struct node_operate){
@@ -290,7 +289,7 @@ static bool open_servers(struct node *node, char error[NODE_ERROR_SIZE])
 // before takeover_join, from which on miners wait; it gets the ports of peers and the latest
 // records there. In any other, the node listens to miners only after it has found a seed in its
 // configuration and has ended the intake, so that they use their backup pool until then.
-static bool open_parts(struct node *node, char error[NODE_ERROR_SIZE])
+static bool open_parts(struct node *node, struct error *error)
 {
     struct takeover *takeover = node->options.takeover;
     if (!check_built_in(&node->options, error) || !open_store(node, error))
@@ -303,12 +302,12 @@ static bool open_parts(struct node *node, char error[NODE_ERROR_SIZE])
            takeover_finish(takeover, &node->upgrade, error);
 }
 
-struct node *node_new(const struct node_options *options, char error[NODE_ERROR_SIZE])
+struct node *node_new(const struct node_options *options, struct error *error)
 {
     struct node *node = memory_new(1, sizeof(*node));
     node->options = *options;
     if (!open_parts(node, error)) {
-        takeover_fail(options->takeover, error);
+        takeover_fail(options->takeover, error->text);
         node_free(node);
         return NULL;
     }

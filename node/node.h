@@ -6,6 +6,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/base/log.h"
 #include "node/config/config.h"
@@ -35,7 +36,7 @@ struct node_options {
 
 // Opens the store, loads the share-chain, listens for miners and starts polling the daemons.
 // Returns NULL with a message in `error`.
-struct node *node_new(const struct node_options *options, char error[NODE_ERROR_SIZE]);
+struct node *node_new(const struct node_options *options, struct error *error);
 // Asks miners to reconnect (client.reconnect), then stops the loop. A second call stops it at once,
 // unless it follows the first within 200 ms.
 void node_stop(struct node *node);

@@ -180,22 +180,21 @@ enum found stored_pool_read(struct store *store, struct hash256 *id)
     return found == FOUND_YES && buffer.size != sizeof(id->bytes) ? FOUND_NO : found;
 }
 
-static bool fail_to_read(char *error, size_t error_capacity)
+static bool fail_to_read(struct error *error)
 {
-    snprintf(error, error_capacity,
-             "cannot read the share-chain from the data directory: check the disk, or move the "
-             "folder \"chain\" out of the data directory to fetch it again from peers");
-    return false;
+    return error_set(
+        error, "cannot read the share-chain from the data directory: check the disk, or move the "
+               "folder \"chain\" out of the data directory to fetch it again from peers");
 }
 
-static bool check_pool(struct sharechain *chain, char *error, size_t error_capacity)
+static bool check_pool(struct sharechain *chain, struct error *error)
 {
     uint8_t kept[32];
     struct buffer buffer;
     buffer_init_fixed(&buffer, kept, sizeof(kept));
     enum found found = record_get(chain->store, RECORD_POOL, RECORD_NO_KEY, &buffer);
     if (found == FOUND_LATER)
-        return fail_to_read(error, error_capacity);
+        return fail_to_read(error);
     if (found == FOUND_NO) {
         chain->sequence = record_put(chain->store, RECORD_POOL, RECORD_NO_KEY,
                                      (struct bytes_view){chain->pool->id.bytes, 32});
@@ -203,10 +202,9 @@ static bool check_pool(struct sharechain *chain, char *error, size_t error_capac
     }
     if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)
         return true;
-    snprintf(error, error_capacity,
-             "this data directory contains the share-chain of another pool: use another data "
-             "directory, or the pool file that it was created with");
-    return false;
+    return error_set(
+        error, "this data directory contains the share-chain of another pool: use another data "
+               "directory, or the pool file that it was created with");
 }
 
 // Every stored share was valid and written after its ancestors, so all must be valid again. Only in
@@ -334,19 +332,19 @@ static bool load_all(struct chain_load *load)
     return true;
 }
 
-bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacity)
+bool sharechain_load(struct sharechain *chain, struct error *error)
 {
     if (chain->store == NULL)
         return true;
-    if (!check_pool(chain, error, error_capacity))
+    if (!check_pool(chain, error))
         return false;
     struct chain_load load = {.chain = chain};
     if (!load_all(&load))
-        return fail_to_read(error, error_capacity);
+        return fail_to_read(error);
     struct sharechain *chains[] = {chain, chain->home->other};
     for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
         if (!links_complete(chains[i]))
-            return fail_to_read(error, error_capacity);
+            return fail_to_read(error);
         forget_loaded(chains[i]);
         forget_verdicts(chains[i]);
     }

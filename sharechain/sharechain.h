@@ -16,6 +16,7 @@
 #include <stdint.h>
 #include "node/base/coin.h"
 #include "node/base/env.h"
+#include "node/base/error.h"
 #include "node/base/hash.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
@@ -58,7 +59,7 @@ void sharechain_free(struct sharechain *chain);
 // Restores the state from the store. Call it once, before anything else. Returns false with an
 // error message if the store belongs to another pool or cannot be read. Shares that depend on a
 // lost record are dropped.
-bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacity);
+bool sharechain_load(struct sharechain *chain, struct error *error);
 // Adds what another process has stored since then, with sharechain_keep_root. Returns false if the
 // store cannot be read.
 bool sharechain_load_newer(struct sharechain *chain);

@@ -51,7 +51,7 @@ static void record(struct channel *channel, const struct login *login, const cha
 
 // Sets the miner's script on the auxiliary chain. Returns false and the reason if it has none and
 // did not give it up. Further workers of a connection need not repeat it.
-static bool read_aux(const struct channel *channel, struct login *login, char why[ADDRESS_WHY_SIZE])
+static bool read_aux(const struct channel *channel, struct login *login, struct error *why)
 {
     const struct chain_params *params = aux_params(channel);
     const char *text = login->fields.aux;
@@ -63,11 +63,12 @@ static bool read_aux(const struct channel *channel, struct login *login, char wh
     }
     if (text[0] == '\0') {
         bool has_password = channel->v2 == NULL;
-        snprintf(why, ADDRESS_WHY_SIZE,
-                 "none given; add %s%s=ADDRESS to the %s, with an address that begins with "
-                 "%s, or %s=none to give these coins up",
-                 has_password ? "" : "+", aux_key(channel), has_password ? "password" : "user name",
-                 params->address_beginnings, aux_key(channel));
+        error_set(why,
+                  "none given; add %s%s=ADDRESS to the %s, with an address that begins with "
+                  "%s, or %s=none to give these coins up",
+                  has_password ? "" : "+", aux_key(channel),
+                  has_password ? "password" : "user name", params->address_beginnings,
+                  aux_key(channel));
         return channel->session->engine->config.is_aux_optional;
     }
     if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {
@@ -153,62 +154,57 @@ static void set_options(struct channel *channel, const struct login_fields *fiel
 
 // The messages repeat nothing of the password: they are logged and shown on public pages.
 static void explain_fault(const struct channel *channel, enum login_fields_fault fault,
-                          char message[LOGIN_MESSAGE_SIZE])
+                          struct error *message)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, message, LOGIN_MESSAGE_SIZE - 1);
+
     switch (fault) {
     case LOGIN_FIELDS_OK:
         break;
     case LOGIN_FIELDS_TOO_LONG:
-        write_format(&out, "Invalid user name or password: shorten it to %d bytes",
-                     OPTION_TEXT_MAX);
+        error_set(message, "Invalid user name or password: shorten it to %d bytes",
+                  OPTION_TEXT_MAX);
         break;
     case LOGIN_FIELDS_UNCLEAR_SOLO:
-        write_text(&out,
-                   "Invalid option solo: write solo to mine solo, or a percentage of the time "
-                   "from 1 to 100, as in solo=20. To mine for the pool, remove the option. In a "
-                   "user name, write +solo");
+        error_set(message,
+                  "Invalid option solo: write solo to mine solo, or a percentage of the time "
+                  "from 1 to 100, as in solo=20. To mine for the pool, remove the option. In a "
+                  "user name, write +solo");
         break;
     case LOGIN_FIELDS_TWO_MODES:
-        write_text(&out, "Invalid options: they name two modes. Write only one of solo, solo=20 "
-                         "and m=pool");
+        error_set(message, "Invalid options: they name two modes. Write only one of solo, solo=20 "
+                           "and m=pool");
         break;
     case LOGIN_FIELDS_SECOND_ADDRESS:
-        write_text(&out, "Invalid option: it has an address that would not be paid. Begin the "
-                         "user name with the payout address");
+        error_set(message, "Invalid option: it has an address that would not be paid. Begin the "
+                           "user name with the payout address");
         if (aux_key(channel) != NULL)
-            write_format(&out, ", write %s=ADDRESS once", aux_key(channel));
-        write_text(&out, ", and remove other addresses");
+            error_append(message, ", write %s=ADDRESS once", aux_key(channel));
+        error_append(message, ", and remove other addresses");
         break;
     }
-    message[out.size] = '\0';
 }
 
 bool login_read(struct channel *channel, const struct line_value *name,
-                const struct line_value *password, struct login *login,
-                char message[LOGIN_MESSAGE_SIZE])
+                const struct line_value *password, struct login *login, struct error *message)
 {
     const struct stratum_config *config = &channel->session->engine->config;
     struct login_fields *fields = &login->fields;
-    char why[ADDRESS_WHY_SIZE];
+    struct error why;
     memset(login, 0, sizeof(*login));
     login_fields_parse(name, password, config->aux_chain, fields);
     if (!has_address(channel, &fields->name, &login->payee.payout)) {
-        address_typed_explain(config->chain, fields->name.text, why);
-        snprintf(message, LOGIN_MESSAGE_SIZE,
-                 "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why);
-        record(channel, login, why);
+        address_typed_explain(config->chain, fields->name.text, &why);
+        error_set(message, "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why.text);
+        record(channel, login, why.text);
         return false;
     }
     if (fields->fault != LOGIN_FIELDS_OK)
         explain_fault(channel, fields->fault, message);
-    else if (!read_aux(channel, login, why))
-        snprintf(message, LOGIN_MESSAGE_SIZE, "Invalid %s address: %s", aux_params(channel)->name,
-                 why);
+    else if (!read_aux(channel, login, &why))
+        error_set(message, "Invalid %s address: %s", aux_params(channel)->name, why.text);
     else
         return true;
-    record(channel, login, message);
+    record(channel, login, message->text);
     return false;
 }
 

@@ -6,8 +6,6 @@
 #include "stratum/login_fields.h"
 #include "stratum/engine.h"
 
-#define LOGIN_MESSAGE_SIZE (ADDRESS_WHY_SIZE + 80)
-
 struct login {
     struct login_fields fields;
     struct payee payee;
@@ -17,8 +15,7 @@ struct login {
 // and cannot be obeyed. Then `message` tells the miner why, the refusal is recorded, and a
 // connection without another miner will be closed. `password` is NULL in Stratum V2.
 bool login_read(struct channel *channel, const struct line_value *name,
-                const struct line_value *password, struct login *login,
-                char message[LOGIN_MESSAGE_SIZE]);
+                const struct line_value *password, struct login *login, struct error *message);
 // Authorizes the channel. Returns false if its device is refused; `id` is answered then. Else
 // answer the request, then call login_begin: miners take the first message for the answer.
 bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id);

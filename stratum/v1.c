@@ -368,11 +368,11 @@ static void method_authorize(struct session *session, const struct line *line)
     static const struct line_value absent = {.kind = LINE_ABSENT};
     struct channel *channel = &session->channel;
     struct login login;
-    char message[LOGIN_MESSAGE_SIZE];
+    struct error message;
     const struct line_value *name = line->params_count > 0 ? &line->params[0] : &absent;
     const struct line_value *password = line->params_count > 1 ? &line->params[1] : &absent;
-    if (!login_read(channel, name, password, &login, message)) {
-        refuse_login(session, &line->id, message);
+    if (!login_read(channel, name, password, &login, &message)) {
+        refuse_login(session, &line->id, message.text);
     } else if (!channel->is_authorized) {
         if (login_accept(channel, &login, &line->id)) {
             reply_result(session_out(session), &line->id, "true");

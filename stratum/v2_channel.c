@@ -137,12 +137,12 @@ static bool log_in(struct channel *channel, const struct v2_open_channel *open)
                               .text = identity->size > 0 ? identity->data : "",
                               .size = (uint32_t)identity->size};
     struct login login;
-    char reason[LOGIN_MESSAGE_SIZE];
-    if (!login_read(channel, &name, NULL, &login, reason)) {
+    struct error reason;
+    if (!login_read(channel, &name, NULL, &login, &reason)) {
         // The code is free text, and the only way to tell the miner about a bad option.
-        reason[UINT8_MAX] = '\0';
+        reason.text[UINT8_MAX] = '\0';
         v2_channel_write_error(channel->session, open->request_id,
-                               login.payee.payout.size > 0 ? reason : "unknown-user");
+                               login.payee.payout.size > 0 ? reason.text : "unknown-user");
         return false;
     }
     double shares = stratum->config.shares_per_minute / 60;

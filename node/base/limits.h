@@ -3,9 +3,6 @@
 #ifndef SHOAL_NODE_BASE_LIMITS_H
 #define SHOAL_NODE_BASE_LIMITS_H
 
-// A message that says why the node cannot start, or cannot apply a setting.
-#define NODE_ERROR_SIZE 512
-
 // Pool file and configuration.
 #define LIMIT_POOL_FILE_SIZE   65536
 #define LIMIT_CONFIG_FILE_SIZE 262144

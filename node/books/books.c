@@ -14,13 +14,12 @@ static struct now now_of(const struct books *books)
     return book_clock_now(&books->clock, net_loop_now(books->loop));
 }
 
-static bool refuse(const char *records, char error[NODE_ERROR_SIZE])
+static bool refuse(const char *records, struct error *error)
 {
-    snprintf(error, NODE_ERROR_SIZE, "%s" RECORD_UNREADABLE, records);
-    return false;
+    return error_set(error, "%s" RECORD_UNREADABLE, records);
 }
 
-bool books_open_standings(struct books *books, char error[NODE_ERROR_SIZE])
+bool books_open_standings(struct books *books, struct error *error)
 {
     books->standings = standings_new(books->env, books->sharechain, books->store);
     if (books->standings == NULL)
@@ -36,7 +35,7 @@ static void on_timer(void *context, struct now now)
     (void)now;
 }
 
-bool books_open(struct books *books, char error[NODE_ERROR_SIZE])
+bool books_open(struct books *books, struct error *error)
 {
     struct u256 target = target_from_difficulty(1, pow_algorithm(books->pool->chain->pow));
     struct u256 work = target_work(&target);

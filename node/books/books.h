@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_BOOKS_BOOKS_H
 #define SHOAL_NODE_BOOKS_BOOKS_H
 
+#include "node/base/error.h"
 #include "node/books/book_clock.h"
 #include "node/books/event.h"
 #include "node/books/miners/miner_book.h"
@@ -31,9 +32,9 @@ struct books {
 };
 
 // Opens the standings, which may take long and need only the share-chain.
-bool books_open_standings(struct books *books, char error[NODE_ERROR_SIZE]);
+bool books_open_standings(struct books *books, struct error *error);
 // Opens the others, which need the latest records of the store. Both fail if it cannot be read.
-bool books_open(struct books *books, char error[NODE_ERROR_SIZE]);
+bool books_open(struct books *books, struct error *error);
 // Saves and frees those that are open.
 void books_close(struct books *books);
 // Puts into the store what is otherwise saved once a minute.

@@ -28,10 +28,9 @@ static MUST_USE enum found find_taken(const struct intake *intake, const struct 
     return record_any(intake->store, RECORD_TAKEN, stamp_of(kept, stamp));
 }
 
-static bool refuse(char error[NODE_ERROR_SIZE])
+static bool refuse(struct error *error)
 {
-    snprintf(error, NODE_ERROR_SIZE, "the records of earlier pools" RECORD_UNREADABLE);
-    return false;
+    return error_set(error, "the records of earlier pools" RECORD_UNREADABLE);
 }
 
 static void open_kept(const struct intake *intake, struct pool_kept *kept)
@@ -41,13 +40,11 @@ static void open_kept(const struct intake *intake, struct pool_kept *kept)
     pool_kept_open(kept, intake->data, intake->pool);
 }
 
-bool intake_open(struct intake *intake, char error[NODE_ERROR_SIZE])
+bool intake_open(struct intake *intake, struct error *error)
 {
-    if (!pool_kept_list(intake->data, &intake->kept, &intake->kept_count)) {
-        snprintf(error, NODE_ERROR_SIZE, "data: cannot list \"%.300s/chain\": %s", intake->data,
-                 strerror(errno));
-        return false;
-    }
+    if (!pool_kept_list(intake->data, &intake->kept, &intake->kept_count))
+        return error_set(error, "data: cannot list \"%.300s/chain\": %s", intake->data,
+                         strerror(errno));
     for (size_t i = 0; i < intake->kept_count && intake->is_live; i++) {
         enum found taken = find_taken(intake, &intake->kept[i]);
         if (taken == FOUND_LATER)
@@ -73,7 +70,7 @@ static void merge_records(struct pool_merge *merge, const struct pool_kept *kept
 static const char *take(struct pool_merge *merge, const struct pool_kept *kept)
 {
     if (kept->store == NULL)
-        return kept->error;
+        return kept->error.text;
     if (kept->has_pool) {
         merge_records(merge, kept);
         return merge->result == POOL_MERGE_OK ? NULL : pool_merge_result_text(merge->result);
@@ -141,7 +138,7 @@ static bool state_gaps(const struct intake *intake, int64_t now_s)
     return is_read;
 }
 
-bool intake_run(struct intake *intake, int64_t now_s, char error[NODE_ERROR_SIZE])
+bool intake_run(struct intake *intake, int64_t now_s, struct error *error)
 {
     struct pool_merge merge = {
         .to = intake->store, .to_pool = intake->pool, .is_live = intake->is_live};

@@ -6,6 +6,7 @@
 #ifndef SHOAL_NODE_BOOKS_INTAKE_H
 #define SHOAL_NODE_BOOKS_INTAKE_H
 
+#include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/io/pool/pool_kept.h"
 
@@ -24,9 +25,9 @@ struct intake {
 // Both fail only if the data directory or the store in use cannot be read.
 // Finds the earlier stores. In a live upgrade it also opens them, which is slow, before miners
 // wait.
-bool intake_open(struct intake *intake, char error[NODE_ERROR_SIZE]);
+bool intake_open(struct intake *intake, struct error *error);
 // Needs the latest records of the store, and must precede books_open. now_s: Unix time.
-bool intake_run(struct intake *intake, int64_t now_s, char error[NODE_ERROR_SIZE]);
+bool intake_run(struct intake *intake, int64_t now_s, struct error *error);
 void intake_close(struct intake *intake); // accepts a zeroed struct
 
 #endif

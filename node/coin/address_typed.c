@@ -271,21 +271,20 @@ static void explain_reason(const struct chain_params *params, const char *text, 
         write_text(out, address_result_text(result));
 }
 
-void address_typed_explain(const struct chain_params *params, const char *text,
-                           char why[ADDRESS_WHY_SIZE])
+void address_typed_explain(const struct chain_params *params, const char *text, struct error *why)
 {
     struct buffer out;
-    buffer_init_fixed(&out, why, ADDRESS_WHY_SIZE - 1);
+    buffer_init(&out, ERROR_TEXT_SIZE);
     explain_reason(params, text, &out);
-    write_format(&out, "; use a %s address that begins with %s", params->name,
-                 params->address_beginnings);
-    why[out.size] = '\0';
+    error_set(why, "%.*s; use a %s address that begins with %s", (int)out.size,
+              (const char *)out.data, params->name, params->address_beginnings);
+    buffer_clear(&out);
 }
 
 // An address with the hash of the payout address was probably converted. It usually wraps a segwit
 // script, which needs no key on a chain without segwit.
 bool address_typed_check_aux(const struct chain_params *params, const struct script *payout,
-                             const struct script *aux, char why[ADDRESS_WHY_SIZE])
+                             const struct script *aux, struct error *why)
 {
     size_t payout_size, aux_size;
     const uint8_t *payout_hash = script_payload(payout, &payout_size);
@@ -293,9 +292,9 @@ bool address_typed_check_aux(const struct chain_params *params, const struct scr
     if (script_kind(aux->bytes, aux->size) != SCRIPT_P2SH || aux_size != payout_size ||
         memcmp(aux_hash, payout_hash, aux_size) != 0)
         return true;
-    snprintf(why, ADDRESS_WHY_SIZE,
-             "it was converted from the payout address, and others could spend its coins; use "
-             "an address of a %s wallet",
-             params->name);
-    return false;
+    return error_set(
+        why,
+        "it was converted from the payout address, and others could spend its coins; use "
+        "an address of a %s wallet",
+        params->name);
 }

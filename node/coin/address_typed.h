@@ -5,9 +5,8 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include "node/base/error.h"
 #include "node/coin/address.h"
-
-#define ADDRESS_WHY_SIZE 256
 
 struct address_typed {
     char text[ADDRESS_SIZE_MAX + 1]; // cut if it is longer than any address; it is then invalid
@@ -27,12 +26,11 @@ size_t address_typed_character(const char *text, size_t size, uint32_t *code);
 
 // Explains why the address at the start of this text cannot be paid on this chain, and which ones
 // can. ASCII without quotes, usable in a JSON string.
-void address_typed_explain(const struct chain_params *params, const char *text,
-                           char why[ADDRESS_WHY_SIZE]);
+void address_typed_explain(const struct chain_params *params, const char *text, struct error *why);
 // False with the reason if this script of the auxiliary chain `params` is unsafe beside the payout
 // script.
 bool address_typed_check_aux(const struct chain_params *params, const struct script *payout,
-                             const struct script *aux, char why[ADDRESS_WHY_SIZE]);
+                             const struct script *aux, struct error *why);
 // True if the text is a private key typed by mistake. It must not be logged or displayed.
 bool address_typed_is_secret(const char *text, size_t size);
 

@@ -27,14 +27,14 @@ static void make_printable(char *text)
 
 bool config_reader_fail(struct config_reader *reader, const char *format, ...)
 {
-    if (reader->error->text[0] != '\0')
+    if (error_is_set(reader->error))
         return false;
     va_list args;
     va_start(args, format);
-    vsnprintf(reader->error->text, sizeof(reader->error->text), format, args);
+    error_set_list(reader->error, format, args);
     va_end(args);
     make_printable(reader->error->text);
-    invitation_text_hide(reader->error->text, sizeof(reader->error->text));
+    invitation_text_hide(reader->error->text, ERROR_TEXT_SIZE);
     return false;
 }
 
@@ -45,34 +45,35 @@ void config_reader_warn(struct config_reader *reader, const char *format, ...)
         return;
     va_list args;
     va_start(args, format);
-    vsnprintf(warnings->items[warnings->count], CONFIG_MESSAGE_SIZE, format, args);
+    error_set_list(&warnings->items[warnings->count], format, args);
     va_end(args);
-    make_printable(warnings->items[warnings->count]);
+    make_printable(warnings->items[warnings->count].text);
     warnings->count++;
 }
 
 static bool set_row(struct config_reader *reader, const struct config_row *row, const char *value,
                     const char *where)
 {
-    char wrong[CONFIG_MESSAGE_SIZE], note[PLAIN_TEXT_NOTE_SIZE], shown[128] = "the value";
-    if (config_row_set(row, value, reader->config, wrong))
+    char note[PLAIN_TEXT_NOTE_SIZE], shown[128] = "the value";
+    struct error wrong;
+    if (config_row_set(row, value, reader->config, &wrong))
         return true;
     if (config_row_is_ambiguous(row, value)) {
-        if (reader->ambiguous[0] == '\0')
-            snprintf(reader->ambiguous, sizeof(reader->ambiguous), "%s: \"%.7s\" (%.300s) %.100s",
-                     row->name, value, where, wrong);
+        if (!error_is_set(&reader->ambiguous))
+            error_set(&reader->ambiguous, "%s: \"%.7s\" (%.300s) %s", row->name, value, where,
+                      wrong.text);
         config_reader_warn(reader, "%s: \"%s\" (%s) is ignored, because it %s", row->name, value,
-                           where, wrong);
+                           where, wrong.text);
         return true;
     }
     // In bitcoin.conf, "daemon" is a switch.
     if (row->kind == CONFIG_URLS && (strcmp(value, "0") == 0 || strcmp(value, "1") == 0))
-        snprintf(wrong, sizeof(wrong), "is a setting of the coin daemon, not of shoal");
+        error_set(&wrong, "is a setting of the coin daemon, not of shoal");
     plain_text_note(text_span_of(value), note);
     if (!config_row_is_secret_value(row, text_span_of(value)))
         snprintf(shown, sizeof(shown), "\"%.120s\"", value);
     return config_reader_fail(reader, "%s: %s (%s) %s%smust be %s%s", row->name, shown, where,
-                              wrong, wrong[0] == '\0' ? "" : "; ", row->range, note);
+                              wrong.text, !error_is_set(&wrong) ? "" : "; ", row->range, note);
 }
 
 bool config_reader_set(struct config_reader *reader, const struct config_row *row,
@@ -128,12 +129,12 @@ static bool set_defaults(struct config_reader *reader)
     reader->layer = CONFIG_LAYER_DEFAULT;
     const struct config_row *row;
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
-        char wrong[CONFIG_MESSAGE_SIZE];
+        struct error wrong;
         reader->config->given[i] = CONFIG_LAYER_DEFAULT;
         if (row->default_text[0] != '\0' &&
-            !config_row_set(row, row->default_text, reader->config, wrong) &&
+            !config_row_set(row, row->default_text, reader->config, &wrong) &&
             row->kind != CONFIG_PATH) // "~" without HOME: read_setup reports it
-            return config_reader_fail(reader, "%s: the default %s", row->name, wrong);
+            return config_reader_fail(reader, "%s: the default %s", row->name, wrong.text);
     }
     return true;
 }
@@ -384,21 +385,21 @@ static bool has_run_before(const struct config *config)
 // with it, so there it remains a warning.
 static bool check_numbers(struct config_reader *reader)
 {
-    return reader->ambiguous[0] == '\0' || has_run_before(reader->config) ||
-           config_reader_fail(reader, "%s", reader->ambiguous);
+    return !error_is_set(&reader->ambiguous) || has_run_before(reader->config) ||
+           config_reader_fail(reader, "%s", reader->ambiguous.text);
 }
 
 // The same for a mail address as a receiver, which the running node reports as failing.
 static bool check_receivers(struct config_reader *reader)
 {
-    char wrong[CONFIG_MESSAGE_SIZE];
+    struct error wrong;
     for (size_t i = 0; i < reader->config->notify.count; i++) {
-        if (config_check_receiver(reader->config->notify.items[i], wrong))
+        if (config_check_receiver(reader->config->notify.items[i], &wrong))
             continue;
         if (!has_run_before(reader->config))
-            return config_reader_fail(reader, "notify: receiver %zu %s", i + 1, wrong);
+            return config_reader_fail(reader, "notify: receiver %zu %s", i + 1, wrong.text);
         config_reader_warn(reader, "notify: receiver %zu gets no messages, because it %s", i + 1,
-                           wrong);
+                           wrong.text);
     }
     return true;
 }
@@ -417,20 +418,20 @@ static bool check_program(struct config_reader *reader)
 static bool read_layers(struct config_reader *reader, int argc, const char *const *argv)
 {
     memset(reader->config, 0, sizeof(*reader->config));
-    reader->error->text[0] = '\0';
+    error_clear(reader->error);
     return set_defaults(reader) && read_file(reader, argc, argv) && read_environment(reader) &&
            read_flags(reader, argc, argv) && read_setup(reader) && config_from_invitation(reader);
 }
 
 bool config_read_partly(int argc, const char *const *argv, struct config *config,
-                        struct config_error *error)
+                        struct error *error)
 {
     struct config_reader reader = {.config = config, .error = error};
     return read_layers(&reader, argc, argv);
 }
 
 bool config_read_with_setup(int argc, const char *const *argv, const char *path,
-                            struct config *config, struct config_error *error)
+                            struct config *config, struct error *error)
 {
     struct config_reader reader = {.config = config, .error = error, .setup_path = path};
     return read_layers(&reader, argc, argv) && check_required(&reader) && check_http(&reader) &&
@@ -438,8 +439,7 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
            check_receivers(&reader) && check_program(&reader);
 }
 
-bool config_read(int argc, const char *const *argv, struct config *config,
-                 struct config_error *error)
+bool config_read(int argc, const char *const *argv, struct config *config, struct error *error)
 {
     return config_read_with_setup(argc, argv, NULL, config, error);
 }

@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/base/log.h"
 #include "node/base/limits.h"
 
@@ -18,7 +19,6 @@
 #define CONFIG_LIST_MAX     8
 #define CONFIG_NOTIFY_MAX   100 // the longest list
 #define CONFIG_WARNINGS_MAX 4
-#define CONFIG_MESSAGE_SIZE 512
 #define CONFIG_ROWS_MAX     64
 // In upstream_user and upstream_password
 #define UPSTREAM_ADDRESS     "{address}"
@@ -72,7 +72,7 @@ struct config_daemons {
 // Messages about suspicious settings that are not errors.
 struct config_warnings {
     size_t count;
-    char items[CONFIG_WARNINGS_MAX][CONFIG_MESSAGE_SIZE];
+    struct error items[CONFIG_WARNINGS_MAX];
 };
 
 // Checked values from all sources.
@@ -128,18 +128,13 @@ struct config {
     enum config_layer given[CONFIG_ROWS_MAX]; // the source of each row's value
 };
 
-struct config_error {
-    char text[CONFIG_MESSAGE_SIZE]; // names key, value, source and valid values
-};
-
 // Reads defaults, CONFIG_SETUP_FILE, the file (if `config` is set in arguments or environment), the
 // environment and the arguments after the command's name; later ones override earlier ones. False
-// with *error.
-bool config_read(int argc, const char *const *argv, struct config *config,
-                 struct config_error *error);
+// with an error that names key, value, source and valid values.
+bool config_read(int argc, const char *const *argv, struct config *config, struct error *error);
 // The same without the check for required keys, for commands that only need the data directory.
 bool config_read_partly(int argc, const char *const *argv, struct config *config,
-                        struct config_error *error);
+                        struct error *error);
 // True if pool and daemon are set, so that a first start in a browser has nothing to ask.
 bool config_is_complete(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/configuration.md contains it.

@@ -8,10 +8,9 @@
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
 
-static bool fail(char wrong[CONFIG_MESSAGE_SIZE], const char *text)
+static bool fail(struct error *wrong, const char *text)
 {
-    snprintf(wrong, CONFIG_MESSAGE_SIZE, "%s", text);
-    return false;
+    return error_set(wrong, "%s", text);
 }
 
 bool config_parse_count(const char *text, uint64_t max, uint64_t *value)
@@ -67,7 +66,7 @@ void config_complete_address(char address[CONFIG_TEXT_SIZE])
     snprintf(address, CONFIG_TEXT_SIZE, "0.0.0.0:%s", port);
 }
 
-bool config_check_address(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_address(const char *value, struct error *wrong)
 {
     if (strncmp(value, "unix:", 5) == 0)
         return value[5] != '\0' || fail(wrong, "has no path after unix:");
@@ -81,7 +80,7 @@ bool config_check_address(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
            fail(wrong, "has no valid IP address before the port");
 }
 
-bool config_check_url(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_url(const char *value, struct error *wrong)
 {
     bool is_http = strncmp(value, "http://", 7) == 0;
     bool is_https = strncmp(value, "https://", 8) == 0;
@@ -107,7 +106,7 @@ bool config_check_url(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return true;
 }
 
-bool config_check_origin(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_origin(const char *value, struct error *wrong)
 {
     if (!config_check_url(value, wrong))
         return false;
@@ -125,7 +124,7 @@ bool config_check_origin(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return true;
 }
 
-bool config_check_socket(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_socket(const char *value, struct error *wrong)
 {
     const char *colon = strrchr(value, ':');
     if (strncmp(value, "unix:", 5) == 0)
@@ -135,21 +134,20 @@ bool config_check_socket(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return strtoul(colon + 1, NULL, 10) != 0 || fail(wrong, "has no valid port (1 to 65535)");
 }
 
-bool config_check_public(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_public(const char *value, struct error *wrong)
 {
     return is_ip(value, strlen(value)) || config_check_socket(value, wrong);
 }
 
-bool config_check_receiver(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_receiver(const char *value, struct error *wrong)
 {
     struct receiver receiver;
-    const char *text;
-    if (!receiver_parse(value, &receiver, &text))
-        return fail(wrong, text);
+    if (!receiver_parse(value, &receiver, wrong))
+        return false;
     return receiver.kind == RECEIVER_MAIL || config_check_url(receiver.url, wrong);
 }
 
-bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_pool(const char *value, struct error *wrong)
 {
     struct pool_url pool;
     const char *text;
@@ -168,14 +166,14 @@ bool seed_name_parse(const char *text, struct seed_name *seed, const char **wron
     return slash == NULL || hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key));
 }
 
-bool config_check_seed(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_seed(const char *value, struct error *wrong)
 {
     struct seed_name seed;
     const char *text;
     return seed_name_parse(value, &seed, &text) || fail(wrong, text);
 }
 
-bool config_check_host(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_host(const char *value, struct error *wrong)
 {
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
@@ -185,7 +183,7 @@ bool config_check_host(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return strchr(host, ':') == NULL || fail(wrong, "is an IPv6 address");
 }
 
-bool config_check_contact(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+bool config_check_contact(const char *value, struct error *wrong)
 {
     char host[CONFIG_HOST_SIZE];
     uint16_t port;

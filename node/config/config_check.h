@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_CONFIG_CONFIG_CHECK_H
 #define SHOAL_NODE_CONFIG_CONFIG_CHECK_H
 
+#include "node/base/error.h"
 #include "node/base/plain_text.h"
 #include "node/config/config.h"
 #include "node/config/host_port.h"
@@ -20,24 +21,24 @@ void config_complete_address(char address[CONFIG_TEXT_SIZE]);
 
 // These return false with the reason, without the value: "has no host".
 // "0.0.0.0:3333", "[::]:3333", "unix:/path".
-bool config_check_address(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_address(const char *value, struct error *wrong);
 // The same for addresses that other machines reach: no Unix socket, no port 0.
-bool config_check_socket(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_socket(const char *value, struct error *wrong);
 // "203.0.113.5", "[2001:db8::1]", or one of these with a port.
-bool config_check_public(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_public(const char *value, struct error *wrong);
 // http[s]://[user[:password]@]host[:port][/path]
-bool config_check_url(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_url(const char *value, struct error *wrong);
 // http[s]://host[:port] as browsers send it in the header Origin: without the default port.
-bool config_check_origin(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
-bool config_check_seed(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_origin(const char *value, struct error *wrong);
+bool config_check_seed(const char *value, struct error *wrong);
 // HOST:PORT of a node of the mainline DHT, which is used with IPv4 only.
-bool config_check_host(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_host(const char *value, struct error *wrong);
 // HOST, HOST:PORT, :PORT or nothing (host_port_parse_partly).
-bool config_check_contact(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_contact(const char *value, struct error *wrong);
 // A receiver of notifications (receiver.h).
-bool config_check_receiver(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_receiver(const char *value, struct error *wrong);
 // A fall-back pool (pool_url.h).
-bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+bool config_check_pool(const char *value, struct error *wrong);
 
 // HOST:PORT or HOST:PORT/KEY: a bootstrap node and its DHT key.
 struct seed_name {

@@ -195,11 +195,11 @@ bool config_file_read(struct config_reader *reader, const char *path)
 {
     struct ini_source source = {.reader = reader, .path = path};
     struct buffer file, text;
-    char wrong[TEXT_FILE_ERROR_SIZE];
+    struct error wrong;
     buffer_init(&file, LIMIT_CONFIG_FILE_SIZE + 8192);
     buffer_init(&text, 2 * LIMIT_CONFIG_FILE_SIZE);
-    bool is_read = text_file_read(path, LIMIT_CONFIG_FILE_SIZE, &file, wrong) ||
-                   config_reader_fail(reader, "config: cannot read \"%s\": %s", path, wrong);
+    bool is_read = text_file_read(path, LIMIT_CONFIG_FILE_SIZE, &file, &wrong) ||
+                   config_reader_fail(reader, "config: cannot read \"%s\": %s", path, wrong.text);
     if (is_read)
         plain_text_decode(file.data, file.size, &text);
     is_read = is_read && read_lines(&source, &text);

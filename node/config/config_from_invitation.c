@@ -70,9 +70,9 @@ static bool apply(struct config_reader *reader, const struct invitation *invitat
 bool config_from_invitation(struct config_reader *reader)
 {
     struct invitation invitation;
-    char ignored[INVITATION_ERROR_SIZE]; // of a file; reported when the pool is read
+    struct error ignored; // of a file; reported when the pool is read
     bool is_good =
-        invitation_text_read_value(reader->config->pool, &invitation, ignored) != INVITATION_OK ||
+        invitation_text_read_value(reader->config->pool, &invitation, &ignored) != INVITATION_OK ||
         apply(reader, &invitation);
     invitation_clear(&invitation);
     return is_good;

@@ -7,12 +7,12 @@
 #include "node/config/receiver.h"
 
 // A check of node/config/config_check.h.
-typedef bool config_check(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+typedef bool config_check(const char *value, struct error *wrong);
 
 // check_receivers in config.c decides about those that earlier releases accepted.
-static bool check_receiver(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+static bool check_receiver(const char *value, struct error *wrong)
 {
-    return config_check_receiver(value, wrong) || receiver_was_accepted(wrong);
+    return config_check_receiver(value, wrong) || wrong->code == ERROR_ONCE_ACCEPTED;
 }
 
 // The checks of list items, except those that may be any text.
@@ -50,21 +50,15 @@ static struct list_field list_of(const struct config_row *row, struct config *co
 }
 
 static bool add_item(const struct config_row *row, struct text_span item, struct list_field list,
-                     char *wrong)
+                     struct error *wrong)
 {
-    if (item.size == 0) {
-        snprintf(wrong, CONFIG_MESSAGE_SIZE, "has an empty item");
-        return false;
-    }
-    if (*list.count == list.max) {
-        snprintf(wrong, CONFIG_MESSAGE_SIZE, "is one of more than %zu items", list.max);
-        return false;
-    }
+    if (item.size == 0)
+        return error_set(wrong, "has an empty item");
+    if (*list.count == list.max)
+        return error_set(wrong, "is one of more than %zu items", list.max);
     char *text = list.items[*list.count];
-    if (item.size >= CONFIG_TEXT_SIZE) {
-        snprintf(wrong, CONFIG_MESSAGE_SIZE, "is too long");
-        return false;
-    }
+    if (item.size >= CONFIG_TEXT_SIZE)
+        return error_set(wrong, "is too long");
     memset(text, 0, CONFIG_TEXT_SIZE);
     memcpy(text, item.at, item.size);
     if (row->kind == CONFIG_ADDRESSES || row->kind == CONFIG_SOCKETS)
@@ -79,7 +73,7 @@ static bool add_item(const struct config_row *row, struct text_span item, struct
 }
 
 bool config_row_add_items(const struct config_row *row, const char *value, struct config *config,
-                          char wrong[CONFIG_MESSAGE_SIZE])
+                          struct error *wrong)
 {
     if (plain_text_trim_item(text_span_of(value)).size == 0)
         return true; // an empty list

@@ -4,15 +4,16 @@
 #ifndef SHOAL_NODE_CONFIG_CONFIG_READER_H
 #define SHOAL_NODE_CONFIG_CONFIG_READER_H
 
+#include "node/base/error.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_table.h"
 
 struct config_reader {
     struct config *config;
-    struct config_error *error; // the first error is kept
+    struct error *error; // the first error is kept
     enum config_layer layer;
-    const char *setup_path;              // NULL: CONFIG_SETUP_FILE in the data directory
-    char ambiguous[CONFIG_MESSAGE_SIZE]; // the message about the first such number
+    const char *setup_path; // NULL: CONFIG_SETUP_FILE in the data directory
+    struct error ambiguous; // the message about the first such number
 };
 
 // Sets *error and returns false.

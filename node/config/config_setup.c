@@ -4,11 +4,11 @@
 #include <unistd.h>
 #include "node/config/config_reader.h"
 
-bool config_setup_read(const char *path, struct config *setup, struct config_error *error)
+bool config_setup_read(const char *path, struct config *setup, struct error *error)
 {
     struct config_reader reader = {.config = setup, .error = error, .layer = CONFIG_LAYER_SETUP};
     memset(setup, 0, sizeof(*setup));
-    error->text[0] = '\0';
+    error_clear(error);
     return access(path, F_OK) != 0 || config_file_read(&reader, path);
 }
 
@@ -19,24 +19,18 @@ void config_setup_remove(struct config *setup, const char *key)
     setup->given[config_row_index(row)] = CONFIG_LAYER_DEFAULT;
 }
 
-bool config_setup_set(struct config *setup, const char *key, const char *value,
-                      char wrong[CONFIG_MESSAGE_SIZE])
+bool config_setup_set(struct config *setup, const char *key, const char *value, struct error *wrong)
 {
     const struct config_row *row = config_row_find(key);
     for (const char *c = value; *c != '\0'; c++) {
-        if ((unsigned char)*c < ' ' || *c == 0x7f) {
-            snprintf(wrong, CONFIG_MESSAGE_SIZE, "has a line break or another control character");
-            return false;
-        }
+        if ((unsigned char)*c < ' ' || *c == 0x7f)
+            return error_set(wrong, "has a line break or another control character");
     }
     config_setup_remove(setup, key);
     setup->given[config_row_index(row)] = CONFIG_LAYER_SETUP;
     if (config_row_set(row, value, setup, wrong))
         return true;
-    size_t size = strlen(wrong);
-    snprintf(wrong + size, CONFIG_MESSAGE_SIZE - size, "%smust be %s", size > 0 ? "; it " : "",
-             row->range);
-    return false;
+    return error_append(wrong, "%smust be %s", error_is_set(wrong) ? "; it " : "", row->range);
 }
 
 void config_setup_write(const struct config *setup, struct buffer *out)

@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_CONFIG_CONFIG_SETUP_H
 #define SHOAL_NODE_CONFIG_CONFIG_SETUP_H
 
+#include "node/base/error.h"
 #include "node/config/config.h"
 
 // In the data directory: the file as it was before a change that restarts the node.
@@ -10,15 +11,15 @@
 #define CONFIG_PATH_SIZE    (CONFIG_TEXT_SIZE + 64)
 
 // Reads such a file; a missing one is empty. Keys that it lacks are zero. False with *error.
-bool config_setup_read(const char *path, struct config *setup, struct config_error *error);
+bool config_setup_read(const char *path, struct config *setup, struct error *error);
 // Replaces the value of a key. False with the reason, which continues "The value".
 bool config_setup_set(struct config *setup, const char *key, const char *value,
-                      char wrong[CONFIG_MESSAGE_SIZE]);
+                      struct error *wrong);
 void config_setup_remove(struct config *setup, const char *key);
 void config_setup_write(const struct config *setup, struct buffer *out);
 // config_read with another file in place of CONFIG_SETUP_FILE.
 bool config_read_with_setup(int argc, const char *const *argv, const char *path,
-                            struct config *config, struct config_error *error);
+                            struct config *config, struct error *error);
 
 // After the restart: deletes CONFIG_SETUP_BEFORE if the node has started, else puts it back. True
 // if it was put back.

@@ -358,12 +358,12 @@ bool config_row_is_secret(const struct config_row *row)
 bool config_row_is_secret_value(const struct config_row *row, struct text_span value)
 {
     struct invitation invitation;
-    char ignored[INVITATION_ERROR_SIZE];
+    struct error ignored;
     if (row->kind == CONFIG_URLS)
         return memchr(value.at, '@', value.size) != NULL;
     if (row->kind != CONFIG_POOL_VALUE)
         return config_row_is_secret(row);
-    bool is_secret = invitation_text_read(value, &invitation, ignored) == INVITATION_REFUSED ||
+    bool is_secret = invitation_text_read(value, &invitation, &ignored) == INVITATION_REFUSED ||
                      invitation.secret[0] != '\0';
     invitation_clear(&invitation);
     return is_secret;
@@ -381,25 +381,22 @@ static void *field_of(const struct config_row *row, struct config *config)
     return (uint8_t *)config + row->offset;
 }
 
-static bool fail(char wrong[CONFIG_MESSAGE_SIZE], const char *text)
+static bool fail(struct error *wrong, const char *text)
 {
-    snprintf(wrong, CONFIG_MESSAGE_SIZE, "%s", text);
-    return false;
+    return error_set(wrong, "%s", text);
 }
 
-static bool set_text(char *field, size_t size, const char *value, char *wrong)
+static bool set_text(char *field, size_t size, const char *value, struct error *wrong)
 {
     size_t value_size = strlen(value);
-    if (value_size >= size) {
-        snprintf(wrong, CONFIG_MESSAGE_SIZE, "is too long: %zu characters", value_size);
-        return false;
-    }
+    if (value_size >= size)
+        return error_set(wrong, "is too long: %zu characters", value_size);
     memset(field, 0, size);
     memcpy(field, value, value_size);
     return true;
 }
 
-static bool set_path(char *field, size_t size, const char *value, char *wrong)
+static bool set_path(char *field, size_t size, const char *value, struct error *wrong)
 {
     if (strncmp(value, "~/", 2) != 0)
         return set_text(field, size, value, wrong);
@@ -414,23 +411,24 @@ static bool set_path(char *field, size_t size, const char *value, char *wrong)
 }
 
 // An invitation is kept without the text around it, so it fits and stays on one line.
-static bool set_pool_value(char *field, size_t size, const char *value, char *wrong)
+static bool set_pool_value(char *field, size_t size, const char *value, struct error *wrong)
 {
     struct invitation invitation;
-    char error[INVITATION_ERROR_SIZE];
+    struct error error;
     if (access(value, F_OK) == 0)
         return set_path(field, size, value, wrong);
-    enum invitation_result result = invitation_text_read(text_span_of(value), &invitation, error);
+    enum invitation_result result = invitation_text_read(text_span_of(value), &invitation, &error);
     assert(size >= INVITATION_TEXT_SIZE);
     memset(field, 0, size);
     bool is_set = result == INVITATION_OK && invitation_encode(&invitation, field);
     invitation_clear(&invitation);
     if (result == INVITATION_REFUSED)
-        snprintf(wrong, CONFIG_MESSAGE_SIZE, "is refused: %s", error);
+        error_set(wrong, "is refused: %s", error.text);
     return result == INVITATION_ABSENT ? set_path(field, size, value, wrong) : is_set;
 }
 
-static bool set_count(const struct config_row *row, const char *value, uint32_t *field, char *wrong)
+static bool set_count(const struct config_row *row, const char *value, uint32_t *field,
+                      struct error *wrong)
 {
     uint64_t count;
     if (value[0] == '\0' || strspn(value, "0123456789") != strlen(value))
@@ -448,7 +446,8 @@ bool config_row_is_ambiguous(const struct config_row *row, const char *value)
            typed_price_is_ambiguous(value, strlen(value)) && 1000 * strtod(value, NULL) <= row->max;
 }
 
-static bool set_number(const struct config_row *row, const char *value, double *field, char *wrong)
+static bool set_number(const struct config_row *row, const char *value, double *field,
+                       struct error *wrong)
 {
     char *end, pointed[PRICE_TEXT_SIZE];
     size_t whole = strspn(value, "0123456789");
@@ -462,12 +461,9 @@ static bool set_number(const struct config_row *row, const char *value, double *
     // strtod also accepts hexadecimal numbers, infinities and leading spaces.
     if (value[0] == '\0' || *end != '\0' || strspn(value, "0123456789.eE+-") != strlen(value))
         return fail(wrong, "is not a number");
-    if (config_row_is_ambiguous(row, value)) {
-        snprintf(wrong, CONFIG_MESSAGE_SIZE,
-                 "is ambiguous: write %.0f for thousands, or %s0 for decimals", 1000 * number,
-                 value);
-        return false;
-    }
+    if (config_row_is_ambiguous(row, value))
+        return error_set(wrong, "is ambiguous: write %.0f for thousands, or %s0 for decimals",
+                         1000 * number, value);
     bool is_zero_fine = row->zero_means != NULL && number == 0;
     if (errno != 0 || (!is_zero_fine && !(number >= row->min && number <= row->max)))
         return false;
@@ -475,7 +471,7 @@ static bool set_number(const struct config_row *row, const char *value, double *
     return true;
 }
 
-static bool set_mask(const char *value, uint32_t *field, char *wrong)
+static bool set_mask(const char *value, uint32_t *field, struct error *wrong)
 {
     uint8_t bytes[4];
     if (!hex_decode(value, strlen(value), bytes, sizeof(bytes)))
@@ -500,7 +496,7 @@ static bool set_choice(const char *value, enum config_choice *field)
     return is_switch || strcmp(value, "auto") == 0;
 }
 
-static bool set_key(char *field, size_t size, const char *value, char *wrong)
+static bool set_key(char *field, size_t size, const char *value, struct error *wrong)
 {
     uint8_t secret[CONFIG_SECRET_SIZE];
     if (value[0] != '\0' && !config_parse_secret(value, secret))
@@ -516,10 +512,10 @@ static bool set_form(const char *value, enum log_form *field)
 }
 
 bool config_row_set(const struct config_row *row, const char *value, struct config *config,
-                    char wrong[CONFIG_MESSAGE_SIZE])
+                    struct error *wrong)
 {
     void *field = field_of(row, config);
-    wrong[0] = '\0';
+    error_clear(wrong);
     switch (row->kind) {
     case CONFIG_TEXT:
     case CONFIG_SECRET:

@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_CONFIG_CONFIG_TABLE_H
 #define SHOAL_NODE_CONFIG_CONFIG_TABLE_H
 
+#include "node/base/error.h"
 #include "node/base/plain_text.h"
 #include "node/config/config.h"
 
@@ -81,10 +82,10 @@ void config_row_clear_list(const struct config_row *row, struct config *config);
 // Sets the field; for lists, appends the items between commas. False if the value is invalid. Then
 // `wrong` has the reason without the value ("is not a number"), or "" if row->range explains it.
 bool config_row_set(const struct config_row *row, const char *value, struct config *config,
-                    char wrong[CONFIG_MESSAGE_SIZE]);
+                    struct error *wrong);
 // What config_row_set does for a list.
 bool config_row_add_items(const struct config_row *row, const char *value, struct config *config,
-                          char wrong[CONFIG_MESSAGE_SIZE]);
+                          struct error *wrong);
 // Writes the value as config_row_set accepts it, with *** instead of secrets.
 void config_row_write(const struct config_row *row, const struct config *config,
                       struct buffer *out);

@@ -87,14 +87,12 @@ bool invitation_encode(const struct invitation *invitation, char out[INVITATION_
     return !data.failed;
 }
 
-static bool fail(char error[INVITATION_ERROR_SIZE], const char *text)
+static bool fail(struct error *error, const char *text)
 {
-    snprintf(error, INVITATION_ERROR_SIZE, "%s; ask for a new one", text);
-    return false;
+    return error_set(error, "%s; ask for a new one", text);
 }
 
-static bool read_pool(struct bytes_view value, struct invitation *invitation,
-                      char error[INVITATION_ERROR_SIZE])
+static bool read_pool(struct bytes_view value, struct invitation *invitation, struct error *error)
 {
     if (invitation->pool_size > 0)
         return fail(error, MALFORMED "it has two pools");
@@ -103,8 +101,7 @@ static bool read_pool(struct bytes_view value, struct invitation *invitation,
     return value.size > 0 || fail(error, MALFORMED "its pool is empty");
 }
 
-static bool read_seed(struct bytes_view value, struct invitation *invitation,
-                      char error[INVITATION_ERROR_SIZE])
+static bool read_seed(struct bytes_view value, struct invitation *invitation, struct error *error)
 {
     if (invitation->seeds_count == INVITATION_SEEDS_MAX)
         return fail(error, MALFORMED "it has more than four seeds");
@@ -115,8 +112,7 @@ static bool read_seed(struct bytes_view value, struct invitation *invitation,
            fail(error, MALFORMED "a seed has no valid HOST:PORT");
 }
 
-static bool read_secret(struct bytes_view value, struct invitation *invitation,
-                        char error[INVITATION_ERROR_SIZE])
+static bool read_secret(struct bytes_view value, struct invitation *invitation, struct error *error)
 {
     static const uint8_t zeros[INVITATION_SECRET_SIZE] = {0};
     if (invitation->secret[0] != '\0')
@@ -127,8 +123,7 @@ static bool read_secret(struct bytes_view value, struct invitation *invitation,
     return true;
 }
 
-static bool read_field(struct reader *reader, struct invitation *invitation,
-                       char error[INVITATION_ERROR_SIZE])
+static bool read_field(struct reader *reader, struct invitation *invitation, struct error *error)
 {
     uint8_t type = read_u8(reader);
     struct bytes_view value = {.size = read_u8(reader)};
@@ -147,16 +142,16 @@ static bool read_field(struct reader *reader, struct invitation *invitation,
         return value.size == 0 || fail(error, MALFORMED "its field for rendezvous is not empty");
     default:
         if (type % 2 == 0)
-            snprintf(error, INVITATION_ERROR_SIZE,
-                     "the invitation has a field of the unknown type %u, which needs a newer "
-                     "release: update shoal",
-                     type);
+            error_set(error,
+                      "the invitation has a field of the unknown type %u, which needs a newer "
+                      "release: update shoal",
+                      type);
         return type % 2 == 1;
     }
 }
 
 bool invitation_decode(const uint8_t *values, size_t count, struct invitation *invitation,
-                       char error[INVITATION_ERROR_SIZE])
+                       struct error *error)
 {
     uint8_t bytes[DATA_SIZE_MAX];
     size_t size;

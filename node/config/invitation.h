@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_CONFIG_INVITATION_H
 #define SHOAL_NODE_CONFIG_INVITATION_H
 
+#include "node/base/error.h"
 #include "node/config/host_port.h"
 
 #define INVITATION_PREFIX      "shoal"
@@ -13,7 +14,6 @@
 #define INVITATION_SECRET_SIZE 32
 #define INVITATION_SEEDS_MAX   4
 #define INVITATION_SEED_SIZE   289 // the longest HOST:PORT, a slash, 64 digits and the zero
-#define INVITATION_ERROR_SIZE  240
 // What an operator is told before a node joins by an invitation with rendezvous.
 #define INVITATION_RENDEZVOUS_PUBLIC                                                               \
     "Nodes of BitTorrent's public DHT see the IP addresses of the pool's nodes, including this "   \
@@ -36,7 +36,7 @@ bool invitation_encode(const struct invitation *invitation, char out[INVITATION_
 // Reads the fields from five-bit values, without the checksum. False with a sentence about "the
 // invitation" that repeats nothing of it.
 bool invitation_decode(const uint8_t *values, size_t count, struct invitation *invitation,
-                       char error[INVITATION_ERROR_SIZE]);
+                       struct error *error);
 // True if a field ends with the last of these values: nothing seems to be missing.
 bool invitation_has_whole_fields(const uint8_t *values, size_t count);
 bool invitation_equal(const struct invitation *a, const struct invitation *b);

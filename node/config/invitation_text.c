@@ -147,8 +147,7 @@ static const char *describe_damage(const struct invitation_candidate *candidate)
 }
 
 static enum invitation_result read_at(const struct squeezed_text *text, size_t at,
-                                      struct invitation *invitation,
-                                      char error[INVITATION_ERROR_SIZE])
+                                      struct invitation *invitation, struct error *error)
 {
     struct invitation_candidate candidate;
     enum invitation_result result = INVITATION_REFUSED;
@@ -161,7 +160,7 @@ static enum invitation_result read_at(const struct squeezed_text *text, size_t a
         invitation_decode(candidate.values, end - BECH32_CHECKSUM_SIZE, invitation, error))
         result = INVITATION_OK;
     else if (end == 0 && is_meant)
-        snprintf(error, INVITATION_ERROR_SIZE, "%s", describe_damage(&candidate));
+        error_set(error, "%s", describe_damage(&candidate));
     else if (end == 0)
         result = INVITATION_ABSENT;
     explicit_bzero(&candidate, sizeof(candidate));
@@ -170,8 +169,7 @@ static enum invitation_result read_at(const struct squeezed_text *text, size_t a
 
 // A text may have the invitation twice, as a link does, or once whole and once cut short.
 static enum invitation_result read_all(const struct squeezed_text *text,
-                                       struct invitation *invitation,
-                                       char error[INVITATION_ERROR_SIZE])
+                                       struct invitation *invitation, struct error *error)
 {
     enum invitation_result best = INVITATION_ABSENT;
     struct invitation next;
@@ -189,12 +187,12 @@ static enum invitation_result read_all(const struct squeezed_text *text,
     }
     invitation_clear(&next);
     if (is_ambiguous)
-        snprintf(error, INVITATION_ERROR_SIZE, "the text has two different invitations: use one");
+        error_set(error, "the text has two different invitations: use one");
     return is_ambiguous ? INVITATION_REFUSED : best;
 }
 
 enum invitation_result invitation_text_read(struct text_span text, struct invitation *invitation,
-                                            char error[INVITATION_ERROR_SIZE])
+                                            struct error *error)
 {
     struct squeezed_text squeezed = squeeze(text);
     memset(invitation, 0, sizeof(*invitation));
@@ -203,11 +201,11 @@ enum invitation_result invitation_text_read(struct text_span text, struct invita
         result == INVITATION_ABSENT &&
         has_run((struct text_span){squeezed.letters, squeezed.size}, HEADLESS_RUN_MIN);
     if (result == INVITATION_ABSENT)
-        snprintf(error, INVITATION_ERROR_SIZE, "%s",
-                 is_headless ? "the invitation is mistyped or cut short at its beginning, which "
-                               "must be " BEGINNING ": copy all of it again"
-                             : "this is not an invitation, which is one long word that begins "
-                               "with " BEGINNING);
+        error_set(error, "%s",
+                  is_headless ? "the invitation is mistyped or cut short at its beginning, which "
+                                "must be " BEGINNING ": copy all of it again"
+                              : "this is not an invitation, which is one long word that begins "
+                                "with " BEGINNING);
     squeezed_clear(&squeezed);
     return is_headless ? INVITATION_REFUSED : result;
 }
@@ -220,15 +218,15 @@ static void wipe(struct buffer *text)
 }
 
 static enum invitation_result read_file(const char *path, struct invitation *invitation,
-                                        char error[INVITATION_ERROR_SIZE])
+                                        struct error *error)
 {
     static const char pool_key[] = "anchor_header"; // each pool file has it
     struct buffer file, text;
-    char ignored[TEXT_FILE_ERROR_SIZE]; // the reader of pool files reports it
+    struct error ignored; // the reader of pool files reports it
     enum invitation_result result = INVITATION_ABSENT;
     buffer_init(&file, LIMIT_POOL_FILE_SIZE + 8192);
     buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
-    if (text_file_read(path, LIMIT_POOL_FILE_SIZE, &file, ignored))
+    if (text_file_read(path, LIMIT_POOL_FILE_SIZE, &file, &ignored))
         plain_text_decode(file.data, file.size, &text);
     if (text.size > 0 && memmem(text.data, text.size, pool_key, sizeof(pool_key) - 1) == NULL)
         result = invitation_text_read((struct text_span){(const char *)text.data, text.size},
@@ -239,11 +237,11 @@ static enum invitation_result read_file(const char *path, struct invitation *inv
 }
 
 enum invitation_result invitation_text_read_value(const char *value, struct invitation *invitation,
-                                                  char error[INVITATION_ERROR_SIZE])
+                                                  struct error *error)
 {
     struct stat status;
     memset(invitation, 0, sizeof(*invitation));
-    snprintf(error, INVITATION_ERROR_SIZE, "this is not an invitation");
+    error_set(error, "this is not an invitation");
     if (stat(value, &status) != 0)
         return invitation_text_read(text_span_of(value), invitation, error);
     // A pipe can be read only once, which is left to the reader of pool files.

@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_CONFIG_INVITATION_TEXT_H
 #define SHOAL_NODE_CONFIG_INVITATION_TEXT_H
 
+#include "node/base/error.h"
 #include "node/config/invitation.h"
 
 enum invitation_result {
@@ -15,11 +16,11 @@ enum invitation_result {
 // Unless the result is INVITATION_OK, `error` is a sentence that repeats nothing of the text. Call
 // invitation_clear in any case.
 enum invitation_result invitation_text_read(struct text_span text, struct invitation *invitation,
-                                            char error[INVITATION_ERROR_SIZE]);
+                                            struct error *error);
 // The same for a value of the key `pool`: the invitation itself, or the path of a regular file that
 // has one. A pool file has none, even in a comment.
 enum invitation_result invitation_text_read_value(const char *value, struct invitation *invitation,
-                                                  char error[INVITATION_ERROR_SIZE]);
+                                                  struct error *error);
 // Replaces each word of a message that may be an invitation, or a line of one, by ***. Explains
 // that at the end of the message, if there is room.
 void invitation_text_hide(char *message, size_t capacity);

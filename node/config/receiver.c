@@ -9,10 +9,11 @@
 #define TELEGRAM_HOST   "api.telegram.org"
 #define SUBMISSION_PORT ":587" // RFC 6409, for mail with a password
 
-#define ONLY_MAIL_ADDRESS                                                                          \
-    "is a mail address without a server: write smtps://USER:PASSWORD@HOST/you@example.org"
-#define ONLY_HOST         "is only the name of a host"
-#define SLASH_IN_PASSWORD "has / in its password: write %2F instead"
+// Earlier releases accepted receivers with these three faults.
+static const char only_mail_address[] =
+    "is a mail address without a server: write smtps://USER:PASSWORD@HOST/you@example.org";
+static const char only_host[] = "is only the name of a host";
+static const char slash_in_password[] = "has / in its password: write %2F instead";
 
 // A URL in its parts. All point into `text`, which receiver_parse owns.
 struct parts {
@@ -215,7 +216,7 @@ static const char *set_mail(const struct parts *parts, struct receiver *receiver
 {
     // The rest of the password would become a part of the receiver's name.
     if (strchr(strchrnul(strchrnul(parts->path, '@'), '/'), '@') != NULL)
-        return SLASH_IN_PASSWORD;
+        return slash_in_password;
     if (!decode(parts->path, receiver->to) || !is_mail_address(receiver->to))
         return "has no mail address after the host: write smtps://HOST/you@example.org";
     if (!read_parameter(parts, "from", receiver->from))
@@ -305,7 +306,7 @@ static const char *parse_url(const char *url, struct receiver *receiver)
                          strncasecmp(schemes[i].name, name, name_size) != 0))
         i++;
     if (strncasecmp(url, "mailto:", 7) == 0)
-        return ONLY_MAIL_ADDRESS;
+        return only_mail_address;
     if (i == count)
         return "begins with an unknown scheme";
     if (strlen(url) >= sizeof(parts.text))
@@ -321,32 +322,30 @@ static const char *parse_url(const char *url, struct receiver *receiver)
         return "has no valid user and password";
     // Without a scheme, you@example.org would be an account at the website of the mail provider.
     if (slashes == NULL && strchr(url, '@') != NULL && parts.path[0] == '\0')
-        return ONLY_MAIL_ADDRESS;
+        return only_mail_address;
     bool has_name = slashes != NULL || strchr(parts.host, '.') != NULL;
     if (parts.host[0] == '\0' || !has_name)
         return "has no host";
     if (receiver->kind == RECEIVER_WEBHOOK)
         receiver->kind = kind_of_host(&parts);
     if (slashes == NULL && receiver->kind == RECEIVER_WEBHOOK && parts.path[0] == '\0')
-        return ONLY_HOST;
+        return only_host;
     return set_kind(&parts, receiver);
 }
 
-bool receiver_parse(const char *text, struct receiver *receiver, const char **wrong)
+bool receiver_parse(const char *text, struct receiver *receiver, struct error *error)
 {
     memset(receiver, 0, sizeof(*receiver));
     const char *url = read_audience(text, receiver);
     if (strstr(receiver->audience, "://") != NULL)
-        *wrong = "has a space in its URL";
-    else
-        *wrong = url == NULL ? "has more than an address before the URL" : parse_url(url, receiver);
-    return *wrong == NULL;
-}
-
-bool receiver_was_accepted(const char *wrong)
-{
-    return strcmp(wrong, ONLY_MAIL_ADDRESS) == 0 || strcmp(wrong, ONLY_HOST) == 0 ||
-           strcmp(wrong, SLASH_IN_PASSWORD) == 0;
+        return error_set(error, "has a space in its URL");
+    if (url == NULL)
+        return error_set(error, "has more than an address before the URL");
+    const char *fault = parse_url(url, receiver);
+    bool was_accepted =
+        fault == only_mail_address || fault == only_host || fault == slash_in_password;
+    return fault == NULL ||
+           error_set_code(error, was_accepted ? ERROR_ONCE_ACCEPTED : ERROR_OTHER, "%s", fault);
 }
 
 void receiver_describe(const struct receiver *receiver, char out[RECEIVER_NAME_SIZE])

@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/error.h"
 
 enum receiver_kind {
     RECEIVER_WEBHOOK,
@@ -48,10 +49,9 @@ struct receiver {
     "a URL such as https://ntfy.sh/TOPIC, telegram://TOKEN/CHAT, a Discord webhook, "              \
     "smtps://USER:PASSWORD@HOST/TO or https://HOST/PATH"
 
-// False with the reason, which does not repeat the text: "has no topic".
-bool receiver_parse(const char *text, struct receiver *receiver, const char **wrong);
-// Whether earlier releases accepted a text that is now refused for this reason.
-bool receiver_was_accepted(const char *wrong);
+// False with the reason, which does not repeat the text: "has no topic". Its code may be
+// ERROR_ONCE_ACCEPTED.
+bool receiver_parse(const char *text, struct receiver *receiver, struct error *error);
 // A name without secrets: "ntfy, ntfy.sh", "Telegram, chat 1234", "e-mail, ana@example.org".
 void receiver_describe(const struct receiver *receiver, char out[RECEIVER_NAME_SIZE]);
 

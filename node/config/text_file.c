@@ -3,8 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-bool text_file_read(const char *path, size_t size_max, struct buffer *out,
-                    char wrong[TEXT_FILE_ERROR_SIZE])
+bool text_file_read(const char *path, size_t size_max, struct buffer *out, struct error *wrong)
 {
     uint8_t chunk[4096];
     size_t size;
@@ -15,12 +14,12 @@ bool text_file_read(const char *path, size_t size_max, struct buffer *out,
     bool is_read = file != NULL && ferror(file) == 0;
     bool is_large = is_read && (out->size > size_max || out->failed);
     if (!is_read)
-        snprintf(wrong, TEXT_FILE_ERROR_SIZE, "%s",
-                 file != NULL && errno == EISDIR
-                     ? "Is a directory; Docker creates one if the file to mount is missing"
-                     : strerror(errno));
+        error_set(wrong, "%s",
+                  file != NULL && errno == EISDIR
+                      ? "Is a directory; Docker creates one if the file to mount is missing"
+                      : strerror(errno));
     else if (is_large)
-        snprintf(wrong, TEXT_FILE_ERROR_SIZE, "too large: at most %zu KiB", size_max / 1024);
+        error_set(wrong, "too large: at most %zu KiB", size_max / 1024);
     if (file != NULL)
         fclose(file);
     return is_read && !is_large;

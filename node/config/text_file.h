@@ -4,12 +4,10 @@
 
 #include <stdbool.h>
 #include "node/base/bytes.h"
-
-#define TEXT_FILE_ERROR_SIZE 128
+#include "node/base/error.h"
 
 // Appends the bytes of the file. False with the reason, without the path; files above size_max
 // bytes are refused.
-bool text_file_read(const char *path, size_t size_max, struct buffer *out,
-                    char wrong[TEXT_FILE_ERROR_SIZE]);
+bool text_file_read(const char *path, size_t size_max, struct buffer *out, struct error *wrong);
 
 #endif

@@ -7,10 +7,9 @@
 #include "node/config/config_check.h"
 #include "node/config/daemon_setting.h"
 
-static bool fail(char problem[CONFIG_MESSAGE_SIZE], const char *text)
+static bool fail(struct error *problem, const char *text)
 {
-    snprintf(problem, CONFIG_MESSAGE_SIZE, "%s", text);
-    return false;
+    return error_set(problem, "%s", text);
 }
 
 // Encodes all other characters than letters and digits.
@@ -31,9 +30,10 @@ static bool has_separator(const char *url)
 }
 
 bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *password,
-                      char problem[CONFIG_MESSAGE_SIZE])
+                      struct error *problem)
 {
-    char wrong[CONFIG_MESSAGE_SIZE], typed[CONFIG_TEXT_SIZE];
+    char typed[CONFIG_TEXT_SIZE];
+    struct error wrong;
     struct buffer whole;
     if (url[0] == '\0')
         return true;
@@ -62,11 +62,9 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     explicit_bzero(typed, sizeof(typed));
     if (whole.failed)
         return fail(problem, "The URL is too long.");
-    if (config_check_url(url, wrong))
+    if (config_check_url(url, &wrong))
         return true;
-    snprintf(problem, CONFIG_MESSAGE_SIZE, "The URL %.200s. Write it as http://192.168.1.20:8332.",
-             wrong);
-    return false;
+    return error_set(problem, "The URL %s. Write it as http://192.168.1.20:8332.", wrong.text);
 }
 
 bool typed_next_word(const char **rest, char word[CONFIG_TEXT_SIZE])
@@ -83,15 +81,16 @@ bool typed_next_word(const char **rest, char word[CONFIG_TEXT_SIZE])
     return plain.size > 0;
 }
 
-bool typed_seeds(const char *text, struct config_list *seeds, char problem[CONFIG_MESSAGE_SIZE])
+bool typed_seeds(const char *text, struct config_list *seeds, struct error *problem)
 {
-    char word[CONFIG_TEXT_SIZE], wrong[CONFIG_MESSAGE_SIZE] = "has no HOST:PORT";
+    char word[CONFIG_TEXT_SIZE];
+    struct error wrong = {.text = "has no HOST:PORT"};
     char mark = strchr(text, '/') != NULL ? '/' : ':';
     bool is_any = false;
     memset(seeds, 0, sizeof(*seeds));
     while (typed_next_word(&text, word)) {
         is_any = true;
-        if (strchr(word, mark) == NULL || !config_check_seed(word, wrong))
+        if (strchr(word, mark) == NULL || !config_check_seed(word, &wrong))
             continue;
         if (seeds->count == CONFIG_LIST_MAX)
             return fail(problem, "Enter eight seeds at most.");
@@ -99,9 +98,9 @@ bool typed_seeds(const char *text, struct config_list *seeds, char problem[CONFI
     }
     if (!is_any || seeds->count > 0)
         return true;
-    snprintf(problem, CONFIG_MESSAGE_SIZE,
-             "The seed %.200s. Enter HOST:PORT of a running node of the pool, or the line that it "
-             "shows on the page Peers and by \"shoal dht\".",
-             wrong);
-    return false;
+    return error_set(
+        problem,
+        "The seed %s. Enter HOST:PORT of a running node of the pool, or the line that it "
+        "shows on the page Peers and by \"shoal dht\".",
+        wrong.text);
 }

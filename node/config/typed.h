@@ -3,16 +3,17 @@
 #ifndef SHOAL_NODE_CONFIG_TYPED_H
 #define SHOAL_NODE_CONFIG_TYPED_H
 
+#include "node/base/error.h"
 #include "node/config/config.h"
 
 // Completes the URL of a daemon with its scheme, and with user and password unless it has its own.
 // An empty URL stays empty. False with a sentence that does not repeat the URL.
 bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *password,
-                      char problem[CONFIG_MESSAGE_SIZE]);
+                      struct error *problem);
 // Finds the seeds in a pasted text, such as `--seed HOST:PORT` or the output of `shoal dht`. In a
 // text with a key, addresses without one are not seeds. False with a sentence if the text is not
 // empty and has no seed, or too many.
-bool typed_seeds(const char *text, struct config_list *seeds, char problem[CONFIG_MESSAGE_SIZE]);
+bool typed_seeds(const char *text, struct config_list *seeds, struct error *problem);
 // Copies the next word of *rest, and moves *rest behind it. Blanks, commas, quotes and = stand
 // between words. False at the end of the text.
 bool typed_next_word(const char **rest, char word[CONFIG_TEXT_SIZE]);

@@ -3,13 +3,14 @@
 #ifndef SHOAL_NODE_IO_CERTIFICATE_H
 #define SHOAL_NODE_IO_CERTIFICATE_H
 
+#include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/config/config.h"
 #include "node/io/net/tls.h"
 
 struct certificate_files {
     struct tls_identity *identity; // NULL without TLS, or with an error
-    char error[NODE_ERROR_SIZE];   // empty if there is none
+    struct error error;            // empty if there is none
 };
 
 void certificate_files_read(struct certificate_files *files, const struct config *config);

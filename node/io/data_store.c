@@ -15,12 +15,13 @@ void data_store_log_health(struct data_store *data)
     if (health == data->health)
         return;
     data->health = health;
-    char text[256];
-    store_health_text(data->store, text, sizeof(text));
+    struct error trouble;
+    store_health_text(data->store, &trouble);
     if (health == STORE_HEALTHY)
         log_plain(data->log, LOG_INFO, "store", "disk writes succeed again");
     else
-        log_event(data->log, LOG_ERROR, "store", "disk write failed", LOG_TEXT("reason", text),
+        log_event(data->log, LOG_ERROR, "store", "disk write failed",
+                  LOG_TEXT("reason", trouble.text),
                   LOG_U64("pending_bytes", store_pending_bytes(data->store)));
 }
 
@@ -46,7 +47,7 @@ void data_store_log_notices(struct data_store *data)
     }
 }
 
-static bool make_folder(const char *path, char error[NODE_ERROR_SIZE])
+static bool make_folder(const char *path, struct error *error)
 {
     struct stat status;
     if (mkdir(path, 0700) == 0)
@@ -54,24 +55,24 @@ static bool make_folder(const char *path, char error[NODE_ERROR_SIZE])
     const char *reason = strerror(errno);
     if (stat(path, &status) == 0 && S_ISDIR(status.st_mode))
         return true;
-    snprintf(error, NODE_ERROR_SIZE,
-             "data: cannot create the directory \"%.300s\" (%s); its parent directory must exist "
-             "and be writable",
-             path, reason);
-    return false;
+    return error_set(
+        error,
+        "data: cannot create the directory \"%.300s\" (%s); its parent directory must exist "
+        "and be writable",
+        path, reason);
 }
 
 // After a start with sudo the files belong to root; "Permission denied" alone does not tell the
 // operator that.
-static bool may_use(const char *path, char error[NODE_ERROR_SIZE])
+static bool may_use(const char *path, struct error *error)
 {
     if (access(path, R_OK | W_OK | X_OK) == 0 || errno == ENOENT)
         return true;
-    snprintf(error, NODE_ERROR_SIZE,
-             "data: no write access to \"%.300s\" (%s); if the node ran with sudo before, change "
-             "the owner of its files (chown -R) or use sudo again",
-             path, strerror(errno));
-    return false;
+    return error_set(
+        error,
+        "data: no write access to \"%.300s\" (%s); if the node ran with sudo before, change "
+        "the owner of its files (chown -R) or use sudo again",
+        path, strerror(errno));
 }
 
 static void wake_loop(void *context)
@@ -79,20 +80,19 @@ static void wake_loop(void *context)
     net_wake_send(context);
 }
 
-static bool fail_rename(const char *folder, char error[NODE_ERROR_SIZE])
+static bool fail_rename(const char *folder, struct error *error)
 {
-    snprintf(error, NODE_ERROR_SIZE, "data: cannot rename a store in \"%.300s/chain\": %s", folder,
-             strerror(errno));
-    return false;
+    return error_set(error, "data: cannot rename a store in \"%.300s/chain\": %s", folder,
+                     strerror(errno));
 }
 
 static bool open_file(struct data_store *data, const struct data_store_options *options,
-                      const struct store_lmdb_options *lmdb, char error[NODE_ERROR_SIZE])
+                      const struct store_lmdb_options *lmdb, struct error *error)
 {
     bool is_taken;
     if (!pool_earlier_take_store(options->folder, options->pool_id, &is_taken))
         return fail_rename(options->folder, error);
-    data->store = store_lmdb_open(lmdb, error, NODE_ERROR_SIZE);
+    data->store = store_lmdb_open(lmdb, error);
     if (data->store != NULL)
         data_store_log_notices(data);
     else if (is_taken) // it would block the way back to the pool before
@@ -111,7 +111,7 @@ static bool is_changed(const struct data_store_options *options, const struct ha
 
 // A store that a full disk has left without its pool id is kept under the id 0.
 static bool change_pool(struct data_store *data, const struct data_store_options *options,
-                        const struct store_lmdb_options *lmdb, char error[NODE_ERROR_SIZE])
+                        const struct store_lmdb_options *lmdb, struct error *error)
 {
     struct hash256 stored = {{0}};
     enum found found = stored_pool_read(data->store, &stored);
@@ -134,14 +134,14 @@ static bool change_pool(struct data_store *data, const struct data_store_options
 }
 
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
-                     char error[NODE_ERROR_SIZE])
+                     struct error *error)
 {
     const char *folder = options->folder;
     char path[CONFIG_TEXT_SIZE + 16];
     snprintf(path, sizeof(path), "%s/chain", folder);
     data->log = options->log;
     data->wake = net_wake_new(options->loop, options->woken, options->context);
-    snprintf(error, NODE_ERROR_SIZE, "too many open files: raise the limit (ulimit -n)");
+    error_set(error, "too many open files: raise the limit (ulimit -n)");
     if (data->wake == NULL || !make_folder(folder, error) || !may_use(folder, error) ||
         !may_use(path, error))
         return false;
@@ -155,11 +155,12 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
 
 void data_store_close(struct data_store *data)
 {
-    char reason[256];
-    if (!store_close_with_reason(data->store, reason, sizeof(reason)))
-        log_event(
-            data->log, LOG_ERROR, "store", "stopped with unsaved data", LOG_TEXT("reason", reason),
-            LOG_TEXT("what_to_do", "free disk space or repair the disk before the next start; the "
-                                   "node then downloads missing shares from its peers"));
+    struct error reason;
+    if (!store_close_with_reason(data->store, &reason))
+        log_event(data->log, LOG_ERROR, "store", "stopped with unsaved data",
+                  LOG_TEXT("reason", reason.text),
+                  LOG_TEXT("what_to_do",
+                           "free disk space or repair the disk before the next start; the "
+                           "node then downloads missing shares from its peers"));
     net_wake_free(data->wake);
 }

@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_IO_DATA_STORE_H
 #define SHOAL_NODE_IO_DATA_STORE_H
 
+#include "node/base/error.h"
 #include "node/base/hash.h"
 #include "node/base/limits.h"
 #include "node/io/net/loop.h"
@@ -29,7 +30,7 @@ struct data_store_options {
 
 // Call data_store_close also after a failure.
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
-                     char error[NODE_ERROR_SIZE]);
+                     struct error *error);
 void data_store_close(struct data_store *data);
 // Logs when writes begin to fail, and when they succeed again.
 void data_store_log_health(struct data_store *data);

@@ -9,11 +9,9 @@
 
 #define PART_SIZE 4096
 
-static bool fail(char error[PRIVATE_FILE_ERROR_SIZE], const char *what, const char *path)
+static bool fail(struct error *error, const char *what, const char *path)
 {
-    snprintf(error, PRIVATE_FILE_ERROR_SIZE, "cannot %s \"%.300s\": %s", what, path,
-             strerror(errno));
-    return false;
+    return error_set(error, "cannot %s \"%.300s\": %s", what, path, strerror(errno));
 }
 
 static void fresh_path(const char *path, char fresh[PRIVATE_FILE_PATH_SIZE])
@@ -60,22 +58,21 @@ static bool make_private(int file, const struct stat *status, const char *path, 
 }
 
 static bool check_private(int file, const char *path, const char *holds, struct log *log,
-                          char error[PRIVATE_FILE_ERROR_SIZE])
+                          struct error *error)
 {
     struct stat status;
     if (fstat(file, &status) != 0)
         return fail(error, "read", path);
     if ((status.st_mode & 077) == 0 || make_private(file, &status, path, log))
         return true;
-    snprintf(
-        error, PRIVATE_FILE_ERROR_SIZE,
+    return error_set(
+        error,
         "other users of this machine can read \"%.300s\", which contains %s: run chmod 600 on it",
         path, holds);
-    return false;
 }
 
 enum private_file private_file_read(const char *path, const char *holds, struct log *log,
-                                    struct buffer *out, char error[PRIVATE_FILE_ERROR_SIZE])
+                                    struct buffer *out, struct error *error)
 {
     int file = open(path, O_RDONLY | O_CLOEXEC);
     if (file < 0 && errno == ENOENT)
@@ -105,8 +102,7 @@ static bool write_whole(int file, const uint8_t *bytes, size_t size)
     return fsync(file) == 0;
 }
 
-bool private_file_prepare(const char *path, const void *data, size_t size,
-                          char error[PRIVATE_FILE_ERROR_SIZE])
+bool private_file_prepare(const char *path, const void *data, size_t size, struct error *error)
 {
     char fresh[PRIVATE_FILE_PATH_SIZE];
     fresh_path(path, fresh);
@@ -135,7 +131,7 @@ static void sync_directory(const char *path)
     close(directory);
 }
 
-bool private_file_commit(const char *path, char error[PRIVATE_FILE_ERROR_SIZE])
+bool private_file_commit(const char *path, struct error *error)
 {
     char fresh[PRIVATE_FILE_PATH_SIZE];
     fresh_path(path, fresh);
@@ -155,8 +151,7 @@ void private_file_abandon(const char *path)
     unlink(fresh);
 }
 
-bool private_file_write(const char *path, const void *data, size_t size,
-                        char error[PRIVATE_FILE_ERROR_SIZE])
+bool private_file_write(const char *path, const void *data, size_t size, struct error *error)
 {
     return private_file_prepare(path, data, size, error) && private_file_commit(path, error);
 }

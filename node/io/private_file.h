@@ -7,10 +7,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/base/log.h"
 
-#define PRIVATE_FILE_ERROR_SIZE 512
-#define PRIVATE_FILE_PATH_SIZE  2048
+#define PRIVATE_FILE_PATH_SIZE 2048
 
 enum private_file {
     PRIVATE_FILE_READ,
@@ -23,18 +23,16 @@ enum private_file {
 // file belongs to another user, or if the log is NULL or silent. holds: names the content for that
 // error, such as "this node's keys".
 enum private_file private_file_read(const char *path, const char *holds, struct log *log,
-                                    struct buffer *out, char error[PRIVATE_FILE_ERROR_SIZE]);
+                                    struct buffer *out, struct error *error);
 
 // Writes PATH.new (mode 0600) and waits until it is on disk. On failure returns false with a
 // sentence and leaves no file.
-bool private_file_prepare(const char *path, const void *data, size_t size,
-                          char error[PRIVATE_FILE_ERROR_SIZE]);
+bool private_file_prepare(const char *path, const void *data, size_t size, struct error *error);
 // Renames PATH.new to PATH. On failure returns false with a sentence and keeps the old file.
-bool private_file_commit(const char *path, char error[PRIVATE_FILE_ERROR_SIZE]);
+bool private_file_commit(const char *path, struct error *error);
 // Deletes PATH.new.
 void private_file_abandon(const char *path);
 // Both steps at once: writes the file, or keeps the old one and returns false with a sentence.
-bool private_file_write(const char *path, const void *data, size_t size,
-                        char error[PRIVATE_FILE_ERROR_SIZE]);
+bool private_file_write(const char *path, const void *data, size_t size, struct error *error);
 
 #endif

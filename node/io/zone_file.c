@@ -74,9 +74,9 @@ static bool read_named(const char *name, struct zone *zone)
 {
     struct zone_path path = database();
     struct buffer file;
-    char wrong[TEXT_FILE_ERROR_SIZE];
+    struct error wrong;
     buffer_init(&file, FILE_SIZE_MAX);
-    bool is_read = find(name, &path) && text_file_read(path.text, FILE_SIZE_MAX, &file, wrong) &&
+    bool is_read = find(name, &path) && text_file_read(path.text, FILE_SIZE_MAX, &file, &wrong) &&
                    zone_decode(zone, file.data, file.size);
     if (is_read)
         memcpy(zone->name, path.text + path.name_at, strlen(name) + 1);
@@ -84,7 +84,7 @@ static bool read_named(const char *name, struct zone *zone)
     return is_read;
 }
 
-bool zone_file_read(const char *text, struct zone *zone, char error[ZONE_FILE_ERROR_SIZE])
+bool zone_file_read(const char *text, struct zone *zone, struct error *error)
 {
     int32_t offset_s;
     if (calendar_read_zone(text, &offset_s)) {
@@ -94,11 +94,11 @@ bool zone_file_read(const char *text, struct zone *zone, char error[ZONE_FILE_ER
     if (read_named(text, zone))
         return true;
     struct zone_path path = database();
-    snprintf(error, ZONE_FILE_ERROR_SIZE, "\"%.64s\" %s", text,
-             find("Europe", &path)
-                 ? "is not a known time zone: use a name such as Europe/London, UTC, or an offset "
-                   "such as +01:00"
-                 : "cannot be looked up, because the database of time zones is missing: install "
-                   "the package tzdata, or use UTC or an offset such as +01:00");
-    return false;
+    return error_set(
+        error, "\"%.64s\" %s", text,
+        find("Europe", &path)
+            ? "is not a known time zone: use a name such as Europe/London, UTC, or an offset "
+              "such as +01:00"
+            : "cannot be looked up, because the database of time zones is missing: install "
+              "the package tzdata, or use UTC or an offset such as +01:00");
 }

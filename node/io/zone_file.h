@@ -3,13 +3,12 @@
 #ifndef SHOAL_NODE_IO_ZONE_FILE_H
 #define SHOAL_NODE_IO_ZONE_FILE_H
 
+#include "node/base/error.h"
 #include "node/base/text/zone.h"
-
-#define ZONE_FILE_ERROR_SIZE 240
 
 // Reads "Europe/London" in any letter case, or an offset of calendar_read_zone. The text is only
 // compared with entries of the database; it is never used as a path. False with the reason, which
 // begins with the text in quotes.
-bool zone_file_read(const char *text, struct zone *zone, char error[ZONE_FILE_ERROR_SIZE]);
+bool zone_file_read(const char *text, struct zone *zone, struct error *error);
 
 #endif

@@ -24,28 +24,27 @@ bool authority_file_decode(const struct buffer *bytes, uint8_t secret[CURVE_SECR
     return is_good;
 }
 
-static bool check(bool is_good, const char *path, char error[AUTHORITY_FILE_ERROR_SIZE])
+static bool check(bool is_good, const char *path, struct error *error)
 {
     if (!is_good)
-        snprintf(error, AUTHORITY_FILE_ERROR_SIZE,
-                 "stratum: \"%.300s\" is damaged; restore a copy, or delete the file: the node "
-                 "then creates a new key, which miners with Stratum V2 need in their settings",
-                 path);
+        error_set(error,
+                  "stratum: \"%.300s\" is damaged; restore a copy, or delete the file: the node "
+                  "then creates a new key, which miners with Stratum V2 need in their settings",
+                  path);
     return is_good;
 }
 
 static enum private_file read_secret(const char *path, struct log *log,
-                                     uint8_t secret[CURVE_SECRET_SIZE],
-                                     char error[AUTHORITY_FILE_ERROR_SIZE])
+                                     uint8_t secret[CURVE_SECRET_SIZE], struct error *error)
 {
     uint8_t content[FILE_SIZE_MAX];
-    char reason[PRIVATE_FILE_ERROR_SIZE];
+    struct error reason;
     struct buffer bytes;
     buffer_init_fixed(&bytes, content, sizeof(content));
     enum private_file result =
-        private_file_read(path, "the authority key of Stratum V2", log, &bytes, reason);
+        private_file_read(path, "the authority key of Stratum V2", log, &bytes, &reason);
     if (result == PRIVATE_FILE_FAILED)
-        snprintf(error, AUTHORITY_FILE_ERROR_SIZE, "stratum: %.480s", reason);
+        error_set(error, "stratum: %s", reason.text);
     if (result == PRIVATE_FILE_READ && !check(authority_file_decode(&bytes, secret), path, error))
         result = PRIVATE_FILE_FAILED;
     sodium_memzero(content, sizeof(content));
@@ -55,7 +54,8 @@ static enum private_file read_secret(const char *path, struct log *log,
 static void create_secret(const char *path, const struct env *env,
                           uint8_t secret[CURVE_SECRET_SIZE])
 {
-    char text[BASE58_TEXT_MAX + 1], reason[PRIVATE_FILE_ERROR_SIZE];
+    char text[BASE58_TEXT_MAX + 1];
+    struct error reason;
     struct curve_x key;
     do // one in 2^127 numbers is invalid
         env_random_bytes(env, secret, CURVE_SECRET_SIZE);
@@ -63,17 +63,17 @@ static void create_secret(const char *path, const struct env *env,
     base58check_encode(secret, CURVE_SECRET_SIZE, text);
     size_t size = strlen(text);
     text[size] = '\n';
-    if (private_file_write(path, text, size + 1, reason))
+    if (private_file_write(path, text, size + 1, &reason))
         log_plain(env->log, LOG_INFO, "stratum", "authority key for Stratum V2 created");
     else
         log_event(env->log, LOG_ERROR, "stratum",
                   "authority key for Stratum V2 not saved: the next start creates another one",
-                  LOG_TEXT("reason", reason));
+                  LOG_TEXT("reason", reason.text));
     sodium_memzero(text, sizeof(text));
 }
 
 bool authority_file_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
-                         char error[AUTHORITY_FILE_ERROR_SIZE])
+                         struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
     snprintf(path, sizeof(path), "%s/" AUTHORITY_FILE_NAME, data);

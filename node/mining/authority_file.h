@@ -10,16 +10,16 @@
 #include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/env.h"
+#include "node/base/error.h"
 #include "node/coin/curve.h"
 
-#define AUTHORITY_FILE_NAME       "authority.key"
-#define AUTHORITY_FILE_ERROR_SIZE 512
+#define AUTHORITY_FILE_NAME "authority.key"
 
 // Reads the secret, or creates it if there is no file. If the new file cannot be written, logs that
 // and succeeds: miners are served all the same. False with an error if the file is damaged or
 // readable by others. The caller wipes the secret.
 bool authority_file_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
-                         char error[AUTHORITY_FILE_ERROR_SIZE]);
+                         struct error *error);
 // Parses the content of the file.
 bool authority_file_decode(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE]);
 

@@ -17,7 +17,7 @@
 
 static struct backend *open_backend(const struct node_daemons *daemons,
                                     const struct config_daemons *settings,
-                                    struct backend_config config, char error[NODE_ERROR_SIZE])
+                                    struct backend_config config, struct error *error)
 {
     char local[LOCAL_URL_SIZE];
     bool is_local = settings->urls.count == 0;
@@ -61,7 +61,7 @@ int64_t daemons_poll_ms(const struct config *config)
     return has_short_wait(config) && poll_ms > most_ms ? most_ms : poll_ms;
 }
 
-static struct backend *open_own(const struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
+static struct backend *open_own(const struct node_daemons *daemons, struct error *error)
 {
     struct backend_config config = {
         .params = daemons->core->pool->chain,
@@ -77,7 +77,7 @@ static struct backend *open_own(const struct node_daemons *daemons, char error[N
 }
 
 // It fetches no headers.
-static struct backend *open_aux(const struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
+static struct backend *open_aux(const struct node_daemons *daemons, struct error *error)
 {
     const struct aux_chain *aux = daemons->core->pool->aux_chain;
     struct backend_config config = {
@@ -93,16 +93,15 @@ static struct backend *open_aux(const struct node_daemons *daemons, char error[N
     return open_backend(daemons, &daemons->core->config->aux_daemon, config, error);
 }
 
-bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
+bool daemons_open(struct node_daemons *daemons, struct error *error)
 {
     bool is_aux = daemons->coin == COIN_AUX;
-    if (daemons->left_count == NODE_DAEMONS_LEFT_MAX) {
-        snprintf(error, NODE_ERROR_SIZE,
-                 "the daemons were changed %d times within ten minutes; wait ten minutes and "
-                 "reload again",
-                 NODE_DAEMONS_LEFT_MAX);
-        return false;
-    }
+    if (daemons->left_count == NODE_DAEMONS_LEFT_MAX)
+        return error_set(
+            error,
+            "the daemons were changed %d times within ten minutes; wait ten minutes and "
+            "reload again",
+            NODE_DAEMONS_LEFT_MAX);
     const struct config *config = daemons->core->config;
     bool is_needed = !is_aux || config->aux_daemon.urls.count > 0;
     struct backend *opened = NULL;

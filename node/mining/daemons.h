@@ -9,6 +9,7 @@
 #ifndef SHOAL_NODE_MINING_DAEMONS_H
 #define SHOAL_NODE_MINING_DAEMONS_H
 
+#include "node/base/error.h"
 #include "node/io/daemon/backend.h"
 #include "node/mining/core.h"
 
@@ -33,7 +34,7 @@ struct node_daemons {
 
 // Opens the configured daemons, in place of those in use; if it fails, they stay. Without the key
 // `daemon`, it looks on this machine for each coin that has no configured daemon.
-bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE]);
+bool daemons_open(struct node_daemons *daemons, struct error *error);
 // The sought daemon has a template, and counts as a configured one from now on. False if none is
 // sought.
 bool daemons_adopt(struct node_daemons *daemons);

@@ -16,13 +16,13 @@ static void forget_template(struct node_merged *merged)
     merged->block_template = NULL;
 }
 
-bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE])
+bool merged_open(struct node_merged *merged, struct error *error)
 {
     bool has_daemon = merged->core->config->aux_daemon.urls.count > 0;
     bool is_first = merged->daemons->backend == NULL;
     if (merged->core->pool->aux_chain == NULL) {
-        snprintf(
-            error, NODE_ERROR_SIZE,
+        error_set(
+            error,
             "aux-daemon: this pool has no auxiliary chain; remove the setting, or use the pool "
             "file of a pool with merged mining (aux_chain)");
         return !has_daemon;

@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_MINING_MERGED_H
 #define SHOAL_NODE_MINING_MERGED_H
 
+#include "node/base/error.h"
 #include "node/io/daemon/backend.h"
 #include "node/coin/aux_block.h"
 #include "node/mining/core.h"
@@ -32,7 +33,7 @@ struct node_merged {
 
 // Opens the configured daemons of the auxiliary chain, in place of those in use.
 // Returns false if they make no sense in this pool.
-bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE]);
+bool merged_open(struct node_merged *merged, struct error *error);
 // The same as work_continue. block_template may be NULL.
 void merged_continue(struct node_merged *merged, struct block_template *block_template);
 void merged_close(struct node_merged *merged);

@@ -203,7 +203,7 @@ static size_t send_bytes_max(const struct pool *pool)
 }
 
 static bool listen_on(struct node_miners *miners, const struct config_list *addresses,
-                      bool is_proxied, char error[NODE_ERROR_SIZE])
+                      bool is_proxied, struct error *error)
 {
     for (size_t i = 0; i < addresses->count; i++) {
         struct net_listen_options options = {
@@ -219,13 +219,11 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
             .context = miners,
             .log = miners->core->log,
         };
-        char reason[NET_ERROR_SIZE];
-        struct net_listener *listener = net_listener_open(miners->core->loop, &options, reason);
-        if (listener == NULL) {
-            snprintf(error, NODE_ERROR_SIZE, "%s: %s",
-                     is_proxied ? "stratum-listen-proxied" : "stratum-listen", reason);
-            return false;
-        }
+        struct error reason;
+        struct net_listener *listener = net_listener_open(miners->core->loop, &options, &reason);
+        if (listener == NULL)
+            return error_set(error, "%s: %s",
+                             is_proxied ? "stratum-listen-proxied" : "stratum-listen", reason.text);
         miners->listeners[miners->listeners_count] = listener;
         miners->listeners_count++;
         log_event(miners->core->log, LOG_INFO, "stratum",
@@ -235,7 +233,7 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
     return true;
 }
 
-bool miners_listen(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+bool miners_listen(struct node_miners *miners, struct error *error)
 {
     return listen_on(miners, &miners->core->config->stratum_listen, false, error) &&
            listen_on(miners, &miners->core->config->stratum_listen_proxied, true, error);
@@ -477,7 +475,7 @@ static struct feeds *make_feeds(struct node_miners *miners)
     return feeds_new(&options);
 }
 
-static bool open_handshakes(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+static bool open_handshakes(struct node_miners *miners, struct error *error)
 {
     uint8_t secret[CURVE_SECRET_SIZE];
     if (!authority_file_open(miners->core->config->data, miners->core->env, secret, error))
@@ -516,25 +514,21 @@ void miners_set_certificate(struct node_miners *miners, struct tls_identity *cer
     tls_identity_unref(old);
 }
 
-static bool restore_bans(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+static bool restore_bans(struct node_miners *miners, struct error *error)
 {
     struct ban_list bans = {.items = NULL};
-    if (!bans_load(miners->core->store, BANS_MINERS, &bans)) {
-        snprintf(error, NODE_ERROR_SIZE, "the bans of miners" RECORD_UNREADABLE);
-        return false;
-    }
+    if (!bans_load(miners->core->store, BANS_MINERS, &bans))
+        return error_set(error, "the bans of miners" RECORD_UNREADABLE);
     bans_apply_to_miners(&bans, miners->stratum, net_loop_now(miners->core->loop));
     ban_list_clear(&bans);
     return true;
 }
 
-bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+bool miners_open(struct node_miners *miners, struct error *error)
 {
     miners->tls = miners_tls_new(miners->core->loop, miners->core->log, miners->core->config);
-    if (miners->tls == NULL) {
-        snprintf(error, NODE_ERROR_SIZE, "the system lacks resources for TLS (GnuTLS)");
-        return false;
-    }
+    if (miners->tls == NULL)
+        return error_set(error, "the system lacks resources for TLS (GnuTLS)");
     if (!open_handshakes(miners, error))
         return false;
     miners_set_limits(miners);

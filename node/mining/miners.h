@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_MINING_MINERS_H
 #define SHOAL_NODE_MINING_MINERS_H
 
+#include "node/base/error.h"
 #include "node/base/map.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/core.h"
@@ -51,10 +52,10 @@ struct node_miners {
 // Creates the Stratum engine, without sockets.
 void miners_init(struct node_miners *miners);
 // Reads keys and bans, and listens on the configured addresses.
-bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE]);
+bool miners_open(struct node_miners *miners, struct error *error);
 void miners_close(struct node_miners *miners);
 // Used by a reload and at shutdown; existing connections stay open.
-bool miners_listen(struct node_miners *miners, char error[NODE_ERROR_SIZE]);
+bool miners_listen(struct node_miners *miners, struct error *error);
 void miners_close_listeners(struct node_miners *miners);
 void miners_set_limits(struct node_miners *miners);
 // New connections with TLS get this certificate. NULL: the one that the node has made.

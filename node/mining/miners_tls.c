@@ -76,26 +76,26 @@ static void clear_secret(struct buffer *pem)
 static bool read_certificate(struct miners_tls *tls, const char *path)
 {
     struct buffer pem;
-    char error[PRIVATE_FILE_ERROR_SIZE];
+    struct error error;
     buffer_init(&pem, FILE_SIZE_MAX);
     enum private_file found =
-        private_file_read(path, "the key of a certificate", tls->log, &pem, error);
+        private_file_read(path, "the key of a certificate", tls->log, &pem, &error);
     if (found == PRIVATE_FILE_READ) {
         tls->certificate = tls_identity_parse(&pem);
-        snprintf(error, sizeof(error), "\"%.300s\" is damaged: restore a copy, or delete it", path);
+        error_set(&error, "\"%.300s\" is damaged: restore a copy, or delete it", path);
     }
     clear_secret(&pem);
     if (tls->certificate == NULL && found != PRIVATE_FILE_MISSING)
         log_event(tls->log, LOG_WARN, "stratum",
                   "certificate for miners not readable, using another one until the next start",
-                  LOG_TEXT("reason", error));
+                  LOG_TEXT("reason", error.text));
     return found != PRIVATE_FILE_MISSING;
 }
 
 static void make_certificate(struct miners_tls *tls, const char *path, bool is_saved)
 {
     struct buffer pem;
-    char error[PRIVATE_FILE_ERROR_SIZE];
+    struct error error;
     struct host_names names;
     const char *items[NAMES_MAX];
     struct tls_names list = read_names(tls->config, &names, items);
@@ -103,10 +103,10 @@ static void make_certificate(struct miners_tls *tls, const char *path, bool is_s
     if (tls_self_signed_write(&list, &pem))
         tls->certificate = tls_identity_parse(&pem);
     if (is_saved && tls->certificate != NULL &&
-        !private_file_write(path, pem.data, pem.size, error))
+        !private_file_write(path, pem.data, pem.size, &error))
         log_event(tls->log, LOG_WARN, "stratum",
                   "certificate for miners not saved, the next start makes another one",
-                  LOG_TEXT("reason", error));
+                  LOG_TEXT("reason", error.text));
     clear_secret(&pem);
 }
 

@@ -167,7 +167,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
             &mining->self_checks[coin]);
 }
 
-bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_ERROR_SIZE])
+bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *error)
 {
     if (coin == COIN_AUX) {
         if (!merged_open(&mining->merged, error))
@@ -188,7 +188,7 @@ bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_
     return true;
 }
 
-bool mining_open(struct mining *mining, char error[NODE_ERROR_SIZE])
+bool mining_open(struct mining *mining, struct error *error)
 {
     return miners_open(&mining->miners, error) && mining_open_daemons(mining, COIN_OWN, error) &&
            mining_open_daemons(mining, COIN_AUX, error);

@@ -6,6 +6,7 @@
 #ifndef SHOAL_NODE_MINING_MINING_H
 #define SHOAL_NODE_MINING_MINING_H
 
+#include "node/base/error.h"
 #include "node/books/books.h"
 #include "node/mining/blocks.h"
 #include "node/mining/chain_watch.h"
@@ -42,9 +43,9 @@ struct sharechain_events mining_chain_events(struct mining *mining);
 // Makes the parts, without sockets or files. The struct must not move afterwards.
 void mining_init(struct mining *mining, struct node_core *core, struct books *books);
 // Listens for miners and starts polling the daemons. swarm_open connects to peers.
-bool mining_open(struct mining *mining, char error[NODE_ERROR_SIZE]);
+bool mining_open(struct mining *mining, struct error *error);
 // Opens the configured daemons of a coin, in place of those in use; if it fails, they stay.
-bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_ERROR_SIZE]);
+bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *error);
 // Submits found blocks of earlier runs that no daemon has accepted. Needs open books; false if
 // these could not be read.
 bool mining_load_blocks(struct mining *mining);

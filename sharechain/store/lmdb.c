@@ -215,7 +215,7 @@ static enum store_health lmdb_health(const struct store *store)
     return lmdb_env_is_full(trouble) ? STORE_DISK_FULL : STORE_DISK_ERROR;
 }
 
-static void lmdb_describe_health(const struct store *store, char *out, size_t capacity)
+static void lmdb_describe_health(const struct store *store, struct error *error)
 {
     const struct store_lmdb *lmdb = const_lmdb_of(store);
     int trouble = lmdb_writer_trouble(lmdb->writer);
@@ -223,38 +223,38 @@ static void lmdb_describe_health(const struct store *store, char *out, size_t ca
     unsigned long long rescue_bytes = lmdb_file_rescue_bytes(lmdb->file);
     const char *folder = lmdb_file_folder(lmdb->file);
     if (trouble == 0)
-        snprintf(out, capacity, "%s", "");
+        error_clear(error);
     else if (rescue_bytes > 0 && lmdb_env_is_full(trouble))
-        snprintf(
-            out, capacity,
+        error_set(
+            error,
             "the store in %s is damaged, and its repair needs %llu MB of free space: free some "
             "space; %llu bytes wait in memory",
             folder, (rescue_bytes >> 20) + 1, bytes);
     else if (rescue_bytes > 0 && trouble == ETIMEDOUT)
-        snprintf(out, capacity,
-                 "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
-                 folder, bytes);
+        error_set(error,
+                  "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
+                  folder, bytes);
     else if (lmdb_env_is_damage(trouble))
-        snprintf(out, capacity,
-                 "the store in %s is damaged beyond repair: stop the node, move that directory "
-                 "away and start again",
-                 folder);
+        error_set(error,
+                  "the store in %s is damaged beyond repair: stop the node, move that directory "
+                  "away and start again",
+                  folder);
     else if (lmdb_env_is_full(trouble))
-        snprintf(out, capacity,
-                 "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
-                 "written then",
-                 folder, lmdb_env_error_text(trouble), bytes);
+        error_set(error,
+                  "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
+                  "written then",
+                  folder, lmdb_env_error_text(trouble), bytes);
     else if (trouble == ETIMEDOUT)
-        snprintf(
-            out, capacity,
+        error_set(
+            error,
             "the disk of %s does not respond: check the disk or network mount; %llu bytes wait "
             "in memory",
             folder, bytes);
     else
-        snprintf(out, capacity,
-                 "cannot write to %s (%s): check the disk and the directory's permissions; %llu "
-                 "bytes wait in memory and are retried every second",
-                 folder, lmdb_env_error_text(trouble), bytes);
+        error_set(error,
+                  "cannot write to %s (%s): check the disk and the directory's permissions; %llu "
+                  "bytes wait in memory and are retried every second",
+                  folder, lmdb_env_error_text(trouble), bytes);
 }
 
 static uint64_t lmdb_pending_bytes(const struct store *store)
@@ -306,10 +306,10 @@ static void free_lmdb(struct store_lmdb *lmdb)
     free(lmdb);
 }
 
-static bool lmdb_close(struct store *store, char *reason, size_t capacity)
+static bool lmdb_close(struct store *store, struct error *error)
 {
     bool is_settled = lmdb_settle(store, CLOSE_SETTLE_MS);
-    lmdb_describe_health(store, reason, capacity);
+    lmdb_describe_health(store, error);
     free_lmdb(lmdb_of(store));
     return is_settled;
 }
@@ -356,15 +356,14 @@ static const struct store_kind lmdb_kind = {
     .reread = lmdb_reread,
 };
 
-struct store *store_lmdb_open(const struct store_lmdb_options *options, char *error,
-                              size_t error_capacity)
+struct store *store_lmdb_open(const struct store_lmdb_options *options, struct error *error)
 {
     const struct lmdb_file_options file_options = {
         .path = options->path,
         .map_size_first = options->map_size_first > 0 ? options->map_size_first : MAP_SIZE_FIRST,
         .lock = options->lock,
     };
-    struct lmdb_file *file = lmdb_file_open(&file_options, error, error_capacity);
+    struct lmdb_file *file = lmdb_file_open(&file_options, error);
     if (file == NULL)
         return NULL;
     struct store_lmdb *lmdb = memory_new(1, sizeof *lmdb);
@@ -389,9 +388,10 @@ struct store *store_lmdb_open(const struct store_lmdb_options *options, char *er
         (void)store_hold(&lmdb->base, true);
     if (lmdb->writer != NULL && lmdb->reader != NULL)
         return &lmdb->base;
-    snprintf(error, error_capacity,
-             "cannot start the threads of %s: the system's limit on processes or memory is reached",
-             options->path);
+    error_set(
+        error,
+        "cannot start the threads of %s: the system's limit on processes or memory is reached",
+        options->path);
     free_lmdb(lmdb);
     return NULL;
 }

@@ -340,44 +340,42 @@ static int create_data(struct lmdb_disk *disk)
     return result != 0 ? result : disk->snapshot.error;
 }
 
-static bool is_supported(const struct lmdb_disk *disk, char *error, size_t error_capacity)
+static bool is_supported(const struct lmdb_disk *disk, struct error *error)
 {
     const struct lmdb_snapshot *snapshot = &disk->snapshot;
-    if (lmdb_snapshot_has_other_format(snapshot, disk->folder.data_path, error, error_capacity))
+    if (lmdb_snapshot_has_other_format(snapshot, disk->folder.data_path, error))
         return false;
     if (!snapshot->has_schema)
         return true;
     if (snapshot->schema > STORE_SCHEMA)
-        snprintf(error, error_capacity,
-                 "%s has schema %u of a newer shoal; this version supports schemas up to %u: "
-                 "install the newer version, or use another data directory",
-                 disk->folder.data_path, snapshot->schema, (unsigned)STORE_SCHEMA);
+        error_set(error,
+                  "%s has schema %u of a newer shoal; this version supports schemas up to %u: "
+                  "install the newer version, or use another data directory",
+                  disk->folder.data_path, snapshot->schema, (unsigned)STORE_SCHEMA);
     else if (snapshot->schema == 0 && !snapshot->is_sealed)
-        snprintf(error, error_capacity,
-                 "%s has a format that this version does not support: move it away, or install "
-                 "the version that created it",
-                 disk->folder.data_path);
+        error_set(error,
+                  "%s has a format that this version does not support: move it away, or install "
+                  "the version that created it",
+                  disk->folder.data_path);
     else
         return true;
     return false;
 }
 
-bool lmdb_disk_open(struct lmdb_disk *disk, const char *path, int lock, char *error,
-                    size_t error_capacity)
+bool lmdb_disk_open(struct lmdb_disk *disk, const char *path, int lock, struct error *error)
 {
     disk->snapshot.pages.fd = -1;
-    if (!lmdb_env_check_library(error, error_capacity) ||
-        !lmdb_folder_open(&disk->folder, path, lock, error, error_capacity))
+    if (!lmdb_env_check_library(error) || !lmdb_folder_open(&disk->folder, path, lock, error))
         return false;
     int result = lmdb_folder_has_data(&disk->folder) ? open_snapshot(disk) : create_data(disk);
     if (result == 0)
         result = check_data(disk);
-    if (result == 0 && !is_supported(disk, error, error_capacity))
+    if (result == 0 && !is_supported(disk, error))
         return false;
     if (result == 0 && lock == 0 && !disk->is_broken)
         result = open_env(disk);
     if (result != 0)
-        lmdb_env_describe_failure(result, disk->folder.data_path, error, error_capacity);
+        lmdb_env_describe_failure(result, disk->folder.data_path, error);
     return result == 0;
 }
 

@@ -8,6 +8,7 @@
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_DISK_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_DISK_H
 
+#include "node/base/error.h"
 #include "sharechain/store/lmdb_env.h"
 #include "sharechain/store/lmdb_folder.h"
 #include "sharechain/store/lmdb_pass.h"
@@ -34,8 +35,7 @@ struct lmdb_disk {
 
 // Opens or creates the file and checks all of it. `lock` is as in store_lmdb_options. Returns false
 // with an error message. Close the disk in any case.
-bool lmdb_disk_open(struct lmdb_disk *disk, const char *path, int lock, char *error,
-                    size_t error_capacity);
+bool lmdb_disk_open(struct lmdb_disk *disk, const char *path, int lock, struct error *error);
 void lmdb_disk_close(struct lmdb_disk *disk);
 // Opens the file by its name again, after another process has written it.
 int lmdb_disk_reread(struct lmdb_disk *disk);

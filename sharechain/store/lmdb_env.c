@@ -32,18 +32,18 @@
 // node/dependencies.cmake has the same limit.
 #define PATCH_OF_PREVIEWS 90
 
-bool lmdb_env_check_library(char *error, size_t error_capacity)
+bool lmdb_env_check_library(struct error *error)
 {
     int major = 0, minor = 0, patch = 0;
     (void)mdb_version(&major, &minor, &patch);
     if (major == 0 && minor == 9 && patch < PATCH_OF_PREVIEWS)
         return true;
-    snprintf(error, error_capacity,
-             "this system has the library LMDB %d.%d.%d, whose file format shoal does not support: "
-             "install LMDB 0.9 (below 0.9.%d), or use shoal's release archive, which contains it; "
-             "the store is unchanged",
-             major, minor, patch, PATCH_OF_PREVIEWS);
-    return false;
+    return error_set(
+        error,
+        "this system has the library LMDB %d.%d.%d, whose file format shoal does not support: "
+        "install LMDB 0.9 (below 0.9.%d), or use shoal's release archive, which contains it; "
+        "the store is unchanged",
+        major, minor, patch, PATCH_OF_PREVIEWS);
 }
 
 static MDB_val borrow(const void *data, size_t size)
@@ -228,19 +228,19 @@ bool lmdb_env_is_damage(int result)
            result == MDB_NOTFOUND || result == MDB_INCOMPATIBLE;
 }
 
-void lmdb_env_describe_failure(int result, const char *path, char *error, size_t error_capacity)
+void lmdb_env_describe_failure(int result, const char *path, struct error *error)
 {
     const char *reason = lmdb_env_error_text(result);
     if (lmdb_env_is_full(result))
-        snprintf(error, error_capacity,
-                 "cannot create or open %s, the disk is full (%s): free some space", path, reason);
+        error_set(error, "cannot create or open %s, the disk is full (%s): free some space", path,
+                  reason);
     else if (lmdb_env_is_damage(result))
-        snprintf(error, error_capacity,
-                 "%s is damaged or not a shoal store (%s): move it away; the node then fetches "
-                 "shares and headers from its peers",
-                 path, reason);
+        error_set(error,
+                  "%s is damaged or not a shoal store (%s): move it away; the node then fetches "
+                  "shares and headers from its peers",
+                  path, reason);
     else
-        snprintf(error, error_capacity,
-                 "cannot create or open %s (%s): check the disk and the directory's permissions",
-                 path, reason);
+        error_set(error,
+                  "cannot create or open %s (%s): check the disk and the directory's permissions",
+                  path, reason);
 }

@@ -3,6 +3,7 @@
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_ENV_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_ENV_H
 
+#include "node/base/error.h"
 #include "sharechain/store/store.h"
 
 struct MDB_env;
@@ -17,7 +18,7 @@ struct lmdb_env {
 };
 
 // False, with a message, if the loaded LMDB has another file format than lmdb_page.h reads.
-bool lmdb_env_check_library(char *error, size_t error_capacity);
+bool lmdb_env_check_library(struct error *error);
 // Creates and opens a complete, sealed store file. After an error out is closed.
 int lmdb_env_create(struct lmdb_env *out, const char *path);
 // Opens an intact store file. The map doubles when it is full. After an error out is closed.
@@ -36,6 +37,6 @@ bool lmdb_env_is_full(int result);
 bool lmdb_env_is_damage(int result);
 const char *lmdb_env_error_text(int result);
 // An error message: why the store file at path cannot be opened or created, and what to do.
-void lmdb_env_describe_failure(int result, const char *path, char *error, size_t error_capacity);
+void lmdb_env_describe_failure(int result, const char *path, struct error *error);
 
 #endif

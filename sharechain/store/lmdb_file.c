@@ -128,7 +128,7 @@ static void show_to_reader(struct lmdb_file *file, const struct store_entry *fir
 
 // A file that another process still writes cannot be replaced. Its damaged records wait for the
 // takeover. Those that a full disk does not let go wait too: reads leave them out.
-static bool repair(struct lmdb_file *file, bool is_shared, char *error, size_t error_capacity)
+static bool repair(struct lmdb_file *file, bool is_shared, struct error *error)
 {
     struct lmdb_disk *disk = &file->disk;
     const char *path = disk->folder.data_path;
@@ -141,19 +141,18 @@ static bool repair(struct lmdb_file *file, bool is_shared, char *error, size_t e
     if (!disk->is_broken)
         return true;
     if (is_shared)
-        snprintf(error, error_capacity, "%s is damaged: restart the node, which repairs it", path);
+        error_set(error, "%s is damaged: restart the node, which repairs it", path);
     else if (lmdb_env_is_full(result))
-        snprintf(error, error_capacity,
-                 "%s is damaged, and its repair needs %" PRIu64 " MB of free space: free some "
-                 "space and start again",
-                 path, (lmdb_file_rescue_bytes(file) >> 20) + 1);
+        error_set(error,
+                  "%s is damaged, and its repair needs %" PRIu64 " MB of free space: free some "
+                  "space and start again",
+                  path, (lmdb_file_rescue_bytes(file) >> 20) + 1);
     else
-        lmdb_env_describe_failure(result, path, error, error_capacity);
+        lmdb_env_describe_failure(result, path, error);
     return false;
 }
 
-struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *error,
-                                 size_t error_capacity)
+struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, struct error *error)
 {
     struct lmdb_file *file = memory_new(1, sizeof *file);
     pthread_mutex_init(&file->mutex, NULL);
@@ -163,8 +162,8 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
     pthread_cond_init(&file->has_committed, NULL);
     file->view.snapshot.pages.fd = -1;
     file->disk.map_size_first = options->map_size_first;
-    if (lmdb_disk_open(&file->disk, options->path, options->lock, error, error_capacity) &&
-        repair(file, options->lock != 0, error, error_capacity))
+    if (lmdb_disk_open(&file->disk, options->path, options->lock, error) &&
+        repair(file, options->lock != 0, error))
         return file;
     lmdb_file_close(file);
     return NULL;

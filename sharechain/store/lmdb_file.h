@@ -4,6 +4,7 @@
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_FILE_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_FILE_H
 
+#include "node/base/error.h"
 #include "sharechain/store/lmdb_record.h"
 
 struct lmdb_file;
@@ -14,8 +15,7 @@ struct lmdb_file_options {
     int lock; // as in store_lmdb_options. The file is only read before the first commit
 };
 // Repairs a damaged file that no other process uses. Returns NULL with an error message.
-struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *error,
-                                 size_t error_capacity);
+struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, struct error *error);
 // No read or commit may be in progress, except a read of a copy. Accepts NULL.
 void lmdb_file_close(struct lmdb_file *file);
 const char *lmdb_file_folder(const struct lmdb_file *file);

@@ -33,37 +33,34 @@ static void sync_parent(int folder_fd)
     close(fd);
 }
 
-static bool open_folder(struct lmdb_folder *folder, char *error, size_t error_capacity)
+static bool open_folder(struct lmdb_folder *folder, struct error *error)
 {
     bool is_new = mkdir(folder->path, 0700) == 0;
-    if (!is_new && errno != EEXIST) {
-        snprintf(error, error_capacity,
-                 "cannot create the directory %s (%s): create it manually or use another one",
-                 folder->path, strerror(errno));
-        return false;
-    }
+    if (!is_new && errno != EEXIST)
+        return error_set(
+            error, "cannot create the directory %s (%s): create it manually or use another one",
+            folder->path, strerror(errno));
     folder->fd = open(folder->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (folder->fd < 0) {
-        snprintf(error, error_capacity,
-                 "cannot open %s (%s): it must be a directory that this user can read and write",
-                 folder->path, strerror(errno));
-        return false;
-    }
+    if (folder->fd < 0)
+        return error_set(
+            error, "cannot open %s (%s): it must be a directory that this user can read and write",
+            folder->path, strerror(errno));
     if (is_new)
         sync_parent(folder->fd);
     return true;
 }
 
-static void describe_holder(const struct lmdb_folder *folder, char *error, size_t error_capacity)
+static void describe_holder(const struct lmdb_folder *folder, struct error *error)
 {
     char holder[24] = "";
     ssize_t size = pread(folder->lock_fd, holder, sizeof holder - 1, 0);
     holder[size > 0 ? size : 0] = '\0';
     holder[strcspn(holder, "\n")] = '\0';
-    snprintf(error, error_capacity,
-             "the directory %s is in use by another program%s%s: stop that program, or use another "
-             "directory",
-             folder->path, holder[0] != '\0' ? ", process " : "", holder);
+    error_set(
+        error,
+        "the directory %s is in use by another program%s%s: stop that program, or use another "
+        "directory",
+        folder->path, holder[0] != '\0' ? ", process " : "", holder);
 }
 
 void lmdb_folder_sign(const struct lmdb_folder *folder)
@@ -75,52 +72,48 @@ void lmdb_folder_sign(const struct lmdb_folder *folder)
 }
 
 // The other process may have used another directory: its lock does not protect this one.
-static bool check_lock(const struct lmdb_folder *folder, char *error, size_t error_capacity)
+static bool check_lock(const struct lmdb_folder *folder, struct error *error)
 {
     struct stat lock, file;
     if (fstat(folder->lock_fd, &lock) == 0 && fstatat(folder->fd, LOCK_NAME, &file, 0) == 0 &&
         lock.st_dev == file.st_dev && lock.st_ino == file.st_ino)
         return true;
-    snprintf(error, error_capacity,
-             "the running node uses another directory than %s: restart it to change the directory",
-             folder->path);
-    return false;
+    return error_set(
+        error,
+        "the running node uses another directory than %s: restart it to change the directory",
+        folder->path);
 }
 
-static bool take_lock(struct lmdb_folder *folder, char *error, size_t error_capacity)
+static bool take_lock(struct lmdb_folder *folder, struct error *error)
 {
     folder->lock_fd = openat(folder->fd, LOCK_NAME, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-    if (folder->lock_fd < 0) {
-        snprintf(error, error_capacity,
-                 "cannot open %s/" LOCK_NAME " (%s): this user must be able to write to the "
-                 "directory, and the disk must not be full",
-                 folder->path, strerror(errno));
-        return false;
-    }
+    if (folder->lock_fd < 0)
+        return error_set(error,
+                         "cannot open %s/" LOCK_NAME
+                         " (%s): this user must be able to write to the "
+                         "directory, and the disk must not be full",
+                         folder->path, strerror(errno));
     if (flock(folder->lock_fd, LOCK_EX | LOCK_NB) != 0) {
         if (errno == EWOULDBLOCK)
-            describe_holder(folder, error, error_capacity);
+            describe_holder(folder, error);
         else
-            snprintf(error, error_capacity,
-                     "cannot lock %s/" LOCK_NAME " (%s): use a directory on a local disk",
-                     folder->path, strerror(errno));
+            error_set(error, "cannot lock %s/" LOCK_NAME " (%s): use a directory on a local disk",
+                      folder->path, strerror(errno));
         return false;
     }
     lmdb_folder_sign(folder);
     return true;
 }
 
-bool lmdb_folder_open(struct lmdb_folder *folder, const char *path, int lock, char *error,
-                      size_t error_capacity)
+bool lmdb_folder_open(struct lmdb_folder *folder, const char *path, int lock, struct error *error)
 {
     *folder = (struct lmdb_folder){.path = memory_copy(path, strlen(path) + 1),
                                    .data_path = join(path, DATA_NAME),
                                    .new_path = join(path, NEW_NAME),
                                    .fd = -1,
                                    .lock_fd = lock > 0 ? lock : -1};
-    if (open_folder(folder, error, error_capacity) &&
-        (lock < 0 || (lock > 0 ? check_lock(folder, error, error_capacity)
-                               : take_lock(folder, error, error_capacity))))
+    if (open_folder(folder, error) &&
+        (lock < 0 || (lock > 0 ? check_lock(folder, error) : take_lock(folder, error))))
         return true;
     lmdb_folder_close(folder);
     return false;

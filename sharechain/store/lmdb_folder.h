@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/error.h"
 
 struct lmdb_folder {
     char *path;
@@ -21,8 +22,7 @@ struct lmdb_folder {
 // Creates the directory (mode 0700) if needed and locks it. `lock` is the descriptor of a lock that
 // this process shares, or 0; if it is negative, nothing is locked. Returns false with an error
 // message.
-bool lmdb_folder_open(struct lmdb_folder *folder, const char *path, int lock, char *error,
-                      size_t error_capacity);
+bool lmdb_folder_open(struct lmdb_folder *folder, const char *path, int lock, struct error *error);
 // Writes the number of this process to the lock, for messages of other programs.
 void lmdb_folder_sign(const struct lmdb_folder *folder);
 bool lmdb_folder_has_data(const struct lmdb_folder *folder);

@@ -305,7 +305,7 @@ static size_t find_magic(const uint8_t meta[META_SIZE])
 }
 
 bool lmdb_snapshot_has_other_format(const struct lmdb_snapshot *snapshot, const char *path,
-                                    char *error, size_t error_capacity)
+                                    struct error *error)
 {
     uint8_t metas[LMDB_META_PAGES][META_SIZE];
     struct lmdb_pages pages = snapshot->pages;
@@ -317,14 +317,14 @@ bool lmdb_snapshot_has_other_format(const struct lmdb_snapshot *snapshot, const 
     if (offset > META_MAGIC_OF_1_0 || (offset == META_MAGIC && version == 1) ||
         has_valid_header(metas[1], 1, pages.size) || snapshot->has_schema)
         return false;
-    snprintf(error, error_capacity,
-             "%s has the file format of %s (data version %" PRIu64 "), but shoal reads that of "
-             "LMDB 0.9 with 64 bits: convert it with \"mdb_dump -n -a\" of that LMDB and "
-             "\"mdb_load -n\" of 0.9",
-             path,
-             offset == META_MAGIC_OF_1_0       ? "LMDB 1.0 or later"
-             : offset == META_MAGIC_OF_32_BITS ? "an LMDB with 32 bits"
-                                               : "another LMDB",
-             version);
+    error_set(error,
+              "%s has the file format of %s (data version %" PRIu64 "), but shoal reads that of "
+              "LMDB 0.9 with 64 bits: convert it with \"mdb_dump -n -a\" of that LMDB and "
+              "\"mdb_load -n\" of 0.9",
+              path,
+              offset == META_MAGIC_OF_1_0       ? "LMDB 1.0 or later"
+              : offset == META_MAGIC_OF_32_BITS ? "an LMDB with 32 bits"
+                                                : "another LMDB",
+              version);
     return true;
 }

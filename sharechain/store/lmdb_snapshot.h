@@ -3,6 +3,7 @@
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_SNAPSHOT_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_SNAPSHOT_H
 
+#include "node/base/error.h"
 #include "sharechain/store/lmdb_tree.h"
 
 // Reads the file snapshot->pages.fd. Returns 0 or an errno, which is also snapshot->error. Damage
@@ -11,7 +12,7 @@
 int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot);
 // True, with a message, if an LMDB with another file format has written the file at this path.
 bool lmdb_snapshot_has_other_format(const struct lmdb_snapshot *snapshot, const char *path,
-                                    char *error, size_t error_capacity);
+                                    struct error *error);
 // The part of the file that the trees occupy.
 uint64_t lmdb_snapshot_used_bytes(const struct lmdb_snapshot *snapshot);
 // The name of a table in the file.

@@ -165,12 +165,12 @@ enum store_health store_health(const struct store *store)
     return store->kind->health == NULL ? STORE_HEALTHY : store->kind->health(store);
 }
 
-void store_health_text(const struct store *store, char *out, size_t capacity)
+void store_health_text(const struct store *store, struct error *error)
 {
     if (store->kind->describe_health != NULL)
-        store->kind->describe_health(store, out, capacity);
-    else if (capacity > 0)
-        out[0] = '\0';
+        store->kind->describe_health(store, error);
+    else
+        error_clear(error);
 }
 
 uint64_t store_pending_bytes(const struct store *store)
@@ -211,12 +211,12 @@ bool store_reread(struct store *store)
 
 bool store_close(struct store *store)
 {
-    char reason[1];
-    return store_close_with_reason(store, reason, sizeof reason);
+    struct error ignored;
+    return store_close_with_reason(store, &ignored);
 }
 
-bool store_close_with_reason(struct store *store, char *reason, size_t capacity)
+bool store_close_with_reason(struct store *store, struct error *error)
 {
-    reason[0] = '\0';
-    return store == NULL || store->kind->close(store, reason, capacity);
+    error_clear(error);
+    return store == NULL || store->kind->close(store, error);
 }

@@ -28,6 +28,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/base/found.h"
 
 enum store_table {
@@ -106,12 +107,12 @@ struct store_kind {
     // FOUND_LATER or FOUND_YES. It may go on beyond prefix and count until the visitor stops it.
     enum found (*each)(struct store *store, const struct store_range *range);
     uint64_t (*durable)(const struct store *store);
-    bool (*close)(struct store *store, char *reason, size_t capacity);
+    bool (*close)(struct store *store, struct error *error);
     // NULL for a store without a disk.
     void (*end_start)(struct store *store);
     enum store_reading (*reading)(const struct store *store);
     enum store_health (*health)(const struct store *store);
-    void (*describe_health)(const struct store *store, char *out, size_t capacity);
+    void (*describe_health)(const struct store *store, struct error *error);
     uint64_t (*pending_bytes)(const struct store *store);
     bool (*is_nearly_full)(const struct store *store);
     bool (*next_commit)(struct store *store, struct store_commit *commit);
@@ -187,7 +188,7 @@ uint64_t store_durable(const struct store *store);
 bool store_will_commit(const struct store *store, uint64_t sequence);
 enum store_health store_health(const struct store *store);
 // A message for the operator: the problem and what to do. Empty when healthy.
-void store_health_text(const struct store *store, char *out, size_t capacity);
+void store_health_text(const struct store *store, struct error *error);
 // Bytes put but not yet on disk.
 uint64_t store_pending_bytes(const struct store *store);
 // True if the last commit left less than STORE_ROOM_MIN for further puts, on the disk and in free
@@ -212,7 +213,7 @@ bool store_hold(struct store *store, bool is_held);
 // does not respond, the threads and their memory stay until the process ends. Accepts NULL.
 bool store_close(struct store *store);
 // The same, with the text of store_health_text at the end.
-bool store_close_with_reason(struct store *store, char *reason, size_t capacity);
+bool store_close_with_reason(struct store *store, struct error *error);
 
 struct store *store_memory_new(void);
 
@@ -236,8 +237,7 @@ struct store_lmdb_options {
 
 // Returns NULL with an error message if access is denied, another program uses the store, a newer
 // version created it, or its damage cannot be repaired.
-struct store *store_lmdb_open(const struct store_lmdb_options *options, char *error,
-                              size_t error_capacity);
+struct store *store_lmdb_open(const struct store_lmdb_options *options, struct error *error);
 // The descriptor of the lock against other programs, to pass it to the process that continues.
 int store_lmdb_lock(const struct store *store);
 // For a store opened with a lock: reads what the other process has written since. Returns false if

@@ -154,7 +154,8 @@ static bool set_password(struct http *http, const char *password)
 struct http *http_open(struct net_loop *loop, struct daemon *daemon,
                        const struct http_options *options)
 {
-    char address[128], error[HTTP_SERVER_ERROR_SIZE];
+    char address[128];
+    struct error error;
     bool is_v6 = strchr(options->bind, ':') != NULL;
     struct http *http = memory_new(1, sizeof *http);
     http->daemon = daemon;
@@ -175,7 +176,7 @@ struct http *http_open(struct net_loop *loop, struct daemon *daemon,
         .log = daemon->env->log,
     };
     if (set_password(http, options->password))
-        http->server = http_server_open(http->loop, &server, error);
+        http->server = http_server_open(http->loop, &server, &error);
     if (http->server != NULL)
         return http;
     http_close(http);

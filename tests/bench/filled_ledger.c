@@ -80,18 +80,19 @@ static void add_day(struct filling *filling, uint32_t day, uint32_t time)
 void filled_ledger_make(const struct filled_spec *spec, const char *grown)
 {
     struct filling filling = {.spec = *spec};
-    char path[PROCESS_PATH_SIZE], error[512];
+    char path[PROCESS_PATH_SIZE];
+    struct error error;
     const int64_t now_s = wall_seconds(clock_now().wall);
     snprintf(path, sizeof path, "%s/%s", grown, spec->store);
     grown_pool_read(grown, &filling.pool);
     maker_env_init(&filling.env, &filling.random, 3);
-    filling.store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, error, sizeof error);
+    filling.store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
     if (filling.store == NULL)
-        process_fail("%s", error);
+        process_fail("%s", error.text);
     filling.chain = sharechain_new(&filling.env, &filling.pool, filling.store, NULL);
-    if (!sharechain_load(filling.chain, error, sizeof error))
-        process_fail("%s", error);
+    if (!sharechain_load(filling.chain, &error))
+        process_fail("%s", error.text);
     filling.ledger = ledger_new(&filling.env, filling.chain, filling.store, now_s);
     // A node searches its payments for blocks without a txid at its first start, when it has none.
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {

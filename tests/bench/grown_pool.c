@@ -333,16 +333,17 @@ double grown_pool_day_mb(const char *folder)
 
 static void open_chain(struct growth *growth)
 {
-    char path[PROCESS_PATH_SIZE], error[512];
+    char path[PROCESS_PATH_SIZE];
+    struct error error;
     path_of(growth->folder, "chain", path);
     maker_env_init(&growth->env, &growth->random, 3);
-    growth->store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, error, sizeof error);
+    growth->store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
     if (growth->store == NULL)
-        process_fail("%s", error);
+        process_fail("%s", error.text);
     growth->chain = sharechain_new(&growth->env, &growth->pool, growth->store, NULL);
-    if (!sharechain_load(growth->chain, error, sizeof error))
-        process_fail("%s", error);
+    if (!sharechain_load(growth->chain, &error))
+        process_fail("%s", error.text);
     growth->standings = standings_new(&growth->env, growth->chain, growth->store);
     growth->pow_memory = pow_memory_new(growth->pool.chain->pow);
 }

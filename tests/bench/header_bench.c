@@ -29,11 +29,10 @@ struct scene {
 
 static void scene_open(struct scene *scene)
 {
-    char error[512];
-    scene->store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = scene->path}, error, sizeof error);
+    struct error error;
+    scene->store = store_lmdb_open(&(struct store_lmdb_options){.path = scene->path}, &error);
     if (scene->store == NULL)
-        process_fail("%s", error);
+        process_fail("%s", error.text);
     scene->chain = header_chain_new(&scene->env, &scene->pool, NULL);
     header_chain_use_store(scene->chain, scene->store);
     if (!header_chain_load(scene->chain))

@@ -122,13 +122,13 @@ static bool count_record(void *context, const void *key, size_t key_size, const 
 // The size of the records. That of the file moves in steps larger than the growth of a week.
 static double records_mb(const char *grown, const char *name)
 {
-    char path[2 * PROCESS_PATH_SIZE], error[512];
+    char path[2 * PROCESS_PATH_SIZE];
+    struct error error;
     double bytes = 0;
     snprintf(path, sizeof path, "%s/%s", grown, name);
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof error);
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     if (store == NULL)
-        process_fail("%s", error);
+        process_fail("%s", error.text);
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         if (!raw_each(store, table, NULL, 0, count_record, &bytes))
             process_fail("cannot read %s", path);

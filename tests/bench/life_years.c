@@ -69,12 +69,12 @@ static void put_unread(struct store *store, uint32_t count)
 // pool's own headers are taken out first, and written last.
 static void add_headers(const char *path, uint32_t count)
 {
-    char error[512];
+    struct error error;
     struct buffer saved;
-    struct store *store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, error, sizeof error);
+    struct store *store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
     if (store == NULL)
-        process_fail("%s", error);
+        process_fail("%s", error.text);
     buffer_init(&saved, SIZE_MAX);
     const struct record_walk walk = {
         .kind = RECORD_HEADER, .visitor = save_header, .context = &saved};

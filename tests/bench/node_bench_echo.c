@@ -74,7 +74,8 @@ static void on_accepted(void *context, struct net_connection *connection)
 
 void echo_serve(uint16_t port)
 {
-    char address[64], error[NET_ERROR_SIZE];
+    char address[64];
+    struct error error;
     struct echo *echo = calloc(1, sizeof *echo);
     struct log *log = log_new_silent();
     struct net_loop *loop = net_loop_new();
@@ -84,7 +85,7 @@ void echo_serve(uint16_t port)
     snprintf(address, sizeof address, "127.0.0.1:%u", port);
     struct net_listen_options options = {
         .address = address, .accepted = on_accepted, .context = echo, .log = log};
-    if (net_listener_open(loop, &options, error) == NULL)
-        process_fail("echo: %s", error);
+    if (net_listener_open(loop, &options, &error) == NULL)
+        process_fail("echo: %s", error.text);
     net_loop_run(loop);
 }

@@ -142,12 +142,12 @@ static void mint_work(struct scene *scene)
 
 static void open_daemons(struct scene *scene)
 {
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     struct config_list *daemons = &scene->config.daemon.urls;
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://127.0.0.1:1");
     daemons->count = 1;
-    if (!mining_open_daemons(&scene->node.mining, COIN_OWN, error))
-        fail(error);
+    if (!mining_open_daemons(&scene->node.mining, COIN_OWN, &error))
+        fail(error.text);
 }
 
 static void fill_miner_book(struct idle_node *node)
@@ -198,7 +198,7 @@ static void fill_work_days(struct idle_node *node)
 
 static void scene_open(struct scene *scene, const char *folder)
 {
-    char error[256];
+    struct error error;
     struct idle_node *node = &scene->node;
     const struct store_lmdb_options options = {.path = folder};
     memset(scene, 0, sizeof(*scene));
@@ -208,12 +208,12 @@ static void scene_open(struct scene *scene, const char *folder)
     buffer_init(&scene->out, REPORT_SIZE_MAX);
     node->config = &scene->config;
     node->pool = &scene->pool;
-    node->store = store_lmdb_open(&options, error, sizeof(error));
+    node->store = store_lmdb_open(&options, &error);
     if (node->store == NULL)
-        fail(error);
+        fail(error.text);
     node->sharechain = sharechain_new(&node->env, node->pool, node->store, NULL);
-    if (!sharechain_load(node->sharechain, error, sizeof(error)))
-        fail(error);
+    if (!sharechain_load(node->sharechain, &error))
+        fail(error.text);
     idle_node_open(node);
     open_daemons(scene);
     fill_miner_book(node);
@@ -313,7 +313,7 @@ static double make_document(struct scene *scene, const struct question *question
     bool is_made = report_write(idle_node_sources(&scene->node), &call, &scene->out) == FOUND_YES;
     double took = bench_now_ns() - begin;
     if (!is_made)
-        fail(call.detail);
+        fail(call.detail.text);
     return took / 1e6;
 }
 

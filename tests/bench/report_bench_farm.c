@@ -152,7 +152,7 @@ static double document_ns(struct farm *farm, const char *name, const char *const
         report_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1]));
     double begin = bench_cpu_ns();
     if (report_write(idle_node_sources(&farm->node), &call, &farm->out) != FOUND_YES)
-        fail(call.detail);
+        fail(call.detail.text);
     return bench_cpu_ns() - begin;
 }
 

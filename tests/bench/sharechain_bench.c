@@ -226,11 +226,11 @@ static long resident_kb(void)
 
 static struct store *open_store(const char *path)
 {
-    char error[256];
+    struct error error;
     struct store_lmdb_options options = {.path = path};
-    struct store *store = store_lmdb_open(&options, error, sizeof(error));
+    struct store *store = store_lmdb_open(&options, &error);
     if (store == NULL) {
-        fprintf(stderr, "%s\n", error);
+        fprintf(stderr, "%s\n", error.text);
         abort();
     }
     return store;
@@ -315,9 +315,9 @@ static int reopen(const char *path)
     raw_each(store, STORE_BODIES, NULL, 0, sum_bytes, &sum);
     double baseline = bench_now_ns() - start;
     fixture_open(&fixture, store);
-    char error[256];
+    struct error error;
     start = bench_now_ns();
-    if (!sharechain_load(fixture.chain, error, sizeof(error)))
+    if (!sharechain_load(fixture.chain, &error))
         return 2;
     double ours = bench_now_ns() - start;
     struct sharechain_counts counts;
@@ -351,8 +351,8 @@ static void make_large_chain(const char *path)
 {
     struct fixture fixture;
     fixture_open(&fixture, open_store(path));
-    char error[256];
-    if (!sharechain_load(fixture.chain, error, sizeof(error)))
+    struct error error;
+    if (!sharechain_load(fixture.chain, &error))
         abort();
     grow_chain(&fixture, LINKS + 100, GRAINS / LINKS);
     fixture_close(&fixture);

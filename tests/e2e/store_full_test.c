@@ -34,9 +34,9 @@ static _Noreturn void die(const char *format, ...)
 
 static struct store *open_in(const struct store_folder *folder)
 {
-    char error[400];
+    struct error error;
     struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, error, sizeof error);
+        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
     if (store == NULL)
         die("%s", error);
     return store;
@@ -94,8 +94,8 @@ static void check_numbers(struct store *store, uint32_t count, const char *when)
 static void wait_until_full(struct store *store)
 {
     for (unsigned i = 0; store_health(store) != STORE_DISK_FULL; i++) {
-        char text[300];
-        store_health_text(store, text, sizeof text);
+        struct error text;
+        store_health_text(store, &text);
         if (i > 1000 || store_health(store) == STORE_DISK_ERROR)
             die("the full disk goes unnoticed: %s", text);
         (void)store_settle(store, 10);
@@ -104,10 +104,10 @@ static void wait_until_full(struct store *store)
 
 static void check_full(struct store *store, const char *when)
 {
-    char text[300];
-    store_health_text(store, text, sizeof text);
-    printf("  %s: %s\n", when, text);
-    if (strstr(text, "is full") == NULL || strstr(text, "free some space") == NULL)
+    struct error text;
+    store_health_text(store, &text);
+    printf("  %s: %s\n", when, text.text);
+    if (strstr(text.text, "is full") == NULL || strstr(text.text, "free some space") == NULL)
         die("%s: the sentence says neither what is wrong nor what to do", when);
     if (store_pending_bytes(store) == 0)
         die("%s: nothing waits, yet the disk is full", when);
@@ -247,16 +247,18 @@ static void run_kill_on_full_disk(const struct store_folder *folder)
 static void check_refusal_on_full_disk(const struct store_folder *parent)
 {
     struct store_folder folder;
-    char ballast[300], error[400];
+    char ballast[300];
+    struct error error;
     store_folder_file(parent, "ballast", ballast);
     snprintf(folder.path, sizeof folder.path, "%.200s/new", parent->path);
     if (mkdir(folder.path, 0700) != 0)
         die("cannot make %s: %s", folder.path, strerror(errno));
     fill_disk(ballast, 0);
     struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, error, sizeof error);
-    if (store != NULL || strstr(error, "disk is full") == NULL)
-        die("a store cannot be made on a full disk, but: %s", store == NULL ? error : "it was");
+        store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, &error);
+    if (store != NULL || strstr(error.text, "disk is full") == NULL)
+        die("a store cannot be made on a full disk, but: %s",
+            store == NULL ? error.text : "it was");
     unlink(ballast);
     store_close(open_in(&folder));
     store_folder_remove(&folder);

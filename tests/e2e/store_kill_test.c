@@ -92,11 +92,10 @@ static void do_step(struct store *store, uint64_t step)
 
 static struct store *open_in(const struct store_folder *folder)
 {
-    char error[400];
+    struct error error;
     // A small map, so that kills also interrupt its growth.
     struct store *store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = folder->path, .map_size_first = 1 << 20}, error,
-        sizeof error);
+        &(struct store_lmdb_options){.path = folder->path, .map_size_first = 1 << 20}, &error);
     if (store == NULL)
         die("%s", error);
     return store;

@@ -16,12 +16,12 @@ static void require(bool holds)
 
 static struct access_book *decode(const struct buffer *text)
 {
-    char error[API_PROBLEM_SIZE] = "";
+    struct error error = {0};
     struct access_book *book = calloc(1, sizeof(*book));
     require(book != NULL);
-    if (access_book_decode("/a/file", text, book, error))
+    if (access_book_decode("/a/file", text, book, &error))
         return book;
-    require(strstr(error, "/a/file") != NULL);
+    require(strstr(error.text, "/a/file") != NULL);
     access_book_free(book);
     return NULL;
 }

@@ -19,13 +19,14 @@ static void check_round_trip(const struct chain_params *params, const struct scr
 static void check_typed(const struct chain_params *params, const char *text, size_t size)
 {
     struct address_typed typed;
-    char why[ADDRESS_WHY_SIZE], copy[200] = "";
+    char copy[200] = "";
+    struct error why;
     address_typed_read(text, size, &typed);
     if (typed.size > ADDRESS_SIZE_MAX || typed.rest > size || typed.text[typed.size] != '\0')
         abort();
     memcpy(copy, text, size < sizeof(copy) ? size : sizeof(copy) - 1);
-    address_typed_explain(params, copy, why);
-    for (const char *at = why; *at != '\0'; at++) {
+    address_typed_explain(params, copy, &why);
+    for (const char *at = why.text; *at != '\0'; at++) {
         if (*at < ' ' || *at > '~' || *at == '"' || *at == '\\')
             abort();
     }

@@ -63,17 +63,17 @@ static void make_document(struct buffer *out)
 // The check of the store takes most of the time. A wrong size ends it at once.
 static bool check(bool has_store)
 {
-    char error[BACKUP_ERROR_SIZE] = "";
+    struct error error = {0};
     struct backup_document document;
-    bool is_good = backup_document_read(scratch_folder(), &document, error);
+    bool is_good = backup_document_read(scratch_folder(), &document, &error);
     for (size_t i = 0; is_good && i < document.files.count; i++) {
         const char *name = document.files.items[i].name;
         assert(strchr(name, '/') == NULL || strcmp(name, BACKUP_STORE) == 0);
     }
     if (!has_store)
         document.store_bytes = 0;
-    is_good = is_good && backup_check(scratch_folder(), &document, error);
-    assert(is_good || strstr(error, scratch_folder()) != NULL);
+    is_good = is_good && backup_check(scratch_folder(), &document, &error);
+    assert(is_good || strstr(error.text, scratch_folder()) != NULL);
     backup_files_clear(&document.files);
     return is_good;
 }
@@ -118,19 +118,21 @@ static void write_changed_store(struct reader *input)
 // The store that a restore makes of a part must open without a repair.
 static void join(const uint8_t *data, size_t size)
 {
-    char name[BACKUP_NAME_SIZE], error[BACKUP_ERROR_SIZE] = "";
+    char name[BACKUP_NAME_SIZE];
+    struct error error = {0};
     char folder[SCRATCH_PATH_SIZE], path[SCRATCH_PATH_SIZE];
     struct backup_files files = {.count = 0};
     backup_part_name(1, name);
     scratch_write(name, data, size);
     int joined = open(scratch_path(DATA "/joined", path), O_RDWR | O_CREAT | O_EXCL, 0600);
     unlink(path);
-    if (joined < 0 || !backup_measure(scratch_folder(), backup_files_add(&files, name), error))
+    if (joined < 0 || !backup_measure(scratch_folder(), backup_files_add(&files, name), &error))
         abort();
-    if (backup_parts_join(scratch_folder(), &files, scratch_path(DATA, folder), dup(joined), error))
+    if (backup_parts_join(scratch_folder(), &files, scratch_path(DATA, folder), dup(joined),
+                          &error))
         assert(store_lmdb_is_intact(joined));
     else
-        assert(strstr(error, name) != NULL);
+        assert(strstr(error.text, name) != NULL);
     close(joined);
     backup_files_clear(&files);
 }
@@ -138,10 +140,11 @@ static void join(const uint8_t *data, size_t size)
 // No journal may reach a file outside the data directory.
 static void recover(const uint8_t *data, size_t size)
 {
-    char folder[SCRATCH_PATH_SIZE], error[BACKUP_ERROR_SIZE] = "";
+    char folder[SCRATCH_PATH_SIZE];
+    struct error error = {0};
     scratch_write(DATA "/" BACKUP_JOURNAL, data, size);
-    if (replacement_recover(scratch_path(DATA, folder), error) == REPLACEMENT_MIXED)
-        assert(error[0] != '\0');
+    if (replacement_recover(scratch_path(DATA, folder), &error) == REPLACEMENT_MIXED)
+        assert(error.text[0] != '\0');
     assert(backup_has(scratch_folder(), BACKUP_POOL));
 }
 

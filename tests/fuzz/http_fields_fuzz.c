@@ -16,11 +16,11 @@ static void check_guard(const char *host, const char *origin)
                                                 .origins = {"https://site.example"},
                                                 .origins_count = 1};
     struct http_request request = {.method = HTTP_POST, .path = "/", .address = "127.0.0.1"};
-    char reason[HTTP_GUARD_REASON_SIZE] = "";
+    struct error reason = {0};
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
         request.fields[i] = i == HTTP_HOST ? host : i == HTTP_ORIGIN ? origin : "";
-    if (!http_guard_allows(&request, &options, reason))
-        assert(reason[0] != '\0' && strpbrk(reason, "<>") == NULL);
+    if (!http_guard_allows(&request, &options, &reason))
+        assert(reason.text[0] != '\0' && strpbrk(reason.text, "<>") == NULL);
 }
 
 static void check_parameters(const char *text, size_t size)
@@ -29,9 +29,9 @@ static void check_parameters(const char *text, size_t size)
         const struct api_parameter parameter = {
             .name = "x", .kind = kind, .min = 1, .max = 100, .words = "hour day", .meaning = "x"};
         struct api_value value = {.is_given = false};
-        char detail[API_DETAIL_SIZE] = "";
-        if (!api_parameter_read(&parameter, text, size, &value, detail))
-            assert(detail[0] != '\0');
+        struct error detail = {0};
+        if (!api_parameter_read(&parameter, text, size, &value, &detail))
+            assert(detail.text[0] != '\0');
         else if (kind == API_NUMBER)
             assert(value.number >= 1 && value.number <= 100);
         else

@@ -33,15 +33,16 @@ static void check_text(struct text_span text)
     struct invitation invitation, again;
     struct seed_name seed;
     const char *wrong;
-    char error[INVITATION_ERROR_SIZE] = "", written[INVITATION_TEXT_SIZE];
-    if (invitation_text_read(text, &invitation, error) != INVITATION_OK) {
-        assert(error[0] != '\0');
+    char written[INVITATION_TEXT_SIZE];
+    struct error error = {0};
+    if (invitation_text_read(text, &invitation, &error) != INVITATION_OK) {
+        assert(error.text[0] != '\0');
         return;
     }
     for (size_t i = 0; i < invitation.seeds_count; i++)
         assert(seed_name_parse(invitation.seeds[i], &seed, &wrong));
     assert(invitation_encode(&invitation, written));
-    assert(invitation_text_read(text_span_of(written), &again, error) == INVITATION_OK);
+    assert(invitation_text_read(text_span_of(written), &again, &error) == INVITATION_OK);
     assert(invitation_equal(&invitation, &again));
     check_pool(&invitation);
 }

@@ -24,14 +24,14 @@ static void check_prices(const struct prices *prices)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct prices prices;
-    char error[PRICES_ERROR_SIZE];
+    struct error error;
     char *text = memory_new(size + 1, 1);
     if (size > 0)
         memcpy(text, data, size);
-    if (prices_read(&prices, text, error))
+    if (prices_read(&prices, text, &error))
         check_prices(&prices);
     else
-        assert(error[0] != '\0');
+        assert(error.text[0] != '\0');
     prices_clear(&prices);
     free(text);
     return 0;

@@ -353,8 +353,8 @@ static void check_state(struct sharechain *chain)
 static void check_restart(const struct trial *trial, const struct world *world)
 {
     struct sharechain *again = chain_new(world, trial->store);
-    char error[256];
-    bool is_read = sharechain_load(again, error, sizeof(error));
+    struct error error;
+    bool is_read = sharechain_load(again, &error);
     assert(is_read);
     struct link_view tip, tip_again;
     struct sharechain_counts counts, counts_again;

@@ -226,9 +226,9 @@ void full_node_open(struct full_node *node)
     const struct env *env = &node->swarm_node->host->env;
     struct sharechain_events events = {
         .context = node, .share_became_valid = on_share, .tip_changed = on_tip};
-    char error[256];
+    struct error error;
     node->chain = or_abort(sharechain_new(env, node->pool, node->store, &events));
-    if (!sharechain_load(node->chain, error, sizeof error))
+    if (!sharechain_load(node->chain, &error))
         abort();
     node->port = or_abort(chain_port_new(env, node->chain));
     chain_port_table(node->port, &node->honest);

@@ -96,8 +96,8 @@ static double headers_memory(const struct full_net *net)
     struct store *store = store_memory_new();
     struct sharechain *chain = sharechain_new(&net->nodes[0]->swarm_node->host->env, &net->pool,
                                               store, &(struct sharechain_events){0});
-    char error[256];
-    if (!sharechain_load(chain, error, sizeof error))
+    struct error error;
+    if (!sharechain_load(chain, &error))
         abort();
     for (size_t i = 0; i < net->coin.count; i++) {
         sharechain_add_header(chain, net->coin.headers[i]);

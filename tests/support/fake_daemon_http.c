@@ -167,7 +167,7 @@ static void on_accepted(void *context, struct net_connection *connection)
 
 struct fake_http *fake_http_new(struct net_loop *loop, const struct fake_http_options *options)
 {
-    char error[NET_ERROR_SIZE] = "";
+    struct error error = {0};
     char address[32];
     struct fake_http *http = calloc(1, sizeof(*http));
     assert(http != NULL);
@@ -180,7 +180,7 @@ struct fake_http *fake_http_new(struct net_loop *loop, const struct fake_http_op
                                               .accepted = on_accepted,
                                               .context = http,
                                               .log = http->log};
-    http->listener = net_listener_open(loop, &listen, error);
+    http->listener = net_listener_open(loop, &listen, &error);
     assert(http->listener != NULL);
     return http;
 }

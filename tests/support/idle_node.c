@@ -32,8 +32,8 @@ void idle_node_open(struct idle_node *node)
                                  .sharechain = node->sharechain};
     mining_init(&node->mining, &node->core, &node->books);
     node->books.standings = standings_new(&node->env, node->sharechain, node->store); // uncounted
-    char error[NODE_ERROR_SIZE];
-    bool is_open = books_open(&node->books, error);
+    struct error error;
+    bool is_open = books_open(&node->books, &error);
     assert(is_open);
     node->stratum = node->mining.miners.stratum;
     node->upgrade.mining = &node->mining;

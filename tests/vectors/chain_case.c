@@ -327,11 +327,11 @@ static void open_chain(struct chain_run *run)
 // After a restart, valid objects must still be valid. Refused and waiting ones are not stored.
 static void restart(struct chain_run *run)
 {
-    char error[256] = "";
+    struct error error = {0};
     sharechain_free(run->chain);
     open_chain(run);
-    if (!sharechain_load(run->chain, error, sizeof(error)))
-        vector_malformed(run->c, "restart", error);
+    if (!sharechain_load(run->chain, &error))
+        vector_malformed(run->c, "restart", error.text);
 }
 
 static void feed_all(struct chain_run *run, struct json_value order)

@@ -107,16 +107,16 @@ static void on_signal(void *context, struct now now)
     (void)now;
 }
 
-static bool read_files(struct process *process, char error[POOL_FILE_ERROR_SIZE])
+static bool read_files(struct process *process, struct error *error)
 {
-    struct config_error wrong;
+    struct error wrong;
     if (config_read(2, process->shoal->argv, &process->config, &wrong))
         return pool_value_read(process->config.pool, &process->pool, error);
-    snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong.text);
+    error_set(error, "%s", wrong.text);
     return false;
 }
 
-static struct node *start_node(struct process *process, char error[POOL_FILE_ERROR_SIZE])
+static struct node *start_node(struct process *process, struct error *error)
 {
     const struct node_options options = {.config = &process->config,
                                          .argc = 2,
@@ -139,7 +139,7 @@ static void start_successor(void *context);
 // NULL if the node refuses to start.
 static struct process *process_start(struct shoal *shoal)
 {
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     struct process *process = memory_new(1, sizeof(*process));
     struct net_loop *loop = host_loop(shoal->host);
     loop->owner = (struct loop_owner){process, on_stopped, start_successor};
@@ -148,14 +148,14 @@ static struct process *process_start(struct shoal *shoal)
     process->shoal = shoal;
     process->loop = loop;
     process->signal = net_timer_new(loop, on_signal, NULL);
-    bool is_read = read_files(process, error);
+    bool is_read = read_files(process, &error);
     process->log = log_new(process->config.log_level, process->config.log_form, on_log_line,
                            log_time, process);
     shoal->world->starting = loop;
-    process->node = is_read ? start_node(process, error) : NULL;
+    process->node = is_read ? start_node(process, &error) : NULL;
     shoal->world->starting = NULL;
     if (process->node == NULL) {
-        log_event(process->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error));
+        log_event(process->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error.text));
         process_free(process);
         return NULL;
     }
@@ -179,7 +179,7 @@ static void shoal_free(void *context)
 
 struct shoal *shoal_new(struct world *world, const char *name, const struct pool *pool)
 {
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     const char *base = world_text(world, "%s/%s", world_folder(world), name);
     struct shoal *shoal = memory_new(1, sizeof(*shoal));
     *shoal = (struct shoal){.world = world,
@@ -195,8 +195,8 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
     append_log(shoal, "", 0);
     STAILQ_INSERT_TAIL(&shoals, shoal, link);
     world_keep(world, shoal_free, shoal);
-    if (!pool_file_write(world_text(world, "%s.pool", base), pool, error))
-        fail_msg("%s", error);
+    if (!pool_file_write(world_text(world, "%s.pool", base), pool, &error))
+        fail_msg("%s", error.text);
     shoal_configure(shoal,
                     "pool = %s.pool\ndata = %s\nupnp = 0\nfirst-node = 1\n"
                     "stratum-listen = 0.0.0.0:%d\nhttp-listen = 0.0.0.0:%d\n"
@@ -268,11 +268,11 @@ void shoal_give_identity(struct shoal *shoal)
         "9d9494fe21a17c8cd6e2ddcbe69ff90bd229d16e075074a913a37f169f624209ecde8cc3e02c9d15f2"
         "b51836bb57aa63eaa153c355fbfea6b3f32aa8621308bd23c6664d0ae92f9610da14646b4179b0";
     uint8_t bytes[sizeof(hex) / 2];
-    char error[PRIVATE_FILE_ERROR_SIZE];
+    struct error error;
     const char *path = world_text(shoal_world(shoal), "%s/identity.key", shoal_data(shoal));
     assert_true(hex_decode(hex, sizeof(hex) - 1, bytes, sizeof(bytes)));
     assert_int_equal(mkdir(shoal_data(shoal), 0700), 0);
-    assert_true(private_file_write(path, bytes, sizeof(bytes), error));
+    assert_true(private_file_write(path, bytes, sizeof(bytes), &error));
 }
 
 bool shoal_try_start(struct shoal *shoal)

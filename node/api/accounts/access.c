@@ -19,7 +19,7 @@ int access_lock(const struct access *access)
     return access->lock;
 }
 
-static bool take_lock(struct access *access, const char *data, char error[API_PROBLEM_SIZE])
+static bool take_lock(struct access *access, const char *data, struct error *error)
 {
     char path[ACCESS_PATH_SIZE];
     snprintf(path, sizeof(path), "%s/accounts.lock", data);
@@ -32,17 +32,17 @@ static bool take_lock(struct access *access, const char *data, char error[API_PR
     if (access->lock >= 0 && flock(access->lock, LOCK_EX | LOCK_NB) == 0)
         return true;
     if (access->lock >= 0 && errno == EWOULDBLOCK)
-        snprintf(error, API_PROBLEM_SIZE,
-                 "accounts: \"%.300s\" is in use by another command, or by a node that is starting "
-                 "or stopping; try again in a few seconds",
-                 path);
+        error_set(
+            error,
+            "accounts: \"%.300s\" is in use by another command, or by a node that is starting "
+            "or stopping; try again in a few seconds",
+            path);
     else
-        snprintf(error, API_PROBLEM_SIZE, "accounts: cannot lock \"%.300s\": %s", path,
-                 strerror(errno));
+        error_set(error, "accounts: cannot lock \"%.300s\": %s", path, strerror(errno));
     return false;
 }
 
-static bool open_parts(struct access *access, const char *data, char error[API_PROBLEM_SIZE])
+static bool open_parts(struct access *access, const char *data, struct error *error)
 {
     char path[AUDIT_PATH_SIZE];
     if (!take_lock(access, data, error))
@@ -62,7 +62,7 @@ static bool open_parts(struct access *access, const char *data, char error[API_P
     return true;
 }
 
-struct access *access_open(const char *data, const struct env *env, char error[API_PROBLEM_SIZE])
+struct access *access_open(const char *data, const struct env *env, struct error *error)
 {
     struct access *access = memory_new(1, sizeof(*access));
     access->env = env;

@@ -17,6 +17,7 @@
 #include "node/api/routing/route.h"
 #include "node/api/accounts/totp.h"
 #include "node/base/env.h"
+#include "node/base/error.h"
 #include "node/io/private_file.h"
 
 #define ACCESS_ACCOUNTS_MAX   64
@@ -42,7 +43,7 @@ struct access;
 
 // Reads the files, if they exist, and locks them. NULL with a sentence that names the file, the
 // problem and what to do. `env` is borrowed.
-struct access *access_open(const char *data, const struct env *env, char error[API_PROBLEM_SIZE]);
+struct access *access_open(const char *data, const struct env *env, struct error *error);
 // True if access_open accepts this content of accounts.json.
 bool access_file_is_valid(const struct buffer *text);
 void access_close(struct access *access); // NULL is allowed

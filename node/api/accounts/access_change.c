@@ -53,9 +53,9 @@ static bool take_back(const struct access *access, struct access_change *change,
 
 static bool commit_prepared(struct access_change *change)
 {
-    char error[PRIVATE_FILE_ERROR_SIZE];
-    return private_file_commit(change->prepared, error) ||
-           api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %.480s", error);
+    struct error error;
+    return private_file_commit(change->prepared, &error) ||
+           api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %s", error.text);
 }
 
 // First writes the new file and the audit line, which can fail on a full disk, then renames the

@@ -55,7 +55,7 @@ void access_book_free(struct access_book *book)
 
 struct file_position {
     const char *path;
-    char *error;
+    struct error *error;
 };
 
 // Sets the error and returns false.
@@ -68,12 +68,11 @@ static bool fail(const struct file_position *position, const char *format, ...)
     va_start(args, format);
     vsnprintf(what, sizeof(what), format, args);
     va_end(args);
-    snprintf(
-        position->error, API_PROBLEM_SIZE,
+    return error_set(
+        position->error,
         "accounts: \"%.200s\": %s. Repair the file or restore a copy. If you delete it, create "
         "all accounts again with \"shoal account add\"",
         position->path, what);
-    return false;
 }
 
 static bool read_role(struct json_value value, enum api_role *role)
@@ -181,7 +180,7 @@ static bool read_book(const struct file_position *position, struct json_value ro
 }
 
 bool access_book_decode(const char *path, const struct buffer *text, struct access_book *book,
-                        char error[API_PROBLEM_SIZE])
+                        struct error *error)
 {
     const struct file_position at = {path, error}, *position = &at;
     if (text->failed)
@@ -196,22 +195,21 @@ bool access_book_decode(const char *path, const struct buffer *text, struct acce
 
 bool access_file_is_valid(const struct buffer *text)
 {
-    char ignored[API_PROBLEM_SIZE];
+    struct error ignored;
     struct access_book *book = memory_new(1, sizeof(*book));
-    bool is_valid = access_book_decode("", text, book, ignored);
+    bool is_valid = access_book_decode("", text, book, &ignored);
     access_book_free(book);
     return is_valid;
 }
 
-struct access_book *access_book_read(const char *path, struct log *log,
-                                     char error[API_PROBLEM_SIZE])
+struct access_book *access_book_read(const char *path, struct log *log, struct error *error)
 {
-    char reason[PRIVATE_FILE_ERROR_SIZE];
+    struct error reason;
     struct access_book *book = memory_new(1, sizeof(*book));
     struct buffer text;
     buffer_init(&text, FILE_SIZE_MAX);
     bool is_right = false;
-    switch (private_file_read(path, "password hashes", log, &text, reason)) {
+    switch (private_file_read(path, "password hashes", log, &text, &reason)) {
     case PRIVATE_FILE_MISSING:
         is_right = true;
         break;
@@ -219,7 +217,7 @@ struct access_book *access_book_read(const char *path, struct log *log,
         is_right = access_book_decode(path, &text, book, error);
         break;
     case PRIVATE_FILE_FAILED:
-        snprintf(error, API_PROBLEM_SIZE, "accounts: %.480s", reason);
+        error_set(error, "accounts: %s", reason.text);
         break;
     }
     if (text.data != NULL)
@@ -284,27 +282,27 @@ void access_book_encode(const struct access_book *book, struct buffer *out)
 
 static bool fail_write(struct api_problem *problem, const char *reason)
 {
-    return api_problem_set(
-        problem, 503, NULL,
-        "Nothing was changed: %.400s. Free disk space or correct the permissions.", reason);
+    return api_problem_set(problem, 503, NULL,
+                           "Nothing was changed: %s. Free disk space or correct the permissions.",
+                           reason);
 }
 
 bool access_book_prepare(const char *path, const struct access_book *book,
                          struct api_problem *problem)
 {
-    char reason[PRIVATE_FILE_ERROR_SIZE] = "the file is too large";
+    struct error reason = {.text = "the file is too large"};
     struct buffer text;
     buffer_init(&text, FILE_SIZE_MAX);
     access_book_encode(book, &text);
-    bool is_done = !text.failed && private_file_prepare(path, text.data, text.size, reason);
+    bool is_done = !text.failed && private_file_prepare(path, text.data, text.size, &reason);
     if (text.data != NULL)
         sodium_memzero(text.data, text.size);
     buffer_clear(&text);
-    return is_done || fail_write(problem, reason);
+    return is_done || fail_write(problem, reason.text);
 }
 
 bool access_book_commit(const char *path, struct api_problem *problem)
 {
-    char reason[PRIVATE_FILE_ERROR_SIZE];
-    return private_file_commit(path, reason) || fail_write(problem, reason);
+    struct error reason;
+    return private_file_commit(path, &reason) || fail_write(problem, reason.text);
 }

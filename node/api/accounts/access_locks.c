@@ -15,11 +15,13 @@ static void locks_path(const struct access *access, char path[ACCESS_PATH_SIZE])
 
 void access_read_locks(struct access *access)
 {
-    char path[ACCESS_PATH_SIZE], error[PRIVATE_FILE_ERROR_SIZE];
+    char path[ACCESS_PATH_SIZE];
+    struct error error;
     struct buffer *saved = &access->saved_locks;
     locks_path(access, path);
     // A damaged file is ignored: an attacker who can damage it can also delete it.
-    if (private_file_read(path, "lock-outs", access->env->log, saved, error) != PRIVATE_FILE_READ ||
+    if (private_file_read(path, "lock-outs", access->env->log, saved, &error) !=
+            PRIVATE_FILE_READ ||
         saved->failed)
         buffer_clear(saved);
 }
@@ -41,9 +43,9 @@ struct locks_file {
 static void write_locks(void *data, struct net_call *call)
 {
     const struct locks_file *file = data;
-    char error[PRIVATE_FILE_ERROR_SIZE];
+    struct error error;
     (void)call;
-    (void)private_file_write(file->path, file->bytes.data, file->bytes.size, error);
+    (void)private_file_write(file->path, file->bytes.data, file->bytes.size, &error);
 }
 
 static void free_locks(void *data)

@@ -8,6 +8,7 @@
 #include "node/api/accounts/access.h"
 #include "node/api/accounts/access_task.h"
 #include "node/api/accounts/lockout.h"
+#include "node/base/error.h"
 #include "node/base/ring.h"
 #include "node/io/net/lane.h"
 
@@ -91,12 +92,11 @@ struct access {
 // access_file.c.
 
 // Loads the book; an empty one without a file. NULL with a sentence.
-struct access_book *access_book_read(const char *path, struct log *log,
-                                     char error[API_PROBLEM_SIZE]);
+struct access_book *access_book_read(const char *path, struct log *log, struct error *error);
 void access_book_free(struct access_book *book); // wipes the memory
 // Parse a file's text into an empty book, and write it. False with a sentence that names the path.
 bool access_book_decode(const char *path, const struct buffer *text, struct access_book *book,
-                        char error[API_PROBLEM_SIZE]);
+                        struct error *error);
 void access_book_encode(const struct access_book *book, struct buffer *out);
 // Writes a new file beside the old one, then renames it. False with the problem.
 bool access_book_prepare(const char *path, const struct access_book *book,

@@ -129,7 +129,7 @@ static bool open_file(struct audit *audit)
 }
 
 struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
-                         char error[API_PROBLEM_SIZE])
+                         struct error *error)
 {
     struct audit *audit = memory_new(1, sizeof(*audit));
     snprintf(audit->path, sizeof(audit->path), "%s", path);
@@ -138,9 +138,8 @@ struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *w
     audit->writer = writer;
     pthread_mutex_init(&audit->mutex, NULL);
     if (!open_file(audit)) {
-        snprintf(error, API_PROBLEM_SIZE,
-                 "audit: cannot open \"%.300s\": %s; correct its permissions", path,
-                 strerror(errno));
+        error_set(error, "audit: cannot open \"%.300s\": %s; correct its permissions", path,
+                  strerror(errno));
         audit_close(audit);
         return NULL;
     }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "node/api/routing/route.h"
+#include "node/base/error.h"
 #include "node/base/json.h"
 #include "node/base/time.h"
 #include "node/io/net/lane.h"
@@ -31,7 +32,7 @@ struct audit_entry {
 // AUDIT_SIZE_MAX. `writer`, a lane for the notes with its load in bytes, is borrowed; free it
 // before audit_close.
 struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
-                         char error[API_PROBLEM_SIZE]);
+                         struct error *error);
 void audit_close(struct audit *audit); // NULL is allowed
 
 // Writes a line behind the queued ones and waits until it is on disk. False (503) if it could not

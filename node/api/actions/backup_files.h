@@ -21,9 +21,8 @@
 #define BACKUP_STAGED   ".shoal-new"
 #define BACKUP_REPLACED ".shoal-old"
 
-#define BACKUP_ERROR_SIZE 1024
-#define BACKUP_PATH_SIZE  2048
-#define BACKUP_NAME_SIZE  224 // leaves room for an ending
+#define BACKUP_PATH_SIZE 2048
+#define BACKUP_NAME_SIZE 224 // leaves room for an ending
 // Larger files in a data directory are the store, or not the node's, for example its log.
 #define BACKUP_SMALL_MAX (16u << 20)
 

@@ -126,7 +126,7 @@ static void on_answer(struct access_task *task)
     if (client == NULL || client->is_ended) // the change was made nevertheless
         return;
     if (task->change.problem.status != 0)
-        api_problem_write(task->change.problem.detail, &task->document);
+        api_problem_write(task->change.problem.detail.text, &task->document);
     client_is_active(client);
     write_answer(client, &task->document);
     resume(client);
@@ -161,7 +161,7 @@ static void refuse_document(void *context, const struct api_problem *problem)
     struct control_client *client = context;
     struct buffer out;
     buffer_init(&out, REPORT_SIZE_MAX);
-    api_problem_write(problem->detail, &out);
+    api_problem_write(problem->detail.text, &out);
     remove_line(client);
     client_is_active(client);
     write_answer(client, &out);
@@ -285,10 +285,12 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &client_events, client);
 }
 
-struct control *control_new(struct node_operate *operate, struct report_queue *queue, char *error)
+struct control *control_new(struct node_operate *operate, struct report_queue *queue,
+                            struct error *error)
 {
     struct control *control = memory_new(1, sizeof(*control));
-    char address[CONFIG_TEXT_SIZE + 32], reason[NET_ERROR_SIZE];
+    char address[CONFIG_TEXT_SIZE + 32];
+    struct error reason;
     snprintf(address, sizeof(address), "unix:%s/control.sock", operate->config->data);
     struct net_listen_options options = {
         .address = address,
@@ -300,10 +302,10 @@ struct control *control_new(struct node_operate *operate, struct report_queue *q
     control->operate = operate;
     control->queue = queue;
     TAILQ_INIT(&control->clients);
-    control->listener = net_listener_open(operate->core->loop, &options, reason);
+    control->listener = net_listener_open(operate->core->loop, &options, &reason);
     if (control->listener != NULL)
         return control;
-    snprintf(error, NODE_ERROR_SIZE, "data: cannot open the control socket: %s", reason);
+    error_set(error, "data: cannot open the control socket: %s", reason.text);
     free(control);
     return NULL;
 }

@@ -5,12 +5,15 @@
 #ifndef SHOAL_NODE_API_ACTIONS_CONTROL_H
 #define SHOAL_NODE_API_ACTIONS_CONTROL_H
 
+#include "node/base/error.h"
+
 struct control;
 struct node_operate;
 struct report_queue;
 
-// NULL with a sentence (at most NODE_ERROR_SIZE characters).
-struct control *control_new(struct node_operate *operate, struct report_queue *queue, char *error);
+// NULL with an error.
+struct control *control_new(struct node_operate *operate, struct report_queue *queue,
+                            struct error *error);
 void control_free(struct control *control); // NULL is allowed
 
 #endif

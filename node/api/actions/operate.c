@@ -43,7 +43,7 @@ static bool check(struct access_task *task)
 {
     struct operation *operation = (struct operation *)task;
     const struct operate_action *action = operation->action;
-    char what[ACCESS_WHAT_SIZE], result[API_PROBLEM_SIZE + 16];
+    char what[ACCESS_WHAT_SIZE];
     if (action->is_notice) {
         apply(operation);
         return true;
@@ -51,11 +51,12 @@ static bool check(struct access_task *task)
     (action->describe != NULL ? action->describe : write_what)(operation, what);
     if (action->check == NULL || action->check(operation))
         return access_change_plan(&task->change, NULL, action->route.name, what);
-    snprintf(result, sizeof(result), "refused: %s", task->change.problem.detail);
-    struct audit_entry entry = {&task->who, action->route.name, what, result};
+    struct error result = task->change.problem.detail;
+    error_prefix(&result, "refused: ");
+    struct audit_entry entry = {&task->who, action->route.name, what, result.text};
     // Nothing was changed, so the answer does not wait for this line.
     audit_note(access_audit(operation->operate->access), &entry, task->change.now);
-    log_result(operation, what, result);
+    log_result(operation, what, result.text);
     return false;
 }
 
@@ -64,7 +65,7 @@ static void execute(struct access_task *task)
     struct operation *operation = (struct operation *)task;
     const struct access_change *change = &task->change;
     bool is_saved = change->problem.status == 0;
-    log_result(operation, change->what, is_saved ? "done" : change->problem.detail);
+    log_result(operation, change->what, is_saved ? "done" : change->problem.detail.text);
     if (is_saved)
         apply(operation);
 }
@@ -139,7 +140,7 @@ static void on_reloaded(struct access_task *task)
     const struct node_operate *operate = task->caller.context;
     if (task->change.problem.status != 0)
         log_event(operate->core->log, LOG_ERROR, "config", "reload failed",
-                  LOG_TEXT("reason", task->change.problem.detail));
+                  LOG_TEXT("reason", task->change.problem.detail.text));
 }
 
 void operate_hangup(struct node_operate *operate)

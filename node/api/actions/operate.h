@@ -6,6 +6,7 @@
 
 #include "node/api/accounts/access_task.h"
 #include "node/api/routing/route.h"
+#include "node/base/error.h"
 #include "node/base/plain_text.h"
 #include "node/io/certificate.h"
 #include "node/mining/mining.h"
@@ -22,9 +23,9 @@ struct settings_card;
 struct operate_server {
     void *context;
     bool (*renew)(void *context, const struct config *before, const struct certificate_files *files,
-                  char error[NODE_ERROR_SIZE]);
+                  struct error *error);
     bool (*renew_certificate)(void *context, const struct certificate_files *files,
-                              char error[NODE_ERROR_SIZE]);
+                              struct error *error);
 };
 
 struct node_operate {

@@ -4,6 +4,7 @@
 #define SHOAL_NODE_API_ACTIONS_OPERATE_ACTIONS_H
 
 #include "node/api/actions/operate.h"
+#include "node/base/error.h"
 
 extern const struct operate_action operate_config_reload, operate_peers_ban, operate_peers_unban,
     operate_miners_ban, operate_miners_unban, operate_miners_disconnect, operate_workers_remove,
@@ -16,7 +17,6 @@ extern const struct operate_action operate_settings, operate_settings_daemon,
 // Applies the keys that differ from the running configuration, as a reload does. `certificate` is
 // needed if a key of the dashboard differs. Sets `problem` if a part keeps its old values.
 void operate_apply_config(struct node_operate *operate, const struct config *fresh,
-                          const struct certificate_files *certificate,
-                          char problem[NODE_ERROR_SIZE]);
+                          const struct certificate_files *certificate, struct error *problem);
 
 #endif

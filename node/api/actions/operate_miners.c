@@ -80,13 +80,13 @@ static bool read_payout(struct operation *operation, struct script *payout)
     const char *text = operation->values[WORKER_ADDRESS].text;
     const struct chain_params *chain = operation->operate->core->pool->chain;
     struct address_typed typed;
-    char why[ADDRESS_WHY_SIZE];
+    struct error why;
     address_typed_read(text, strlen(text), &typed);
     if (address_decode(chain, typed.text, typed.size, payout) == ADDRESS_OK)
         return true;
-    address_typed_explain(chain, text, why);
+    address_typed_explain(chain, text, &why);
     return api_problem_set(&operation->task.change.problem, 400, "address",
-                           "address: \"%.90s\": %s", text, why);
+                           "address: \"%.90s\": %s", text, why.text);
 }
 
 struct absentees {

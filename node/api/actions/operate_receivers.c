@@ -34,13 +34,15 @@ static bool has_notify(struct operation *operation)
 
 static bool check_receiver(struct operation *operation)
 {
-    char text[2 * API_TEXT_SIZE], problem[NOTIFY_PROBLEM_SIZE];
+    char text[2 * API_TEXT_SIZE];
+    struct error problem;
     join(operation, text);
     if (!has_notify(operation))
         return false;
-    bool is_valid = notify_check(operation->operate->notify, text, problem);
+    bool is_valid = notify_check(operation->operate->notify, text, &problem);
     explicit_bzero(text, sizeof(text));
-    return is_valid || api_problem_set(&operation->task.change.problem, 400, "url", "%s", problem);
+    return is_valid ||
+           api_problem_set(&operation->task.change.problem, 400, "url", "%s", problem.text);
 }
 
 struct receiver_answer {

@@ -35,13 +35,13 @@ static bool can_be_read_again(const char *key, const char *path, struct api_prob
 
 static bool read_config(struct reload_files *files)
 {
-    struct config_error error;
+    struct error error;
     const struct config *fresh = &files->fresh;
     struct api_problem *problem = &files->problem;
     if (!can_be_read_again("config", files->config_file, problem))
         return false;
     if (!config_read(files->argc, files->argv, &files->fresh, &error))
-        return api_problem_set(problem, 409, NULL, "Nothing was changed: %.480s", error.text);
+        return api_problem_set(problem, 409, NULL, "Nothing was changed: %s", error.text);
     return can_be_read_again("http-tls-cert", fresh->http_tls_cert, problem) &&
            can_be_read_again("http-tls-key", fresh->http_tls_key, problem);
 }
@@ -89,13 +89,12 @@ struct reload {
     const struct certificate_files *certificate;
     struct config *before;
     bool has_news[PARTS_COUNT];
-    char problems[PARTS_COUNT][NODE_ERROR_SIZE]; // empty: applied
-    char certificate_problem[NODE_ERROR_SIZE];
+    struct error problems[PARTS_COUNT]; // empty: applied
+    struct error certificate_problem;
 };
 
 // Applies the configuration to the parts of the node; false with a sentence.
-static bool apply_part(const struct reload *reload, enum config_reload part,
-                       char error[NODE_ERROR_SIZE])
+static bool apply_part(const struct reload *reload, enum config_reload part, struct error *error)
 {
     struct node_operate *operate = reload->operate;
     switch (part) {
@@ -134,16 +133,16 @@ static void note_part(void *context, const char *key)
 static void change_part(struct reload *reload, enum config_reload part)
 {
     struct node_operate *operate = reload->operate;
-    char error[NODE_ERROR_SIZE] = "";
+    struct error error = {0};
     config_copy_part(operate->config, reload->fresh, part);
-    if (apply_part(reload, part, error))
+    if (apply_part(reload, part, &error))
         return;
-    snprintf(reload->problems[part], NODE_ERROR_SIZE, "%s", error);
+    reload->problems[part] = error;
     config_copy_part(operate->config, reload->before, part);
     // Daemons and dashboard are unchanged; reopen the old Stratum ports.
-    if (part == CONFIG_LISTENERS && !apply_part(reload, part, error))
+    if (part == CONFIG_LISTENERS && !apply_part(reload, part, &error))
         log_event(operate->core->log, LOG_ERROR, "config",
-                  "Stratum ports closed, miners cannot connect", LOG_TEXT("reason", error));
+                  "Stratum ports closed, miners cannot connect", LOG_TEXT("reason", error.text));
 }
 
 struct changed_key {
@@ -180,7 +179,7 @@ static void report_key(void *context, const char *key)
     const struct key_report *report = context;
     const struct reload *reload = report->reload;
     enum config_reload part = config_row_find(key)->reload;
-    const char *problem = reload->problems[part];
+    const char *problem = reload->problems[part].text;
     const char *event = part == CONFIG_RESTART ? "changed, needs a restart"
                         : problem[0] != '\0'   ? "not changed"
                                                : "changed";
@@ -206,21 +205,21 @@ static void change(struct reload *reload)
 static void renew_certificate(struct reload *reload)
 {
     struct node_operate *operate = reload->operate;
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     if (reload->has_news[CONFIG_DASHBOARD] ||
-        operate->server.renew_certificate(operate->server.context, reload->certificate, error))
+        operate->server.renew_certificate(operate->server.context, reload->certificate, &error))
         return;
     log_event(operate->core->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
-              LOG_TEXT("reason", error));
-    snprintf(reload->certificate_problem, NODE_ERROR_SIZE, "%s", error);
+              LOG_TEXT("reason", error.text));
+    reload->certificate_problem = error;
 }
 
 static void put_changed(struct sink *sink, const void *parent)
 {
     const struct reload *reload = parent;
     config_compare(reload->before, reload->fresh, report_key, &(struct key_report){reload, sink});
-    if (reload->certificate_problem[0] != '\0')
-        put_key(sink, "http-tls-cert", false, reload->certificate_problem);
+    if (error_is_set(&reload->certificate_problem))
+        put_key(sink, "http-tls-cert", false, reload->certificate_problem.text);
 }
 
 struct warning_row {
@@ -237,7 +236,7 @@ static void put_warnings(struct sink *sink, const void *parent)
 {
     const struct config *fresh = ((const struct reload *)parent)->fresh;
     for (size_t i = 0; i < fresh->warnings.count; i++) {
-        struct warning_row row = {fresh->warnings.items[i]};
+        struct warning_row row = {fresh->warnings.items[i].text};
         SINK_PUT(sink, &row);
     }
 }
@@ -266,15 +265,14 @@ static void apply(struct operation *operation, struct sink *answer)
 }
 
 void operate_apply_config(struct node_operate *operate, const struct config *fresh,
-                          const struct certificate_files *certificate,
-                          char problem[NODE_ERROR_SIZE])
+                          const struct certificate_files *certificate, struct error *problem)
 {
     struct reload reload = {.operate = operate, .fresh = fresh, .certificate = certificate};
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
     for (size_t part = 0; part < PARTS_COUNT; part++) {
-        if (reload.problems[part][0] != '\0')
-            memcpy(problem, reload.problems[part], NODE_ERROR_SIZE);
+        if (error_is_set(&reload.problems[part]))
+            *problem = reload.problems[part];
     }
     sodium_memzero(reload.before, sizeof(*reload.before));
     free(reload.before);

@@ -163,7 +163,7 @@ static bool check(struct operation *operation)
 struct settings_answer {
     const char *result;
     bool is_saved, restarts;
-    char problem[NODE_ERROR_SIZE];
+    struct error problem;
 };
 
 static const struct column answer_columns[] = {
@@ -171,7 +171,7 @@ static const struct column answer_columns[] = {
     COLUMN("is_saved", settings_answer, is_saved, BOOL, NULL),
     COLUMN("restarts", settings_answer, restarts, BOOL,
            "The node restarts itself now. That ends all sessions."),
-    COLUMN("problem", settings_answer, problem, TEXT,
+    COLUMN("problem", settings_answer, problem.text, TEXT,
            "Why a saved value is not in force yet; null: it is.", .null = IF_ZERO),
 };
 static const struct schema answer_schema = SCHEMA(settings_answer, answer_columns);
@@ -195,7 +195,7 @@ static void apply(struct operation *operation, struct sink *answer)
         // Other edits of the configuration file wait for a reload.
         change->running = *operate->config;
         config_compare(&change->before, &change->fresh, copy_key, change);
-        operate_apply_config(operate, &change->running, &change->certificate, row.problem);
+        operate_apply_config(operate, &change->running, &change->certificate, &row.problem);
     }
     SINK_PUT(answer, &row);
 }

@@ -106,12 +106,13 @@ static void put_pools(struct sink *sink, const void *parent)
 
 struct settings_lock {
     const char *key;
-    char reason[API_PROBLEM_SIZE];
+    struct error reason;
 };
 
 static const struct column lock_columns[] = {
     COLUMN("key", settings_lock, key, TEXT, NULL),
-    COLUMN("reason", settings_lock, reason, TEXT, "Sentences that name the source of its value."),
+    COLUMN("reason", settings_lock, reason.text, TEXT,
+           "Sentences that name the source of its value."),
 };
 static const struct schema lock_schema = SCHEMA(settings_lock, lock_columns);
 
@@ -120,7 +121,7 @@ static void put_locks(struct sink *sink, const void *parent)
     const struct settings_view *view = parent;
     struct settings_lock row;
     for (size_t i = 0; (row.key = settings_key(i)) != NULL; i++) {
-        if (settings_is_locked(view->config, row.key, row.reason))
+        if (settings_is_locked(view->config, row.key, &row.reason))
             SINK_PUT(sink, &row);
     }
 }

@@ -15,7 +15,7 @@ void report_call_init(struct report_call *call, const struct report_document *do
     call->role = role;
     call->status = 200;
     call->parameter = NULL;
-    call->detail[0] = '\0';
+    error_clear(&call->detail);
     assert(document->route.parameters_count <= API_PARAMETERS_MAX);
     for (size_t i = 0; i < document->route.parameters_count; i++)
         api_parameter_default(&document->route.parameters[i], &call->values[i]);
@@ -37,7 +37,7 @@ void report_fail(struct report_call *call, int status, const char *parameter, co
     call->status = status;
     call->parameter = parameter;
     va_start(arguments, format);
-    vsnprintf(call->detail, sizeof(call->detail), format, arguments);
+    error_set_list(&call->detail, format, arguments);
     va_end(arguments);
 }
 
@@ -66,7 +66,7 @@ bool report_set(struct report_call *call, const char *name, const char *text, si
         return false;
     }
     size_t i = (size_t)(parameter - document->route.parameters);
-    if (api_parameter_read(parameter, text, size, &call->values[i], call->detail))
+    if (api_parameter_read(parameter, text, size, &call->values[i], &call->detail))
         return true;
     call->status = 400;
     call->parameter = parameter->name;
@@ -99,12 +99,12 @@ bool report_script(const struct report_sources *sources, struct report_call *cal
 {
     const struct api_value *value = report_value(call, name);
     struct address_typed typed;
-    char why[ADDRESS_WHY_SIZE];
+    struct error why;
     address_typed_read(value->text, strlen(value->text), &typed);
     if (address_decode(sources->pool->chain, typed.text, typed.size, script) == ADDRESS_OK)
         return true;
-    address_typed_explain(sources->pool->chain, value->text, why);
-    report_fail(call, 400, name, "\"%s\" is \"%.90s\": %s", name, value->text, why);
+    address_typed_explain(sources->pool->chain, value->text, &why);
+    report_fail(call, 400, name, "\"%s\" is \"%.90s\": %s", name, value->text, why.text);
     return false;
 }
 

@@ -11,6 +11,7 @@
 #include "node/api/routing/route.h"
 #include "node/base/bytes.h"
 #include "node/base/coin.h"
+#include "node/base/error.h"
 #include "node/base/ip.h"
 #include "node/base/sink.h"
 #include "node/base/time.h"
@@ -74,7 +75,7 @@ struct report_call {
     struct ip client;                            // of an HTTP request; else family IP_NONE
     int status;                                  // 200, unless the document could not be made
     const char *parameter;                       // the invalid parameter, or NULL
-    char detail[API_DETAIL_SIZE];                // a sentence, unless status is 200
+    struct error detail;                         // a sentence, unless status is 200
 };
 
 typedef void report_csv_writer(const struct report_sources *sources, struct report_call *call,

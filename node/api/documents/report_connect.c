@@ -18,8 +18,10 @@ struct recent_refusal {
 };
 
 struct connect_page {
-    char address[ADDRESS_SIZE_MAX], address_problem[ADDRESS_WHY_SIZE];
-    char aux_address[ADDRESS_SIZE_MAX], aux_problem[ADDRESS_WHY_SIZE];
+    char address[ADDRESS_SIZE_MAX];
+    struct error address_problem;
+    char aux_address[ADDRESS_SIZE_MAX];
+    struct error aux_problem;
     const char *algorithm, *coin_name, *address_beginnings;
     const char *aux_name, *aux_beginnings, *aux_key;
     char own_ip[IP_TEXT_SIZE];
@@ -65,7 +67,7 @@ static const struct column connect_columns[] = {
            "First characters of its addresses, in words."),
     COLUMN("address", connect_page, address, TEXT,
            "The given address in its usual form; null: none, or not valid.", .null = IF_ZERO),
-    COLUMN("address_problem", connect_page, address_problem, TEXT,
+    COLUMN("address_problem", connect_page, address_problem.text, TEXT,
            "Why the given address cannot be paid; null: none, or valid.", .null = IF_ZERO),
     COLUMN("aux_name", connect_page, aux_name, TEXT,
            "Coin of the auxiliary chain. Absent in a pool without one, like the next six members.",
@@ -77,7 +79,7 @@ static const struct column connect_columns[] = {
            .omit = UNLESS(connect_page, has_aux)),
     COLUMN("aux_address", connect_page, aux_address, TEXT, "As `address`, for the auxiliary chain.",
            .omit = UNLESS(connect_page, has_aux), .null = IF_ZERO),
-    COLUMN("aux_problem", connect_page, aux_problem, TEXT,
+    COLUMN("aux_problem", connect_page, aux_problem.text, TEXT,
            "As `address_problem`, for the auxiliary chain.", .omit = UNLESS(connect_page, has_aux),
            .null = IF_ZERO),
     COLUMN(
@@ -115,7 +117,7 @@ static const char *coin_name(const struct chain_params *params)
 
 // False without a valid address. The text is never repeated: it may be a private key.
 static bool read_address(const struct chain_params *params, const struct api_value *given,
-                         struct script *script, char why[ADDRESS_WHY_SIZE])
+                         struct script *script, struct error *why)
 {
     struct address_typed typed;
     if (!given->is_given)
@@ -133,7 +135,7 @@ static void check_addresses(const struct pool *pool, struct connect_page *page)
     page->coin_name = coin_name(pool->chain);
     page->address_beginnings = pool->chain->address_beginnings;
     if (read_address(pool->chain, report_value(page->call, "address"), &page->payout,
-                     page->address_problem))
+                     &page->address_problem))
         address_encode(pool->chain, &page->payout, page->address);
     if (pool->aux_chain == NULL)
         return;
@@ -142,8 +144,8 @@ static void check_addresses(const struct pool *pool, struct connect_page *page)
     page->aux_name = coin_name(params);
     page->aux_beginnings = params->address_beginnings;
     page->aux_key = pool->aux_chain->password_key;
-    if (read_address(params, report_value(page->call, "aux_address"), &aux, page->aux_problem) &&
-        address_typed_check_aux(params, &page->payout, &aux, page->aux_problem))
+    if (read_address(params, report_value(page->call, "aux_address"), &aux, &page->aux_problem) &&
+        address_typed_check_aux(params, &page->payout, &aux, &page->aux_problem))
         address_encode(params, &aux, page->aux_address);
 }
 

@@ -47,8 +47,8 @@ static void put_summary(struct sink *sink, const struct node_daemons *daemons)
         const struct daemon_view *daemon = &row.view.daemons[i];
         if (daemon->is_active)
             row.active = daemon->url;
-        if (row.warning == NULL && daemon->warning[0] != '\0')
-            row.warning = daemon->warning;
+        if (row.warning == NULL && error_is_set(&daemon->warning))
+            row.warning = daemon->warning.text;
     }
     SINK_PUT(sink, &row);
 }
@@ -103,9 +103,9 @@ static const struct column daemon_columns[] = {
            .head = "failures",
            .metric = METRIC_SERIES("shoal_daemon_failures_total", "daemon", NULL,
                                    "Failed calls to the daemon.")),
-    COLUMN("error", daemon_row, view.error, TEXT, "Problem and solution; null: none.",
+    COLUMN("error", daemon_row, view.error.text, TEXT, "Problem and solution; null: none.",
            .null = IF_ZERO),
-    COLUMN("warning", daemon_row, view.warning, TEXT,
+    COLUMN("warning", daemon_row, view.warning.text, TEXT,
            "Why the daemon is too old for its chain, and what to do; null: it is not.",
            .null = IF_ZERO),
 };

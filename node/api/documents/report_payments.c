@@ -409,16 +409,16 @@ static bool read_prices(struct report_call *call, const struct payments_call *pa
     enum coin coin = payments->payees[0].coin, aux = payments->is_aux ? coin : payments->other;
     const struct api_value *price = report_value(call, "price");
     const struct api_value *aux_price = report_value(call, "aux_price");
-    char error[PRICES_ERROR_SIZE];
+    struct error error;
     if (aux_price->is_given && !payments->is_aux && !payments->has_other)
         report_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
     else if (aux_price->is_given && price->is_given && payments->is_aux)
         report_fail(call, 400, "price",
                     "the file of an auxiliary address has one coin: give only one price");
-    else if (price->is_given && !prices_read(&prices[coin], price->text, error))
-        report_fail(call, 400, "price", "\"price\": %s", error);
-    else if (aux_price->is_given && !prices_read(&prices[aux], aux_price->text, error))
-        report_fail(call, 400, "aux_price", "\"aux_price\": %s", error);
+    else if (price->is_given && !prices_read(&prices[coin], price->text, &error))
+        report_fail(call, 400, "price", "\"price\": %s", error.text);
+    else if (aux_price->is_given && !prices_read(&prices[aux], aux_price->text, &error))
+        report_fail(call, 400, "aux_price", "\"aux_price\": %s", error.text);
     return call->status == 200;
 }
 

@@ -29,8 +29,8 @@ static void add_problem(const struct problem_list *list, const struct report_pro
 // The error of a single daemon includes the advice.
 static const char *daemons_advice(const struct backend_view *view)
 {
-    if (view->daemons_count == 1 && view->daemons[0].error[0] != '\0')
-        return view->daemons[0].error;
+    if (view->daemons_count == 1 && error_is_set(&view->daemons[0].error))
+        return view->daemons[0].error.text;
     return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
 }
 
@@ -47,7 +47,7 @@ static const char *aux_effect(const struct report_sources *sources)
 static void find_aux_daemons(const struct report_sources *sources, const struct problem_list *list)
 {
     struct backend_view view;
-    char text[64], advice[DAEMON_ERROR_SIZE + 96];
+    char text[64], advice[ERROR_TEXT_SIZE + 96];
     backend_get_view(sources->aux_daemons->backend, &view);
     bool is_late = view.daemons_count > 0 && !view.has_work && !merged_is_awaited(sources->merged);
     if (!view.is_failing && !is_late)
@@ -65,22 +65,22 @@ static void find_aux_daemons(const struct report_sources *sources, const struct 
 static void find_old_daemon(const struct backend_view *view, const struct problem_list *list)
 {
     size_t i = 0;
-    while (i < view->daemons_count && view->daemons[i].warning[0] == '\0')
+    while (i < view->daemons_count && !error_is_set(&view->daemons[i].warning))
         i++;
     if (i < view->daemons_count)
         add_problem(list, &(struct report_problem){"daemon_version", "warning",
                                                    "a coin daemon is too old",
-                                                   view->daemons[i].warning, false});
+                                                   view->daemons[i].warning.text, false});
 }
 
 static void find_store(const struct report_sources *sources, const struct problem_list *list)
 {
-    char text[256];
-    store_health_text(sources->store, text, sizeof(text));
-    if (text[0] != '\0')
+    struct error trouble;
+    store_health_text(sources->store, &trouble);
+    if (error_is_set(&trouble))
         add_problem(list,
                     &(struct report_problem){
-                        "disk", "error", text,
+                        "disk", "error", trouble.text,
                         "Keep the node running until then: stopping it loses the unsaved data.",
                         false});
 }

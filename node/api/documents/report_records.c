@@ -33,12 +33,12 @@ bool report_days(struct report_call *call, int64_t *first, int64_t *end)
 bool report_period_read(struct report_call *call, struct report_period *period)
 {
     const struct api_value *zone = report_value(call, "zone");
-    char error[ZONE_FILE_ERROR_SIZE];
+    struct error error;
     if (!report_days(call, &period->first_day, &period->end_day))
         return false;
-    if (zone_file_read(zone->is_given ? zone->text : "UTC", &period->zone, error))
+    if (zone_file_read(zone->is_given ? zone->text : "UTC", &period->zone, &error))
         return true;
-    report_fail(call, 400, "zone", "\"zone\": %s", error);
+    report_fail(call, 400, "zone", "\"zone\": %s", error.text);
     return false;
 }
 

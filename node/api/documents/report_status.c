@@ -144,7 +144,7 @@ static const struct schema aux_tips_schema = SCHEMA(aux_tips, aux_tips_columns);
 
 struct store_row {
     const char *health;
-    char problem[256];
+    struct error problem;
     uint64_t pending_bytes;
 };
 
@@ -152,7 +152,7 @@ static const struct column store_columns[] = {
     COLUMN("health", store_row, health, TEXT, NULL, .words = "healthy disk_full disk_error",
            .metric = METRIC_SERIES("shoal_store_health", "state", NULL,
                                    "1 for the current state of the store, 0 for the others.")),
-    COLUMN("problem", store_row, problem, TEXT, "Problem of the disk; null: none.",
+    COLUMN("problem", store_row, problem.text, TEXT, "Problem of the disk; null: none.",
            .null = IF_ZERO),
     COLUMN("pending_bytes", store_row, pending_bytes, COUNT, "Data that is not on disk yet.",
            .metric = METRIC("shoal_store_pending_bytes", "Data that is not on disk yet.")),
@@ -166,7 +166,7 @@ static struct store_row make_store(struct store *store)
                                           [STORE_DISK_ERROR] = "disk_error"};
     struct store_row row = {.health = healths[store_health(store)],
                             .pending_bytes = store_pending_bytes(store)};
-    store_health_text(store, row.problem, sizeof(row.problem));
+    store_health_text(store, &row.problem);
     return row;
 }
 
@@ -194,7 +194,7 @@ struct report_upgrade report_upgrade_row(const struct node_upgrade *upgrade)
                                          [UPGRADE_DONE] = "done"};
     return (struct report_upgrade){
         .state = states[upgrade->state],
-        .problem = upgrade->problem,
+        .problem = upgrade->problem.text,
         .before = upgrade->before,
         .silence_ms = upgrade->silence_ms,
         .process = getpid(),

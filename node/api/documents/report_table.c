@@ -157,7 +157,7 @@ static enum found answer_root(const struct report_sources *sources, struct json_
         member = json_next(member);
     enum found found = json_exists(member) ? FOUND_NO : report_write(sources, &call, out);
     if (found == FOUND_NO)
-        api_problem_write(call.detail, out);
+        api_problem_write(call.detail.text, out);
     return found;
 }
 

@@ -121,7 +121,7 @@ static void write_daemons(const struct backend_view *view, struct metrics_text *
     unsigned by_state[DAEMON_DOWN + 1] = {0}, too_old = 0;
     for (size_t i = 0; i < view->daemons_count; i++) {
         by_state[view->daemons[i].state]++;
-        too_old += view->daemons[i].warning[0] != '\0' ? 1 : 0;
+        too_old += error_is_set(&view->daemons[i].warning) ? 1 : 0;
     }
     metrics_begin(text, "shoal_daemons", "Coin daemons by state.", "state");
     for (unsigned i = 0; i <= DAEMON_DOWN; i++)

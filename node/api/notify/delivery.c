@@ -38,27 +38,26 @@ bool delivery_is_for_owners(const struct notify_delivery *to)
 }
 
 static bool read_text(const struct notify_source *source, const char *text,
-                      struct notify_delivery *to, char problem[NOTIFY_PROBLEM_SIZE])
+                      struct notify_delivery *to, struct error *problem)
 {
-    char wrong[CONFIG_MESSAGE_SIZE] = "is too long";
-    const char *reason, *audience = to->receiver.audience;
-    receiver_parse(text, &to->receiver, &reason);
-    if (strlen(text) >= CONFIG_TEXT_SIZE || !config_check_receiver(text, wrong)) {
+    struct error wrong = {.text = "is too long"};
+    struct error ignored; // the check below finds the same fault
+    const char *audience = to->receiver.audience;
+    receiver_parse(text, &to->receiver, &ignored);
+    if (strlen(text) >= CONFIG_TEXT_SIZE || !config_check_receiver(text, &wrong)) {
         // The list of all forms helps only if no service was recognised.
-        snprintf(problem, NOTIFY_PROBLEM_SIZE, "The receiver %.120s%s.", wrong,
-                 to->receiver.kind != RECEIVER_WEBHOOK ? "" : "; it must be " RECEIVER_RANGE);
-        return false;
+        return error_set(problem, "The receiver %s%s.", wrong.text,
+                         to->receiver.kind != RECEIVER_WEBHOOK ? ""
+                                                               : "; it must be " RECEIVER_RANGE);
     }
     if (audience[0] == '\0' || delivery_is_for_owners(to) ||
         source->script(source->context, audience, &to->payout))
         return true;
-    snprintf(problem, NOTIFY_PROBLEM_SIZE,
-             "\"%.90s\" before the URL is not a payout address of this pool.", audience);
-    return false;
+    return error_set(problem, "\"%.90s\" before the URL is not a payout address of this pool.",
+                     audience);
 }
 
-bool delivery_check(const struct notify_source *source, const char *text,
-                    char problem[NOTIFY_PROBLEM_SIZE])
+bool delivery_check(const struct notify_source *source, const char *text, struct error *problem)
 {
     struct notify_delivery to = {.means = NULL};
     bool is_valid = read_text(source, text, &to, problem);
@@ -236,18 +235,18 @@ static void open_sender(struct notify_delivery *to)
 struct notify_delivery *delivery_new(const struct delivery_means *means, const char *text)
 {
     const struct notify_options *options = means->options;
-    char problem[NOTIFY_PROBLEM_SIZE];
+    struct error problem;
     struct notify_delivery *to = memory_new(1, sizeof(*to));
     to->means = means;
     snprintf(to->text, sizeof(to->text), "%s", text);
     delivery_id_of(text, to->id);
     to->queue.id = hash_of(text, strlen(text));
-    if (!read_text(&options->source, text, to, problem)) {
+    if (!read_text(&options->source, text, to, &problem)) {
         log_event(options->env->log, LOG_ERROR, "notify", "receiver ignored",
-                  LOG_TEXT("reason", problem));
+                  LOG_TEXT("reason", problem.text));
         to->queue.answer =
             (struct outbox_answer){.result = OUTBOX_FAILED, .at = net_loop_now(options->loop).wall};
-        answer_append(&to->queue.answer, problem);
+        answer_append(&to->queue.answer, problem.text);
         return to;
     }
     // An alarm for each owner must not wait for a second each; ntfy answers 429 at its limit.

@@ -6,6 +6,7 @@
 #include "node/api/notify/notify.h"
 #include "node/api/notify/roster.h"
 #include "node/api/notify/sender.h"
+#include "node/base/error.h"
 
 // What all receivers share.
 struct delivery_means {
@@ -32,8 +33,7 @@ struct notify_delivery {
 
 void delivery_id_of(const char *text, char id[NOTIFY_ID_SIZE]);
 // False with a sentence, unless the text is a receiver for this pool.
-bool delivery_check(const struct notify_source *source, const char *text,
-                    char problem[NOTIFY_PROBLEM_SIZE]);
+bool delivery_check(const struct notify_source *source, const char *text, struct error *problem);
 // An invalid text gives a receiver that fails, so that the operator sees it. means is borrowed.
 struct notify_delivery *delivery_new(const struct delivery_means *means, const char *text);
 // The receiver of the key notify-program.

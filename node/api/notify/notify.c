@@ -294,13 +294,11 @@ static struct notify_delivery *find(const struct notify *notify, const char *id)
     return NULL;
 }
 
-bool notify_check(const struct notify *notify, const char *text, char problem[NOTIFY_PROBLEM_SIZE])
+bool notify_check(const struct notify *notify, const char *text, struct error *problem)
 {
     if (notify->to_count < CONFIG_NOTIFY_MAX)
         return delivery_check(&notify->options.source, text, problem);
-    snprintf(problem, NOTIFY_PROBLEM_SIZE, "There are already %zu receivers; remove one.",
-             notify->to_count);
-    return false;
+    return error_set(problem, "There are already %zu receivers; remove one.", notify->to_count);
 }
 
 static struct notify_delivery *add(struct notify *notify, const char *text, bool is_configured)
@@ -333,9 +331,9 @@ static struct bytes_view view_of(const char *text)
 
 bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE])
 {
-    char problem[NOTIFY_PROBLEM_SIZE];
+    struct error problem;
     struct notify_delivery *to =
-        notify_check(notify, text, problem) ? add(notify, text, false) : NULL;
+        notify_check(notify, text, &problem) ? add(notify, text, false) : NULL;
     if (to == NULL)
         return false;
     memcpy(id, to->id, NOTIFY_ID_SIZE);
@@ -477,7 +475,7 @@ static bool load(struct notify *notify)
            load_state(notify) && record_each(store, &receivers) != FOUND_LATER;
 }
 
-struct notify *notify_new(const struct notify_options *options, char error[NODE_ERROR_SIZE])
+struct notify *notify_new(const struct notify_options *options, struct error *error)
 {
     struct notify *notify = memory_new(1, sizeof(*notify));
     notify->options = *options;
@@ -488,9 +486,9 @@ struct notify *notify_new(const struct notify_options *options, char error[NODE_
     notify->failures = (struct watch_node){.happened = on_failure, .context = notify};
     if (notify->means.client != NULL && load(notify))
         return notify;
-    snprintf(error, NODE_ERROR_SIZE, "%s",
-             notify->means.client == NULL ? "notifications cannot start: libcurl fails"
-                                          : "the records of notifications" RECORD_UNREADABLE);
+    error_set(error, "%s",
+              notify->means.client == NULL ? "notifications cannot start: libcurl fails"
+                                           : "the records of notifications" RECORD_UNREADABLE);
     notify_free(notify);
     return NULL;
 }

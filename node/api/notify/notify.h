@@ -14,6 +14,7 @@
 #ifndef SHOAL_NODE_API_NOTIFY_NOTIFY_H
 #define SHOAL_NODE_API_NOTIFY_NOTIFY_H
 
+#include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/base/sink.h"
 #include "node/books/event.h"
@@ -33,14 +34,13 @@ struct notify_options {
     struct notify_source source;
 };
 
-#define NOTIFY_ID_SIZE      17 // 16 hex digits
-#define NOTIFY_PROBLEM_SIZE 300
+#define NOTIFY_ID_SIZE 17 // 16 hex digits
 // As many as the configuration may have, and as many again that operators have added before.
 #define NOTIFY_RECEIVERS_MAX (2 * CONFIG_NOTIFY_MAX + 1)
 #define NOTIFY_FAILURE_CODE  "notify" // of the problem that a receiver fails
 
 // All pointers are borrowed. NULL if the system lacks resources, or if the store cannot be read.
-struct notify *notify_new(const struct notify_options *options, char error[NODE_ERROR_SIZE]);
+struct notify *notify_new(const struct notify_options *options, struct error *error);
 void notify_free(struct notify *notify); // NULL is allowed
 // Applies the keys `notify`, `notify-program` and `notify-away`. config stays borrowed, for the
 // dashboard's address.
@@ -48,7 +48,7 @@ void notify_configure(struct notify *notify, const struct config *config);
 
 // Receivers added by operators, which are saved. The text is that of the key `notify`. False with a
 // sentence.
-bool notify_check(const struct notify *notify, const char *text, char problem[NOTIFY_PROBLEM_SIZE]);
+bool notify_check(const struct notify *notify, const char *text, struct error *problem);
 bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE]);
 // False if there is none with this id, or if it is set in the configuration.
 bool notify_can_remove(const struct notify *notify, const char *id);

@@ -87,7 +87,7 @@ static void describe(const struct api_parameter *parameter, struct buffer *out)
 }
 
 static bool refuse(const struct api_parameter *parameter, const char *text, size_t size,
-                   char detail[API_DETAIL_SIZE])
+                   struct error *detail)
 {
     char given[GIVEN_SHOWN_MAX + 1];
     size_t shown = size < GIVEN_SHOWN_MAX ? size : GIVEN_SHOWN_MAX;
@@ -95,11 +95,11 @@ static bool refuse(const struct api_parameter *parameter, const char *text, size
         given[i] = (char)(text[i] >= 0x20 && text[i] < 0x7f ? text[i] : '?');
     given[shown] = '\0';
     struct buffer out;
-    buffer_init_fixed(&out, detail, API_DETAIL_SIZE);
-    write_format(&out, "\"%s\" is \"%s%s\", but must be ", parameter->name, given,
-                 shown < size ? "..." : "");
+    buffer_init(&out, ERROR_TEXT_SIZE);
     describe(parameter, &out);
-    detail[out.size < API_DETAIL_SIZE ? out.size : API_DETAIL_SIZE - 1] = '\0';
+    error_set(detail, "\"%s\" is \"%s%s\", but must be %.*s", parameter->name, given,
+              shown < size ? "..." : "", (int)out.size, (const char *)out.data);
+    buffer_clear(&out);
     return false;
 }
 
@@ -124,7 +124,7 @@ static bool is_right(const struct api_parameter *parameter, const char *text, si
 }
 
 bool api_parameter_read(const struct api_parameter *parameter, const char *text, size_t size,
-                        struct api_value *value, char detail[API_DETAIL_SIZE])
+                        struct api_value *value, struct error *detail)
 {
     *value = (struct api_value){.is_given = true};
     if (size >= sizeof(value->text) || memchr(text, '\0', size) != NULL ||
@@ -142,14 +142,14 @@ bool api_problem_set(struct api_problem *problem, int status, const char *parame
     problem->retry_after_s = 0;
     va_list args;
     va_start(args, format);
-    vsnprintf(problem->detail, sizeof(problem->detail), format, args);
+    error_set_list(&problem->detail, format, args);
     va_end(args);
     return false;
 }
 
 void api_problem_reply(const struct api_problem *problem, struct http_reply *reply)
 {
-    http_reply_fail(reply, problem->status, problem->parameter, problem->detail);
+    http_reply_fail(reply, problem->status, problem->parameter, problem->detail.text);
     reply->retry_after_s = problem->retry_after_s;
 }
 
@@ -200,7 +200,8 @@ static bool check_text(const struct api_parameter *member, struct json_value giv
 static bool read_member(const struct api_parameter *member, struct json_value given,
                         struct api_value *value, struct api_problem *problem)
 {
-    char text[API_TEXT_SIZE], detail[API_DETAIL_SIZE];
+    char text[API_TEXT_SIZE];
+    struct error detail;
     const char *name = member->name, *raw = text;
     size_t size;
     if (value->is_given)
@@ -220,8 +221,8 @@ static bool read_member(const struct api_parameter *member, struct json_value gi
         return api_problem_set(problem, 400, name, "\"%s\" must be a %s.", name,
                                member->kind == API_NUMBER ? "number" : "text");
     }
-    return api_parameter_read(member, raw, size, value, detail) ||
-           api_problem_set(problem, 400, name, "%s.", detail);
+    return api_parameter_read(member, raw, size, value, &detail) ||
+           api_problem_set(problem, 400, name, "%s.", detail.text);
 }
 
 bool api_body_read(const struct api_body *body, struct json_value object, struct api_value *values,

@@ -3,14 +3,13 @@
 #ifndef SHOAL_NODE_API_ROUTING_PARAMETER_H
 #define SHOAL_NODE_API_ROUTING_PARAMETER_H
 
+#include "node/base/error.h"
 #include "node/base/json.h"
 #include "node/io/http/http_reply.h"
 
 #define API_PARAMETERS_MAX 10
 #define API_TEXT_SIZE      256
 #define API_NUMBER_MAX     (UINT64_C(1) << 53) // the largest that all JSON readers keep exactly
-#define API_DETAIL_SIZE    320
-#define API_PROBLEM_SIZE   512
 
 enum api_kind {
     API_NUMBER, // an integer, min..max
@@ -46,16 +45,16 @@ void api_parameter_default(const struct api_parameter *parameter, struct api_val
 // Parses a decoded value of `size` arbitrary bytes. False with a sentence that names the parameter,
 // the given value and the valid ones.
 bool api_parameter_read(const struct api_parameter *parameter, const char *text, size_t size,
-                        struct api_value *value, char detail[API_DETAIL_SIZE]);
+                        struct api_value *value, struct error *detail);
 // Whether the text is a hash: 64 hex digits, upper or lower case.
 bool api_parameter_is_hash(const char *text, size_t size);
 
 // Why a request failed: a problem document (RFC 9457) for the API, an error for the control socket.
 struct api_problem {
-    int status;                    // HTTP status: 400, 403, 404, 409, 429, 503; 0 for none
-    const char *parameter;         // the invalid parameter, or NULL; static text
-    int64_t retry_after_s;         // for status 429
-    char detail[API_PROBLEM_SIZE]; // a sentence: what is wrong, and what is valid
+    int status;            // HTTP status: 400, 403, 404, 409, 429, 503; 0 for none
+    const char *parameter; // the invalid parameter, or NULL; static text
+    int64_t retry_after_s; // for status 429
+    struct error detail;   // a sentence: what is wrong, and what is valid
 };
 
 // Fills the problem and returns false.

@@ -226,10 +226,10 @@ static bool percent_decode(const char *text, size_t size, bool is_query, char ou
 static bool read_value(const struct api_parameter *parameter, const char *text,
                        struct api_value *value, struct http_reply *reply)
 {
-    char detail[API_DETAIL_SIZE];
-    if (api_parameter_read(parameter, text, strlen(text), value, detail))
+    struct error detail;
+    if (api_parameter_read(parameter, text, strlen(text), value, &detail))
         return true;
-    return http_reply_fail(reply, 400, parameter->name, detail);
+    return http_reply_fail(reply, 400, parameter->name, detail.text);
 }
 
 static bool fail_escapes(const struct api_parameter *parameter, struct http_reply *reply)

@@ -27,7 +27,7 @@ static void set_identity(struct node_dashboard *dashboard, struct tls_identity *
     miners_set_certificate(&dashboard->operate->mining->miners, identity);
 }
 
-static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE])
+static bool open_server(struct node_dashboard *dashboard, struct error *error)
 {
     if (dashboard->config->http_listen[0] == '\0')
         return true;
@@ -39,14 +39,14 @@ static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_
     return true;
 }
 
-bool dashboard_open(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE])
+bool dashboard_open(struct node_dashboard *dashboard, struct error *error)
 {
     struct certificate_files files = {.identity = NULL};
     certificate_files_read(&files, dashboard->config);
     set_identity(dashboard, files.identity);
-    bool is_right = files.error[0] == '\0';
+    bool is_right = !error_is_set(&files.error);
     if (!is_right)
-        snprintf(error, NODE_ERROR_SIZE, "%s", files.error);
+        *error = files.error;
     certificate_files_clear(&files);
     return is_right && open_server(dashboard, error);
 }
@@ -82,20 +82,21 @@ static void renew(void *context, struct now now)
 {
     (void)now;
     struct node_dashboard *dashboard = context;
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     close_server(dashboard);
-    if (open_server(dashboard, error)) {
+    if (open_server(dashboard, &error)) {
         forget_renewal(dashboard);
         return;
     }
     log_event(dashboard->log, LOG_ERROR, "config",
-              "new dashboard configuration failed, the old one stays", LOG_TEXT("reason", error));
+              "new dashboard configuration failed, the old one stays",
+              LOG_TEXT("reason", error.text));
     close_server(dashboard);
     config_copy_part(dashboard->config, &dashboard->renewal->before, CONFIG_DASHBOARD);
     set_identity(dashboard, dashboard->renewal->identity);
-    if (!open_server(dashboard, error)) {
+    if (!open_server(dashboard, &error)) {
         log_event(dashboard->log, LOG_ERROR, "config", "dashboard not available",
-                  LOG_TEXT("reason", error));
+                  LOG_TEXT("reason", error.text));
         close_server(dashboard);
     }
     forget_renewal(dashboard);
@@ -110,29 +111,29 @@ static const char *port_of(const char *address)
 
 // Whether the port is free. Unknown, so true, if the running dashboard uses it.
 static bool is_port_free(struct node_dashboard *dashboard, const struct config *running,
-                         char error[NODE_ERROR_SIZE])
+                         struct error *error)
 {
     const char *address = dashboard->config->http_listen;
-    char reason[NET_ERROR_SIZE];
+    struct error reason;
     if (strcmp(port_of(address), port_of(running->http_listen)) == 0)
         return true;
     // Closed before the loop runs, so it accepts no connection.
     struct net_listen_options options = {.address = address, .log = dashboard->log};
-    struct net_listener *listener = net_listener_open(dashboard->loop, &options, reason);
+    struct net_listener *listener = net_listener_open(dashboard->loop, &options, &reason);
     net_listener_close(listener);
     if (listener == NULL)
-        snprintf(error, NODE_ERROR_SIZE, "%s", reason);
+        *error = reason;
     return listener != NULL;
 }
 
 bool dashboard_renew(void *context, const struct config *before,
-                     const struct certificate_files *files, char error[NODE_ERROR_SIZE])
+                     const struct certificate_files *files, struct error *error)
 {
     struct node_dashboard *dashboard = context;
     const struct config *running =
         dashboard->renewal == NULL ? before : &dashboard->renewal->before;
-    snprintf(error, NODE_ERROR_SIZE, "%s", files->error);
-    if (files->error[0] != '\0' ||
+    *error = files->error;
+    if (error_is_set(&files->error) ||
         (dashboard->config->http_listen[0] != '\0' && !is_port_free(dashboard, running, error)))
         return false;
     // One that is already scheduled will use the current configuration.
@@ -151,11 +152,11 @@ bool dashboard_renew(void *context, const struct config *before,
 }
 
 bool dashboard_renew_certificate(void *context, const struct certificate_files *files,
-                                 char error[NODE_ERROR_SIZE])
+                                 struct error *error)
 {
     struct node_dashboard *dashboard = context;
-    snprintf(error, NODE_ERROR_SIZE, "%s", files->error);
-    if (files->error[0] != '\0')
+    *error = files->error;
+    if (error_is_set(&files->error))
         return false;
     set_identity(dashboard, files->identity);
     if (dashboard->server != NULL && files->identity != NULL)

@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_API_SERVER_DASHBOARD_H
 #define SHOAL_NODE_API_SERVER_DASHBOARD_H
 
+#include "node/base/error.h"
 #include "node/io/certificate.h"
 #include "node/io/net/loop.h"
 
@@ -32,7 +33,7 @@ struct node_dashboard {
 };
 
 // Starts the dashboard, if one is configured.
-bool dashboard_open(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE]);
+bool dashboard_open(struct node_dashboard *dashboard, struct error *error);
 void dashboard_close(struct node_dashboard *dashboard);
 
 // The functions of struct operate_server; the context is the dashboard.
@@ -41,10 +42,10 @@ void dashboard_close(struct node_dashboard *dashboard);
 // returns. False with a sentence if the new configuration is known to fail: the dashboard then
 // keeps running.
 bool dashboard_renew(void *context, const struct config *before,
-                     const struct certificate_files *files, char error[NODE_ERROR_SIZE]);
+                     const struct certificate_files *files, struct error *error);
 // Uses the certificate for new connections of the running dashboard. False with a sentence, and the
 // old one stays.
 bool dashboard_renew_certificate(void *context, const struct certificate_files *files,
-                                 char error[NODE_ERROR_SIZE]);
+                                 struct error *error);
 
 #endif

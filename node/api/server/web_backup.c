@@ -67,7 +67,7 @@ static void on_next(struct access_task *task)
     bool is_last = problem->status != 0 || !backup_has_more(backup->dashboard->operate);
     if (problem->status != 0)
         log_event(backup->dashboard->log, LOG_ERROR, "operate", "download of a backup failed",
-                  LOG_TEXT("reason", problem->detail));
+                  LOG_TEXT("reason", problem->detail.text));
     uint64_t ticket = backup->ticket;
     if (is_last)
         web_backup_end(backup);

@@ -103,7 +103,7 @@ static MUST_USE enum found make(struct web_documents *documents, struct report_c
     const struct report_sources *sources = documents->sources;
     enum found found = report_write(sources, call, reply->text);
     if (found == FOUND_NO) {
-        http_reply_fail(reply, call->status, call->parameter, call->detail);
+        http_reply_fail(reply, call->status, call->parameter, call->detail.text);
         reply->retry_after_s = call->status == 429 ? 1 : 0;
     }
     if (found != FOUND_YES)

@@ -357,7 +357,7 @@ void web_event_send_daemon(struct api_events *events, const struct report_source
                            const struct daemon_view *daemon)
 {
     const struct event_target to = {events, sources};
-    struct daemon_event row = {daemon->url, daemon_state_text(daemon->state), daemon->error};
+    struct daemon_event row = {daemon->url, daemon_state_text(daemon->state), daemon->error.text};
     if (is_wanted(&to, API_EVENT_DAEMON))
         send_row(&to, API_EVENT_DAEMON, &row, sizeof(row));
 }

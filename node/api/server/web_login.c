@@ -178,8 +178,7 @@ static void hold(const struct web_login *login, struct waiting_login *held,
                  struct http_reply *reply)
 {
     struct api_problem full = {.status = 429, .retry_after_s = 1};
-    snprintf(full.detail, sizeof(full.detail),
-             "The node is busy checking passwords. Try again in a second.");
+    error_set(&full.detail, "The node is busy checking passwords. Try again in a second.");
     const struct net_task task = {
         .run = run_password, .done = on_password, .free_data = free_held, .data = held};
     reply->is_held = net_lane_submit(login->passwords, &task);

@@ -70,9 +70,9 @@ static void answer_client(void *context, const struct api_call *call, struct htt
     struct json_writer writer;
     address_typed_read(text, strlen(text), &typed);
     if (address_decode(sources->pool->chain, typed.text, typed.size, &payout) != ADDRESS_OK) {
-        char why[ADDRESS_WHY_SIZE];
-        address_typed_explain(sources->pool->chain, text, why);
-        http_reply_fail(reply, 404, "address", why);
+        struct error why;
+        address_typed_explain(sources->pool->chain, text, &why);
+        http_reply_fail(reply, 404, "address", why.text);
         return;
     }
     begin(&writer, call, reply);

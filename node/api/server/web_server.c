@@ -295,7 +295,7 @@ static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
 // The style sheet belongs to the page that reports an unknown host name.
 static const char *const open_paths[] = {"/livez", "/readyz", "/healthz", "/style.css"};
 
-static bool listen_at(struct web_server *web, char *error)
+static bool listen_at(struct web_server *web, struct error *error)
 {
     const struct config *config = web->dashboard->config;
     bool is_secure = web->dashboard->identity != NULL;
@@ -324,19 +324,17 @@ static bool listen_at(struct web_server *web, char *error)
         options.names[i] = config->http_host.items[i];
     for (size_t i = 0; i < config->http_origin.count; i++)
         options.origins[i] = config->http_origin.items[i];
-    char reason[HTTP_SERVER_ERROR_SIZE];
-    web->http = http_server_open(web->dashboard->loop, &options, reason);
-    if (web->http == NULL) {
-        snprintf(error, NODE_ERROR_SIZE, "http-listen: %s", reason);
-        return false;
-    }
+    struct error reason;
+    web->http = http_server_open(web->dashboard->loop, &options, &reason);
+    if (web->http == NULL)
+        return error_set(error, "http-listen: %s", reason.text);
     char url[CONFIG_TEXT_SIZE + 16];
     snprintf(url, sizeof(url), "%s://%s/", is_secure ? "https" : "http", config->http_listen);
     log_event(web->dashboard->log, LOG_INFO, "http", "dashboard", LOG_TEXT("url", url));
     return true;
 }
 
-struct web_server *web_server_new(struct node_dashboard *dashboard, char *error)
+struct web_server *web_server_new(struct node_dashboard *dashboard, struct error *error)
 {
     struct web_server *web = memory_new(1, sizeof(*web));
     web->dashboard = dashboard;

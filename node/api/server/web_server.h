@@ -11,13 +11,14 @@
 #include <stddef.h>
 #include "node/api/accounts/access.h"
 #include "node/api/routing/route.h"
+#include "node/base/error.h"
 #include "node/io/http/http_server.h"
 
 struct node_dashboard;
 struct web_server;
 
-// NULL with a sentence (at most NODE_ERROR_SIZE characters).
-struct web_server *web_server_new(struct node_dashboard *dashboard, char *error);
+// NULL with an error.
+struct web_server *web_server_new(struct node_dashboard *dashboard, struct error *error);
 void web_server_free(struct web_server *web); // NULL is allowed
 
 // Uses another certificate for new connections of an HTTPS server.

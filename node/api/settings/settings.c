@@ -50,30 +50,29 @@ static size_t find_key(const char *key)
 }
 
 static bool is_overridden(const struct config *config, const struct config_row *row,
-                          char sentence[API_PROBLEM_SIZE])
+                          struct error *sentence)
 {
     char variable[64];
     enum config_layer layer = config->given[config_row_index(row)];
     config_variable(row->name, variable);
     if (layer == CONFIG_LAYER_FILE)
-        snprintf(sentence, API_PROBLEM_SIZE,
-                 "The configuration file %.300s sets %s. Change it there, or remove it there to "
-                 "set it here.",
-                 config->config_file, row->name);
+        error_set(sentence,
+                  "The configuration file %.300s sets %s. Change it there, or remove it there to "
+                  "set it here.",
+                  config->config_file, row->name);
     else if (layer > CONFIG_LAYER_FILE)
-        snprintf(sentence, API_PROBLEM_SIZE,
-                 "The node was started with the %s%s. Change it there, or remove it there to set "
-                 "it here.",
-                 layer == CONFIG_LAYER_FLAG ? "flag --" : "environment variable ",
-                 layer == CONFIG_LAYER_FLAG ? row->name : variable);
+        error_set(sentence,
+                  "The node was started with the %s%s. Change it there, or remove it there to set "
+                  "it here.",
+                  layer == CONFIG_LAYER_FLAG ? "flag --" : "environment variable ",
+                  layer == CONFIG_LAYER_FLAG ? row->name : variable);
     return layer > CONFIG_LAYER_SETUP;
 }
 
-bool settings_is_locked(const struct config *config, const char *key,
-                        char sentence[API_PROBLEM_SIZE])
+bool settings_is_locked(const struct config *config, const char *key, struct error *sentence)
 {
     size_t at = find_key(key);
-    snprintf(sentence, API_PROBLEM_SIZE, "A browser cannot set %s.", key);
+    error_set(sentence, "A browser cannot set %s.", key);
     if (settings_key(at) == NULL || is_overridden(config, config_row_find(key), sentence))
         return true;
     for (size_t i = 0; i < BELONG_MAX && keys[at].belonging[i] != NULL; i++) {
@@ -114,12 +113,12 @@ bool settings_fail(struct settings_change *change, const char *member, const cha
 bool settings_set(struct settings_change *change, const char *member, const char *key,
                   const char *value)
 {
-    char wrong[CONFIG_MESSAGE_SIZE], sentence[API_PROBLEM_SIZE];
-    if (settings_is_locked(&change->before, key, sentence))
-        return api_problem_set(&change->problem, 409, member, "%s", sentence);
+    struct error wrong, sentence;
+    if (settings_is_locked(&change->before, key, &sentence))
+        return api_problem_set(&change->problem, 409, member, "%s", sentence.text);
     config_setup_remove(&change->setup, key);
-    return value[0] == '\0' || config_setup_set(&change->setup, key, value, wrong) ||
-           api_problem_set(&change->problem, 400, member, "The value %.400s.", wrong);
+    return value[0] == '\0' || config_setup_set(&change->setup, key, value, &wrong) ||
+           api_problem_set(&change->problem, 400, member, "The value %s.", wrong.text);
 }
 
 bool settings_set_list(struct settings_change *change, const char *member, const char *key,
@@ -143,27 +142,27 @@ static void wipe(struct buffer *text)
 
 static bool prepare(struct settings_change *change, const char *path, const struct config *setup)
 {
-    char error[PRIVATE_FILE_ERROR_SIZE] = "the settings are too large";
+    struct error error = {.text = "the settings are too large"};
     struct buffer text;
     buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
     config_setup_write(setup, &text);
-    bool is_written = !text.failed && private_file_prepare(path, text.data, text.size, error);
+    bool is_written = !text.failed && private_file_prepare(path, text.data, text.size, &error);
     wipe(&text);
     return is_written ||
-           api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %.480s", error);
+           api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %s", error.text);
 }
 
 bool settings_write(struct settings_change *change, const char *path, const struct config *setup)
 {
-    char error[PRIVATE_FILE_ERROR_SIZE];
+    struct error error;
     return prepare(change, path, setup) &&
-           (private_file_commit(path, error) ||
-            api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %.480s", error));
+           (private_file_commit(path, &error) ||
+            api_problem_set(&change->problem, 503, NULL, "Nothing was changed: %s", error.text));
 }
 
 static bool read_files(struct settings_change *change)
 {
-    struct config_error error;
+    struct error error;
     struct stat status;
     if (stat(change->running.config_file, &status) == 0 && S_ISFIFO(status.st_mode))
         return api_problem_set(&change->problem, 409, NULL,
@@ -173,7 +172,7 @@ static bool read_files(struct settings_change *change)
                                    &error) &&
             config_setup_read(change->path, &change->setup, &error)) ||
            api_problem_set(&change->problem, 409, NULL,
-                           "The configuration has an error; correct it first: %.440s", error.text);
+                           "The configuration has an error; correct it first: %s", error.text);
 }
 
 static void note_difference(void *context, const char *key)
@@ -185,7 +184,7 @@ static void note_difference(void *context, const char *key)
 static bool read_again(struct settings_change *change)
 {
     char path[CONFIG_PATH_SIZE + 8];
-    struct config_error error;
+    struct error error;
     const char *different = NULL;
     snprintf(path, sizeof(path), "%s.new", change->path);
     bool is_read = config_setup_read(path, &change->fresh, &error);

@@ -8,6 +8,7 @@
 #define SHOAL_NODE_API_SETTINGS_SETTINGS_H
 
 #include "node/api/routing/parameter.h"
+#include "node/base/error.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_setup.h"
 #include "node/io/certificate.h"
@@ -65,7 +66,6 @@ void settings_change_run(struct settings_change *change);
 // The i-th key that a browser may set; NULL past the end.
 const char *settings_key(size_t i);
 // True with a sentence if a higher layer sets this key, or a key that belongs to it.
-bool settings_is_locked(const struct config *config, const char *key,
-                        char sentence[API_PROBLEM_SIZE]);
+bool settings_is_locked(const struct config *config, const char *key, struct error *sentence);
 
 #endif

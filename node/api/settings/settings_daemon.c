@@ -61,7 +61,7 @@ struct typed_daemon {
 
 static bool read_typed(struct settings_change *change, bool is_aux, struct typed_daemon *typed)
 {
-    char problem[CONFIG_MESSAGE_SIZE];
+    struct error problem;
     settings_member_plain(change, "url", typed->url);
     settings_member_plain(change, "user", typed->user);
     settings_member_plain(change, "password", typed->password);
@@ -70,8 +70,8 @@ static bool read_typed(struct settings_change *change, bool is_aux, struct typed
     if (typed->url[0] == '\0')
         return is_aux || settings_fail(change, "url", "Enter the URL of your coin daemon.");
     typed->url[CONFIG_TEXT_SIZE - 1] = '\0';
-    if (!typed_daemon_url(typed->url, typed->user, typed->password, problem))
-        return settings_fail(change, "url", problem);
+    if (!typed_daemon_url(typed->url, typed->user, typed->password, &problem))
+        return settings_fail(change, "url", problem.text);
     return http_url_parse(typed->url, chain_of(change, is_aux)->rpc_port, &typed->login) ||
            settings_fail(change, "url", "URL, user or password is too long or not valid.");
 }
@@ -111,7 +111,7 @@ static bool edit_typed(struct settings_change *change, bool is_aux)
 static bool find_local(const struct settings_change *change, bool is_aux,
                        struct trial_daemon *found)
 {
-    return trial_daemon_find(chain_of(change, is_aux), found) && found->error[0] == '\0';
+    return trial_daemon_find(chain_of(change, is_aux), found) && !error_is_set(&found->error);
 }
 
 static bool edit_local(struct settings_change *change, bool is_aux)
@@ -130,10 +130,10 @@ static bool edit_local(struct settings_change *change, bool is_aux)
 // Neither a locked key nor a missing daemon is a problem.
 static bool try_local(struct settings_change *change, bool is_aux)
 {
-    char ignored[API_PROBLEM_SIZE];
+    struct error ignored;
     struct trial_daemon found;
-    return settings_is_locked(&change->before, keys[is_aux][KEY_URL], ignored) ||
-           settings_is_locked(&change->before, keys[is_aux][KEY_COOKIE], ignored) ||
+    return settings_is_locked(&change->before, keys[is_aux][KEY_URL], &ignored) ||
+           settings_is_locked(&change->before, keys[is_aux][KEY_COOKIE], &ignored) ||
            !find_local(change, is_aux, &found) ||
            set_daemon(change, is_aux, found.url, found.cookie);
 }
@@ -160,14 +160,11 @@ static bool edit(struct settings_change *change, bool is_aux)
     return is_local ? edit_local(change, is_aux) : edit_typed(change, is_aux);
 }
 
-// Messages about daemons are written for a terminal, where they begin with "daemon: ".
 static bool fail_daemon(struct settings_change *change, const struct trial_daemon *found)
 {
-    static const char prefix[] = "daemon: ";
-    size_t size = strncmp(found->error, prefix, sizeof(prefix) - 1) == 0 ? sizeof(prefix) - 1 : 0;
-    bool is_refused = strstr(found->error, "rejected the user") != NULL;
-    return api_problem_set(&change->problem, 400, is_refused ? "password" : "url", "%s%.450s",
-                           size > 0 ? "The test failed: " : "", found->error + size);
+    const char *field = found->error.code == ERROR_LOGIN ? "password" : "url";
+    return api_problem_set(&change->problem, 400, field, "%s%s",
+                           found->is_of_other_chain ? "" : "The test failed: ", found->error.text);
 }
 
 static bool test(struct settings_change *change, bool is_aux)

@@ -56,19 +56,19 @@ static bool find_earlier(struct settings_change *change, const char *text)
 // The text is never used as a path.
 static bool read_pool(struct settings_change *change, struct pool_wish *wish)
 {
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     struct pool_error wrong;
     settings_member_plain(change, "pool", wish->text);
     if (pool_built_in_find(wish->text, &change->pool) || find_earlier(change, wish->text))
         return true;
     if (pool_parse(wish->text, strlen(wish->text), &change->pool, &wrong))
         return true;
-    switch (invitation_text_read(text_span_of(wish->text), &wish->invitation, error)) {
+    switch (invitation_text_read(text_span_of(wish->text), &wish->invitation, &error)) {
     case INVITATION_OK:
-        return pool_value_of_invitation(&wish->invitation, &change->pool, error) ||
-               settings_fail(change, "pool", error);
+        return pool_value_of_invitation(&wish->invitation, &change->pool, &error) ||
+               settings_fail(change, "pool", error.text);
     case INVITATION_REFUSED:
-        return settings_fail(change, "pool", error);
+        return settings_fail(change, "pool", error.text);
     case INVITATION_ABSENT:
         break;
     }
@@ -82,11 +82,11 @@ static bool read_pool(struct settings_change *change, struct pool_wish *wish)
 
 static bool read_seeds(struct settings_change *change, struct pool_wish *wish)
 {
-    char problem[CONFIG_MESSAGE_SIZE];
+    struct error problem;
     struct config_list *seeds = &wish->seeds;
     settings_member(change, "seeds", wish->text);
-    if (!typed_seeds(wish->text, seeds, problem))
-        return settings_fail(change, "seeds", problem);
+    if (!typed_seeds(wish->text, seeds, &problem))
+        return settings_fail(change, "seeds", problem.text);
     for (size_t i = 0; i < wish->invitation.seeds_count && seeds->count < CONFIG_LIST_MAX; i++)
         memcpy(seeds->items[seeds->count++], wish->invitation.seeds[i], INVITATION_SEED_SIZE);
     return true;
@@ -94,7 +94,7 @@ static bool read_seeds(struct settings_change *change, struct pool_wish *wish)
 
 static bool set_joining(struct settings_change *change, struct pool_wish *wish)
 {
-    char ignored[API_PROBLEM_SIZE];
+    struct error ignored;
     for (size_t i = 0; i < JOINING_COUNT; i++)
         config_copy_key(&change->setup, &wish->earlier, joining_keys[i]);
     if (wish->invitation.pool_size > 0)
@@ -102,7 +102,7 @@ static bool set_joining(struct settings_change *change, struct pool_wish *wish)
     settings_member_plain(change, "secret", wish->text);
     const char *secret = wish->text[0] != '\0' ? wish->text : wish->invitation.secret;
     bool may_search = wish->invitation.has_rendezvous &&
-                      !settings_is_locked(&change->before, "rendezvous", ignored);
+                      !settings_is_locked(&change->before, "rendezvous", &ignored);
     return (wish->seeds.count == 0 || settings_set_list(change, "seeds", "seed", &wish->seeds)) &&
            (secret[0] == '\0' || settings_set(change, "secret", "secret", secret)) &&
            (!may_search || settings_set(change, "pool", "rendezvous", "1"));
@@ -128,7 +128,7 @@ static bool set_daemons(struct settings_change *change, struct pool_wish *wish)
 static bool edit_pool(struct settings_change *change, struct pool_wish *wish)
 {
     char value[INVITATION_TEXT_SIZE], path[CONFIG_PATH_SIZE];
-    struct config_error error;
+    struct error error;
     change->left = change->pool;
     if (!read_pool(change, wish) || !read_seeds(change, wish))
         return false;
@@ -154,15 +154,15 @@ static bool edit(struct settings_change *change)
 
 static bool test_keys(struct settings_change *change)
 {
-    char sentence[API_PROBLEM_SIZE];
+    struct error sentence;
     const struct config *fresh = &change->fresh;
     if (hash_equal(&change->pool.id, &change->left.id) &&
         strcasecmp(fresh->secret, change->running.secret) == 0)
         return api_problem_set(&change->problem, 409, "pool", "The node is in this pool already.");
     if (change->pool.aux_chain == NULL && fresh->aux_daemon.urls.count > 0) {
-        (void)settings_is_locked(fresh, "aux-daemon", sentence);
+        (void)settings_is_locked(fresh, "aux-daemon", &sentence);
         return api_problem_set(&change->problem, 409, "pool",
-                               "This pool mines one coin only. %.450s", sentence);
+                               "This pool mines one coin only. %.450s", sentence.text);
     }
     return true;
 }
@@ -170,15 +170,16 @@ static bool test_keys(struct settings_change *change)
 // Writes the files for the way back: after a start that fails, and for the operator.
 static bool keep_left(struct settings_change *change)
 {
-    char path[CONFIG_PATH_SIZE], value[INVITATION_TEXT_SIZE], wrong[CONFIG_MESSAGE_SIZE];
-    struct config_error error;
+    char path[CONFIG_PATH_SIZE], value[INVITATION_TEXT_SIZE];
+    struct error wrong;
+    struct error error;
     struct config *left = memory_new(1, sizeof(*left));
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_BEFORE, change->running.data);
     bool is_kept = (config_setup_read(change->path, left, &error) ||
                     api_problem_set(&change->problem, 409, NULL, "%s", error.text)) &&
                    settings_write(change, path, left);
     write_value(&change->left, value);
-    (void)config_setup_set(left, "pool", value, wrong);
+    (void)config_setup_set(left, "pool", value, &wrong);
     (void)pool_earlier_path(change->running.data, &change->left.id, path);
     is_kept = is_kept && settings_write(change, path, left);
     explicit_bzero(left, sizeof(*left));

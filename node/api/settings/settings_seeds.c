@@ -33,18 +33,19 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
                              "Enter a seed: HOST:PORT of a running node of the pool. Without one, "
                              "this node cannot find the others.");
     if (!trial_seeds_run(&trial) && must_answer)
-        return settings_fail(change, "seeds", trial.problem);
+        return settings_fail(change, "seeds", trial.problem.text);
     describe(change, &trial);
     return true;
 }
 
 static bool edit(struct settings_change *change)
 {
-    char text[SETTINGS_TEXT_SIZE], problem[CONFIG_MESSAGE_SIZE];
+    char text[SETTINGS_TEXT_SIZE];
+    struct error problem;
     struct config_list seeds;
     settings_member(change, "seeds", text);
-    return typed_seeds(text, &seeds, problem) ? settings_set_list(change, "seeds", "seed", &seeds)
-                                              : settings_fail(change, "seeds", problem);
+    return typed_seeds(text, &seeds, &problem) ? settings_set_list(change, "seeds", "seed", &seeds)
+                                               : settings_fail(change, "seeds", problem.text);
 }
 
 static bool test(struct settings_change *change)

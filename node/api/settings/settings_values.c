@@ -87,13 +87,13 @@ static bool edit_fall_back(struct settings_change *change)
 
 static bool test_fall_back(struct settings_change *change)
 {
-    char problem[CONFIG_MESSAGE_SIZE];
+    struct error problem;
     const struct config_list *urls = &change->fresh.upstream_url;
     snprintf(change->result, sizeof(change->result), "%s",
              urls->count == 0 ? "The node has no fall-back pool."
                               : "Each pool accepts a connection and a subscription. User name and "
                                 "password were not tested.");
-    return trial_upstream_run(urls, problem) || settings_fail(change, "urls", problem);
+    return trial_upstream_run(urls, &problem) || settings_fail(change, "urls", problem.text);
 }
 
 // "0,30" is 0.30. In "60,000" the comma may mean either, so it stays and is refused.
@@ -144,7 +144,8 @@ static bool edit_hosts(struct settings_change *change)
 // proxy may send another name as Host than the browser does as Origin.
 static bool allows(struct settings_change *change, const char *origin)
 {
-    char reason[HTTP_GUARD_REASON_SIZE], name[CONFIG_TEXT_SIZE];
+    char name[CONFIG_TEXT_SIZE];
+    struct error reason;
     const struct config_list *names = &change->fresh.http_host;
     struct http_server_options options = {.names_count = names->count};
     struct http_request request = change->route;
@@ -158,7 +159,7 @@ static bool allows(struct settings_change *change, const char *origin)
     request.fields[HTTP_BASE] = "/";
     for (size_t i = 0; i < names->count; i++)
         options.names[i] = names->items[i];
-    if (http_guard_allows(&request, &options, reason))
+    if (http_guard_allows(&request, &options, &reason))
         return true;
     snprintf(name, sizeof(name), "%s", origin[0] != '\0' ? origin : change->host);
     config_reduce_to_host(name);
@@ -173,8 +174,8 @@ static bool test_hosts(struct settings_change *change)
         return false;
     snprintf(change->result, sizeof(change->result), "This page stays reachable by its address.");
     certificate_files_read(&change->certificate, &change->running);
-    return change->certificate.error[0] == '\0' ||
-           api_problem_set(&change->problem, 409, NULL, "%s", change->certificate.error);
+    return !error_is_set(&change->certificate.error) ||
+           api_problem_set(&change->problem, 409, NULL, "%s", change->certificate.error.text);
 }
 
 const struct settings_card settings_fall_back = {.edit = edit_fall_back, .test = test_fall_back};

@@ -46,12 +46,12 @@ struct reading {
     bool awaits_price; // of `date`, which stood alone in its line
     size_t line;
     bool has_lines; // more than one
-    char error[PRICES_ERROR_SIZE];
-    char doubt[PRICES_ERROR_SIZE]; // about the first ambiguous date
+    struct error error;
+    struct error doubt; // about the first ambiguous date
 };
 
 static void describe(const struct reading *reading, struct text_span value, const char *problem,
-                     char out[PRICES_ERROR_SIZE])
+                     struct error *out)
 {
     char line[32] = "";
     size_t size = value.size < SHOWN_MAX ? value.size : SHOWN_MAX;
@@ -59,12 +59,12 @@ static void describe(const struct reading *reading, struct text_span value, cons
         size--;
     if (reading->has_lines)
         snprintf(line, sizeof(line), "line %zu: ", reading->line);
-    snprintf(out, PRICES_ERROR_SIZE, "%s\"%.*s\" %s", line, (int)size, value.at, problem);
+    error_set(out, "%s\"%.*s\" %s", line, (int)size, value.at, problem);
 }
 
 static bool fail(struct reading *reading, struct text_span value, const char *problem)
 {
-    describe(reading, value, problem, reading->error);
+    describe(reading, value, problem, &reading->error);
     return false;
 }
 
@@ -79,8 +79,8 @@ static void count_unused(struct reading *reading, enum prices_unused why, size_t
 static size_t read_date(struct reading *reading, const char *text)
 {
     size_t size = typed_date_read(text, reading->order, &reading->date);
-    if (size > 0 && reading->date.is_ambiguous && reading->doubt[0] == '\0')
-        describe(reading, (struct text_span){text, size}, two_dates, reading->doubt);
+    if (size > 0 && reading->date.is_ambiguous && !error_is_set(&reading->doubt))
+        describe(reading, (struct text_span){text, size}, two_dates, &reading->doubt);
     return size;
 }
 
@@ -414,16 +414,16 @@ static struct reading *read_in_any_order(struct reading readings[2], struct text
 {
     struct reading *first = &readings[0], *second = &readings[1];
     bool is_read = read_table(first, lines);
-    if (is_read && first->doubt[0] == '\0')
+    if (is_read && !error_is_set(&first->doubt))
         return first;
     if (!read_table(second, lines))
         return is_read || first->line >= second->line ? first : second;
     if (is_read)
-        memcpy(second->error, second->doubt, PRICES_ERROR_SIZE);
+        second->error = second->doubt;
     return second;
 }
 
-bool prices_read(struct prices *prices, const char *text, char error[PRICES_ERROR_SIZE])
+bool prices_read(struct prices *prices, const char *text, struct error *error)
 {
     size_t size;
     char *copy = copy_lines(text, &size);
@@ -441,14 +441,14 @@ bool prices_read(struct prices *prices, const char *text, char error[PRICES_ERRO
     } else {
         reading = read_in_any_order(readings, lines);
     }
-    if (reading->error[0] == '\0')
+    if (!error_is_set(&reading->error))
         make_items(reading);
     *prices = reading->prices;
-    memcpy(error, reading->error, PRICES_ERROR_SIZE);
+    *error = reading->error;
     free(readings[0].rows);
     free(readings[1].rows);
     free(copy);
-    return error[0] == '\0';
+    return !error_is_set(error);
 }
 
 void prices_clear(struct prices *prices)

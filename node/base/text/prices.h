@@ -3,10 +3,9 @@
 #ifndef SHOAL_NODE_BASE_TEXT_PRICES_H
 #define SHOAL_NODE_BASE_TEXT_PRICES_H
 
+#include "node/base/error.h"
 #include "node/base/text/typed_price.h"
 #include "node/base/text/zone.h"
-
-#define PRICES_ERROR_SIZE 240
 
 // Times are seconds since 1970: in UTC if the table names a zone, else on the clock of the user.
 struct price {
@@ -36,7 +35,7 @@ struct prices {
 // commas, semicolons or equals signs. A table with more columns needs a heading (price_heading.h).
 // The first price of a date applies from the beginning of that date, further ones from their time.
 // False with an error message; the caller clears the prices in any case.
-bool prices_read(struct prices *prices, const char *text, char error[PRICES_ERROR_SIZE]);
+bool prices_read(struct prices *prices, const char *text, struct error *error);
 void prices_clear(struct prices *prices);
 // The latest price at this time, for a user in this zone; "" if there is none. *age_days is set to
 // the number of days by which the time is past the price's day, month or year.

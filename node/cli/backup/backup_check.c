@@ -17,17 +17,14 @@
 
 #define AUDIT_LINE_BEGIN "{\"number\":"
 
-static bool refuse(const char *folder, const char *name, const char *fault,
-                   char error[BACKUP_ERROR_SIZE])
+static bool refuse(const char *folder, const char *name, const char *fault, struct error *error)
 {
-    snprintf(error, BACKUP_ERROR_SIZE,
-             "\"%.400s/%.250s\" %.200s; copy the backup again, or use another one", folder, name,
-             fault);
-    return false;
+    return error_set(error, "\"%.400s/%.250s\" %.200s; copy the backup again, or use another one",
+                     folder, name, fault);
 }
 
 static bool check_size(const char *folder, const struct backup_file *found, uint64_t bytes,
-                       char error[BACKUP_ERROR_SIZE])
+                       struct error *error)
 {
     char fault[96];
     snprintf(fault, sizeof(fault), "has %" PRIu64 " bytes, but " BACKUP_DOCUMENT " lists %" PRIu64,
@@ -36,7 +33,7 @@ static bool check_size(const char *folder, const struct backup_file *found, uint
 }
 
 bool backup_check_same(const char *folder, const struct backup_file *expected,
-                       const struct backup_file *found, char error[BACKUP_ERROR_SIZE])
+                       const struct backup_file *found, struct error *error)
 {
     return check_size(folder, found, expected->bytes, error) &&
            (hash_equal(&found->sha256, &expected->sha256) ||
@@ -44,15 +41,14 @@ bool backup_check_same(const char *folder, const struct backup_file *expected,
                    error));
 }
 
-static bool measure(const char *folder, struct backup_file *file, char error[BACKUP_ERROR_SIZE])
+static bool measure(const char *folder, struct backup_file *file, struct error *error)
 {
     if (backup_measure(folder, file, error))
         return true;
     return !backup_has(folder, file->name) && refuse(folder, file->name, "is missing", error);
 }
 
-static bool check_listed(const char *folder, const struct backup_files *files,
-                         char error[BACKUP_ERROR_SIZE])
+static bool check_listed(const char *folder, const struct backup_files *files, struct error *error)
 {
     for (size_t i = 0; i < files->count; i++) {
         struct backup_file found = files->items[i];
@@ -128,11 +124,11 @@ static bool is_audit(const struct unlisted_backup *backup, const struct buffer *
 static bool has_logged(const struct unlisted_backup *backup, const char *words)
 {
     static const char *const logs[] = {BACKUP_AUDIT, BACKUP_AUDIT_OLD};
-    char ignored[BACKUP_ERROR_SIZE];
+    struct error ignored;
     bool is_found = false;
     for (size_t i = 0; i < 2 && !is_found; i++) {
         struct buffer text;
-        is_found = backup_read(backup->folder, logs[i], &text, ignored) && text.size > 0 &&
+        is_found = backup_read(backup->folder, logs[i], &text, &ignored) && text.size > 0 &&
                    memmem(text.data, text.size, words, strlen(words)) != NULL;
         buffer_clear(&text);
     }
@@ -146,7 +142,7 @@ static bool is_config(const struct unlisted_backup *backup, const struct buffer 
     if (text->size == 0)
         return !has_logged(backup, "\"action\":\"backup\"");
     struct config *config = memory_new(1, sizeof(*config));
-    struct config_error wrong;
+    struct error wrong;
     const char *const flags[] = {"--data", backup->folder};
     backup_use_rights_of(backup->folder);
     bool is_good = has_whole_lines(text) && config_read_partly(2, flags, config, &wrong);
@@ -169,7 +165,7 @@ static const struct {
     {CONFIG_SETUP_FILE, is_config},
 };
 
-static bool check_contents(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
+static bool check_contents(const struct unlisted_backup *backup, struct error *error)
 {
     bool is_good = true;
     for (size_t i = 0; i < sizeof(parsers) / sizeof(parsers[0]) && is_good; i++) {
@@ -197,21 +193,21 @@ static void note_warning(void *has_warned, enum log_level level, const char *lin
 // that is loaded warns of those that do not fit.
 static bool has_whole_chain(const struct unlisted_backup *backup)
 {
-    char path[BACKUP_PATH_SIZE], ignored[BACKUP_ERROR_SIZE];
+    char path[BACKUP_PATH_SIZE];
+    struct error ignored;
     bool has_warned = false;
     struct env env;
     backup_path(backup->folder, BACKUP_CHAIN, path);
     backup_use_rights_of(backup->folder);
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path, .lock = STORE_READ_ONLY},
-                        ignored, sizeof(ignored));
+    struct store *store = store_lmdb_open(
+        &(struct store_lmdb_options){.path = path, .lock = STORE_READ_ONLY}, &ignored);
     backup_use_own_rights();
     struct log *log = log_new(LOG_WARN, LOG_FORM_TEXT, note_warning, net_wall_clock, &has_warned);
     bool is_loaded = store != NULL && net_env_init(&env, log);
     if (is_loaded) {
         struct sharechain *chain =
             sharechain_new(&env, backup->pool, store, &(struct sharechain_events){.context = NULL});
-        is_loaded = sharechain_load(chain, ignored, sizeof(ignored));
+        is_loaded = sharechain_load(chain, &ignored);
         sharechain_free(chain);
     }
     store_close(store);
@@ -219,7 +215,7 @@ static bool has_whole_chain(const struct unlisted_backup *backup)
     return is_loaded && !has_warned;
 }
 
-static bool check_store(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
+static bool check_store(const struct unlisted_backup *backup, struct error *error)
 {
     const struct backup_document *document = backup->document;
     if (!check_size(backup->folder, backup_files_find(&document->files, BACKUP_STORE),
@@ -257,7 +253,7 @@ static void add_expected(const struct unlisted_backup *backup)
         expect(files, BACKUP_ACCOUNTS);
 }
 
-static bool check_unlisted(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
+static bool check_unlisted(const struct unlisted_backup *backup, struct error *error)
 {
     struct backup_files *files = &backup->document->files;
     if (!backup_list(backup->folder, files, error))
@@ -270,8 +266,7 @@ static bool check_unlisted(const struct unlisted_backup *backup, char error[BACK
     return check_contents(backup, error) && check_store(backup, error);
 }
 
-bool backup_check(const char *folder, struct backup_document *document,
-                  char error[BACKUP_ERROR_SIZE])
+bool backup_check(const char *folder, struct backup_document *document, struct error *error)
 {
     struct pool pool;
     const struct unlisted_backup unlisted = {folder, document, &pool};

@@ -2,15 +2,15 @@
 #ifndef SHOAL_NODE_CLI_BACKUP_BACKUP_CHECK_H
 #define SHOAL_NODE_CLI_BACKUP_BACKUP_CHECK_H
 
+#include "node/base/error.h"
 #include "node/cli/backup/backup_document.h"
 
 // Compares the files with their sizes and hashes in the document. If it lists none, parses the
 // files of the folder instead, and adds them to the document. False with an error that names the
 // file.
-bool backup_check(const char *folder, struct backup_document *document,
-                  char error[BACKUP_ERROR_SIZE]);
+bool backup_check(const char *folder, struct backup_document *document, struct error *error);
 // False with such an error unless the file that was read has the expected size and hash.
 bool backup_check_same(const char *folder, const struct backup_file *expected,
-                       const struct backup_file *found, char error[BACKUP_ERROR_SIZE]);
+                       const struct backup_file *found, struct error *error);
 
 #endif

@@ -42,7 +42,7 @@ static bool read_members(struct json_value root, struct backup_document *documen
 }
 
 static bool decode(const char *folder, const struct buffer *text, struct backup_document *document,
-                   char error[BACKUP_ERROR_SIZE])
+                   struct error *error)
 {
     uint64_t schema = 0;
     struct json *json = json_parse((const char *)text->data, text->size, TOKENS_MAX);
@@ -50,29 +50,28 @@ static bool decode(const char *folder, const struct buffer *text, struct backup_
                    schema <= STORE_SCHEMA && read_members(json_root(json), document);
     json_free(json);
     if (!is_good)
-        snprintf(error, BACKUP_ERROR_SIZE, "\"%.400s/" BACKUP_DOCUMENT "\" %s", folder,
-                 schema > STORE_SCHEMA ? "was written by a newer shoal: install that version first"
-                                       : "is damaged; copy the backup again, or use another one");
+        error_set(error, "\"%.400s/" BACKUP_DOCUMENT "\" %s", folder,
+                  schema > STORE_SCHEMA ? "was written by a newer shoal: install that version first"
+                                        : "is damaged; copy the backup again, or use another one");
     return is_good;
 }
 
-bool backup_document_read(const char *folder, struct backup_document *document,
-                          char error[BACKUP_ERROR_SIZE])
+bool backup_document_read(const char *folder, struct backup_document *document, struct error *error)
 {
     struct buffer text;
-    char reason[BACKUP_ERROR_SIZE];
+    struct error reason;
     *document = (struct backup_document){.has_files = false};
-    bool is_read = backup_read(folder, BACKUP_DOCUMENT, &text, reason);
+    bool is_read = backup_read(folder, BACKUP_DOCUMENT, &text, &reason);
     if (!is_read && strcasestr(folder, ".tar") != NULL && !backup_has(folder, "."))
-        snprintf(
-            error, BACKUP_ERROR_SIZE,
+        error_set(
+            error,
             "unpack the download with \"tar xf %.300s\", then restore the directory shoal-backup",
             folder);
     else if (!is_read)
-        snprintf(error, BACKUP_ERROR_SIZE,
-                 "\"%.300s\" has no complete backup (%.500s): name the directory that \"shoal "
-                 "backup\" has written; if it was interrupted, make a new backup",
-                 folder, reason);
+        error_set(error,
+                  "\"%.300s\" has no complete backup (%s): name the directory that \"shoal "
+                  "backup\" has written; if it was interrupted, make a new backup",
+                  folder, reason.text);
     is_read = is_read && decode(folder, &text, document, error);
     buffer_clear(&text);
     return is_read;

@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_CLI_BACKUP_BACKUP_DOCUMENT_H
 #define SHOAL_NODE_CLI_BACKUP_BACKUP_DOCUMENT_H
 
+#include "node/base/error.h"
 #include "node/cli/backup/backup_folder.h"
 #include "sharechain/pool.h"
 
@@ -14,6 +15,6 @@ struct backup_document {
 
 // False with an error. The caller clears document->files in any case.
 bool backup_document_read(const char *folder, struct backup_document *document,
-                          char error[BACKUP_ERROR_SIZE]);
+                          struct error *error);
 
 #endif

@@ -48,12 +48,9 @@ bool backup_has(const char *folder, const char *name)
     return access(path, F_OK) == 0;
 }
 
-bool backup_fail(const char *verb, const char *folder, const char *name,
-                 char error[BACKUP_ERROR_SIZE])
+bool backup_fail(const char *verb, const char *folder, const char *name, struct error *error)
 {
-    snprintf(error, BACKUP_ERROR_SIZE, "cannot %s \"%.400s/%.250s\": %s", verb, folder, name,
-             strerror(errno));
-    return false;
+    return error_set(error, "cannot %s \"%.400s/%.250s\": %s", verb, folder, name, strerror(errno));
 }
 
 static int open_as_owner(const char *folder, const char *name, int flags)
@@ -73,7 +70,7 @@ static DIR *open_folder(const char *path)
     return file < 0 ? NULL : fdopendir(file);
 }
 
-bool backup_list(const char *folder, struct backup_files *files, char error[BACKUP_ERROR_SIZE])
+bool backup_list(const char *folder, struct backup_files *files, struct error *error)
 {
     DIR *entries = open_folder(folder);
     if (entries == NULL)
@@ -83,7 +80,7 @@ bool backup_list(const char *folder, struct backup_files *files, char error[BACK
     return is_read;
 }
 
-int backup_open(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE])
+int backup_open(const char *folder, const char *name, struct error *error)
 {
     struct stat status;
     int file = open_as_owner(folder, name, O_RDONLY | O_NONBLOCK); // a pipe would block
@@ -93,12 +90,12 @@ int backup_open(const char *folder, const char *name, char error[BACKUP_ERROR_SI
     }
     if (fstat(file, &status) == 0 && S_ISREG(status.st_mode))
         return file;
-    snprintf(error, BACKUP_ERROR_SIZE, "\"%.400s/%.250s\" is not a regular file", folder, name);
+    error_set(error, "\"%.400s/%.250s\" is not a regular file", folder, name);
     close(file);
     return -1;
 }
 
-int backup_create(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE])
+int backup_create(const char *folder, const char *name, struct error *error)
 {
     int file = open_as_owner(folder, name, O_WRONLY | O_CREAT | O_EXCL);
     if (file < 0)
@@ -118,17 +115,15 @@ static bool write_all(int file, const uint8_t *bytes, size_t size)
     return true;
 }
 
-static bool fail_copy(const struct backup_file *file, char error[BACKUP_ERROR_SIZE])
+static bool fail_copy(const struct backup_file *file, struct error *error)
 {
-    snprintf(error, BACKUP_ERROR_SIZE,
-             "cannot write the copy of \"%s\": %s; free some space, or use another disk",
-             file->name, strerror(errno));
-    return false;
+    return error_set(error,
+                     "cannot write the copy of \"%s\": %s; free some space, or use another disk",
+                     file->name, strerror(errno));
 }
 
 // `to` is -1 if nothing is written.
-static bool read_through(const char *folder, struct backup_file *file, int to,
-                         char error[BACKUP_ERROR_SIZE])
+static bool read_through(const char *folder, struct backup_file *file, int to, struct error *error)
 {
     int from = backup_open(folder, file->name, error);
     if (from < 0)
@@ -154,13 +149,12 @@ static bool read_through(const char *folder, struct backup_file *file, int to,
     return is_good;
 }
 
-bool backup_measure(const char *folder, struct backup_file *file, char error[BACKUP_ERROR_SIZE])
+bool backup_measure(const char *folder, struct backup_file *file, struct error *error)
 {
     return read_through(folder, file, -1, error);
 }
 
-bool backup_copy(const char *folder, struct backup_file *file, int to,
-                 char error[BACKUP_ERROR_SIZE])
+bool backup_copy(const char *folder, struct backup_file *file, int to, struct error *error)
 {
     bool is_copied =
         read_through(folder, file, to, error) && (fsync(to) == 0 || fail_copy(file, error));
@@ -168,8 +162,7 @@ bool backup_copy(const char *folder, struct backup_file *file, int to,
     return is_copied;
 }
 
-bool backup_read(const char *folder, const char *name, struct buffer *out,
-                 char error[BACKUP_ERROR_SIZE])
+bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error)
 {
     buffer_init(out, BACKUP_SMALL_MAX);
     int file = backup_open(folder, name, error);
@@ -196,19 +189,20 @@ void backup_wipe(struct buffer *text)
 }
 
 bool backup_write(const char *folder, const char *name, const struct buffer *text,
-                  char error[BACKUP_ERROR_SIZE])
+                  struct error *error)
 {
-    char path[BACKUP_PATH_SIZE], wrong[PRIVATE_FILE_ERROR_SIZE] = "a file is too large";
+    char path[BACKUP_PATH_SIZE];
+    struct error wrong = {.text = "a file is too large"};
     backup_path(folder, name, path);
     backup_use_rights_of(folder);
-    bool is_written = !text->failed && private_file_write(path, text->data, text->size, wrong);
+    bool is_written = !text->failed && private_file_write(path, text->data, text->size, &wrong);
     backup_use_own_rights();
     if (!is_written)
-        snprintf(error, BACKUP_ERROR_SIZE, "%s; free some space there, or use another disk", wrong);
+        error_set(error, "%s; free some space there, or use another disk", wrong.text);
     return is_written;
 }
 
-bool backup_sync(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE])
+bool backup_sync(const char *folder, const char *name, struct error *error)
 {
     int file = open_as_owner(folder, name, O_RDONLY | O_DIRECTORY);
     // Some network file systems cannot sync a directory.

@@ -3,6 +3,7 @@
 #define SHOAL_NODE_CLI_BACKUP_BACKUP_FOLDER_H
 
 #include "node/api/actions/backup_files.h"
+#include "node/base/error.h"
 
 // If root runs the command, uses the rights of the folder's owner from now on: files get that
 // owner, and links lead only where the owner may go. Calls do not nest.
@@ -13,31 +14,28 @@ void backup_use_own_rights(void);
 void backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE]);
 bool backup_has(const char *folder, const char *name);
 // Writes "cannot VERB "FOLDER/NAME"" and the text of errno as the error. Returns false.
-bool backup_fail(const char *verb, const char *folder, const char *name,
-                 char error[BACKUP_ERROR_SIZE]);
+bool backup_fail(const char *verb, const char *folder, const char *name, struct error *error);
 
 // The functions below use the rights of the folder's owner, and return false or -1 with an error.
 
 // Adds the names of keys, accounts and all other small files, except configuration and pool file.
-bool backup_list(const char *folder, struct backup_files *files, char error[BACKUP_ERROR_SIZE]);
+bool backup_list(const char *folder, struct backup_files *files, struct error *error);
 // Opens a regular file for reading.
-int backup_open(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE]);
+int backup_open(const char *folder, const char *name, struct error *error);
 // Makes a new file that only the folder's owner can read.
-int backup_create(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE]);
+int backup_create(const char *folder, const char *name, struct error *error);
 // Reads the file, and sets its size and hash.
-bool backup_measure(const char *folder, struct backup_file *file, char error[BACKUP_ERROR_SIZE]);
+bool backup_measure(const char *folder, struct backup_file *file, struct error *error);
 // The same, and appends the content to the file `to`, which it syncs and closes.
-bool backup_copy(const char *folder, struct backup_file *file, int to,
-                 char error[BACKUP_ERROR_SIZE]);
+bool backup_copy(const char *folder, struct backup_file *file, int to, struct error *error);
 // Reads a small file. Initialises `out` in any case; release it with backup_wipe.
-bool backup_read(const char *folder, const char *name, struct buffer *out,
-                 char error[BACKUP_ERROR_SIZE]);
+bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error);
 void backup_wipe(struct buffer *text);
 // Writes a file that only the folder's owner can read. It appears complete or not at all.
 bool backup_write(const char *folder, const char *name, const struct buffer *text,
-                  char error[BACKUP_ERROR_SIZE]);
+                  struct error *error);
 // Makes the names in FOLDER/NAME durable.
-bool backup_sync(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE]);
+bool backup_sync(const char *folder, const char *name, struct error *error);
 
 // Removes all files of the folder and of its subfolders, and the subfolders.
 void backup_remove_files(const char *folder);

@@ -11,7 +11,7 @@
 
 // Checks the part again: a failing disk can return other bytes at each read.
 static bool apply_part(const char *from, const struct backup_file *file, struct store *store,
-                       char error[BACKUP_ERROR_SIZE])
+                       struct error *error)
 {
     struct buffer part;
     struct backup_file found = *file;
@@ -22,15 +22,14 @@ static bool apply_part(const char *from, const struct backup_file *file, struct 
         is_good = backup_check_same(from, file, &found, error);
     }
     if (is_good) {
-        snprintf(error, BACKUP_ERROR_SIZE, "\"%.400s/%s\" is not a part of a store", from,
-                 file->name);
+        error_set(error, "\"%.400s/%s\" is not a part of a store", from, file->name);
         is_good = store_copy_apply(store, part.data, part.size);
     }
     buffer_clear(&part);
     if (!is_good)
         return false;
-    snprintf(error, BACKUP_ERROR_SIZE,
-             "cannot write the store: the data directory needs free space of twice its size");
+    error_set(error,
+              "cannot write the store: the data directory needs free space of twice its size");
     return store_settle(store, WAIT_MS);
 }
 
@@ -41,7 +40,7 @@ static void remove_work(const char *work)
 }
 
 bool backup_parts_join(const char *from, const struct backup_files *files, const char *data, int to,
-                       char error[BACKUP_ERROR_SIZE])
+                       struct error *error)
 {
     char work[BACKUP_PATH_SIZE], chain[BACKUP_PATH_SIZE];
     struct backup_file joined = {.name = BACKUP_STORE};
@@ -51,8 +50,7 @@ bool backup_parts_join(const char *from, const struct backup_files *files, const
     remove_work(work); // of an interrupted restore
     backup_use_rights_of(data);
     if (mkdir(work, 0700) == 0 || backup_fail("create", data, WORK_FOLDER, error))
-        store =
-            store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error, BACKUP_ERROR_SIZE);
+        store = store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error);
     backup_use_own_rights();
     bool is_joined = store != NULL;
     for (size_t i = 0; is_joined && i < files->count; i++)

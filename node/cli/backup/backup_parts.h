@@ -2,11 +2,12 @@
 #ifndef SHOAL_NODE_CLI_BACKUP_BACKUP_PARTS_H
 #define SHOAL_NODE_CLI_BACKUP_BACKUP_PARTS_H
 
+#include "node/base/error.h"
 #include "node/cli/backup/backup_folder.h"
 
 // Makes BACKUP_STORE from the parts among `files` of the backup `from`, and copies it to the
 // descriptor `to`, which it closes. Works in a folder below `data`, which it removes again.
 bool backup_parts_join(const char *from, const struct backup_files *files, const char *data, int to,
-                       char error[BACKUP_ERROR_SIZE]);
+                       struct error *error);
 
 #endif

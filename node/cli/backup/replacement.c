@@ -34,7 +34,7 @@ static void path_of(const char *data, const char *name, const char *ending,
 
 // Changes the ending of a name, or deletes the file if `to` is NULL. Succeeds without the file.
 static bool move(const char *data, const char *name, const char *from, const char *to,
-                 char error[BACKUP_ERROR_SIZE])
+                 struct error *error)
 {
     char from_path[BACKUP_PATH_SIZE], to_path[BACKUP_PATH_SIZE];
     path_of(data, name, from, from_path);
@@ -48,7 +48,7 @@ static bool move(const char *data, const char *name, const char *from, const cha
 }
 
 static bool move_all(const char *data, const struct backup_files *files, const char *from,
-                     const char *to, char error[BACKUP_ERROR_SIZE])
+                     const char *to, struct error *error)
 {
     for (size_t i = 0; i < files->count; i++) {
         if (!move(data, files->items[i].name, from, to, error))
@@ -57,7 +57,7 @@ static bool move_all(const char *data, const struct backup_files *files, const c
     return true;
 }
 
-static bool sync_folders(const char *data, char error[BACKUP_ERROR_SIZE])
+static bool sync_folders(const char *data, struct error *error)
 {
     for (size_t i = 0; i < FOLDERS_COUNT; i++) {
         if (!backup_sync(data, folders[i], error))
@@ -96,7 +96,7 @@ static size_t count_leftovers(const char *data, bool deletes)
 }
 
 // The old files are needed until the removal of the journal is on disk.
-static bool delete_leftovers(const char *data, char error[BACKUP_ERROR_SIZE])
+static bool delete_leftovers(const char *data, struct error *error)
 {
     if (!backup_sync(data, ".", error))
         return false;
@@ -105,7 +105,7 @@ static bool delete_leftovers(const char *data, char error[BACKUP_ERROR_SIZE])
 }
 
 // Can be repeated after an interruption.
-static bool undo(const char *data, char error[BACKUP_ERROR_SIZE])
+static bool undo(const char *data, struct error *error)
 {
     struct buffer journal;
     bool is_undone = backup_read(data, BACKUP_JOURNAL, &journal, error);
@@ -124,11 +124,11 @@ static bool undo(const char *data, char error[BACKUP_ERROR_SIZE])
     return is_undone && sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", NULL, error);
 }
 
-static bool lock(struct replacement *replacement, char error[BACKUP_ERROR_SIZE])
+static bool lock(struct replacement *replacement, struct error *error)
 {
     char path[BACKUP_PATH_SIZE];
     backup_path(replacement->data, BACKUP_CHAIN, path);
-    if (!lmdb_folder_open(&replacement->chain, path, 0, error, BACKUP_ERROR_SIZE))
+    if (!lmdb_folder_open(&replacement->chain, path, 0, error))
         return false;
     backup_path(replacement->data, ACCOUNTS_LOCK, path);
     replacement->accounts_lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
@@ -147,7 +147,7 @@ static void release(struct replacement *replacement)
     free(replacement);
 }
 
-struct replacement *replacement_open(const char *data, char error[BACKUP_ERROR_SIZE])
+struct replacement *replacement_open(const char *data, struct error *error)
 {
     struct replacement *replacement = memory_new(1, sizeof(*replacement));
     replacement->data = data;
@@ -162,8 +162,7 @@ struct replacement *replacement_open(const char *data, char error[BACKUP_ERROR_S
     return NULL;
 }
 
-int replacement_add(struct replacement *replacement, const char *name,
-                    char error[BACKUP_ERROR_SIZE])
+int replacement_add(struct replacement *replacement, const char *name, struct error *error)
 {
     char staged[BACKUP_NAME_SIZE + sizeof(BACKUP_STAGED)];
     snprintf(staged, sizeof(staged), "%s" BACKUP_STAGED, name);
@@ -177,7 +176,7 @@ void replacement_remove(struct replacement *replacement, const char *name)
 }
 
 static bool write_lines(const char *data, const struct backup_files *files, struct buffer *out,
-                        char error[BACKUP_ERROR_SIZE])
+                        struct error *error)
 {
     for (size_t i = 0; i < files->count; i++) {
         const char *name = files->items[i].name;
@@ -194,7 +193,7 @@ static bool write_lines(const char *data, const struct backup_files *files, stru
     return true;
 }
 
-static bool write_journal(const struct replacement *replacement, char error[BACKUP_ERROR_SIZE])
+static bool write_journal(const struct replacement *replacement, struct error *error)
 {
     const char *data = replacement->data;
     struct buffer journal;
@@ -206,10 +205,10 @@ static bool write_journal(const struct replacement *replacement, char error[BACK
     return is_written;
 }
 
-bool replacement_commit(struct replacement *replacement, char error[BACKUP_ERROR_SIZE])
+bool replacement_commit(struct replacement *replacement, struct error *error)
 {
     const char *data = replacement->data;
-    char ignored[BACKUP_ERROR_SIZE];
+    struct error ignored;
     if (!write_journal(replacement, error))
         return false;
     if (sync_folders(data, error) &&
@@ -219,21 +218,21 @@ bool replacement_commit(struct replacement *replacement, char error[BACKUP_ERROR
         move_all(data, &replacement->added, BACKUP_STAGED, "", error) &&
         sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", NULL, error))
         return true;
-    (void)undo(data, ignored); // if this fails, too, the next command tries again
+    (void)undo(data, &ignored); // if this fails, too, the next command tries again
     return false;
 }
 
 void replacement_close(struct replacement *replacement)
 {
-    char ignored[BACKUP_ERROR_SIZE];
+    struct error ignored;
     if (replacement == NULL)
         return;
     if (!backup_has(replacement->data, BACKUP_JOURNAL))
-        (void)delete_leftovers(replacement->data, ignored); // else the next command does it
+        (void)delete_leftovers(replacement->data, &ignored); // else the next command does it
     release(replacement);
 }
 
-enum replacement_recovery replacement_recover(const char *data, char error[BACKUP_ERROR_SIZE])
+enum replacement_recovery replacement_recover(const char *data, struct error *error)
 {
     if (!backup_has(data, BACKUP_JOURNAL))
         return REPLACEMENT_WHOLE;
@@ -243,7 +242,7 @@ enum replacement_recovery replacement_recover(const char *data, char error[BACKU
 
 void replacement_tidy(const char *data)
 {
-    char ignored[BACKUP_ERROR_SIZE];
+    struct error ignored;
     if (count_leftovers(data, false) > 0)
-        replacement_close(replacement_open(data, ignored));
+        replacement_close(replacement_open(data, &ignored));
 }

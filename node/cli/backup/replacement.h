@@ -11,18 +11,18 @@
 #ifndef SHOAL_NODE_CLI_BACKUP_REPLACEMENT_H
 #define SHOAL_NODE_CLI_BACKUP_REPLACEMENT_H
 
+#include "node/base/error.h"
 #include "node/cli/backup/backup_folder.h"
 
 struct replacement;
 
 // Locks store and accounts, which fails if a node runs. Borrows `data`.
-struct replacement *replacement_open(const char *data, char error[BACKUP_ERROR_SIZE]);
+struct replacement *replacement_open(const char *data, struct error *error);
 // Returns a descriptor for the new content of a file. The caller writes, syncs and closes it.
-int replacement_add(struct replacement *replacement, const char *name,
-                    char error[BACKUP_ERROR_SIZE]);
+int replacement_add(struct replacement *replacement, const char *name, struct error *error);
 // The commit removes this file, if it exists.
 void replacement_remove(struct replacement *replacement, const char *name);
-bool replacement_commit(struct replacement *replacement, char error[BACKUP_ERROR_SIZE]);
+bool replacement_commit(struct replacement *replacement, struct error *error);
 // Deletes the files that are no longer needed, and releases the locks. Accepts NULL.
 void replacement_close(struct replacement *replacement);
 
@@ -32,7 +32,7 @@ enum replacement_recovery {
     REPLACEMENT_MIXED,  // with an error: the directory has old and new files, and must not be used
 };
 // Undoes a replacement that was interrupted between steps 2 and 4.
-enum replacement_recovery replacement_recover(const char *data, char error[BACKUP_ERROR_SIZE]);
+enum replacement_recovery replacement_recover(const char *data, struct error *error);
 // Deletes the files that an interruption at another time has left, unless the directory is in use.
 void replacement_tidy(const char *data);
 

@@ -25,36 +25,32 @@ struct access_client {
     struct buffer answer;      // may contain secrets
 };
 
-static bool open_files(struct access_client *client, const char *data,
-                       char error[CLIENT_ERROR_SIZE])
+static bool open_files(struct access_client *client, const char *data, struct error *error)
 {
     struct stat status;
-    if (stat(data, &status) != 0 || !S_ISDIR(status.st_mode)) {
-        snprintf(error, CLIENT_ERROR_SIZE,
-                 "no node runs, and the data directory \"%.300s\" does not exist; set --data DIR",
-                 data);
-        return false;
-    }
+    if (stat(data, &status) != 0 || !S_ISDIR(status.st_mode))
+        return error_set(
+            error, "no node runs, and the data directory \"%.300s\" does not exist; set --data DIR",
+            data);
     // As root, this would create files that the node cannot read, and follow its user's links.
-    if (status.st_uid != geteuid()) {
-        snprintf(error, CLIENT_ERROR_SIZE,
-                 "no node runs, and the data directory \"%.300s\" belongs to another user; start "
-                 "the node, or run this as that user (sudo -u \\#%u shoal ...)",
-                 data, (unsigned)status.st_uid);
-        return false;
-    }
+    if (status.st_uid != geteuid())
+        return error_set(
+            error,
+            "no node runs, and the data directory \"%.300s\" belongs to another user; start "
+            "the node, or run this as that user (sudo -u \\#%u shoal ...)",
+            data, (unsigned)status.st_uid);
     client->loop = net_loop_new();
     client->log = log_new_silent();
     if (client->loop == NULL)
-        snprintf(error, CLIENT_ERROR_SIZE, "cannot start the event loop: %s", strerror(errno));
+        error_set(error, "cannot start the event loop: %s", strerror(errno));
     else if (!net_env_init(&client->env, client->log))
-        snprintf(error, CLIENT_ERROR_SIZE, "no random numbers from the system");
+        error_set(error, "no random numbers from the system");
     else
         client->access = access_open(data, &client->env, error);
     return client->access != NULL;
 }
 
-struct access_client *access_client_open(const char *data, char error[CLIENT_ERROR_SIZE])
+struct access_client *access_client_open(const char *data, struct error *error)
 {
     struct access_client *client = memory_new(1, sizeof(*client));
     buffer_init(&client->request, REQUEST_SIZE_MAX);
@@ -102,18 +98,18 @@ static void on_answered(struct access_task *task)
 {
     struct access_client *client = task->caller.context;
     if (task->change.problem.status != 0)
-        api_problem_write(task->change.problem.detail, &client->answer);
+        api_problem_write(task->change.problem.detail.text, &client->answer);
     else
         write_bytes(&client->answer, task->document.data, task->document.size);
 }
 
-struct json *access_client_answer(struct access_client *client, char error[CLIENT_ERROR_SIZE])
+struct json *access_client_answer(struct access_client *client, struct error *error)
 {
     if (client->node != NULL)
         return node_client_answer(client->node, error);
     json_end_object(&client->writer);
     if (client->request.failed) {
-        snprintf(error, CLIENT_ERROR_SIZE, "the request is too long");
+        error_set(error, "the request is too long");
         return NULL;
     }
     struct json *request =
@@ -121,7 +117,7 @@ struct json *access_client_answer(struct access_client *client, char error[CLIEN
     struct access_call *call = access_call_read(json_root(request), net_loop_now(client->loop));
     json_free(request);
     if (call == NULL) {
-        snprintf(error, CLIENT_ERROR_SIZE, "this command needs a running node");
+        error_set(error, "this command needs a running node");
         return NULL;
     }
     wipe(&client->answer);

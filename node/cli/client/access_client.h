@@ -3,16 +3,17 @@
 #ifndef SHOAL_NODE_CLI_CLIENT_ACCESS_CLIENT_H
 #define SHOAL_NODE_CLI_CLIENT_ACCESS_CLIENT_H
 
+#include "node/base/error.h"
 #include "node/cli/client/node_client.h"
 
 struct access_client;
 
 // NULL with an error: no node runs, and its files are not accessible.
-struct access_client *access_client_open(const char *data, char error[CLIENT_ERROR_SIZE]);
+struct access_client *access_client_open(const char *data, struct error *error);
 void access_client_close(struct access_client *client); // accepts NULL
 
 // As node_client_request and node_client_answer.
 struct json_writer *access_client_request(struct access_client *client, const char *command);
-struct json *access_client_answer(struct access_client *client, char error[CLIENT_ERROR_SIZE]);
+struct json *access_client_answer(struct access_client *client, struct error *error);
 
 #endif

@@ -31,7 +31,7 @@ struct node_client {
     void *context;
     // Results of node_client_open and node_client_answer, which block.
     struct json *json;
-    char *error;
+    struct error *error;
 };
 
 static void client_free(struct node_client *client)
@@ -42,32 +42,35 @@ static void client_free(struct node_client *client)
     free(client);
 }
 
-static void finish(struct node_client *client, struct json *json, const char *error)
+static void finish(struct node_client *client, struct json *json, const struct error *error)
 {
     net_timer_stop(client->timeout);
     buffer_reset(&client->request);
     client->answered(client->context, json, error);
 }
 
-struct json *node_client_parse(const struct buffer *answer, char error[CLIENT_ERROR_SIZE])
+// Released nodes send only a text on the control socket, so its words are part of that protocol.
+// The first release has the second text.
+static enum error_code code_of(const char *text)
+{
+    bool is_unknown =
+        strstr(text, "unknown command;") != NULL || strstr(text, "no such command;") != NULL;
+    return is_unknown ? ERROR_UNKNOWN_COMMAND : ERROR_OTHER;
+}
+
+struct json *node_client_parse(const struct buffer *answer, struct error *error)
 {
     struct json *json = json_parse((const char *)answer->data, answer->size, ANSWER_TOKENS_MAX);
     struct json_value problem =
         json == NULL ? (struct json_value){0} : json_get(json_root(json), "error");
-    char text[CLIENT_ERROR_SIZE - 32] = "the answer is not valid JSON";
+    char text[ERROR_TEXT_SIZE] = "the answer is not valid JSON";
     if (json != NULL && !json_exists(problem))
         return json;
     if (json != NULL && !json_to_text(problem, text, sizeof(text)))
         snprintf(text, sizeof(text), "error without a message");
-    snprintf(error, CLIENT_ERROR_SIZE, "error from the node: %s", text);
+    error_set_code(error, code_of(text), "error from the node: %s", text);
     json_free(json);
     return NULL;
-}
-
-// The first release has the second text.
-bool node_client_is_unknown_command(const char *error)
-{
-    return strstr(error, "unknown command;") != NULL || strstr(error, "no such command;") != NULL;
 }
 
 static void send_request(struct node_client *client)
@@ -84,7 +87,7 @@ static void on_connected(void *context, struct net_connection *connection)
     if (client->request.size > 0)
         send_request(client);
     else
-        finish(client, NULL, NULL); // node_client_open only waits for the connection
+        finish(client, NULL, &(struct error){0}); // node_client_open only waits for the connection
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -97,10 +100,10 @@ static void on_received(void *context, struct net_connection *connection, const 
     if (client->answer.failed) {
         net_connection_reset(connection);
     } else if (size > 0 && data[size - 1] == '\n') {
-        char error[CLIENT_ERROR_SIZE] = "";
+        struct error error = {0};
         client->answer.size--; // the newline
-        struct json *json = node_client_parse(&client->answer, error);
-        finish(client, json, error);
+        struct json *json = node_client_parse(&client->answer, &error);
+        finish(client, json, &error);
     }
 }
 
@@ -127,15 +130,15 @@ static void on_closed(void *context, struct net_connection *connection, const ch
         begin_connect(client);
         return;
     }
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     if (was_connected)
-        snprintf(error, sizeof(error), "the node gave no answer: %.200s", reason);
+        error_set(&error, "the node gave no answer: %s", reason);
     else
-        snprintf(error, sizeof(error),
-                 "no node answers at %.300s (%.60s): check that \"shoal node\" runs as this user "
-                 "and with this --data",
-                 client->address + 5, reason);
-    finish(client, NULL, error);
+        error_set(&error,
+                  "no node answers at %.300s (%s): check that \"shoal node\" runs as this user "
+                  "and with this --data",
+                  client->address + 5, reason);
+    finish(client, NULL, &error);
 }
 
 static const struct net_connection_events events = {
@@ -203,19 +206,19 @@ bool node_client_send(struct node_client *client)
     return true;
 }
 
-static void on_answered(void *context, struct json *answer, const char *error)
+static void on_answered(void *context, struct json *answer, const struct error *error)
 {
     struct node_client *client = context;
     client->json = answer;
-    snprintf(client->error, CLIENT_ERROR_SIZE, "%s", error == NULL ? "" : error);
+    *client->error = *error;
     net_loop_stop(client->loop);
 }
 
-struct node_client *node_client_open(const char *data, char error[CLIENT_ERROR_SIZE])
+struct node_client *node_client_open(const char *data, struct error *error)
 {
     struct net_loop *loop = net_loop_new();
     if (loop == NULL) {
-        snprintf(error, CLIENT_ERROR_SIZE, "cannot start the event loop: %s", strerror(errno));
+        error_set(error, "cannot start the event loop: %s", strerror(errno));
         return NULL;
     }
     struct node_client *client = node_client_new(loop, data, on_answered, NULL);
@@ -243,18 +246,17 @@ void node_client_close(struct node_client *client)
     net_loop_free(loop);
 }
 
-struct json *node_client_answer(struct node_client *client, char error[CLIENT_ERROR_SIZE])
+struct json *node_client_answer(struct node_client *client, struct error *error)
 {
     client->error = error;
     client->json = NULL;
-    snprintf(error, CLIENT_ERROR_SIZE, "the request is too long");
+    error_set(error, "the request is too long");
     if (node_client_send(client))
         net_loop_run(client->loop);
     return client->json;
 }
 
-struct json *node_client_get(struct node_client *client, const char *command,
-                             char error[CLIENT_ERROR_SIZE])
+struct json *node_client_get(struct node_client *client, const char *command, struct error *error)
 {
     node_client_request(client, command);
     return node_client_answer(client, error);

@@ -3,37 +3,33 @@
 #ifndef SHOAL_NODE_CLI_CLIENT_NODE_CLIENT_H
 #define SHOAL_NODE_CLI_CLIENT_NODE_CLIENT_H
 
+#include "node/base/error.h"
 #include "node/base/json.h"
 #include "node/io/net/loop.h"
-
-#define CLIENT_ERROR_SIZE 512
 
 struct node_client;
 
 // NULL with an error: no node runs on this data directory, or this user may not connect to it.
-struct node_client *node_client_open(const char *data, char error[CLIENT_ERROR_SIZE]);
+struct node_client *node_client_open(const char *data, struct error *error);
 void node_client_close(struct node_client *client); // accepts NULL
 
 // Begins the request {"command": ...}; the caller may write more members.
 struct json_writer *node_client_request(struct node_client *client, const char *command);
 // Sends the request and waits. Returns the answer, to be freed with json_free; its text stays valid
 // until the next request. NULL with an error, also if the node answers with one.
-struct json *node_client_answer(struct node_client *client, char error[CLIENT_ERROR_SIZE]);
+struct json *node_client_answer(struct node_client *client, struct error *error);
 // The same for a request without other members.
-struct json *node_client_get(struct node_client *client, const char *command,
-                             char error[CLIENT_ERROR_SIZE]);
+struct json *node_client_get(struct node_client *client, const char *command, struct error *error);
 // Waits between two requests.
 void node_client_pause(struct node_client *client, int64_t ms);
 // The text of the last answer, without the newline.
 const struct buffer *node_client_text(const struct node_client *client);
 // Parses an answer. NULL with an error if it is one, or is not JSON.
-struct json *node_client_parse(const struct buffer *answer, char error[CLIENT_ERROR_SIZE]);
-// True if this error of a request means that the node's release has no such command.
-bool node_client_is_unknown_command(const char *error);
+struct json *node_client_parse(const struct buffer *answer, struct error *error);
 
 // Receives the answer, to be freed with json_free (its text stays valid until the next request), or
 // NULL with an error. Called from a later turn of the loop; may send the next request or close.
-typedef void node_client_answered(void *context, struct json *answer, const char *error);
+typedef void node_client_answered(void *context, struct json *answer, const struct error *error);
 // Uses the caller's loop. Connects with the first request.
 struct node_client *node_client_new(struct net_loop *loop, const char *data,
                                     node_client_answered *answered, void *context);

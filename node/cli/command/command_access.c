@@ -18,10 +18,10 @@
 // Sends the request. NULL after an error, which has been reported.
 static struct json *get_answer(struct access_client *client)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct json *json = access_client_answer(client, error);
+    struct error error;
+    struct json *json = access_client_answer(client, &error);
     if (json == NULL)
-        command_fail(EXIT_FAILED, "%s", error);
+        command_fail(EXIT_FAILED, "%s", error.text);
     return json;
 }
 
@@ -147,10 +147,10 @@ struct verb {
 
 static int run_verb(const struct verb *verbs, const struct command_line *line)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct access_client *client = access_client_open(line->config.data, error);
+    struct error error;
+    struct access_client *client = access_client_open(line->config.data, &error);
     if (client == NULL) {
-        command_fail_unreached(line, error);
+        command_fail_unreached(line, error.text);
         return EXIT_FAILED;
     }
     while (line->verb != NULL && strcmp(verbs->name, line->verb->name) != 0)

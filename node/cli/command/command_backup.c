@@ -48,7 +48,7 @@ struct backup {
     int lock;            // of the folder, against a second backup
     struct store *store; // in the folder
     struct backup_files files;
-    char error[BACKUP_ERROR_SIZE];
+    struct error error;
 };
 
 // Appends a string without escapes.
@@ -80,15 +80,14 @@ static bool read_text(struct json_value value, struct buffer *out)
     return true;
 }
 
-static bool read_node(struct backup_source *source, const char *command,
-                      char error[BACKUP_ERROR_SIZE])
+static bool read_node(struct backup_source *source, const char *command, struct error *error)
 {
     uint64_t schema = STORE_SCHEMA;
     struct json *json = node_client_get(source->client, command, error);
-    if (json == NULL && node_client_is_unknown_command(error))
-        snprintf(error, BACKUP_ERROR_SIZE,
-                 "the running version is too old for a backup while it runs: stop the node first, "
-                 "then repeat this command with the node's --config or --pool");
+    if (json == NULL && error->code == ERROR_UNKNOWN_COMMAND)
+        error_set(error,
+                  "the running version is too old for a backup while it runs: stop the node first, "
+                  "then repeat this command with the node's --config or --pool");
     if (json == NULL)
         return false;
     struct json_value root = json_root(json);
@@ -104,28 +103,28 @@ static bool read_node(struct backup_source *source, const char *command,
         fprintf(stderr, "shoal: warning: the running version saves the history of workers only "
                         "once an hour; for a current one, stop the node first\n");
     if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
-        snprintf(error, BACKUP_ERROR_SIZE,
-                 "the running node has another version than this command: run \"shoal upgrade\" "
-                 "first, or restart the node");
+        error_set(error,
+                  "the running node has another version than this command: run \"shoal upgrade\" "
+                  "first, or restart the node");
     return is_good && schema <= STORE_SCHEMA;
 }
 
-static bool read_pool(struct backup_source *source, const char *path, char error[BACKUP_ERROR_SIZE])
+static bool read_pool(struct backup_source *source, const char *path, struct error *error)
 {
     struct pool pool;
-    char wrong[POOL_FILE_ERROR_SIZE];
-    if (pool_value_read(path, &pool, wrong)) {
+    struct error wrong;
+    if (pool_value_read(path, &pool, &wrong)) {
         pool_write_text(&pool, &source->pool);
         return true;
     }
-    snprintf(error, BACKUP_ERROR_SIZE,
-             "pool: %.400s; start the node, or add the flags with which it runs, such as --pool "
-             "or --config",
-             wrong);
-    return false;
+    return error_set(
+        error,
+        "pool: %s; start the node, or add the flags with which it runs, such as --pool "
+        "or --config",
+        wrong.text);
 }
 
-static bool read_files(struct backup_source *source, char error[BACKUP_ERROR_SIZE])
+static bool read_files(struct backup_source *source, struct error *error)
 {
     buffer_reset(&source->part);
     enum store_copy_part state =
@@ -133,24 +132,22 @@ static bool read_files(struct backup_source *source, char error[BACKUP_ERROR_SIZ
     source->is_last = state == STORE_COPY_LAST;
     if (source->is_last || state == STORE_COPY_MORE)
         return true;
-    snprintf(error, BACKUP_ERROR_SIZE, "the store cannot be read: check the disk");
-    return false;
+    return error_set(error, "the store cannot be read: check the disk");
 }
 
 static bool open_files(struct backup_source *source, const struct config *config,
-                       char error[BACKUP_ERROR_SIZE])
+                       struct error *error)
 {
     char chain[BACKUP_PATH_SIZE];
     backup_path(config->data, BACKUP_CHAIN, chain);
     backup_use_rights_of(config->data);
     if (backup_has(config->data, BACKUP_STORE))
-        source->store =
-            store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error, BACKUP_ERROR_SIZE);
+        source->store = store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error);
     else
-        snprintf(error, BACKUP_ERROR_SIZE,
-                 "no node runs, and \"%.400s\" has no store that this user can read; set --data "
-                 "DIR or use sudo",
-                 config->data);
+        error_set(error,
+                  "no node runs, and \"%.400s\" has no store that this user can read; set --data "
+                  "DIR or use sudo",
+                  config->data);
     backup_use_own_rights();
     if (source->store == NULL || !read_pool(source, config->pool, error))
         return false;
@@ -166,7 +163,7 @@ static bool open_files(struct backup_source *source, const struct config *config
 
 // Sets everything, including the first part. False with an error. Close it in any case.
 static bool source_open(struct backup_source *source, const struct config *config,
-                        char error[BACKUP_ERROR_SIZE])
+                        struct error *error)
 {
     *source = (struct backup_source){.client = node_client_open(config->data, error)};
     buffer_init(&source->config, LIMIT_CONFIG_FILE_SIZE * 2);
@@ -190,25 +187,23 @@ static void source_close(struct backup_source *source)
 static bool make_folder(struct backup *backup, const char *path, bool *is_new)
 {
     *is_new = mkdir(path, 0700) == 0;
-    if (!*is_new && errno != EEXIST) {
-        snprintf(backup->error, sizeof(backup->error),
-                 "cannot create the directory \"%.400s\": %s; its parent directory must exist and "
-                 "be writable for this user",
-                 path, strerror(errno));
-        return false;
-    }
+    if (!*is_new && errno != EEXIST)
+        return error_set(
+            &backup->error,
+            "cannot create the directory \"%.400s\": %s; its parent directory must exist and "
+            "be writable for this user",
+            path, strerror(errno));
     backup->lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     // Some network file systems have no locks.
     bool is_taken =
         backup->lock >= 0 && flock(backup->lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
     if (!is_taken && backup_is_empty(path))
         return true;
-    snprintf(backup->error, sizeof(backup->error),
-             "\"%.400s\" %s: name a new directory, such as one with today's date", path,
-             is_taken                            ? "is in use by another backup"
-             : backup_has(path, BACKUP_DOCUMENT) ? "already has a backup"
-                                                 : "exists and is not an empty directory");
-    return false;
+    return error_set(&backup->error,
+                     "\"%.400s\" %s: name a new directory, such as one with today's date", path,
+                     is_taken                            ? "is in use by another backup"
+                     : backup_has(path, BACKUP_DOCUMENT) ? "already has a backup"
+                                                         : "exists and is not an empty directory");
 }
 
 static bool is_stuck(struct backup *backup, enum store_health health, unsigned waits)
@@ -216,12 +211,12 @@ static bool is_stuck(struct backup *backup, enum store_health health, unsigned w
     if (health == STORE_HEALTHY || (health == STORE_DISK_ERROR && waits < HANG_WAITS))
         return false;
     if (health == STORE_DISK_FULL)
-        snprintf(backup->error, sizeof(backup->error),
-                 "the disk of \"%.400s\" is full: free some space, or use another one",
-                 backup->folder);
+        error_set(&backup->error,
+                  "the disk of \"%.400s\" is full: free some space, or use another one",
+                  backup->folder);
     else
-        snprintf(backup->error, sizeof(backup->error),
-                 "cannot write to \"%.400s\": check its disk or network mount", backup->folder);
+        error_set(&backup->error, "cannot write to \"%.400s\": check its disk or network mount",
+                  backup->folder);
     return true;
 }
 
@@ -244,16 +239,14 @@ static bool copy_parts(struct backup *backup)
 {
     struct backup_source *source = &backup->source;
     for (;;) {
-        if (!store_copy_apply(backup->store, source->part.data, source->part.size)) {
-            snprintf(backup->error, sizeof(backup->error), "the node sent damaged data");
-            return false;
-        }
+        if (!store_copy_apply(backup->store, source->part.data, source->part.size))
+            return error_set(&backup->error, "the node sent damaged data");
         if (!wait_for_disk(backup, source->is_last ? 0 : PENDING_MAX))
             return false;
         if (source->is_last)
             return true;
-        if (!(source->client != NULL ? read_node(source, "backup/next", backup->error)
-                                     : read_files(source, backup->error)))
+        if (!(source->client != NULL ? read_node(source, "backup/next", &backup->error)
+                                     : read_files(source, &backup->error)))
             return false;
     }
 }
@@ -263,8 +256,7 @@ static bool copy_store(struct backup *backup)
     char path[BACKUP_PATH_SIZE], lock[BACKUP_PATH_SIZE];
     backup_path(backup->folder, BACKUP_CHAIN, path);
     backup_path(backup->folder, BACKUP_CHAIN "/store.lock", lock);
-    backup->store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, backup->error,
-                                    sizeof(backup->error));
+    backup->store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &backup->error);
     bool is_copied = backup->store != NULL && copy_parts(backup);
     (void)store_close(backup->store);
     unlink(lock);
@@ -273,12 +265,12 @@ static bool copy_store(struct backup *backup)
 
 static bool copy_files(struct backup *backup, const char *data)
 {
-    if (!backup_list(data, &backup->files, backup->error))
+    if (!backup_list(data, &backup->files, &backup->error))
         return false;
     for (size_t i = 0; i < backup->files.count; i++) {
         struct backup_file *file = &backup->files.items[i];
-        int to = backup_create(backup->folder, file->name, backup->error);
-        if (to < 0 || !backup_copy(data, file, to, backup->error))
+        int to = backup_create(backup->folder, file->name, &backup->error);
+        if (to < 0 || !backup_copy(data, file, to, &backup->error))
             return false;
     }
     return true;
@@ -286,12 +278,12 @@ static bool copy_files(struct backup *backup, const char *data)
 
 static bool note_file(struct backup *backup, const char *name)
 {
-    return backup_measure(backup->folder, backup_files_add(&backup->files, name), backup->error);
+    return backup_measure(backup->folder, backup_files_add(&backup->files, name), &backup->error);
 }
 
 static bool write_file(struct backup *backup, const char *name, const struct buffer *text)
 {
-    return backup_write(backup->folder, name, text, backup->error) && note_file(backup, name);
+    return backup_write(backup->folder, name, text, &backup->error) && note_file(backup, name);
 }
 
 // All other files are on disk before the document declares them complete.
@@ -300,13 +292,11 @@ static bool write_document(struct backup *backup, struct buffer *out)
     struct pool pool;
     struct pool_error wrong;
     const struct buffer *file = &backup->source.pool;
-    if (!pool_parse((const char *)file->data, file->size, &pool, &wrong)) {
-        snprintf(backup->error, sizeof(backup->error), "the pool file is damaged: %s", wrong.text);
-        return false;
-    }
+    if (!pool_parse((const char *)file->data, file->size, &pool, &wrong))
+        return error_set(&backup->error, "the pool file is damaged: %s", wrong.text);
     backup_files_write(backup->folder, &pool, &backup->files, out);
-    return backup_sync(backup->folder, ".", backup->error) &&
-           backup_write(backup->folder, BACKUP_DOCUMENT, out, backup->error);
+    return backup_sync(backup->folder, ".", &backup->error) &&
+           backup_write(backup->folder, BACKUP_DOCUMENT, out, &backup->error);
 }
 
 // The store comes last but one: it is the only file that changes all the time.
@@ -314,7 +304,7 @@ static bool write_backup(struct backup *backup, const struct config *config,
                          struct buffer *document)
 {
     struct backup_source *source = &backup->source;
-    return source_open(source, config, backup->error) && copy_files(backup, config->data) &&
+    return source_open(source, config, &backup->error) && copy_files(backup, config->data) &&
            write_file(backup, BACKUP_POOL, &source->pool) &&
            write_file(backup, CONFIG_SETUP_FILE, &source->config) && copy_store(backup) &&
            note_file(backup, BACKUP_STORE) && write_document(backup, document);
@@ -346,7 +336,7 @@ static int run_backup(const struct command_line *line, struct backup *backup)
     bool is_new;
     struct buffer document;
     if (!make_folder(backup, path, &is_new))
-        return command_fail(EXIT_FAILED, "%s", backup->error);
+        return command_fail(EXIT_FAILED, "%s", backup->error.text);
     char *folder = realpath(path, NULL);
     backup->folder = folder == NULL ? path : folder;
     buffer_init(&document, BACKUP_SMALL_MAX);
@@ -360,7 +350,7 @@ static int run_backup(const struct command_line *line, struct backup *backup)
         if (is_new)
             (void)rmdir(backup->folder);
         buffer_clear(&document);
-        status = command_fail(EXIT_FAILED, "no backup was made: %s", backup->error);
+        status = command_fail(EXIT_FAILED, "no backup was made: %s", backup->error.text);
     }
     free(folder);
     return status;

@@ -48,15 +48,15 @@ static int print_invitation(const struct command_line *line, struct node_client 
 
 int command_invite(struct command_line *line)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct node_client *client = node_client_open(line->config.data, error);
+    struct error error;
+    struct node_client *client = node_client_open(line->config.data, &error);
     if (client == NULL)
-        return command_fail_unreached(line, error);
+        return command_fail_unreached(line, error.text);
     struct json_writer *request = node_client_request(client, "invitation");
     if (command_line_has(line, "address"))
         json_write_text(request, "address", command_line_value(line, "address"));
-    struct json *json = node_client_answer(client, error);
-    int status = json == NULL ? command_fail(EXIT_FAILED, "%s", error)
+    struct json *json = node_client_answer(client, &error);
+    int status = json == NULL ? command_fail(EXIT_FAILED, "%s", error.text)
                               : print_invitation(line, client, json_root(json));
     json_free(json);
     node_client_close(client);

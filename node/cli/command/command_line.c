@@ -373,15 +373,15 @@ bool command_line_lacks_node(const struct command_line *line)
 
 int command_line_read_config(struct command_line *line, int argc, const char *const *argv)
 {
-    struct config_error wrong;
-    char error[BACKUP_ERROR_SIZE];
+    struct error wrong;
+    struct error error;
     if (!config_read_partly(argc, argv, &line->config, &wrong))
         return command_fail(EXIT_MISUSED, "%s", wrong.text);
-    switch (replacement_recover(line->config.data, error)) {
+    switch (replacement_recover(line->config.data, &error)) {
     case REPLACEMENT_WHOLE:
         return EXIT_OK;
     case REPLACEMENT_MIXED:
-        return command_fail(EXIT_FAILED, "a restore is unfinished: %s", error);
+        return command_fail(EXIT_FAILED, "a restore is unfinished: %s", error.text);
     case REPLACEMENT_UNDONE:
         break;
     }

@@ -33,15 +33,15 @@ struct program {
 // EXIT_OK, or the status after an error, which has been reported.
 static int read_all(struct program *program)
 {
-    struct config_error error;
+    struct error error;
     struct command_line *line = program->line;
     if (!config_read(line->argc, line->argv, &line->config, &error)) {
         fprintf(stderr, "shoal: %s\n", error.text);
         return EXIT_MISUSED;
     }
-    char text[POOL_FILE_ERROR_SIZE];
-    if (!pool_value_read(line->config.pool, &program->pool, text)) {
-        fprintf(stderr, "shoal: pool: %s\n", text);
+    struct error text;
+    if (!pool_value_read(line->config.pool, &program->pool, &text)) {
+        fprintf(stderr, "shoal: pool: %s\n", text.text);
         return EXIT_FAILED;
     }
     return EXIT_OK;
@@ -57,7 +57,7 @@ static void log_start(struct program *program)
               LOG_TEXT("chain", program->pool.chain->name), LOG_TEXT("data", config->data));
     for (size_t i = 0; i < config->warnings.count; i++)
         log_event(program->log, LOG_WARN, "config", "suspicious configuration value",
-                  LOG_TEXT("what", config->warnings.items[i]));
+                  LOG_TEXT("what", config->warnings.items[i].text));
     size_t files_max = net_open_files_max();
     if (files_max < (size_t)config->stratum_connections + FILES_RESERVED)
         log_event(program->log, LOG_WARN, "config",
@@ -114,15 +114,15 @@ static int run_node(struct program *program)
                                    .takeover = program->takeover,
                                    .replaced = on_replaced,
                                    .context = program};
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     // Before creating the node: a signal during the long read of the chain must wait for the loop.
     if (!net_loop_catch_signals(program->loop, on_signal, program)) {
         log_plain(program->log, LOG_ERROR, "node", "cannot start: no signal handlers");
         return EXIT_FAILED;
     }
-    program->node = node_new(&options, error);
+    program->node = node_new(&options, &error);
     if (program->node == NULL) {
-        log_event(program->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error));
+        log_event(program->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error.text));
         return EXIT_FAILED;
     }
     takeover_free(program->takeover);

@@ -23,7 +23,7 @@ struct tests {
 };
 
 // Sends the messages. False with an error.
-static bool begin_tests(struct tests *tests, char error[CLIENT_ERROR_SIZE])
+static bool begin_tests(struct tests *tests, struct error *error)
 {
     struct json *json = node_client_get(tests->client, "notifications", error);
     if (json == NULL)
@@ -93,12 +93,12 @@ static int await_answers(const struct tests *tests)
     size_t missing = 1, failed = 0;
     buffer_init(&text, SHOWN_MAX);
     for (int i = 0; i < LOOKS_MAX && missing > 0; i++) {
-        char error[CLIENT_ERROR_SIZE];
+        struct error error;
         node_client_pause(tests->client, LOOK_MS);
-        struct json *json = node_client_get(tests->client, "notifications", error);
+        struct json *json = node_client_get(tests->client, "notifications", &error);
         if (json == NULL) {
             buffer_clear(&text);
-            return fail(error);
+            return fail(error.text);
         }
         buffer_reset(&text);
         missing = write_answers(tests, json_get(json_root(json), "receivers"), &text, &failed);
@@ -110,13 +110,13 @@ static int await_answers(const struct tests *tests)
 
 int command_notify_test(struct command_line *line)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct tests tests = {.client = node_client_open(line->config.data, error)};
+    struct error error;
+    struct tests tests = {.client = node_client_open(line->config.data, &error)};
     int status;
     if (tests.client == NULL)
-        return command_fail_unreached(line, error);
-    if (!begin_tests(&tests, error))
-        status = fail(error);
+        return command_fail_unreached(line, error.text);
+    if (!begin_tests(&tests, &error))
+        status = fail(error.text);
     else if (tests.count == 0)
         status = fail("no receiver of notifications: set \"notify\" in the configuration file and "
                       "run \"shoal reload\"");

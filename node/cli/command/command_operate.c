@@ -101,7 +101,7 @@ static int print_answer(const struct operator_command *row, struct json_value an
 
 int command_operate(struct command_line *line)
 {
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     const struct operator_command *row = find_row(line);
     const char *length = command_line_value(line, "for");
     const char *reason = command_line_value(line, "reason");
@@ -109,9 +109,9 @@ int command_operate(struct command_line *line)
     if (length != NULL && !units_parse_duration(length, &seconds))
         return command_fail(EXIT_MISUSED,
                             "--for: \"%.60s\" must be a duration such as 1d, 12h or 30m", length);
-    struct node_client *client = node_client_open(line->config.data, error);
+    struct node_client *client = node_client_open(line->config.data, &error);
     if (client == NULL)
-        return command_fail_unreached(line, error);
+        return command_fail_unreached(line, error.text);
     struct json_writer *request = node_client_request(client, row->action);
     if (row->argument != NULL)
         json_write_text(request, row->argument, line->arguments[0]);
@@ -121,9 +121,9 @@ int command_operate(struct command_line *line)
         json_write_i64(request, "seconds", seconds);
     if (reason != NULL)
         json_write_text(request, "reason", reason);
-    struct json *json = node_client_answer(client, error);
-    int status =
-        json == NULL ? command_fail(EXIT_FAILED, "%s", error) : print_answer(row, json_root(json));
+    struct json *json = node_client_answer(client, &error);
+    int status = json == NULL ? command_fail(EXIT_FAILED, "%s", error.text)
+                              : print_answer(row, json_root(json));
     json_free(json);
     node_client_close(client);
     return status;

@@ -40,7 +40,7 @@ struct payouts {
     size_t count, capacity;
     char (*notes)[NOTE_SIZE];
     size_t notes_count, notes_capacity;
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
 };
 
 static const char *const coin_words[] = {[COIN_OWN] = "own", [COIN_AUX] = "aux"};
@@ -66,11 +66,11 @@ static struct json_writer *begin_request(struct payouts *payouts, const char *na
 // NULL with an error.
 static struct json *get_answer(struct payouts *payouts)
 {
-    struct json *json = node_client_answer(payouts->client, payouts->error);
-    if (json == NULL && node_client_is_unknown_command(payouts->error))
-        snprintf(payouts->error, sizeof(payouts->error),
-                 "the running node is an older release, which cannot list these payments: run "
-                 "\"shoal upgrade\" first, or restart the node");
+    struct json *json = node_client_answer(payouts->client, &payouts->error);
+    if (json == NULL && payouts->error.code == ERROR_UNKNOWN_COMMAND)
+        error_set(&payouts->error,
+                  "the running node is an older release, which cannot list these payments: run "
+                  "\"shoal upgrade\" first, or restart the node");
     return json;
 }
 
@@ -274,7 +274,7 @@ static int print_file(struct payouts *payouts, struct payment_csv *file)
 {
     struct buffer text;
     if (!read_payments(payouts))
-        return command_fail(EXIT_FAILED, "%s", payouts->error);
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     if (payouts->count > 0)
         qsort(payouts->rows, payouts->count, sizeof(payouts->rows[0]), compare_rows);
     buffer_init(&text, FILE_SIZE_MAX);
@@ -306,11 +306,11 @@ static int run_csv(struct payouts *payouts)
     struct zone zone;
     struct payment_csv file = {
         .csv = {.form = csv_form(command_line_value(line, "format")), .zone = &zone}};
-    char error[ZONE_FILE_ERROR_SIZE];
-    if (!zone_file_read(name == NULL ? "UTC" : name, &zone, error))
-        return command_fail(EXIT_MISUSED, "--zone: %s", error);
+    struct error error;
+    if (!zone_file_read(name == NULL ? "UTC" : name, &zone, &error))
+        return command_fail(EXIT_MISUSED, "--zone: %s", error.text);
     if (line->arguments[0] != NULL && !list_payees_of(payouts, line->arguments[0]))
-        return command_fail(EXIT_FAILED, "%s", payouts->error);
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     // The file of an auxiliary address has only that coin.
     enum coin usual = payouts->payees_count > 0 ? payouts->payees[0].coin : COIN_OWN;
     int status = command_prices_read(line, &payouts->chains, usual, file.prices)
@@ -324,7 +324,7 @@ static int run_table(struct payouts *payouts, const struct show_coins *coins)
 {
     struct json *json = get_payments(payouts, payouts->line->arguments[0], NULL, 0);
     if (json == NULL)
-        return command_fail(EXIT_FAILED, "%s", payouts->error);
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     int status = command_print_answer(
         payouts->line, &(struct command_answer){"payments", json_root(json),
                                                 node_client_text(payouts->client), coins});
@@ -334,9 +334,9 @@ static int run_table(struct payouts *payouts, const struct show_coins *coins)
 
 static int run(struct payouts *payouts)
 {
-    struct json *status = node_client_get(payouts->client, "status", payouts->error);
+    struct json *status = node_client_get(payouts->client, "status", &payouts->error);
     if (status == NULL)
-        return command_fail(EXIT_FAILED, "%s", payouts->error);
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     struct show_coins coins = show_coins(json_root(status));
     bool is_known = command_chains_read(&payouts->chains, json_root(status));
     json_free(status);
@@ -355,9 +355,9 @@ int command_payouts(struct command_line *line)
         return command_fail(EXIT_MISUSED, "--all needs --csv, and no ADDRESS");
     if (!is_csv && !has_address)
         return command_query(line);
-    payouts.client = node_client_open(line->config.data, payouts.error);
+    payouts.client = node_client_open(line->config.data, &payouts.error);
     if (payouts.client == NULL)
-        return command_fail_unreached(line, payouts.error);
+        return command_fail_unreached(line, payouts.error.text);
     int status = run(&payouts);
     node_client_close(payouts.client);
     free(payouts.payees);

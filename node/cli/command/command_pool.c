@@ -54,8 +54,8 @@ static struct pool_gains gains_since_1(const struct pool *pool)
 static void advise_on_invitation(const char *value)
 {
     struct invitation invitation;
-    char ignored[INVITATION_ERROR_SIZE];
-    if (invitation_text_read_value(value, &invitation, ignored) != INVITATION_OK)
+    struct error ignored;
+    if (invitation_text_read_value(value, &invitation, &ignored) != INVITATION_OK)
         return;
     for (size_t i = 0; i < invitation.seeds_count; i++)
         advise("The invitation has the seed %s.", invitation.seeds[i]);
@@ -70,9 +70,10 @@ static void advise_on_invitation(const char *value)
 static int show_command(const struct command_line *line)
 {
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE], id[65];
-    if (!pool_value_read(line->arguments[0], &pool, error))
-        return command_fail(EXIT_FAILED, "%s", error);
+    char id[65];
+    struct error error;
+    if (!pool_value_read(line->arguments[0], &pool, &error))
+        return command_fail(EXIT_FAILED, "%s", error.text);
     struct text_table *table = text_table_new("key|meaning|value");
     struct pool_key_info key;
     for (size_t i = 0; pool_key_row(i, &key); i++) {
@@ -98,9 +99,10 @@ static int show_command(const struct command_line *line)
 static int check_command(const struct command_line *line)
 {
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE], id[65];
-    if (!pool_value_read(line->arguments[0], &pool, error))
-        return command_fail(EXIT_FAILED, "%s", error);
+    char id[65];
+    struct error error;
+    if (!pool_value_read(line->arguments[0], &pool, &error))
+        return command_fail(EXIT_FAILED, "%s", error.text);
     hash_to_hex(&pool.id, id);
     printf("%s\n", id);
     advise("pool \"%s\" on %s; all its nodes must have this pool id", pool.name, pool.chain->name);
@@ -160,11 +162,10 @@ static bool set_new_keys(const struct command_line *line, struct pool *pool)
 
 // Settings without a flag come from the environment, as for "shoal node": flags are visible to all
 // users, so a password belongs there.
-static bool read_anchor(const struct command_line *line, struct pool *pool,
-                        char error[POOL_FILE_ERROR_SIZE])
+static bool read_anchor(const struct command_line *line, struct pool *pool, struct error *error)
 {
     struct config *config = memory_new(1, sizeof(*config));
-    struct config_error wrong;
+    struct error wrong;
     struct pool_daemon daemon = {
         .url = command_line_value(line, "daemon"),
         .user = command_line_value(line, "daemon-user"),
@@ -179,9 +180,9 @@ static bool read_anchor(const struct command_line *line, struct pool *pool,
         }
         if (daemon.password == NULL)
             daemon.password = config->daemon.password;
-        is_good = pool_daemon_anchor(&daemon, pool, error);
+        is_good = pool_daemon_anchor(&daemon, pool, error) || error_prefix(error, "daemon: ");
     } else {
-        snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong.text);
+        *error = wrong;
     }
     free(config);
     return is_good;
@@ -195,7 +196,7 @@ static uint32_t current_time(void)
 // EXIT_OK, or the status after an error, which has been reported.
 static int fill_in(const struct command_line *line, struct pool *pool)
 {
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     const char *hashrate_text = command_line_value(line, "hashrate");
     double hashrate = 0;
     bool has_daemon = command_line_has(line, "daemon");
@@ -213,8 +214,8 @@ static int fill_in(const struct command_line *line, struct pool *pool)
                             "chain: missing; --daemon needs --chain to check the daemon's chain");
     if (hashrate > 0 && command_line_has(line, "easiest_bits"))
         return command_fail(EXIT_MISUSED, "use either --hashrate or --easiest-bits, not both");
-    if (has_daemon && !read_anchor(line, pool, error))
-        return command_fail(EXIT_FAILED, "%s", error);
+    if (has_daemon && !read_anchor(line, pool, &error))
+        return command_fail(EXIT_FAILED, "%s", error.text);
     if (hashrate_text == NULL && !command_line_has(line, "easiest_bits") && pool->chain != NULL &&
         chain_is_toy(pool->chain))
         hashrate = pool->chain->pow == POW_SCRYPT ? CORE_SCRYPT : CORE_SHA256D;
@@ -257,9 +258,10 @@ static void advise_on_aux_chain(const struct pool *pool)
 // Writes the file and prints the pool id, unless the file goes to standard output.
 static int write_pool(const char *path, const struct pool *pool)
 {
-    char error[POOL_FILE_ERROR_SIZE], id[65];
-    if (!pool_file_write(path, pool, error))
-        return command_fail(EXIT_FAILED, "%s", error);
+    char id[65];
+    struct error error;
+    if (!pool_file_write(path, pool, &error))
+        return command_fail(EXIT_FAILED, "%s", error.text);
     hash_to_hex(&pool->id, id);
     if (strcmp(path, "-") != 0)
         printf("pool_id %s\n", id);
@@ -304,7 +306,7 @@ static void advise_on_move(const struct pool *old, const char *old_path, const c
 static int set_successor(const struct command_line *line, struct pool *pool)
 {
     struct pool_error wrong;
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     const char *aux_chain = command_line_value(line, "aux-chain");
     struct pool usual;
     pool_defaults_new(&usual, pool->chain);
@@ -317,8 +319,8 @@ static int set_successor(const struct command_line *line, struct pool *pool)
     pool->anchor_prev_time = 0;
     if (aux_chain != NULL && !pool_set(pool, "aux_chain", aux_chain, &wrong))
         return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
-    if (!read_anchor(line, pool, error))
-        return command_fail(EXIT_FAILED, "%s", error);
+    if (!read_anchor(line, pool, &error))
+        return command_fail(EXIT_FAILED, "%s", error.text);
     if (!pool_finish(pool, &wrong))
         return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
     return EXIT_OK;
@@ -327,10 +329,10 @@ static int set_successor(const struct command_line *line, struct pool *pool)
 static int upgrade_command(const struct command_line *line)
 {
     struct pool old;
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     const char *old_path = line->arguments[0], *new_path = line->arguments[1];
-    if (!pool_value_read(old_path, &old, error))
-        return command_fail(EXIT_FAILED, "%s", error);
+    if (!pool_value_read(old_path, &old, &error))
+        return command_fail(EXIT_FAILED, "%s", error.text);
     if (old.version >= POOL_VERSION_MAX)
         return command_fail(EXIT_FAILED,
                             "the pool in \"%.300s\" already uses version %u, the "

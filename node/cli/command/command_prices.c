@@ -104,13 +104,13 @@ static bool mentions(const char *text, const struct chain_params *chain)
 }
 
 static bool refuse_other_coin(const struct command_chains *chains, enum coin coin, enum coin other,
-                              char error[PRICES_ERROR_SIZE])
+                              struct error *error)
 {
-    snprintf(error, PRICES_ERROR_SIZE,
-             "the prices for %s mention %s: give each coin its own --price COIN=PRICE or --price "
-             "COIN=FILE",
-             command_chains_label(chains, coin), command_chains_label(chains, other));
-    return false;
+    return error_set(
+        error,
+        "the prices for %s mention %s: give each coin its own --price COIN=PRICE or --price "
+        "COIN=FILE",
+        command_chains_label(chains, coin), command_chains_label(chains, other));
 }
 
 // Such as litecoin and litecoin-regtest, which have the same names.
@@ -122,7 +122,7 @@ static bool is_of_one_family(const struct chain_params *a, const struct chain_pa
 
 // name: of the file, without its folder. Exports have their coin only there: doge-usd-max.csv.
 static bool is_of_coin(const char *name, const char *text, const struct command_chains *chains,
-                       enum coin coin, char error[PRICES_ERROR_SIZE])
+                       enum coin coin, struct error *error)
 {
     for (enum coin other = COIN_OWN; other < COINS_RECORDED_MAX; other++) {
         if (other != coin && !is_of_one_family(chains->of[other], chains->of[coin]) &&
@@ -134,27 +134,27 @@ static bool is_of_coin(const char *name, const char *text, const struct command_
 }
 
 // Appends the text and a zero.
-static bool read_file(const char *path, struct buffer *text, char error[PRICES_ERROR_SIZE])
+static bool read_file(const char *path, struct buffer *text, struct error *error)
 {
     struct buffer file;
-    char wrong[TEXT_FILE_ERROR_SIZE];
+    struct error wrong;
     buffer_init(&file, PRICES_SIZE_MAX);
-    bool is_read = text_file_read(path, PRICES_SIZE_MAX, &file, wrong);
+    bool is_read = text_file_read(path, PRICES_SIZE_MAX, &file, &wrong);
     if (is_read)
         plain_text_decode(file.data, file.size, text);
     buffer_clear(&file);
     write_u8(text, 0);
     if (!is_read)
-        snprintf(error, PRICES_ERROR_SIZE, "cannot read the file: %s", wrong);
+        error_set(error, "cannot read the file: %s", wrong.text);
     else if (strlen((const char *)text->data) + 1 < text->size)
-        snprintf(error, PRICES_ERROR_SIZE, "the file is not text: save the table as a CSV file");
+        error_set(error, "the file is not text: save the table as a CSV file");
     else
         return true;
     return false;
 }
 
 static bool read_given(const char *given, const struct command_chains *chains, enum coin coin,
-                       struct prices *prices, char error[PRICES_ERROR_SIZE])
+                       struct prices *prices, struct error *error)
 {
     struct buffer text;
     const char *slash = strrchr(given, '/');
@@ -199,7 +199,7 @@ static bool has_coin(const char *given)
 static bool read_option(const char *given, const struct command_chains *chains, enum coin coin,
                         struct prices prices[COINS_RECORDED_MAX])
 {
-    char error[PRICES_ERROR_SIZE];
+    struct error error;
     if (has_coin(given)) {
         struct text_span name = plain_text_trim((struct text_span){given, strcspn(given, "=")});
         if (!find_coin(chains, name, &coin))
@@ -212,9 +212,9 @@ static bool read_option(const char *given, const struct command_chains *chains, 
         return false;
     }
     char *value = plain_text_value(plain_text_trim(text_span_of(given)));
-    bool is_read = read_given(value, chains, coin, &prices[coin], error);
+    bool is_read = read_given(value, chains, coin, &prices[coin], &error);
     if (!is_read)
-        command_fail(EXIT_MISUSED, "--price: %s", error);
+        command_fail(EXIT_MISUSED, "--price: %s", error.text);
     free(value);
     return is_read;
 }

@@ -62,7 +62,7 @@ static void write_elements(struct json_value array, bool is_first, struct buffer
 }
 
 // Sets *is_last with the last page. False with an error.
-static bool add_page(struct pages *pages, bool *is_last, char error[CLIENT_ERROR_SIZE])
+static bool add_page(struct pages *pages, bool *is_last, struct error *error)
 {
     struct json_writer *request = node_client_request(pages->client, pages->command);
     if (pages->from != 0)
@@ -87,7 +87,7 @@ static bool add_page(struct pages *pages, bool *is_last, char error[CLIENT_ERROR
     return true;
 }
 
-static bool gather_pages(struct pages *pages, char error[CLIENT_ERROR_SIZE])
+static bool gather_pages(struct pages *pages, struct error *error)
 {
     bool is_last = false;
     buffer_reset(&pages->whole);
@@ -104,17 +104,17 @@ static bool gather_pages(struct pages *pages, char error[CLIENT_ERROR_SIZE])
 static int print_pages(const char *name, struct node_client *client, const char *array)
 {
     struct pages pages = {.client = client, .command = name, .array = array};
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     bool is_whole = false;
     buffer_init(&pages.whole, SHOWN_MAX);
     // If the best branch changes between two pages, they do not fit together.
     for (int i = 0; i < TRIES_MAX && !is_whole; i++)
-        is_whole = gather_pages(&pages, error);
+        is_whole = gather_pages(&pages, &error);
     write_text(&pages.whole, "\n");
     if (is_whole)
         return command_print(&pages.whole);
     buffer_clear(&pages.whole);
-    return fail(error);
+    return fail(error.text);
 }
 
 // The selected states as in "away,low"; "" without options.
@@ -132,7 +132,8 @@ static void write_states(const struct command_line *line, char out[32])
 
 static int print_workers(const struct command_line *line, struct node_client *client)
 {
-    char states[32], error[CLIENT_ERROR_SIZE];
+    char states[32];
+    struct error error;
     write_states(line, states);
     struct pages pages = {.client = client,
                           .command = "workers",
@@ -140,11 +141,11 @@ static int print_workers(const struct command_line *line, struct node_client *cl
                           .address = line->arguments[0],
                           .states = states[0] == '\0' ? NULL : states};
     buffer_init(&pages.whole, SHOWN_MAX);
-    bool is_whole = gather_pages(&pages, error);
-    struct json *json = is_whole ? node_client_parse(&pages.whole, error) : NULL;
+    bool is_whole = gather_pages(&pages, &error);
+    struct json *json = is_whole ? node_client_parse(&pages.whole, &error) : NULL;
     if (json == NULL) {
         buffer_clear(&pages.whole);
-        return fail(error);
+        return fail(error.text);
     }
     bool has_some = json_size(json_get(json_root(json), "workers")) > 0;
     int status = command_print_answer(
@@ -157,8 +158,8 @@ static int print_workers(const struct command_line *line, struct node_client *cl
 // Reads the pool's coins from the status, as the units for amounts.
 static struct show_coins read_coins(struct node_client *client)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct json *status = node_client_get(client, "status", error);
+    struct error error;
+    struct json *status = node_client_get(client, "status", &error);
     struct json_value none = {0};
     struct show_coins coins = show_coins(status == NULL ? none : json_root(status));
     json_free(status);
@@ -188,8 +189,8 @@ static bool is_negative(const struct command_line *line, struct json_value docum
 static void print_view(const struct command_line *line, struct node_client *client,
                        const char *document, const char *view)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct json *json = node_client_get(client, document, error);
+    struct error error;
+    struct json *json = node_client_get(client, document, &error);
     if (json != NULL)
         command_print_answer(
             line, &(struct command_answer){view, json_root(json), node_client_text(client), NULL});
@@ -211,14 +212,14 @@ static void print_related(const struct command_line *line, struct node_client *c
 static int print_document(const struct command_line *line, struct node_client *client,
                           const char *name)
 {
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     struct show_coins coins = read_coins(client);
     struct json_writer *request = node_client_request(client, name);
     if (line->arguments[0] != NULL)
         json_write_text(request, strcmp(name, "block") == 0 ? "id" : "address", line->arguments[0]);
-    struct json *json = node_client_answer(client, error);
+    struct json *json = node_client_answer(client, &error);
     if (json == NULL)
-        return fail(error);
+        return fail(error.text);
     int status = command_print_answer(
         line, &(struct command_answer){name, json_root(json), node_client_text(client), &coins});
     if (status == EXIT_OK && is_negative(line, json_root(json)))
@@ -230,7 +231,7 @@ static int print_document(const struct command_line *line, struct node_client *c
 int command_query(struct command_line *line)
 {
     const char *name = line->command->name;
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     if (strcmp(name, "address") == 0 && line->arguments[0] == NULL)
         name = "addresses";
     if (strcmp(name, "block") == 0 && !is_hash(line->arguments[0]))
@@ -238,9 +239,9 @@ int command_query(struct command_line *line)
                             "\"%.80s\" is not a block hash: it must be 64 hex digits, as \"shoal "
                             "blocks\" shows them",
                             line->arguments[0]);
-    struct node_client *client = node_client_open(line->config.data, error);
+    struct node_client *client = node_client_open(line->config.data, &error);
     if (client == NULL)
-        return command_fail_unreached(line, error);
+        return command_fail_unreached(line, error.text);
     bool is_list = strcmp(name, "blocks") == 0 || strcmp(name, "miners") == 0 ||
                    strcmp(name, "addresses") == 0 || strcmp(name, "standings") == 0;
     int status;

@@ -24,7 +24,7 @@ struct restore {
     char *data; // the data directory, absolute
     struct backup_document document;
     struct replacement *replacement;
-    char error[BACKUP_ERROR_SIZE];
+    struct error error;
 };
 
 static bool has_node(const char *data)
@@ -36,26 +36,23 @@ static bool has_node(const char *data)
 static bool open_data(struct restore *restore, bool may_replace)
 {
     const char *data = restore->config->data;
-    if (mkdir(data, 0700) != 0 && errno != EEXIST) {
-        snprintf(restore->error, sizeof(restore->error),
-                 "data: cannot create the directory \"%.400s\": %s; its parent directory must "
-                 "exist and be writable for this user",
-                 data, strerror(errno));
-        return false;
-    }
+    if (mkdir(data, 0700) != 0 && errno != EEXIST)
+        return error_set(
+            &restore->error,
+            "data: cannot create the directory \"%.400s\": %s; its parent directory must "
+            "exist and be writable for this user",
+            data, strerror(errno));
     restore->data = realpath(data, NULL);
-    if (restore->data == NULL) {
-        snprintf(restore->error, sizeof(restore->error), "data: cannot open \"%.400s\": %s", data,
-                 strerror(errno));
-        return false;
-    }
+    if (restore->data == NULL)
+        return error_set(&restore->error, "data: cannot open \"%.400s\": %s", data,
+                         strerror(errno));
     if (may_replace || !has_node(data))
         return true;
-    snprintf(restore->error, sizeof(restore->error),
-             "\"%.400s\" already has a node. --replace overwrites its keys, accounts and records; "
-             "--data DIR restores to another directory",
-             data);
-    return false;
+    return error_set(
+        &restore->error,
+        "\"%.400s\" already has a node. --replace overwrites its keys, accounts and records; "
+        "--data DIR restores to another directory",
+        data);
 }
 
 // The configuration of a backup lacks the path of the pool file.
@@ -66,7 +63,7 @@ static bool begin_config(struct restore *restore, int file)
                 "environment variables and\n# flags override it.\npool = \"%s/%s\"\n",
                 restore->data, BACKUP_POOL) > 0)
         return true;
-    backup_fail("write", restore->data, CONFIG_SETUP_FILE, restore->error);
+    backup_fail("write", restore->data, CONFIG_SETUP_FILE, &restore->error);
     close(file);
     return false;
 }
@@ -75,17 +72,17 @@ static bool begin_config(struct restore *restore, int file)
 static bool stage_file(struct restore *restore, const struct backup_file *file)
 {
     struct backup_file copied = *file;
-    int to = replacement_add(restore->replacement, file->name, restore->error);
+    int to = replacement_add(restore->replacement, file->name, &restore->error);
     return to >= 0 && (strcmp(file->name, CONFIG_SETUP_FILE) != 0 || begin_config(restore, to)) &&
-           backup_copy(restore->from, &copied, to, restore->error) &&
-           backup_check_same(restore->from, file, &copied, restore->error);
+           backup_copy(restore->from, &copied, to, &restore->error) &&
+           backup_check_same(restore->from, file, &copied, &restore->error);
 }
 
 static bool stage_parts(struct restore *restore)
 {
-    int to = replacement_add(restore->replacement, BACKUP_STORE, restore->error);
+    int to = replacement_add(restore->replacement, BACKUP_STORE, &restore->error);
     return to >= 0 && backup_parts_join(restore->from, &restore->document.files, restore->data, to,
-                                        restore->error);
+                                        &restore->error);
 }
 
 // Accounts and keys of the replaced node must not stay valid. The keys for miners stay if the
@@ -101,7 +98,7 @@ static bool replace_files(struct restore *restore)
 {
     const struct backup_files *files = &restore->document.files;
     const char *name;
-    restore->replacement = replacement_open(restore->data, restore->error);
+    restore->replacement = replacement_open(restore->data, &restore->error);
     if (restore->replacement == NULL)
         return false;
     for (size_t i = 0; i < files->count; i++) {
@@ -114,7 +111,7 @@ static bool replace_files(struct restore *restore)
         if (is_stale(&restore->document, name))
             replacement_remove(restore->replacement, name);
     }
-    return replacement_commit(restore->replacement, restore->error);
+    return replacement_commit(restore->replacement, &restore->error);
 }
 
 // Warns of a value of the backup that file, environment or flags of this machine override.
@@ -149,7 +146,7 @@ static int print_result(const struct command_line *line, struct restore *restore
 {
     struct buffer out;
     struct config *restored = memory_new(1, sizeof(*restored));
-    struct config_error error;
+    struct error error;
     const char *const flags[] = {"--data", restore->data};
     backup_use_rights_of(restore->data);
     bool is_read = config_read_partly(2, flags, restored, &error);
@@ -178,13 +175,13 @@ static int print_result(const struct command_line *line, struct restore *restore
 int command_restore(struct command_line *line)
 {
     struct restore restore = {.from = line->arguments[0], .config = &line->config};
-    bool is_restored = backup_document_read(restore.from, &restore.document, restore.error) &&
-                       backup_check(restore.from, &restore.document, restore.error) &&
+    bool is_restored = backup_document_read(restore.from, &restore.document, &restore.error) &&
+                       backup_check(restore.from, &restore.document, &restore.error) &&
                        open_data(&restore, command_line_has(line, "replace")) &&
                        replace_files(&restore);
     replacement_close(restore.replacement);
     int status = is_restored ? print_result(line, &restore)
-                             : command_fail(EXIT_FAILED, "not restored: %s", restore.error);
+                             : command_fail(EXIT_FAILED, "not restored: %s", restore.error.text);
     backup_files_clear(&restore.document.files);
     free(restore.data);
     return status;

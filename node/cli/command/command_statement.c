@@ -8,7 +8,7 @@
 #define TEXT_SIZE_MAX (1u << 28)
 
 static struct json *get_statement(const struct command_line *line, struct node_client *client,
-                                  char error[CLIENT_ERROR_SIZE])
+                                  struct error *error)
 {
     static const char *const options[][2] = {
         {"since", "from"}, {"until", "to"},    {"sum", "sum"},          {"method", "method"},
@@ -38,10 +38,10 @@ static int print_csv(const struct command_line *line, struct json_value statemen
 
 static int run(const struct command_line *line, struct node_client *client)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct json *json = get_statement(line, client, error);
+    struct error error;
+    struct json *json = get_statement(line, client, &error);
     if (json == NULL)
-        return command_fail(EXIT_FAILED, "%s", error);
+        return command_fail(EXIT_FAILED, "%s", error.text);
     struct command_answer answer = {"statement", json_root(json), node_client_text(client), NULL};
     int status = command_line_has(line, "csv") ? print_csv(line, answer.document)
                                                : command_print_answer(line, &answer);
@@ -51,10 +51,10 @@ static int run(const struct command_line *line, struct node_client *client)
 
 int command_statement(struct command_line *line)
 {
-    char error[CLIENT_ERROR_SIZE];
-    struct node_client *client = node_client_open(line->config.data, error);
+    struct error error;
+    struct node_client *client = node_client_open(line->config.data, &error);
     if (client == NULL)
-        return command_fail_unreached(line, error);
+        return command_fail_unreached(line, error.text);
     int status = run(line, client);
     node_client_close(client);
     return status;

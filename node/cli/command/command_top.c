@@ -50,12 +50,12 @@ static void request_all(struct watching *watching)
         request(watching, 0);
 }
 
-static void on_answered(void *context, struct json *answer, const char *error)
+static void on_answered(void *context, struct json *answer, const struct error *error)
 {
     struct watching *watching = context;
     const struct buffer *text = node_client_text(watching->client);
     if (answer == NULL) {
-        top_set_problem(watching->top, error);
+        top_set_problem(watching->top, error->text);
         watching->wanted = NULL;
     } else {
         top_set_document(watching->top, watching->wanted, text->data, text->size);

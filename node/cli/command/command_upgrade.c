@@ -12,7 +12,7 @@
 // Connects again for each request, because another process answers after the upgrade. The answer
 // stays valid until the next request.
 static struct json *get(const struct command_line *line, const char *command,
-                        struct node_client **client, char error[CLIENT_ERROR_SIZE])
+                        struct node_client **client, struct error *error)
 {
     node_client_close(*client);
     *client = node_client_open(line->config.data, error);
@@ -49,36 +49,36 @@ static int print_result(struct json_value status)
 
 static int await_result(const struct command_line *line, struct node_client **client)
 {
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     int result = -1;
     for (int tries = 0; result < 0 && tries < TRIES_MAX; tries++) {
         poll(NULL, 0, LOOK_MS);
-        struct json *json = get(line, "status", client, error);
+        struct json *json = get(line, "status", client, &error);
         if (json == NULL)
             continue;
         tries = 0;
         result = print_result(json_root(json));
         json_free(json);
     }
-    return result >= 0 ? result : command_fail(EXIT_FAILED, "%s", error);
+    return result >= 0 ? result : command_fail(EXIT_FAILED, "%s", error.text);
 }
 
 int command_upgrade(struct command_line *line)
 {
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     struct node_client *client = NULL;
     int status;
-    struct json *json = get(line, "status", &client, error);
+    struct json *json = get(line, "status", &client, &error);
     if (json == NULL)
-        status = command_fail_unreached(line, error);
+        status = command_fail_unreached(line, error.text);
     else if (!json_exists(json_get(json_root(json), "upgrade")))
         status = command_fail(EXIT_UNREACHED,
                               "the running version cannot be upgraded live: restart the node");
     else {
         json_free(json);
-        json = get(line, "upgrade", &client, error);
-        status =
-            json == NULL ? command_fail(EXIT_FAILED, "%s", error) : await_result(line, &client);
+        json = get(line, "upgrade", &client, &error);
+        status = json == NULL ? command_fail(EXIT_FAILED, "%s", error.text)
+                              : await_result(line, &client);
     }
     json_free(json);
     node_client_close(client);

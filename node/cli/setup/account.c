@@ -8,17 +8,16 @@
 #include "node/cli/client/access_client.h"
 
 // Creates the data directory if it is missing. NULL with an error.
-static struct access_client *open_client(const char *data, char error[CLIENT_ERROR_SIZE])
+static struct access_client *open_client(const char *data, struct error *error)
 {
     if (mkdir(data, 0700) == 0 || errno == EEXIST)
         return access_client_open(data, error);
-    snprintf(error, CLIENT_ERROR_SIZE, "cannot create the data directory \"%.300s\": %s", data,
-             strerror(errno));
+    error_set(error, "cannot create the data directory \"%.300s\": %s", data, strerror(errno));
     return NULL;
 }
 
 static bool find_account(struct access_client *client, const char *name, bool *exists,
-                         char error[CLIENT_ERROR_SIZE])
+                         struct error *error)
 {
     access_client_request(client, "accounts");
     struct json *answer = access_client_answer(client, error);
@@ -33,8 +32,7 @@ static bool find_account(struct access_client *client, const char *name, bool *e
     return true;
 }
 
-bool setup_account_exists(const char *data, const char *name, bool *exists,
-                          char error[CLIENT_ERROR_SIZE])
+bool setup_account_exists(const char *data, const char *name, bool *exists, struct error *error)
 {
     struct access_client *client = open_client(data, error);
     bool is_known = client != NULL && find_account(client, name, exists, error);
@@ -43,7 +41,7 @@ bool setup_account_exists(const char *data, const char *name, bool *exists,
 }
 
 bool setup_account_set(const char *data, const char *name, const char *password,
-                       char error[CLIENT_ERROR_SIZE])
+                       struct error *error)
 {
     struct password_job job = {.is_right = false};
     struct json *answer = NULL;
@@ -52,7 +50,7 @@ bool setup_account_set(const char *data, const char *name, const char *password,
     if (client != NULL && find_account(client, name, &exists, error)) {
         snprintf(job.fresh, sizeof(job.fresh), "%s", password);
         password_job_run(&job);
-        snprintf(error, CLIENT_ERROR_SIZE, "out of memory");
+        error_set(error, "out of memory");
     }
     if (job.hash[0] != '\0') {
         struct json_writer *request =

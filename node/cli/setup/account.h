@@ -3,14 +3,14 @@
 #define SHOAL_NODE_CLI_SETUP_ACCOUNT_H
 
 #include <stdbool.h>
+#include "node/base/error.h"
 #include "node/cli/client/node_client.h"
 
 // Both create the data directory if it is missing. False with an error.
 // name: of the account; NULL: any.
-bool setup_account_exists(const char *data, const char *name, bool *exists,
-                          char error[CLIENT_ERROR_SIZE]);
+bool setup_account_exists(const char *data, const char *name, bool *exists, struct error *error);
 // Creates an account with the role admin. Changes the password if the account exists.
 bool setup_account_set(const char *data, const char *name, const char *password,
-                       char error[CLIENT_ERROR_SIZE]);
+                       struct error *error);
 
 #endif

@@ -22,16 +22,9 @@
 #define POOL_NAME             "pool"       // file in the data directory
 #define HASHES_PER_DIFFICULTY 4294967296.0 // of the daemons' unit, for all algorithms
 
-// Messages about daemons are written for a terminal, where they begin with "daemon: ".
-static const char *without_prefix(const char *text)
-{
-    static const char prefix[] = "daemon: ";
-    return text + (strncmp(text, prefix, sizeof(prefix) - 1) == 0 ? sizeof(prefix) - 1 : 0);
-}
-
 static bool fail(struct setup_job *job, const char *about, const char *text)
 {
-    return setup_problems_add(&job->problems, about, without_prefix(text));
+    return setup_problems_add(&job->problems, about, text);
 }
 
 static bool is_right(const struct setup_job *job, const char *field)
@@ -61,7 +54,7 @@ static bool detect(struct setup_job *job, struct trial_daemon *found)
 {
     struct pool_daemon daemon = daemon_of(job);
     return has_daemon(job) &&
-           (trial_daemon_detect(&daemon, found) || fail(job, "daemon", found->error));
+           (trial_daemon_detect(&daemon, found) || fail(job, "daemon", found->error.text));
 }
 
 // The hashes for an average block. The blocks of a daemon that still downloads its chain may be
@@ -95,8 +88,7 @@ static void write_daemon(struct json_writer *writer, const char *name,
     json_write_i64(writer, "height", found->state.height);
     json_write_bool(writer, "is_syncing", found->state.is_syncing);
     write_block_work(writer, found);
-    json_write_text(writer, "problem",
-                    found->error[0] == '\0' ? NULL : without_prefix(found->error));
+    json_write_text(writer, "problem", !error_is_set(&found->error) ? NULL : found->error.text);
     json_end_object(writer);
 }
 
@@ -190,13 +182,13 @@ static bool run_find(struct setup_job *job)
     bool has_account;
     struct pool pool;
     struct json_writer writer;
-    char error[POOL_FILE_ERROR_SIZE];
-    if (!setup_account_exists(job->config->data, NULL, &has_account, error))
-        return fail(job, "account", error);
+    struct error error;
+    if (!setup_account_exists(job->config->data, NULL, &has_account, &error))
+        return fail(job, "account", error.text);
     json_writer_init(&writer, &job->document);
     json_begin_object(&writer, NULL);
     json_write_bool(&writer, "has_account", has_account);
-    bool has_pool = pool_value_read(job->config->pool, &pool, error);
+    bool has_pool = pool_value_read(job->config->pool, &pool, &error);
     if (has_pool)
         write_pool(&writer, &pool, job->config->rendezvous == CONFIG_ON);
     json_write_bool(&writer, "has_peers", has_peers(job->config, has_pool ? &pool : NULL));
@@ -233,10 +225,10 @@ static bool check_joining(struct setup_job *job, const struct pool *pool)
 
 static bool read_invited(struct setup_job *job, struct pool *pool)
 {
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     return is_right(job, "invitation") &&
-           (pool_value_of_invitation(&job->wish.invitation, pool, error) ||
-            fail(job, "invitation", error)) &&
+           (pool_value_of_invitation(&job->wish.invitation, pool, &error) ||
+            fail(job, "invitation", error.text)) &&
            check_joining(job, pool);
 }
 
@@ -280,24 +272,25 @@ static bool check_daemon_of(struct setup_job *job, const struct pool *pool)
 {
     struct trial_daemon found = {.chain = NULL};
     struct pool_daemon daemon = daemon_of(job);
-    return has_daemon(job) && (trial_daemon_check_pool(&daemon, pool, &found) ||
-                               fail(job, found.is_of_other_chain ? "pool" : "daemon", found.error));
+    return has_daemon(job) &&
+           (trial_daemon_check_pool(&daemon, pool, &found) ||
+            fail(job, found.is_of_other_chain ? "pool" : "daemon", found.error.text));
 }
 
 static bool find_public(struct setup_job *job, const struct chain_params *chain, struct pool *pool)
 {
-    char text[SETUP_PROBLEM_SIZE];
+    struct error text;
     if (pool_built_in_find(chain->name, pool))
         return check_joining(job, pool);
-    snprintf(text, sizeof(text),
-             "There is no public pool on %s. Use an invitation, or create a pool.", chain->name);
-    return fail(job, "pool", text);
+    error_set(&text, "There is no public pool on %s. Use an invitation, or create a pool.",
+              chain->name);
+    return fail(job, "pool", text.text);
 }
 
 static bool read_uploaded(struct setup_job *job, struct pool *pool)
 {
     struct pool_error wrong;
-    char text[SETUP_PROBLEM_SIZE];
+    struct error text;
     const struct buffer *file = &job->wish.pool_file;
     if (job->wish.seeds.count == 0)
         fail(job, "seed", "Enter the seed line of a running node of this pool.");
@@ -305,16 +298,16 @@ static bool read_uploaded(struct setup_job *job, struct pool *pool)
         return false;
     if (pool_parse((const char *)file->data, file->size, pool, &wrong))
         return true;
-    snprintf(text, sizeof(text), "This is not a valid pool file: line %u: %s%s%s", wrong.line,
-             wrong.key, wrong.key[0] == '\0' ? "" : ": ", wrong.text);
-    return fail(job, "file", text);
+    error_set(&text, "This is not a valid pool file: line %u: %s%s%s", wrong.line, wrong.key,
+              wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+    return fail(job, "file", text.text);
 }
 
 static bool create_pool(struct setup_job *job, struct trial_daemon *found, struct pool *pool)
 {
     double hashrate;
     struct pool_error wrong;
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     struct pool_daemon daemon = daemon_of(job);
     bool has_chain = detect(job, found), has_hashrate = read_hashrate(job, &hashrate);
     if (has_chain)
@@ -326,16 +319,16 @@ static bool create_pool(struct setup_job *job, struct trial_daemon *found, struc
     pool->aux_chain = aux_chain_usual(found->chain);
     pool->genesis_time = (uint32_t)wall_seconds(net_wall_clock(NULL));
     pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
-    if (!pool_daemon_anchor(&daemon, pool, error))
-        return fail(job, "daemon", error);
+    if (!pool_daemon_anchor(&daemon, pool, &error))
+        return fail(job, "daemon", error.text);
     return pool_finish(pool, &wrong) || fail(job, "pool", wrong.text);
 }
 
 // Reads *pool if one is configured.
 static enum setup_way find_way(const struct setup_job *job, struct pool *pool)
 {
-    char error[POOL_FILE_ERROR_SIZE];
-    return pool_value_read(job->config->pool, pool, error) ? WAY_CONFIGURED : job->wish.way;
+    struct error error;
+    return pool_value_read(job->config->pool, pool, &error) ? WAY_CONFIGURED : job->wish.way;
 }
 
 // Reads or creates the pool, and checks the daemon, also if the answers about the pool are wrong.
@@ -365,7 +358,7 @@ static void check_aux_daemon(struct setup_job *job, const struct aux_chain *chai
     if (chain == NULL)
         fail(job, "aux_url", "This pool mines one coin only: leave out the second daemon.");
     else if (!trial_daemon_check(&daemon, &chain->params, &found))
-        fail(job, "aux_url", found.error);
+        fail(job, "aux_url", found.error.text);
 }
 
 // With rendezvous, the node finds the pool without its seeds.
@@ -384,38 +377,39 @@ static bool check_seeds(struct setup_job *job, enum setup_way way, const struct 
         !is_right(job, "secret") || may_search || has_peers(config, pool))
         return true;
     return trial_seeds_run(&trial) ||
-           fail(job, way == WAY_INVITATION ? "invitation" : "seed", trial.problem);
+           fail(job, way == WAY_INVITATION ? "invitation" : "seed", trial.problem.text);
 }
 
 // Another program, such as another pool, may use a port. The browser cannot show that error later.
 static bool check_ports(struct setup_job *job)
 {
     const struct config_list *addresses = &job->config->stratum_listen;
-    char error[NET_ERROR_SIZE] = "cannot start another event loop: too many open files";
+    struct error error = {.text = "cannot start another event loop: too many open files"};
     struct log *log = log_new_silent();
     struct net_loop *loop = net_loop_new();
     bool is_free = loop != NULL;
     for (size_t i = 0; is_free && i < addresses->count; i++) {
         struct net_listen_options options = {.address = addresses->items[i], .log = log};
-        struct net_listener *listener = net_listener_open(loop, &options, error);
+        struct net_listener *listener = net_listener_open(loop, &options, &error);
         is_free = listener != NULL;
         net_listener_close(listener);
     }
     net_loop_free(loop);
     log_free(log);
-    return is_free || fail(job, "", error);
+    return is_free || fail(job, "", error.text);
 }
 
 // False with the problem.
 static bool write_file(struct setup_job *job, const char *name, struct buffer *text)
 {
-    char path[CONFIG_TEXT_SIZE + 32], error[PRIVATE_FILE_ERROR_SIZE] = "a file is too large";
+    char path[CONFIG_TEXT_SIZE + 32];
+    struct error error = {.text = "a file is too large"};
     snprintf(path, sizeof(path), "%s/%s", job->config->data, name);
-    bool is_written = !text->failed && private_file_write(path, text->data, text->size, error);
+    bool is_written = !text->failed && private_file_write(path, text->data, text->size, &error);
     if (text->data != NULL)
         sodium_memzero(text->data, text->size);
     buffer_clear(text);
-    return is_written || fail(job, "", error);
+    return is_written || fail(job, "", error.text);
 }
 
 static bool write_pool_file(struct setup_job *job, const struct pool *pool)
@@ -482,7 +476,7 @@ static void write_aux_daemon(const struct setup_job *job, const struct pool *poo
     if (job->wish.aux_url[0] != '\0')
         write_format(out, "\n[aux]\ndaemon = \"%s\"\n", job->wish.aux_url);
     else if (may_search && trial_daemon_find(&pool->aux_chain->params, &found) &&
-             found.error[0] == '\0')
+             !error_is_set(&found.error))
         write_format(out, "\n[aux]\ndaemon = \"%s\"\ndaemon-cookie = \"%s\"\n", found.url,
                      found.cookie);
 }
@@ -517,11 +511,12 @@ static bool write_config(struct setup_job *job, enum setup_way way, const struct
 // Returns whether an account is to be set.
 static bool check_account(struct setup_job *job)
 {
-    char error[CLIENT_ERROR_SIZE], text[160];
+    char text[160];
+    struct error error;
     const char *name = job->wish.account, *wrong = password_wrong(job->wish.account_password);
     bool exists;
-    if (!setup_account_exists(job->config->data, NULL, &exists, error))
-        return fail(job, "account", error);
+    if (!setup_account_exists(job->config->data, NULL, &exists, &error))
+        return fail(job, "account", error.text);
     if (exists && job->wish.account_password[0] == '\0')
         return false;
     if (!access_name_is_right(name) || strcmp(name, ACCESS_LOCAL_NAME) == 0)
@@ -535,10 +530,10 @@ static bool check_account(struct setup_job *job)
 
 static bool set_account(struct setup_job *job)
 {
-    char error[CLIENT_ERROR_SIZE];
+    struct error error;
     const struct setup_wish *wish = &job->wish;
-    return setup_account_set(job->config->data, wish->account, wish->account_password, error) ||
-           fail(job, "account", error);
+    return setup_account_set(job->config->data, wish->account, wish->account_password, &error) ||
+           fail(job, "account", error.text);
 }
 
 // The configuration is written last: it makes the node start.

@@ -77,12 +77,12 @@ static void write_problems(const struct setup_problems *problems, struct http_re
     json_writer_init(&writer, reply->text);
     json_begin_object(&writer, NULL);
     json_write_i64(&writer, "status", reply->status);
-    json_write_text(&writer, "detail", problems->items[0].text);
+    json_write_text(&writer, "detail", problems->items[0].error.text);
     json_write_text(&writer, "parameter", problems->items[0].about);
     json_begin_array(&writer, "problems");
     for (size_t i = 0; i < problems->count; i++) {
         json_begin_object(&writer, NULL);
-        json_write_text(&writer, "detail", problems->items[i].text);
+        json_write_text(&writer, "detail", problems->items[i].error.text);
         json_write_text(&writer, "parameter", problems->items[i].about);
         json_end_object(&writer);
     }
@@ -232,8 +232,7 @@ static bool choose_code(struct setup *setup, char shown[CODE_SIZE + 2])
 
 // NULL with an error.
 static struct http_server *open_server(struct setup *setup, const char *address,
-                                       struct tls_identity *identity,
-                                       char error[HTTP_SERVER_ERROR_SIZE])
+                                       struct tls_identity *identity, struct error *error)
 {
     const struct config *config = setup->config;
     struct http_server_options options = {
@@ -258,19 +257,20 @@ static struct http_server *open_server(struct setup *setup, const char *address,
 static bool listen_at(struct setup *setup, const char *code)
 {
     const struct config *config = setup->config;
-    char reason[HTTP_SERVER_ERROR_SIZE], url[CONFIG_TEXT_SIZE];
+    char url[CONFIG_TEXT_SIZE];
+    struct error reason;
     size_t row = config_row_index(config_row_find("http-listen"));
     bool is_default = config->given[row] == CONFIG_LAYER_DEFAULT || config->http_listen[0] == '\0';
     const char *address = is_default ? SETUP_LISTEN : config->http_listen;
     struct certificate_files files = {.identity = NULL};
     certificate_files_read(&files, config);
     bool is_secure = files.identity != NULL;
-    snprintf(reason, sizeof(reason), "%.255s", files.error);
-    if (files.error[0] == '\0')
-        setup->http = open_server(setup, address, files.identity, reason);
+    reason = files.error;
+    if (!error_is_set(&files.error))
+        setup->http = open_server(setup, address, files.identity, &reason);
     certificate_files_clear(&files);
     if (setup->http == NULL) {
-        log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", reason));
+        log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", reason.text));
         return false;
     }
     bool is_any = strncmp(address, "0.0.0.0:", 8) == 0;
@@ -310,12 +310,12 @@ static bool open_all(struct setup *setup)
 static bool check_pool(const struct setup *setup)
 {
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     const struct config *config = setup->config;
     if (config->given[config_row_index(config_row_find("pool"))] <= CONFIG_LAYER_SETUP ||
-        pool_value_read(config->pool, &pool, error))
+        pool_value_read(config->pool, &pool, &error))
         return true;
-    log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", error));
+    log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", error.text));
     return false;
 }
 

@@ -32,8 +32,7 @@ bool setup_problems_add(struct setup_problems *problems, const char *about, cons
         return false;
     struct setup_problem *problem = &problems->items[problems->count++];
     problem->about = about;
-    snprintf(problem->text, sizeof(problem->text), "%s", text);
-    return false;
+    return error_set(&problem->error, "%s", text);
 }
 
 size_t setup_code_normalise(const char *text, char out[SETUP_CODE_SIZE])
@@ -115,12 +114,12 @@ static void read_url(struct json_value body, const char *const names[3], char ur
                      struct setup_problems *problems)
 {
     char user[256], password[256];
-    char wrong[CONFIG_MESSAGE_SIZE] = "URL, user or password is too long.";
+    struct error wrong = {.text = "URL, user or password is too long."};
     if (!read_text(body, names[0], url, CONFIG_TEXT_SIZE) ||
         !read_text(body, names[1], user, sizeof(user)) ||
         !read_text(body, names[2], password, sizeof(password)) ||
-        !typed_daemon_url(url, user, password, wrong))
-        setup_problems_add(problems, names[0], wrong);
+        !typed_daemon_url(url, user, password, &wrong))
+        setup_problems_add(problems, names[0], wrong.text);
     sodium_memzero(password, sizeof(password));
 }
 
@@ -140,11 +139,11 @@ static void read_daemons(struct setup_wish *wish, struct json_value body,
 static void read_invitation(struct setup_wish *wish, struct json_value value,
                             struct setup_problems *problems)
 {
-    char error[INVITATION_ERROR_SIZE] = "the text is larger than 64 KiB: paste only the invitation";
+    struct error error = {.text = "the text is larger than 64 KiB: paste only the invitation"};
     char *text = memory_new(LIMIT_POOL_FILE_SIZE, 1);
     bool is_read =
         json_to_text(value, text, LIMIT_POOL_FILE_SIZE) &&
-        invitation_text_read(text_span_of(text), &wish->invitation, error) == INVITATION_OK;
+        invitation_text_read(text_span_of(text), &wish->invitation, &error) == INVITATION_OK;
     bool is_empty = json_text_equals(value, "");
     for (size_t i = 0; is_read && i < wish->invitation.seeds_count; i++)
         memcpy(wish->seeds.items[wish->seeds.count++], wish->invitation.seeds[i],
@@ -153,15 +152,16 @@ static void read_invitation(struct setup_wish *wish, struct json_value value,
     free(text);
     if (!is_read)
         setup_problems_add(problems, "invitation",
-                           is_empty ? "Paste the invitation of a member of the pool." : error);
+                           is_empty ? "Paste the invitation of a member of the pool." : error.text);
 }
 
 static void read_seeds(struct setup_wish *wish, struct json_value body,
                        struct setup_problems *problems)
 {
-    char text[2 * CONFIG_TEXT_SIZE], wrong[CONFIG_MESSAGE_SIZE] = "The seed is too long.";
-    if (!read_text(body, "seed", text, sizeof(text)) || !typed_seeds(text, &wish->seeds, wrong))
-        setup_problems_add(problems, "seed", wrong);
+    char text[2 * CONFIG_TEXT_SIZE];
+    struct error wrong = {.text = "The seed is too long."};
+    if (!read_text(body, "seed", text, sizeof(text)) || !typed_seeds(text, &wish->seeds, &wrong))
+        setup_problems_add(problems, "seed", wrong.text);
 }
 
 static void read_upload(struct setup_wish *wish, struct json_value body,

@@ -7,12 +7,12 @@
 #include <stddef.h>
 #include "node/api/accounts/access.h"
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/config/config_check.h"
 #include "node/config/invitation.h"
 
 #define SETUP_CODE_SIZE    65 // with the final zero
 #define SETUP_CODE_MIN     8  // letters and digits
-#define SETUP_PROBLEM_SIZE 640
 #define SETUP_PROBLEMS_MAX 12 // more than the page has fields
 
 // Where the pool comes from.
@@ -39,7 +39,7 @@ struct setup_problems {
     struct setup_problem {
         // The id of a field of the page, of its card ("daemon", "pool", "account"), or "".
         const char *about;
-        char text[SETUP_PROBLEM_SIZE];
+        struct error error;
     } items[SETUP_PROBLEMS_MAX];
 };
 

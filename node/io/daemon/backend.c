@@ -47,13 +47,13 @@ struct json_writer *call_slot_begin(struct call_slot *slot, const char *method)
 void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t timeout_ms,
                     daemon_answered *answered, bool is_template_fault)
 {
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     const struct daemon_call_spec spec = {
         .body = &slot->body, .timeout_ms = timeout_ms, .answered = answered, .context = daemon};
     rpc_end_call(&slot->writer);
     slot->sent_at = net_loop_now(daemon->backend->loop).mono;
-    if (!daemon_call_start(&slot->call, &daemon->client, &spec, error))
-        coin_daemon_fail(daemon, DAEMON_DOWN, error, is_template_fault);
+    if (!daemon_call_start(&slot->call, &daemon->client, &spec, &error))
+        coin_daemon_fail(daemon, DAEMON_DOWN, error.text, is_template_fault);
 }
 
 struct coin_daemon *backend_active(struct backend *backend)
@@ -207,7 +207,7 @@ static void fill_defaults(struct backend_config *config)
         config->coinbase_sigops = COINBASE_SIGOPS_DEFAULT;
 }
 
-static bool init_daemon(struct backend *backend, size_t i, char error[BACKEND_ERROR_SIZE])
+static bool init_daemon(struct backend *backend, size_t i, struct error *error)
 {
     struct coin_daemon *daemon = &backend->daemons[i];
     if (!daemon_client_init(&daemon->client, &backend->config.daemons[i], backend->config.params,
@@ -250,9 +250,9 @@ static void init_parts(struct backend *backend)
     backend->started_at = net_loop_now(backend->loop).mono;
 }
 
-static bool make_parts(struct backend *backend, char error[BACKEND_ERROR_SIZE])
+static bool make_parts(struct backend *backend, struct error *error)
 {
-    snprintf(error, BACKEND_ERROR_SIZE, "the system lacks resources for the HTTP client");
+    error_set(error, "the system lacks resources for the HTTP client");
     backend->http = http_client_new(backend->loop);
     // Two threads: the answer to a long-poll does not wait behind that to a request.
     backend->parser = net_lane_new(&(struct net_lane_options){
@@ -262,8 +262,8 @@ static bool make_parts(struct backend *backend, char error[BACKEND_ERROR_SIZE])
         return false;
     size_t count = backend->config.daemons_count;
     if (count == 0 || count > LIMIT_DAEMONS) {
-        snprintf(error, BACKEND_ERROR_SIZE, "%zu coin daemons configured; 1 to %d are supported",
-                 count, LIMIT_DAEMONS);
+        error_set(error, "%zu coin daemons configured; 1 to %d are supported", count,
+                  LIMIT_DAEMONS);
         backend->config.daemons_count = 0;
         return false;
     }
@@ -276,7 +276,7 @@ static bool make_parts(struct backend *backend, char error[BACKEND_ERROR_SIZE])
 
 struct backend *backend_new(struct net_loop *loop, const struct env *env,
                             const struct backend_config *config,
-                            const struct backend_events *events, char error[BACKEND_ERROR_SIZE])
+                            const struct backend_events *events, struct error *error)
 {
     struct backend *backend = memory_new(1, sizeof(*backend));
     backend->loop = loop;

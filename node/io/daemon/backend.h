@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"
+#include "node/base/error.h"
 #include "node/base/hash.h"
 #include "node/coin/block_template.h"
 #include "node/coin/chain_params.h"
@@ -110,13 +111,12 @@ struct backend_events {
     void (*block_result)(void *context, const struct block_report *report);
 };
 
-#define BACKEND_ERROR_SIZE 256
 // Starts polling at once. Returns NULL with a message in `error` if the configuration is wrong (a
 // URL, no daemon) or the HTTP client cannot start. Copies the texts of the configuration; borrows
 // env, loop and params.
 struct backend *backend_new(struct net_loop *loop, const struct env *env,
                             const struct backend_config *config,
-                            const struct backend_events *events, char error[BACKEND_ERROR_SIZE]);
+                            const struct backend_events *events, struct error *error);
 void backend_free(struct backend *backend); // not from inside an event
 
 // Replaces the daemons of `old` while the node runs, or only retires them if backend is NULL. The
@@ -156,7 +156,6 @@ enum daemon_state {
 };
 const char *daemon_state_text(enum daemon_state state);
 
-#define DAEMON_ERROR_SIZE 384
 struct daemon_view {
     char url[256]; // without user and password
     enum daemon_state state;
@@ -167,8 +166,8 @@ struct daemon_view {
     int64_t latency_ms;      // of the last small call; -1 unknown
     int64_t answered_ms_ago; // -1: never
     uint64_t failures_count;
-    char error[DAEMON_ERROR_SIZE];   // the problem and its remedy; empty without one
-    char warning[DAEMON_ERROR_SIZE]; // why it is too old and what to do; empty if it is not
+    struct error error;   // the problem and its remedy; empty without one
+    struct error warning; // why it is too old and what to do; empty if it is not
 };
 
 struct backend_view {

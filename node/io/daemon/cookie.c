@@ -13,21 +13,19 @@
 #define CONF_SIZE_MAX 65536 // the rest of a longer file is ignored
 
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
-                            char error[DAEMON_ERROR_SIZE])
+                            struct error *error)
 {
     const char *name = params == NULL ? "the daemon" : params->daemon_name;
     bool has_options = params == NULL || params->daemon_rpc_option != NULL; // devchain has flags
     bool has_perms = params != NULL && params->daemon_has_cookie_perms;
-    struct buffer text;
-    buffer_init_fixed(&text, error, DAEMON_ERROR_SIZE - 1);
-    write_format(&text, "cannot read the cookie file %.120s (%.40s): ", path, strerror(reason));
+    error_set(error, "cannot read the cookie file %.120s (%s): ", path, strerror(reason));
     if (reason != EACCES && reason != EPERM)
-        write_format(&text, "correct the path or start %s%s", name,
+        error_append(error, "correct the path or start %s%s", name,
                      has_options ? "; if it has an rpcpassword it writes no cookie file, and the "
                                    "node needs that password"
                                  : "");
     else if (has_options)
-        write_format(&text,
+        error_append(error,
                      "set rpcauth, or rpcuser and rpcpassword, for %s, and give the node "
                      "that user and password%s",
                      name,
@@ -35,8 +33,7 @@ void cookie_describe_unread(const struct chain_params *params, const char *path,
                                  "this user to its group"
                                : " in place of the cookie file");
     else
-        write_format(&text, "run %s as this user, or with a user and password", name);
-    error[text.size] = '\0';
+        error_append(error, "run %s as this user, or with a user and password", name);
 }
 
 static bool take(struct cookie *cookie, struct text_span user, struct text_span password)
@@ -91,10 +88,10 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
     plain_text_decode(bytes, size, &plain);
     struct text_span span = {text, plain.size};
     if (!(is_conf ? take_settings(cookie, span) : take_line(cookie, span)))
-        snprintf(cookie->error, DAEMON_ERROR_SIZE,
-                 "cookie file %.150s does not contain %s: check that it is the one that %s %s",
-                 cookie->path, is_conf ? "rpcpassword" : "user:password",
-                 cookie->params->daemon_name, is_conf ? "reads" : "writes");
+        error_set(&cookie->error,
+                  "cookie file %.150s does not contain %s: check that it is the one that %s %s",
+                  cookie->path, is_conf ? "rpcpassword" : "user:password",
+                  cookie->params->daemon_name, is_conf ? "reads" : "writes");
     explicit_bzero(text, plain.size);
     free(text);
 }
@@ -107,7 +104,7 @@ static int read_path(struct cookie *cookie)
     ssize_t size = read_file(cookie->path, bytes, size_max);
     int reason = size < 0 ? errno : 0;
     if (size < 0)
-        cookie_describe_unread(cookie->params, cookie->path, reason, cookie->error);
+        cookie_describe_unread(cookie->params, cookie->path, reason, &cookie->error);
     else
         take_file(cookie, bytes, (size_t)size);
     explicit_bzero(bytes, size_max);
@@ -117,17 +114,14 @@ static int read_path(struct cookie *cookie)
 
 static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
 {
-    struct buffer text;
-    buffer_init_fixed(&text, cookie->error, DAEMON_ERROR_SIZE - 1);
-    write_format(&text, "%s on this machine needs a password, and no cookie file fits (tried",
-                 cookie->params->daemon_name);
+    error_set(&cookie->error, "%s on this machine needs a password, and no cookie file fits (tried",
+              cookie->params->daemon_name);
     for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
         const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
-        write_format(&text, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
+        error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
     }
     const char *key = local_config_key(cookie->params);
-    write_format(&text, "): set %s-cookie, or %s-user and %s-password", key, key, key);
-    cookie->error[text.size] = '\0';
+    error_append(&cookie->error, "): set %s-cookie, or %s-user and %s-password", key, key, key);
 }
 
 static void search(struct cookie *cookie)
@@ -139,16 +133,16 @@ static void search(struct cookie *cookie)
         first = strcmp(paths[i], cookie->path) == 0 ? i : first;
     }
     describe_search(cookie, paths);
-    for (size_t i = 0; i < LOCAL_COOKIES_COUNT && cookie->error[0] != '\0'; i++) {
+    for (size_t i = 0; i < LOCAL_COOKIES_COUNT && error_is_set(&cookie->error); i++) {
         struct cookie other = {.params = cookie->params};
         memcpy(other.path, paths[(first + i) % LOCAL_COOKIES_COUNT], COOKIE_PATH_SIZE);
         int reason = read_path(&other);
         bool is_new =
             strcmp(other.user, cookie->user) != 0 || strcmp(other.password, cookie->password) != 0;
-        if (other.error[0] == '\0' && is_new)
+        if (!error_is_set(&other.error) && is_new)
             *cookie = other;
         else if (reason == EACCES) // a daemon of another user
-            memcpy(cookie->error, other.error, DAEMON_ERROR_SIZE);
+            cookie->error = other.error;
         explicit_bzero(&other, sizeof(other));
     }
 }

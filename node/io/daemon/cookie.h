@@ -5,6 +5,7 @@
 #ifndef SHOAL_NODE_IO_DAEMON_COOKIE_H
 #define SHOAL_NODE_IO_DAEMON_COOKIE_H
 
+#include "node/base/error.h"
 #include "node/io/daemon/backend.h"
 #include "node/io/http/http_client.h"
 
@@ -16,7 +17,7 @@ struct cookie {
     bool is_searched;                  // cookie_read chooses `path` among the usual ones (local.h)
     // Filled in by cookie_read. Before a search: the last ones, which the daemon has rejected.
     char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
-    char error[DAEMON_ERROR_SIZE]; // empty: the file was read
+    struct error error; // empty: the file was read
 };
 
 // Reads the file, and blocks meanwhile. A search begins at `path` and takes the first file with
@@ -25,6 +26,6 @@ void cookie_read(struct cookie *cookie);
 // Describes why the file cannot be read (`reason`, an errno) and what works with the daemon of this
 // chain. params is NULL if the chain is not known.
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
-                            char error[DAEMON_ERROR_SIZE]);
+                            struct error *error);
 
 #endif

@@ -9,18 +9,17 @@
 #include "node/io/daemon/local.h"
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
-                        const struct chain_params *params, char error[BACKEND_ERROR_SIZE])
+                        const struct chain_params *params, struct error *error)
 {
     memset(client, 0, sizeof(*client));
     client->params = params;
     client->is_local = config->is_local;
     if (!http_url_parse(config->url, params->rpc_port, &client->url)) {
         // Do not repeat the URL, it may contain a password.
-        snprintf(error, BACKEND_ERROR_SIZE,
-                 "invalid URL of a coin daemon: write http://host:port, for %s usually "
-                 "http://127.0.0.1:%u",
-                 params->daemon_name, (unsigned)params->rpc_port);
-        return false;
+        return error_set(error,
+                         "invalid URL of a coin daemon: write http://host:port, for %s usually "
+                         "http://127.0.0.1:%u",
+                         params->daemon_name, (unsigned)params->rpc_port);
     }
     snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
     const char *password = config->password != NULL ? config->password : "";
@@ -29,22 +28,17 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
     // Debian's litecoind is configured with a password and no user.
     if (has_user || (password[0] != '\0' && !has_cookie_file && client->url.user[0] == '\0')) {
         const char *user = has_user ? config->user : "";
-        if (strlen(user) >= HTTP_SECRET_SIZE || strlen(password) >= HTTP_SECRET_SIZE) {
-            snprintf(error, BACKEND_ERROR_SIZE,
-                     "user or password of the coin daemon is longer than %d characters",
-                     HTTP_SECRET_SIZE - 1);
-            return false;
-        }
+        if (strlen(user) >= HTTP_SECRET_SIZE || strlen(password) >= HTTP_SECRET_SIZE)
+            return error_set(error,
+                             "user or password of the coin daemon is longer than %d characters",
+                             HTTP_SECRET_SIZE - 1);
         snprintf(client->url.user, sizeof(client->url.user), "%s", user);
         snprintf(client->url.password, sizeof(client->url.password), "%s", password);
         return true;
     }
     if (has_cookie_file && client->url.user[0] == '\0') {
-        if (strlen(config->cookie_file) >= sizeof(client->cookie_file)) {
-            snprintf(error, BACKEND_ERROR_SIZE,
-                     "path of the coin daemon's cookie file is too long");
-            return false;
-        }
+        if (strlen(config->cookie_file) >= sizeof(client->cookie_file))
+            return error_set(error, "path of the coin daemon's cookie file is too long");
         snprintf(client->cookie_file, sizeof(client->cookie_file), "%s", config->cookie_file);
     }
     client->searches_cookie = config->is_local && !has_cookie_file;
@@ -59,23 +53,22 @@ void daemon_client_clear(struct daemon_client *client)
     explicit_bzero(&client->url, sizeof(client->url));
 }
 
-static void describe_refused(const struct daemon_client *client, char error[DAEMON_ERROR_SIZE])
+static void describe_refused(const struct daemon_client *client, struct error *error)
 {
     const struct chain_params *params = client->params;
     const char *with = params->daemon_rpc_option == NULL ? "" : " with ";
     const char *option = params->daemon_rpc_option == NULL ? "" : params->daemon_rpc_option;
     if (client->is_local)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "no %s found on this machine (tried %s): start it%s%s, or set %s to its URL",
-                 params->daemon_name, client->shown, with, option, local_config_key(params));
+        error_set(error,
+                  "no %s found on this machine (tried %s): start it%s%s, or set %s to its URL",
+                  params->daemon_name, client->shown, with, option, local_config_key(params));
     else
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "connection refused by %s: start %s%s%s, or correct the URL", client->shown,
-                 params->daemon_name, with, option);
+        error_set(error, "connection refused by %s: start %s%s%s, or correct the URL",
+                  client->shown, params->daemon_name, with, option);
 }
 
 static void describe_failure(const struct daemon_client *client, const struct daemon_call *call,
-                             const struct http_answer *answer, char error[DAEMON_ERROR_SIZE])
+                             const struct http_answer *answer, struct error *error)
 {
     const char *name = client->params->daemon_name;
     const char *url = client->shown;
@@ -83,39 +76,38 @@ static void describe_failure(const struct daemon_client *client, const struct da
     case HTTP_OK:
         break;
     case HTTP_NAME_UNKNOWN:
-        snprintf(error, DAEMON_ERROR_SIZE, "host name in %s not found: correct the URL", url);
+        error_set(error, "host name in %s not found: correct the URL", url);
         break;
     case HTTP_REFUSED:
         describe_refused(client, error);
         break;
     case HTTP_TIMED_OUT:
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "no answer from %s within %lld ms: %s hangs%s; check its log", url,
-                 (long long)call->timeout_ms, name,
-                 client->params->daemon_rpc_option == NULL
-                     ? ""
-                     : ", or other clients use all its rpcthreads");
+        error_set(error, "no answer from %s within %lld ms: %s hangs%s; check its log", url,
+                  (long long)call->timeout_ms, name,
+                  client->params->daemon_rpc_option == NULL
+                      ? ""
+                      : ", or other clients use all its rpcthreads");
         break;
     case HTTP_BROKEN:
-        snprintf(
-            error, DAEMON_ERROR_SIZE,
+        error_set(
+            error,
             "incomplete or invalid HTTP answer from %s: start %s if it has stopped, or correct "
             "the port (usually %u)",
             url, name, (unsigned)client->params->rpc_port);
         break;
     case HTTP_TOO_LARGE:
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "answer of %s is larger than %u MiB: check that this is the RPC port of %s", url,
-                 LIMIT_RPC_REPLY_SIZE >> 20, name);
+        error_set(error,
+                  "answer of %s is larger than %u MiB: check that this is the RPC port of %s", url,
+                  LIMIT_RPC_REPLY_SIZE >> 20, name);
         break;
     case HTTP_TLS_FAILED:
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "TLS connection to %s failed (%.120s): use http:// (btcd then needs notls=1), or "
-                 "install its certificate on this machine",
-                 url, answer->detail);
+        error_set(error,
+                  "TLS connection to %s failed (%.120s): use http:// (btcd then needs notls=1), or "
+                  "install its certificate on this machine",
+                  url, answer->detail);
         break;
     case HTTP_FAILED:
-        snprintf(error, DAEMON_ERROR_SIZE, "call to %s failed: %.120s", url, answer->detail);
+        error_set(error, "call to %s failed: %.120s", url, answer->detail);
         break;
     }
 }
@@ -141,44 +133,43 @@ static const char *login_advice(const struct daemon_client *client)
 
 // Handles answers of the HTTP layer that contain no JSON-RPC. False if there is a body to parse.
 static bool describe_refusal(const struct daemon_client *client, const struct http_answer *answer,
-                             char error[DAEMON_ERROR_SIZE])
+                             struct error *error)
 {
     const char *name = client->params->daemon_name;
     const char *url = client->shown;
     if (answer->status == 401) {
-        snprintf(error, DAEMON_ERROR_SIZE, "%s rejected the user and password: %s", url,
-                 login_advice(client));
+        error_set_code(error, ERROR_LOGIN, "%s rejected the user and password: %s", url,
+                       login_advice(client));
         return true;
     }
     if (answer->status == 403) {
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
-                 "the configuration of %s",
-                 url, name);
+        error_set(error,
+                  "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
+                  "the configuration of %s",
+                  url, name);
         return true;
     }
     if (is_queue_full(answer)) {
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s is shutting down or its work queue is full (HTTP %d): if this persists, raise "
-                 "rpcthreads and rpcworkqueue in the configuration of %s",
-                 url, answer->status, name);
+        error_set(
+            error,
+            "%s is shutting down or its work queue is full (HTTP %d): if this persists, raise "
+            "rpcthreads and rpcworkqueue in the configuration of %s",
+            url, answer->status, name);
         return true;
     }
     if (answer->status == 404 && answer->body->size == 0) {
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "no RPC at this path of %s (HTTP 404): write the URL of %s without a path", url,
-                 name);
+        error_set(error, "no RPC at this path of %s (HTTP 404): write the URL of %s without a path",
+                  url, name);
         return true;
     }
     if (answer->status >= 300 && answer->status < 400) {
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s sent a redirect (HTTP %d): use the RPC address of %s itself", url,
-                 answer->status, name);
+        error_set(error, "%s sent a redirect (HTTP %d): use the RPC address of %s itself", url,
+                  answer->status, name);
         return true;
     }
     if (answer->body->size == 0) {
-        snprintf(error, DAEMON_ERROR_SIZE, "empty answer from %s (HTTP %d): check the log of %s",
-                 url, answer->status, name);
+        error_set(error, "empty answer from %s (HTTP %d): check the log of %s", url, answer->status,
+                  name);
         return true;
     }
     return false;
@@ -186,16 +177,16 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
 
 static void report(struct daemon_call *call, const struct http_answer *answer)
 {
-    char error[DAEMON_ERROR_SIZE] = "";
+    struct error error = {0};
     struct daemon_answer reported = {.status = answer->status, .duration_ms = answer->duration_ms};
     if (answer->result != HTTP_OK) {
-        describe_failure(call->client, call, answer, error);
-        reported.error = error;
+        describe_failure(call->client, call, answer, &error);
+        reported.error = &error;
         reported.is_unreachable =
             answer->result == HTTP_REFUSED || answer->result == HTTP_NAME_UNKNOWN;
         reported.has_timed_out = answer->result == HTTP_TIMED_OUT;
-    } else if (describe_refusal(call->client, answer, error)) {
-        reported.error = error;
+    } else if (describe_refusal(call->client, answer, &error)) {
+        reported.error = &error;
         reported.has_timed_out = is_queue_full(answer);
     } else {
         reported.body = answer->body;
@@ -205,7 +196,7 @@ static void report(struct daemon_call *call, const struct http_answer *answer)
 
 static void on_answer(void *context, const struct http_answer *answer);
 
-static const char cannot_start[] = "the HTTP client cannot start the call";
+static const struct error cannot_start = {.text = "the HTTP client cannot start the call"};
 
 static bool send_call(struct daemon_call *call)
 {
@@ -254,27 +245,27 @@ static void stop_waiting(struct daemon_call *call)
 }
 
 // Sends the call if there is a new cookie, else reports why not.
-static void continue_call(struct daemon_call *call, const char *error)
+static void continue_call(struct daemon_call *call, const struct error *error)
 {
     struct buffer empty = {0};
     const struct http_answer refused = {.result = HTTP_OK, .status = 401, .body = &empty};
     bool has_new = call->cookie != call->client->cookies_count;
     if (has_new && send_call(call))
         return;
-    if (has_new || error[0] != '\0') {
-        const struct daemon_answer reported = {.error = has_new ? cannot_start : error};
+    if (has_new || error_is_set(error)) {
+        const struct daemon_answer reported = {.error = has_new ? &cannot_start : error};
         call->answered(call->context, &reported);
         return;
     }
     report(call, &refused);
 }
 
-static void describe_blocked(const struct daemon_client *client, char error[DAEMON_ERROR_SIZE])
+static void describe_blocked(const struct daemon_client *client, struct error *error)
 {
-    snprintf(error, DAEMON_ERROR_SIZE,
-             "the cookie file %.150s does not respond: check its disk or network mount; a pipe "
-             "needs a writer",
-             client->cookie_file);
+    error_set(error,
+              "the cookie file %.150s does not respond: check its disk or network mount; a pipe "
+              "needs a writer",
+              client->cookie_file);
 }
 
 // data: a struct cookie, or NULL if the file could not be read in time.
@@ -282,15 +273,15 @@ static void on_cookie(void *context, void *data)
 {
     struct daemon_client *client = context;
     struct cookie *cookie = data;
-    char error[DAEMON_ERROR_SIZE] = "";
+    struct error error = {0};
     client->is_reading = false;
     if (cookie == NULL) {
-        describe_blocked(client, error);
+        describe_blocked(client, &error);
     } else {
-        snprintf(error, sizeof(error), "%s", cookie->error);
+        error = cookie->error;
         bool is_new = client->cookies_count == 0 || strcmp(cookie->user, client->url.user) != 0 ||
                       strcmp(cookie->password, client->url.password) != 0;
-        if (error[0] == '\0' && is_new) {
+        if (!error_is_set(&error) && is_new) {
             memcpy(client->url.user, cookie->user, sizeof(cookie->user));
             memcpy(client->url.password, cookie->password, sizeof(cookie->password));
             memcpy(client->cookie_file, cookie->path, sizeof(cookie->path));
@@ -306,12 +297,12 @@ static void on_cookie(void *context, void *data)
     while (!LIST_EMPTY(&calls)) {
         struct daemon_call *call = LIST_FIRST(&calls);
         stop_waiting(call);
-        continue_call(call, error);
+        continue_call(call, &error);
     }
 }
 
 // False with a message in `error` if the file is still being read since an earlier call gave up.
-static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SIZE])
+static bool wait_for_cookie(struct daemon_call *call, struct error *error)
 {
     struct daemon_client *client = call->client;
     if (client->reader == NULL)
@@ -362,7 +353,7 @@ static bool retry_pasted_login(struct daemon_call *call)
 static void on_answer(void *context, const struct http_answer *answer)
 {
     struct daemon_call *call = context;
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     call->exchange = NULL;
     bool has_file = call->client->cookie_file[0] != '\0' || call->client->searches_cookie;
     if (answer->status == 401 && !has_file && retry_pasted_login(call))
@@ -373,13 +364,13 @@ static void on_answer(void *context, const struct http_answer *answer)
     }
     call->has_retried = true;
     if (call->cookie != call->client->cookies_count)
-        continue_call(call, "");
-    else if (!wait_for_cookie(call, error))
-        continue_call(call, error);
+        continue_call(call, &(struct error){0});
+    else if (!wait_for_cookie(call, &error))
+        continue_call(call, &error);
 }
 
 bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
-                       const struct daemon_call_spec *spec, char error[DAEMON_ERROR_SIZE])
+                       const struct daemon_call_spec *spec, struct error *error)
 {
     assert(!daemon_call_is_pending(call) && !spec->body->failed);
     *call = (struct daemon_call){
@@ -392,7 +383,7 @@ bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
     };
     if (client->cookie_file[0] != '\0' && client->cookies_count == 0)
         return wait_for_cookie(call, error);
-    snprintf(error, DAEMON_ERROR_SIZE, "%s", cannot_start);
+    *error = cannot_start;
     return send_call(call);
 }
 
@@ -421,60 +412,58 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
     json_end_array(writer);
 }
 
-void daemon_describe_rule(const struct daemon_client *client, const char *rule,
-                          char error[DAEMON_ERROR_SIZE])
+void daemon_describe_rule(const struct daemon_client *client, const char *rule, struct error *error)
 {
     if (strcmp(rule, "blake2b") == 0)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
-                 "follow the rule \"blake2b\". Use Bitcoin Core, or Knots up to 29.3.knots20260507",
-                 client->shown);
+        error_set(
+            error,
+            "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
+            "follow the rule \"blake2b\". Use Bitcoin Core, or Knots up to 29.3.knots20260507",
+            client->shown);
     else if (client->params->bech32_prefix == NULL)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of a %s",
-                 client->shown, client->params->name, rule, client->params->daemon_name);
+        error_set(error,
+                  "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of a %s",
+                  client->shown, client->params->name, rule, client->params->daemon_name);
     else
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s requires the consensus rule \"%s\", which this version of shoal does not "
-                 "support: update shoal, or use a %s on the pool's chain",
-                 client->shown, rule, client->params->daemon_name);
+        error_set(error,
+                  "%s requires the consensus rule \"%s\", which this version of shoal does not "
+                  "support: update shoal, or use a %s on the pool's chain",
+                  client->shown, rule, client->params->daemon_name);
 }
 
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
-                           const struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE])
+                           const struct rpc_reply *reply, struct error *error)
 {
     const char *name = client->params->daemon_name;
     const char *url = client->shown;
     char rule[RPC_RULE_SIZE];
     if (reply == NULL)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "answer of %s to %s is not JSON-RPC (HTTP %d): check that this is the RPC port of "
-                 "%s (usually %u)",
-                 url, method, status, name, (unsigned)client->params->rpc_port);
+        error_set(
+            error,
+            "answer of %s to %s is not JSON-RPC (HTTP %d): check that this is the RPC port of "
+            "%s (usually %u)",
+            url, method, status, name, (unsigned)client->params->rpc_port);
     else if (reply->code == RPC_WARMING_UP)
-        snprintf(error, DAEMON_ERROR_SIZE, "%s at %s is starting: %s", name, url, reply->message);
+        error_set(error, "%s at %s is starting: %s", name, url, reply->message);
     else if (reply->code == RPC_STILL_SYNCING)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s at %s is still downloading the chain (%s): wait until it has synced", name,
-                 url, reply->message);
+        error_set(error, "%s at %s is still downloading the chain (%s): wait until it has synced",
+                  name, url, reply->message);
     else if (reply->code == RPC_NOT_CONNECTED)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s at %s has no peers (%s): check its network connection", name, url,
-                 reply->message);
+        error_set(error, "%s at %s has no peers (%s): check its network connection", name, url,
+                  reply->message);
     else if (reply->code == RPC_METHOD_NOT_FOUND)
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s does not support %s: use a full node of this coin with mining RPC", url,
-                 method);
+        error_set(error, "%s does not support %s: use a full node of this coin with mining RPC",
+                  url, method);
     else if (rpc_read_rule(reply, rule))
         daemon_describe_rule(client, rule, error);
     else
-        snprintf(error, DAEMON_ERROR_SIZE, "%s at %s rejected %s: %s (code %lld)", name, url,
-                 method, reply->message, (long long)reply->code);
+        error_set(error, "%s at %s rejected %s: %s (code %lld)", name, url, method, reply->message,
+                  (long long)reply->code);
 }
 
 struct json *daemon_parse_reply(const struct daemon_client *client,
                                 const struct daemon_answer *answer, const char *method,
-                                struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE])
+                                struct rpc_reply *reply, struct error *error)
 {
     const char *text = (const char *)answer->body->data;
     struct json *json = json_parse(text, answer->body->size, LIMIT_RPC_TOKENS);

@@ -4,6 +4,7 @@
 #define SHOAL_NODE_IO_DAEMON_DAEMON_H
 
 #include <sys/queue.h>
+#include "node/base/error.h"
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/rpc.h"
@@ -28,17 +29,17 @@ struct daemon_client {
 
 // False with a message in `error` if the configuration is wrong. Does not read the cookie file.
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
-                        const struct chain_params *params, char error[BACKEND_ERROR_SIZE]);
+                        const struct chain_params *params, struct error *error);
 // Wipes user and password. No call may be pending.
 void daemon_client_clear(struct daemon_client *client);
 
 // Result of a call: either body or error is set.
 struct daemon_answer {
-    struct buffer *body; // not empty; NULL on failure
-    int status;          // HTTP status
-    const char *error;   // message for the log; NULL if body is set
-    bool is_unreachable; // no connection was established
-    bool has_timed_out;  // the daemon had no free thread for the call in time
+    struct buffer *body;       // not empty; NULL on failure
+    int status;                // HTTP status
+    const struct error *error; // message for the log; NULL if body is set
+    bool is_unreachable;       // no connection was established
+    bool has_timed_out;        // the daemon had no free thread for the call in time
     int64_t duration_ms;
 };
 typedef void daemon_answered(void *context, const struct daemon_answer *answer);
@@ -68,7 +69,7 @@ struct daemon_call_spec {
 // False with a message in `error` if the call could not be started. No other call may be pending in
 // `call`.
 bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
-                       const struct daemon_call_spec *spec, char error[DAEMON_ERROR_SIZE]);
+                       const struct daemon_call_spec *spec, struct error *error);
 // Whether an answer follows.
 bool daemon_call_is_pending(const struct daemon_call *call);
 void daemon_call_cancel(struct daemon_call *call); // does nothing if no call is pending
@@ -77,14 +78,14 @@ void daemon_call_cancel(struct daemon_call *call); // does nothing if no call is
 void daemon_write_rules(const struct daemon_client *client, struct json_writer *writer);
 // Describes an unsupported consensus rule of the daemon and what to do.
 void daemon_describe_rule(const struct daemon_client *client, const char *rule,
-                          char error[DAEMON_ERROR_SIZE]);
+                          struct error *error);
 // Describes a failed reply to `method`: an error reply, or NULL if the body was not JSON-RPC.
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
-                           const struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE]);
+                           const struct rpc_reply *reply, struct error *error);
 // Parses a body with one reply. NULL with a message in `error` if it is an error reply or no reply
 // at all; reply->is_error tells which.
 struct json *daemon_parse_reply(const struct daemon_client *client,
                                 const struct daemon_answer *answer, const char *method,
-                                struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE]);
+                                struct rpc_reply *reply, struct error *error);
 
 #endif

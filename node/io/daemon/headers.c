@@ -15,9 +15,9 @@ static void start(struct backend *backend);
 static void log_once(struct backend *backend, const char *problem)
 {
     struct headers_state *headers = &backend->headers;
-    if (strcmp(headers->logged, problem) == 0)
+    if (strcmp(headers->logged.text, problem) == 0)
         return;
-    snprintf(headers->logged, sizeof(headers->logged), "%s", problem);
+    error_set(&headers->logged, "%s", problem);
     if (problem[0] != '\0')
         log_event(backend->env->log, LOG_ERROR, "backend", "cannot fetch headers",
                   LOG_TEXT("daemon", backend->daemons[backend->active].client.shown),
@@ -170,7 +170,7 @@ static void request(struct backend *backend, enum headers_phase phase, size_t co
 {
     struct headers_state *headers = &backend->headers;
     struct coin_daemon *daemon = &backend->daemons[backend->active];
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     headers->phase = phase;
     headers->asked_count = count;
     headers->is_refused = false;
@@ -182,8 +182,8 @@ static void request(struct backend *backend, enum headers_phase phase, size_t co
                                    .take = receive_reply,
                                    .ended = on_ended,
                                    .context = backend};
-    if (!many_start(&headers->many, &spec, error))
-        retry_later(backend, error);
+    if (!many_start(&headers->many, &spec, &error))
+        retry_later(backend, error.text);
 }
 
 static void after_back(struct backend *backend)

@@ -6,6 +6,7 @@
 #ifndef SHOAL_NODE_IO_DAEMON_INTERNAL_H
 #define SHOAL_NODE_IO_DAEMON_INTERNAL_H
 
+#include "node/base/error.h"
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/daemon.h"
 #include "node/io/daemon/many.h"
@@ -31,10 +32,10 @@ struct coin_daemon {
     size_t index;
     struct daemon_client client;
     enum daemon_state state;
-    char error[DAEMON_ERROR_SIZE];  // the current problem; empty if there is none
-    char logged[DAEMON_ERROR_SIZE]; // the problem that was logged last
-    bool is_template_fault;         // the error is cleared only by a valid template
-    enum daemon_state fault_state;  // the state that this error has caused
+    struct error error;            // the current problem; empty if there is none
+    struct error logged;           // the problem that was logged last
+    bool is_template_fault;        // the error is cleared only by a valid template
+    enum daemon_state fault_state; // the state that this error has caused
     struct call_slot probe;
     struct mono_time probe_at;
     int64_t backoff_ms;
@@ -121,7 +122,7 @@ struct headers_state {
     struct mono_time retry_at;
     int64_t backoff_ms;
     unsigned restarts_count;
-    char logged[DAEMON_ERROR_SIZE];
+    struct error logged;
     uint64_t generation; // of the request; an event may start a new one
     bool is_refused;     // an error reply or a wrong header arrived
     struct hash256 cursor;
@@ -197,7 +198,7 @@ void coin_daemon_sent_template(struct coin_daemon *daemon); // a valid template 
 // version.c
 void version_request(struct coin_daemon *daemon, struct now now); // after a successful probe
 // Empty unless the daemon is too old.
-void version_describe(const struct coin_daemon *daemon, char warning[DAEMON_ERROR_SIZE]);
+void version_describe(const struct coin_daemon *daemon, struct error *warning);
 
 // templates.c
 void templates_want_on(struct backend *backend, const struct hash256 *tip);

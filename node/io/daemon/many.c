@@ -38,8 +38,7 @@ static void end(struct many *many, const char *error)
     many->spec.ended(many->spec.context, error);
 }
 
-static bool send_call(struct many_slot *slot, daemon_answered *answered,
-                      char error[DAEMON_ERROR_SIZE])
+static bool send_call(struct many_slot *slot, daemon_answered *answered, struct error *error)
 {
     struct many *many = slot->many;
     const struct daemon_call_spec spec = {.body = &slot->body,
@@ -49,7 +48,7 @@ static bool send_call(struct many_slot *slot, daemon_answered *answered,
     return daemon_call_start(&slot->call, many->spec.client, &spec, error);
 }
 
-static bool send_batch(struct many *many, char error[DAEMON_ERROR_SIZE])
+static bool send_batch(struct many *many, struct error *error)
 {
     struct many_slot *slot = &many->slots[0];
     struct json_writer writer;
@@ -62,7 +61,7 @@ static bool send_batch(struct many *many, char error[DAEMON_ERROR_SIZE])
     return send_call(slot, on_batch, error);
 }
 
-static bool send_single(struct many_slot *slot, char error[DAEMON_ERROR_SIZE])
+static bool send_single(struct many_slot *slot, struct error *error)
 {
     struct many *many = slot->many;
     struct json_writer writer;
@@ -73,7 +72,7 @@ static bool send_single(struct many_slot *slot, char error[DAEMON_ERROR_SIZE])
     return send_call(slot, on_single, error);
 }
 
-static bool send_singles(struct many *many, char error[DAEMON_ERROR_SIZE])
+static bool send_singles(struct many *many, struct error *error)
 {
     many->next = 0;
     for (size_t i = 0; i < MANY_SLOTS && many->next < many->spec.count; i++) {
@@ -85,7 +84,7 @@ static bool send_singles(struct many *many, char error[DAEMON_ERROR_SIZE])
     return true;
 }
 
-bool many_start(struct many *many, const struct many_spec *spec, char error[DAEMON_ERROR_SIZE])
+bool many_start(struct many *many, const struct many_spec *spec, struct error *error)
 {
     assert(!many->is_running && spec->count > 0 && spec->count <= MANY_CALLS_MAX);
     many->spec = *spec;
@@ -143,25 +142,25 @@ static void on_batch(void *context, const struct daemon_answer *answer)
         return;
     }
     json_free(json);
-    char error[DAEMON_ERROR_SIZE] = "";
+    struct error error = {0};
     *many->spec.has_batch = false;
-    if (!send_singles(many, error))
-        end(many, error);
+    if (!send_singles(many, &error))
+        end(many, error.text);
 }
 
 static void on_single(void *context, const struct daemon_answer *answer)
 {
     struct many_slot *slot = context;
     struct many *many = slot->many;
-    char error[DAEMON_ERROR_SIZE] = "";
+    struct error error = {0};
     struct rpc_reply reply = {0};
     if (answer->body == NULL) {
-        end(many, answer->error);
+        end(many, answer->error->text);
         return;
     }
-    struct json *json = daemon_parse_reply(many->spec.client, answer, "a call", &reply, error);
+    struct json *json = daemon_parse_reply(many->spec.client, answer, "a call", &reply, &error);
     if (json == NULL && !reply.is_error) {
-        end(many, error);
+        end(many, error.text);
         return;
     }
     bool goes_on = receive_reply(many, slot->index, &reply);
@@ -170,6 +169,6 @@ static void on_single(void *context, const struct daemon_answer *answer)
         return;
     if (many->taken == many->spec.count)
         end(many, NULL);
-    else if (many->next < many->spec.count && !send_single(slot, error))
-        end(many, error);
+    else if (many->next < many->spec.count && !send_single(slot, &error))
+        end(many, error.text);
 }

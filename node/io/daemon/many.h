@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_IO_DAEMON_MANY_H
 #define SHOAL_NODE_IO_DAEMON_MANY_H
 
+#include "node/base/error.h"
 #include "node/io/daemon/daemon.h"
 
 #define MANY_SLOTS     4
@@ -46,7 +47,7 @@ struct many {
 void many_init(struct many *many);
 // `many` must not be running. False with a message in `error` if no call could be started; no
 // callback follows then.
-bool many_start(struct many *many, const struct many_spec *spec, char error[DAEMON_ERROR_SIZE]);
+bool many_start(struct many *many, const struct many_spec *spec, struct error *error);
 void many_cancel(struct many *many); // `ended` is not called
 void many_clear(struct many *many);  // cancels and frees
 

@@ -7,11 +7,11 @@ static const char method[] = "getblockchaininfo";
 // Clears the problem, and logs that if the problem was logged.
 static void clear_error(struct coin_daemon *daemon)
 {
-    daemon->error[0] = '\0';
+    error_clear(&daemon->error);
     daemon->is_template_fault = false;
     daemon->backoff_ms = 0;
-    if (daemon->logged[0] != '\0') {
-        daemon->logged[0] = '\0';
+    if (error_is_set(&daemon->logged)) {
+        error_clear(&daemon->logged);
         log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon works again",
                   LOG_TEXT("daemon", daemon->client.shown), LOG_I64("height", daemon->height));
     }
@@ -19,15 +19,15 @@ static void clear_error(struct coin_daemon *daemon)
 
 static void set_error(struct coin_daemon *daemon, const char *error)
 {
-    snprintf(daemon->error, sizeof(daemon->error), "%s", error);
-    if (strcmp(daemon->logged, daemon->error) != 0) {
-        memcpy(daemon->logged, daemon->error, sizeof(daemon->logged));
+    error_set(&daemon->error, "%s", error);
+    if (strcmp(daemon->logged.text, daemon->error.text) != 0) {
+        daemon->logged = daemon->error;
         // Miners need no daemon of the auxiliary chain unless one was configured or found.
         bool is_optional =
             daemon->client.is_local && !daemon->is_found && daemon->backend->config.is_aux;
         log_event(daemon->backend->env->log, is_optional ? LOG_WARN : LOG_ERROR, "backend",
                   "coin daemon not usable", LOG_TEXT("daemon", daemon->client.shown),
-                  LOG_TEXT("problem", daemon->error));
+                  LOG_TEXT("problem", daemon->error.text));
     }
 }
 
@@ -76,7 +76,7 @@ void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answ
     }
     if (answer->has_timed_out)
         templates_blame_longpoll(daemon);
-    coin_daemon_fail(daemon, DAEMON_DOWN, answer->error, is_template_fault);
+    coin_daemon_fail(daemon, DAEMON_DOWN, answer->error->text, is_template_fault);
 }
 
 void coin_daemon_sent_template(struct coin_daemon *daemon)
@@ -124,14 +124,14 @@ static void check_behind(struct coin_daemon *daemon, struct now now)
     if (daemon->is_behind ||
         now.mono.ms - daemon->behind_since.ms < daemon->backend->config.behind_after_ms)
         return;
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     daemon->is_behind = true;
     daemon->failures_count++;
-    snprintf(error, sizeof(error),
-             "its tip (height %lld) is behind the tip of %s (height %lld): check its network "
-             "connection and its log",
-             (long long)daemon->height, better->client.shown, (long long)better->height);
-    set_error(daemon, error);
+    error_set(&error,
+              "its tip (height %lld) is behind the tip of %s (height %lld): check its network "
+              "connection and its log",
+              (long long)daemon->height, better->client.shown, (long long)better->height);
+    set_error(daemon, error.text);
 }
 
 static bool is_right_chain(const struct chain_params *params, const char *chain)
@@ -170,15 +170,16 @@ static void on_anchor(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
     const struct backend_config *config = &daemon->backend->config;
-    char error[DAEMON_ERROR_SIZE], found[65] = "", wanted[65];
+    char found[65] = "", wanted[65];
+    struct error error;
     struct rpc_reply reply;
     if (answer->body == NULL) {
         coin_daemon_unanswered(daemon, answer, false);
         return;
     }
-    struct json *json = daemon_parse_reply(&daemon->client, answer, "getblockhash", &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, "getblockhash", &reply, &error);
     if (json == NULL) {
-        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }
     struct hash256 id;
@@ -191,12 +192,13 @@ static void on_anchor(void *context, const struct daemon_answer *answer)
         return;
     }
     hash_to_display(&config->anchor, wanted);
-    snprintf(error, sizeof(error),
-             "%.80s has another block at height %lld than the pool's anchor (%.64s instead of %s): "
-             "use a %s on the chain %s",
-             daemon->client.shown, (long long)config->header_floor, found, wanted,
-             config->params->daemon_name, config->params->name);
-    coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error, false);
+    error_set(
+        &error,
+        "%.80s has another block at height %lld than the pool's anchor (%.64s instead of %s): "
+        "use a %s on the chain %s",
+        daemon->client.shown, (long long)config->header_floor, found, wanted,
+        config->params->daemon_name, config->params->name);
+    coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
 }
 
 // Other coins and forks report the same name of the chain. True if the daemon is asked; the probe
@@ -217,7 +219,7 @@ static void note_found(struct coin_daemon *daemon)
     if (!daemon->client.is_local || daemon->is_found)
         return;
     daemon->is_found = true;
-    daemon->logged[0] = '\0'; // in place of "works again"
+    error_clear(&daemon->logged); // in place of "works again"
     log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon found on this machine",
               LOG_TEXT("chain", daemon->backend->config.params->name),
               LOG_TEXT("daemon", daemon->client.shown),
@@ -227,27 +229,27 @@ static void note_found(struct coin_daemon *daemon)
 static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
 {
     struct now now = net_loop_now(daemon->backend->loop);
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     char chain[64] = "";
     bool was_syncing = daemon->is_syncing;
     if (!read_info(daemon, reply->result, chain)) {
-        snprintf(
-            error, sizeof(error),
+        error_set(
+            &error,
             "answer of %s to %s lacks chain, blocks or bestblockhash: check that it is a full node",
             daemon->client.shown, method);
-        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }
     if (!is_right_chain(daemon->backend->config.params, chain)) {
         const struct chain_params *params = daemon->backend->config.params;
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "%s is on the chain \"%.32s\", but %s %s (\"%s\"): start %s on that chain, or "
-                 "correct the URL or the pool file",
-                 daemon->client.shown, chain,
-                 daemon->backend->config.is_aux ? "the auxiliary chain of this pool is"
-                                                : "this pool is on",
-                 params->name, params->rpc_chain_names[0], params->daemon_name);
-        coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error, false);
+        error_set(&error,
+                  "%s is on the chain \"%.32s\", but %s %s (\"%s\"): start %s on that chain, or "
+                  "correct the URL or the pool file",
+                  daemon->client.shown, chain,
+                  daemon->backend->config.is_aux ? "the auxiliary chain of this pool is"
+                                                 : "this pool is on",
+                  params->name, params->rpc_chain_names[0], params->daemon_name);
+        coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
         return;
     }
     if (ask_for_anchor(daemon))
@@ -271,7 +273,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
 static void on_probe(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     struct rpc_reply reply;
     if (answer->body == NULL) {
         coin_daemon_unanswered(daemon, answer, false);
@@ -279,9 +281,9 @@ static void on_probe(void *context, const struct daemon_answer *answer)
     }
     coin_daemon_answered(daemon, &daemon->probe);
     daemon->latency_ms = answer->duration_ms;
-    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
     if (json == NULL) {
-        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }
     take_info(daemon, &reply);

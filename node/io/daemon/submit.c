@@ -31,7 +31,7 @@ struct delivery {
     bool is_settled;
     bool is_final;                  // the daemon has reported a final result
     const struct word *last_answer; // the last answer, if it was a temporary one; else NULL
-    char error[DAEMON_ERROR_SIZE];  // of the last try
+    struct error error;             // of the last try
 };
 
 struct submission {
@@ -104,10 +104,10 @@ static void try_later(struct delivery *delivery, const char *error)
     struct submission *submission = delivery->submission;
     struct backend *backend = submission->backend;
     struct mono_time now = net_loop_now(backend->loop).mono;
-    if (strcmp(delivery->error, error) != 0) {
+    if (strcmp(delivery->error.text, error) != 0) {
         char hash[65];
         hash_to_display(&submission->hash, hash);
-        snprintf(delivery->error, sizeof(delivery->error), "%s", error);
+        error_set(&delivery->error, "%s", error);
         log_event(backend->env->log, LOG_ERROR, "backend",
                   "found block not accepted yet, submitting it again", LOG_TEXT("hash", hash),
                   LOG_TEXT("daemon", backend->daemons[daemon_index(delivery)].client.shown),
@@ -153,11 +153,11 @@ static void read_reason(struct delivery *delivery, const char *reason)
         settle(delivery, word != NULL ? word->fate : BLOCK_REJECTED, reason);
         return;
     }
-    char error[DAEMON_ERROR_SIZE];
-    snprintf(error, sizeof(error), "%s answered %s: %s",
-             backend->daemons[daemon_index(delivery)].client.shown, word->text, word->passing);
+    struct error error;
+    error_set(&error, "%s answered %s: %s", backend->daemons[daemon_index(delivery)].client.shown,
+              word->text, word->passing);
     delivery->last_answer = word;
-    try_later(delivery, error);
+    try_later(delivery, error.text);
 }
 
 // bcoin and btcd prefix reasons with "rejected: ". For bcoin a bad parent is an unknown one; for
@@ -190,17 +190,17 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     struct delivery *delivery = context;
     struct backend *backend = delivery->submission->backend;
     struct coin_daemon *daemon = &backend->daemons[daemon_index(delivery)];
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     struct rpc_reply reply;
     delivery->last_answer = NULL;
     if (answer->body == NULL) {
         if (answer->is_unreachable && !daemon->is_unasked && !backend->is_left)
             coin_daemon_unanswered(daemon, answer, false);
         delivery->timeout_ms *= answer->duration_ms >= delivery->timeout_ms ? 2 : 1;
-        try_later(delivery, answer->error);
+        try_later(delivery, answer->error->text);
         return;
     }
-    struct json *json = daemon_parse_reply(&daemon->client, answer, "submitblock", &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, "submitblock", &reply, &error);
     if (json != NULL) {
         read_verdict(delivery, &reply);
         json_free(json);
@@ -208,7 +208,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
         settle(delivery, BLOCK_REJECTED, reply.message);
     } else {
         // Every other error is about the daemon: it starts, shuts down, or its disk is full (-25).
-        try_later(delivery, error);
+        try_later(delivery, error.text);
     }
 }
 
@@ -217,7 +217,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
 // during which a block is of no use either. On a test chain such a daemon may be the only one, so
 // an active daemon does get the block. A daemon that was down may have been restarted to reindex,
 // so the block waits until it reports its state.
-static bool has_to_wait(const struct delivery *delivery, char error[DAEMON_ERROR_SIZE])
+static bool has_to_wait(const struct delivery *delivery, struct error *error)
 {
     const struct backend *backend = delivery->submission->backend;
     const struct coin_daemon *daemon = &backend->daemons[daemon_index(delivery)];
@@ -225,16 +225,15 @@ static bool has_to_wait(const struct delivery *delivery, char error[DAEMON_ERROR
     if (backend->is_left) // it is no longer probed
         return false;
     if (daemon->is_unasked) {
-        const char *known = daemon->error[0] != '\0' ? daemon->error : delivery->error;
-        snprintf(error, DAEMON_ERROR_SIZE, "%s", known);
+        *error = error_is_set(&daemon->error) ? daemon->error : delivery->error;
         return true;
     }
     if (!daemon->is_syncing || gives_work)
         return false;
-    snprintf(error, DAEMON_ERROR_SIZE,
-             "%s is still downloading or reindexing its chain: the block is submitted when it has "
-             "finished",
-             daemon->client.shown);
+    error_set(error,
+              "%s is still downloading or reindexing its chain: the block is submitted when it has "
+              "finished",
+              daemon->client.shown);
     return true;
 }
 
@@ -242,9 +241,9 @@ static void send_block(struct delivery *delivery)
 {
     struct backend *backend = delivery->submission->backend;
     struct coin_daemon *daemon = &backend->daemons[daemon_index(delivery)];
-    char error[DAEMON_ERROR_SIZE];
-    if (has_to_wait(delivery, error)) {
-        try_later(delivery, error);
+    struct error error;
+    if (has_to_wait(delivery, &error)) {
+        try_later(delivery, error.text);
         return;
     }
     const struct daemon_call_spec spec = {.body = &delivery->submission->body,
@@ -252,8 +251,8 @@ static void send_block(struct delivery *delivery)
                                           .answered = on_answer,
                                           .context = delivery};
     delivery->try_at = MONO_NEVER;
-    if (!daemon_call_start(&delivery->call, &daemon->client, &spec, error))
-        try_later(delivery, error);
+    if (!daemon_call_start(&delivery->call, &daemon->client, &spec, &error))
+        try_later(delivery, error.text);
 }
 
 void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
@@ -295,7 +294,7 @@ static bool tick_submission(struct submission *submission, struct now now)
         if (is_over) {
             daemon_call_cancel(&delivery->call);
             settle(delivery, last == NULL ? BLOCK_UNREACHABLE : last->fate,
-                   last == NULL ? delivery->error : last->text);
+                   last == NULL ? delivery->error.text : last->text);
         } else if (now.mono.ms >= delivery->try_at.ms && !daemon_call_is_pending(&delivery->call)) {
             send_block(delivery);
         }

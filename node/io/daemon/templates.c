@@ -217,7 +217,7 @@ static void accept_template(struct backend *backend, struct template_job *job)
 }
 
 static void describe_job(const struct template_job *job, const struct daemon_client *client,
-                         char error[DAEMON_ERROR_SIZE])
+                         struct error *error)
 {
     if (!job->is_reply || job->reply.is_error) {
         daemon_describe_reply(client, job->status, "getblocktemplate",
@@ -228,10 +228,10 @@ static void describe_job(const struct template_job *job, const struct daemon_cli
         daemon_describe_rule(client, job->rule, error);
         return;
     }
-    snprintf(error, DAEMON_ERROR_SIZE,
-             "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
-             client->shown, template_result_text(job->result),
-             job->field != NULL ? job->field : "-", job->params->daemon_name, job->params->name);
+    error_set(error,
+              "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
+              client->shown, template_result_text(job->result),
+              job->field != NULL ? job->field : "-", job->params->daemon_name, job->params->name);
 }
 
 static void receive_job(struct backend *backend, struct template_job *job)
@@ -261,11 +261,11 @@ static void receive_job(struct backend *backend, struct template_job *job)
         templates->poll_at = net_loop_now(backend->loop).mono;
         return;
     }
-    char error[DAEMON_ERROR_SIZE];
-    describe_job(job, &daemon->client, error);
+    struct error error;
+    describe_job(job, &daemon->client, &error);
     bool is_waiting = job->reply.is_error && (job->reply.code == RPC_STILL_SYNCING ||
                                               job->reply.code == RPC_NOT_CONNECTED);
-    coin_daemon_fail(daemon, is_waiting ? DAEMON_SYNCING : DAEMON_DOWN, error, true);
+    coin_daemon_fail(daemon, is_waiting ? DAEMON_SYNCING : DAEMON_DOWN, error.text, true);
 }
 
 // Runs on the other thread.
@@ -404,19 +404,20 @@ static void watch_safety(struct backend *backend, struct now now)
     struct templates_state *templates = &backend->templates;
     if (now.mono.ms < unsafe_at(backend).ms)
         return;
-    char reason[DAEMON_ERROR_SIZE + 80];
+    struct error reason;
     const char *error =
-        backend->daemons[templates->daemon == NO_DAEMON ? 0 : templates->daemon].error;
+        backend->daemons[templates->daemon == NO_DAEMON ? 0 : templates->daemon].error.text;
     int64_t confirmed_ms = now.mono.ms - templates->confirmed_at.ms;
     bool is_confirmed = confirmed_ms < backend->config.unsafe_after_ms;
     int64_t age = is_confirmed ? now.mono.ms - templates->asked_at.ms : confirmed_ms;
-    snprintf(reason, sizeof(reason), "%s for %lld s%s%s",
-             is_confirmed ? "no template from a coin daemon" : "tip not confirmed by a coin daemon",
-             (long long)age / 1000, error[0] != '\0' ? ": " : "", error);
+    error_set(&reason, "%s for %lld s%s%s",
+              is_confirmed ? "no template from a coin daemon"
+                           : "tip not confirmed by a coin daemon",
+              (long long)age / 1000, error[0] != '\0' ? ": " : "", error);
     block_template_release(templates->current);
     templates->current = NULL;
     backend_refresh(backend);
-    backend->events.work_unsafe(backend->events.context, reason);
+    backend->events.work_unsafe(backend->events.context, reason.text);
 }
 
 void templates_tick(struct backend *backend, struct now now)

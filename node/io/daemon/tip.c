@@ -38,10 +38,10 @@ static bool read_waited(const struct coin_daemon *daemon, const struct daemon_an
                         struct hash256 *tip, int64_t *height)
 {
     char text[65] = "";
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     struct rpc_reply reply;
     struct json *json =
-        daemon_parse_reply(&daemon->client, answer, "waitforblockheight", &reply, error);
+        daemon_parse_reply(&daemon->client, answer, "waitforblockheight", &reply, &error);
     bool is_good = json != NULL && json_to_i64(json_get(reply.result, "height"), height) &&
                    json_to_text(json_get(reply.result, "hash"), text, sizeof(text)) &&
                    hash_from_display(tip, text);
@@ -103,15 +103,15 @@ void tip_wait(struct backend *backend)
 static void check_mismatch(struct backend *backend, struct mono_time now)
 {
     struct templates_state *templates = &backend->templates;
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     struct coin_daemon *daemon = backend_active(backend);
     if (templates->mismatch_since.ms == MONO_NEVER.ms)
         templates->mismatch_since = now;
     if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms)
         return;
-    snprintf(error, sizeof(error), "the templates of %s do not build on its own tip: restart %s",
-             daemon->client.shown, backend->config.params->daemon_name);
-    coin_daemon_fail(daemon, DAEMON_DOWN, error, true);
+    error_set(&error, "the templates of %s do not build on its own tip: restart %s",
+              daemon->client.shown, backend->config.params->daemon_name);
+    coin_daemon_fail(daemon, DAEMON_DOWN, error.text, true);
 }
 
 static void receive_tip(struct backend *backend, const struct hash256 *tip)
@@ -138,7 +138,7 @@ static void on_poll(void *context, const struct daemon_answer *answer)
     static const char method[] = "getbestblockhash";
     struct coin_daemon *daemon = context;
     struct backend *backend = daemon->backend;
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     char text[65] = "";
     struct rpc_reply reply;
     struct hash256 tip;
@@ -148,17 +148,16 @@ static void on_poll(void *context, const struct daemon_answer *answer)
     }
     coin_daemon_answered(daemon, &backend->templates.poll);
     daemon->latency_ms = answer->duration_ms;
-    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
     if (json == NULL) {
-        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }
     bool is_hash = json_to_text(reply.result, text, sizeof(text)) && hash_from_display(&tip, text);
     json_free(json);
     if (!is_hash) {
-        snprintf(error, sizeof(error), "answer of %s to %s is not a block hash",
-                 daemon->client.shown, method);
-        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        error_set(&error, "answer of %s to %s is not a block hash", daemon->client.shown, method);
+        coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
         return;
     }
     receive_tip(backend, &tip);

@@ -25,30 +25,30 @@ static void write_version(uint32_t version, char out[VERSION_SIZE])
         snprintf(out, VERSION_SIZE, "0.%u.%u.%u", first, second, third);
 }
 
-void version_describe(const struct coin_daemon *daemon, char warning[DAEMON_ERROR_SIZE])
+void version_describe(const struct coin_daemon *daemon, struct error *warning)
 {
     const struct chain_params *params = daemon->backend->config.params;
     char own[VERSION_SIZE], least[VERSION_SIZE];
-    warning[0] = '\0';
+    error_clear(warning);
     if (daemon->version == 0 || daemon->version >= params->daemon_version_min)
         return;
     write_version(daemon->version, own);
     write_version(params->daemon_version_min, least);
-    snprintf(warning, DAEMON_ERROR_SIZE,
-             "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules or "
-             "fixes, so blocks may be lost; upgrade to %s or later",
-             params->daemon_name, daemon->client.shown, own, least);
+    error_set(warning,
+              "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules or "
+              "fixes, so blocks may be lost; upgrade to %s or later",
+              params->daemon_name, daemon->client.shown, own, least);
 }
 
 // 0 if the daemon lacks the method or denies it.
 static uint32_t read_version(const struct coin_daemon *daemon, const struct daemon_answer *answer)
 {
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     struct rpc_reply reply;
     uint64_t version = 0;
     if (answer->body == NULL)
         return 0;
-    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
     bool is_read = json != NULL && json_to_u64(json_get(reply.result, "version"), &version);
     json_free(json);
     return is_read && version <= UINT32_MAX ? (uint32_t)version : 0;
@@ -58,7 +58,7 @@ static void on_version(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
     const struct backend *backend = daemon->backend;
-    char warning[DAEMON_ERROR_SIZE];
+    struct error warning;
     if (answer->body == NULL && answer->status != 403)
         return; // the next probe shows whether the daemon is down
     uint32_t version = read_version(daemon, answer);
@@ -67,10 +67,10 @@ static void on_version(void *context, const struct daemon_answer *answer)
     if (version == daemon->version)
         return;
     daemon->version = version;
-    version_describe(daemon, warning);
-    if (warning[0] != '\0')
+    version_describe(daemon, &warning);
+    if (error_is_set(&warning))
         log_event(backend->env->log, LOG_WARN, "backend", "coin daemon is too old",
-                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning));
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning.text));
 }
 
 void version_request(struct coin_daemon *daemon, struct now now)

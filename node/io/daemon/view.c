@@ -65,8 +65,8 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     view->latency_ms = daemon->latency_ms;
     view->answered_ms_ago = age_ms(daemon->answered_at, now);
     view->failures_count = daemon->failures_count;
-    memcpy(view->error, daemon->error, sizeof(view->error));
-    version_describe(daemon, view->warning);
+    view->error = daemon->error;
+    version_describe(daemon, &view->warning);
 }
 
 void backend_get_view(struct backend *backend, struct backend_view *view)

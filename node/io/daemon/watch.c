@@ -73,7 +73,7 @@ void watch_ask(struct backend *backend, const struct watch_question *questions, 
                const struct watch_events *events)
 {
     struct coin_daemon *daemon = backend_active(backend);
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     backend->watch.events = *events;
     memcpy(backend->watch.questions, questions, count * sizeof(*questions));
     const struct many_spec spec = {.client = &daemon->client,
@@ -84,7 +84,7 @@ void watch_ask(struct backend *backend, const struct watch_question *questions, 
                                    .take = receive_reply,
                                    .ended = on_ended,
                                    .context = backend};
-    many_start(&backend->watch.many, &spec, error);
+    many_start(&backend->watch.many, &spec, &error);
 }
 
 // The beginning of the text in the member "result"; size 0 if that is no text. A block has
@@ -113,7 +113,7 @@ static void on_block(void *context, const struct daemon_answer *answer)
     const struct watch_events *events = &daemon->backend->watch.events;
     if (answer->body == NULL) {
         if (answer->status == HTTP_FORBIDDEN)
-            events->block_arrived(events->context, NULL, 0, answer->error);
+            events->block_arrived(events->context, NULL, 0, answer->error->text);
         return;
     }
     struct bytes_view hex = find_result(answer->body);
@@ -122,11 +122,11 @@ static void on_block(void *context, const struct daemon_answer *answer)
     if (size >= HEADER_SIZE && hex_decode((const char *)hex.data, hex.size, bytes, size)) {
         events->block_arrived(events->context, bytes, size, NULL);
     } else {
-        char error[DAEMON_ERROR_SIZE] = "the answer to getblock is not a block";
+        struct error error = {.text = "the answer to getblock is not a block"};
         struct rpc_reply reply = {.is_error = false};
-        json_free(daemon_parse_reply(&daemon->client, answer, "getblock", &reply, error));
+        json_free(daemon_parse_reply(&daemon->client, answer, "getblock", &reply, &error));
         if (reply.is_error && reply.code != RPC_WARMING_UP)
-            events->block_arrived(events->context, NULL, 0, error);
+            events->block_arrived(events->context, NULL, 0, error.text);
     }
     free(bytes);
 }

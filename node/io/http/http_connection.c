@@ -213,9 +213,9 @@ static bool dispatch(struct http_connection *connection)
     request->ticket = core->next_ticket;
     core->next_ticket++;
     core->counts.requests++;
-    char reason[HTTP_GUARD_REASON_SIZE];
-    if (!http_guard_allows(request, &core->options, reason))
-        return http_answer_problem(connection, 403, reason);
+    struct error reason;
+    if (!http_guard_allows(request, &core->options, &reason))
+        return http_answer_problem(connection, 403, reason.text);
     if (!request->is_loopback && core->options.limiter != NULL &&
         !core->options.limiter(core->options.limiter_context, connection->address, now.mono))
         return http_answer_problem(connection, 429, "Too many requests from this address.");

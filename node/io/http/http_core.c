@@ -232,16 +232,14 @@ static bool watch_library(struct http_core *core)
     return uv_poll_start(core->poll, UV_READABLE, on_poll) == 0;
 }
 
-static bool listen_at(struct http_core *core, char error[HTTP_SERVER_ERROR_SIZE])
+static bool listen_at(struct http_core *core, struct error *error)
 {
     const struct http_server_options *options = &core->options;
     if (options->identity != NULL)
         core->identity = tls_identity_ref(options->identity);
     core->library = start_library(core);
-    if (core->library == NULL || !watch_library(core)) {
-        snprintf(error, HTTP_SERVER_ERROR_SIZE, "cannot start the HTTP library");
-        return false;
-    }
+    if (core->library == NULL || !watch_library(core))
+        return error_set(error, "cannot start the HTTP library");
     struct net_listen_options listen_options = {
         .address = options->address,
         .accepted = http_connection_accept,
@@ -252,12 +250,8 @@ static bool listen_at(struct http_core *core, char error[HTTP_SERVER_ERROR_SIZE]
     return core->listener != NULL;
 }
 
-_Static_assert(NET_ERROR_SIZE == HTTP_SERVER_ERROR_SIZE && TLS_ERROR_SIZE == NET_ERROR_SIZE,
-               "one array holds the messages of all");
-
 struct http_core *http_core_open(struct http_server *server, struct net_loop *loop,
-                                 const struct http_server_options *options,
-                                 char error[HTTP_SERVER_ERROR_SIZE])
+                                 const struct http_server_options *options, struct error *error)
 {
     struct http_core *core = memory_new(1, sizeof(*core));
     core->server = server;

@@ -92,29 +92,28 @@ static const char *shown(const char *value, char out[SHOWN_SIZE])
     return out;
 }
 
-static bool refuse_client(const struct http_request *request, char reason[HTTP_GUARD_REASON_SIZE])
+static bool refuse_client(const struct http_request *request, struct error *reason)
 {
-    snprintf(reason, HTTP_GUARD_REASON_SIZE,
-             "Without TLS, this page is served to private addresses only, such as 192.168.1.20, "
-             "and through Tailscale. This request comes from %s. Open the page from the home "
-             "network, or configure http-tls-cert and http-tls-key. If the connection is encrypted "
-             "already, as in a VPN, set http-plain = 1.",
-             request->address);
-    return false;
+    return error_set(
+        reason,
+        "Without TLS, this page is served to private addresses only, such as 192.168.1.20, "
+        "and through Tailscale. This request comes from %s. Open the page from the home "
+        "network, or configure http-tls-cert and http-tls-key. If the connection is encrypted "
+        "already, as in a VPN, set http-plain = 1.",
+        request->address);
 }
 
 // field: "Host" or "Origin"; text: its host and port.
-static bool refuse_name(const char *field, const char *text, char reason[HTTP_GUARD_REASON_SIZE])
+static bool refuse_name(const char *field, const char *text, struct error *reason)
 {
     char value[SHOWN_SIZE], name[SHOWN_SIZE];
     struct site site;
-    snprintf(
-        reason, HTTP_GUARD_REASON_SIZE,
+    return error_set(
+        reason,
         "The host name in this URL (header field %s: %s) is unknown to the node. Open the page "
         "by the IP address of the node. To use the name, add %s in Settings, or to the "
         "configuration as http-host.",
         field, shown(text, value), site_parse(text, &site) ? shown(site.name, name) : "it");
-    return false;
 }
 
 // Browsers send the site that a request comes from; a request without Origin does not come from
@@ -123,8 +122,7 @@ static bool refuse_name(const char *field, const char *text, char reason[HTTP_GU
 // permission for this field (a CORS preflight), which the server never gives. Origin then takes the
 // place of Host in the check against DNS rebinding.
 static bool check_origin(const struct http_request *request,
-                         const struct http_server_options *options,
-                         char reason[HTTP_GUARD_REASON_SIZE])
+                         const struct http_server_options *options, struct error *reason)
 {
     char origin_shown[SHOWN_SIZE], host_shown[SHOWN_SIZE];
     const char *origin = request->fields[HTTP_ORIGIN], *host = request->fields[HTTP_HOST];
@@ -134,17 +132,16 @@ static bool check_origin(const struct http_request *request,
     if (scheme_end != NULL && request->fields[HTTP_BASE][0] != '\0')
         return is_own_site(request, options, scheme_end + 3) ||
                refuse_name("Origin", scheme_end + 3, reason);
-    snprintf(reason, HTTP_GUARD_REASON_SIZE,
-             "The header field Origin contains another site: Origin is %s, but Host is %s. A "
-             "reverse proxy must forward Host with its port; in nginx: proxy_set_header Host "
-             "$http_host.",
-             shown(origin, origin_shown), shown(host, host_shown));
-    return false;
+    return error_set(
+        reason,
+        "The header field Origin contains another site: Origin is %s, but Host is %s. A "
+        "reverse proxy must forward Host with its port; in nginx: proxy_set_header Host "
+        "$http_host.",
+        shown(origin, origin_shown), shown(host, host_shown));
 }
 
 bool http_guard_allows(const struct http_request *request,
-                       const struct http_server_options *options,
-                       char reason[HTTP_GUARD_REASON_SIZE])
+                       const struct http_server_options *options, struct error *reason)
 {
     const char *host = request->fields[HTTP_HOST];
     if (options->is_home_only && !request->is_home && !is_open(request, options))

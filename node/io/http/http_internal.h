@@ -3,6 +3,7 @@
 #define SHOAL_NODE_IO_HTTP_HTTP_INTERNAL_H
 
 #include <arpa/inet.h>
+#include "node/base/error.h"
 #include "node/base/ring.h"
 #include "node/io/http/http_server.h"
 #include "node/io/net/uv_state.h"
@@ -131,8 +132,7 @@ void http_cache_clear(struct http_core *core);
 // http_core.c: implements http_server.h on the thread that runs `loop`. Requests and the ends of
 // streams go to the server.
 struct http_core *http_core_open(struct http_server *server, struct net_loop *loop,
-                                 const struct http_server_options *options,
-                                 char error[HTTP_SERVER_ERROR_SIZE]);
+                                 const struct http_server_options *options, struct error *error);
 void http_core_close(struct http_core *core);
 void http_core_publish(struct http_core *core, uint32_t kind, struct http_message *message);
 void http_core_send(struct http_core *core, uint64_t ticket, struct http_message *message);

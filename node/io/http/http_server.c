@@ -386,9 +386,9 @@ static void copy_texts(const char **texts, size_t count, char **copies)
         texts[i] = copies[i] = memory_copy(texts[i], strlen(texts[i]) + 1);
 }
 
-static bool open_core(struct http_server *server, char error[HTTP_SERVER_ERROR_SIZE])
+static bool open_core(struct http_server *server, struct error *error)
 {
-    snprintf(error, HTTP_SERVER_ERROR_SIZE, "the system lacks resources for another thread");
+    error_set(error, "the system lacks resources for another thread");
     server->core_loop = net_loop_new();
     server->wake = net_wake_new(server->loop, on_wake, server);
     if (server->core_loop == NULL || server->wake == NULL)
@@ -406,8 +406,7 @@ static bool open_core(struct http_server *server, char error[HTTP_SERVER_ERROR_S
 }
 
 struct http_server *http_server_open(struct net_loop *loop,
-                                     const struct http_server_options *options,
-                                     char error[HTTP_SERVER_ERROR_SIZE])
+                                     const struct http_server_options *options, struct error *error)
 {
     struct http_server *server = memory_new(1, sizeof(*server));
     server->loop = loop;

@@ -20,6 +20,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/base/log.h"
 #include "node/io/http/http_reply.h"
 #include "node/io/http/http_request.h"
@@ -77,11 +78,10 @@ struct http_server_options {
     struct log *log;
 };
 
-#define HTTP_SERVER_ERROR_SIZE 256
 // NULL with a message in `error` on failure.
 struct http_server *http_server_open(struct net_loop *loop,
                                      const struct http_server_options *options,
-                                     char error[HTTP_SERVER_ERROR_SIZE]);
+                                     struct error *error);
 // Closes all connections and waits for the thread to end.
 void http_server_close(struct http_server *server);
 uint16_t http_server_port(const struct http_server *server);

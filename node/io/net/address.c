@@ -93,7 +93,7 @@ bool net_target_parse(const char *text, struct net_target *target)
     return uv_ip4_addr(host, port, (struct sockaddr_in *)&target->address) == 0;
 }
 
-void net_describe_error(char error[NET_ERROR_SIZE], const char *what, const char *address, int code)
+void net_describe_error(struct error *error, const char *what, const char *address, int code)
 {
     const char *advice = uv_strerror(code);
     bool is_unix = strncmp(address, "unix:", 5) == 0;
@@ -113,5 +113,5 @@ void net_describe_error(char error[NET_ERROR_SIZE], const char *what, const char
         advice = "the path is too long; a socket path is limited to 107 characters";
     else if (code == UV_EAFNOSUPPORT)
         advice = "this machine has no IPv6; use an IPv4 address such as 0.0.0.0";
-    snprintf(error, NET_ERROR_SIZE, "cannot %s %s: %s", what, address, advice);
+    error_set(error, "cannot %s %s: %s", what, address, advice);
 }

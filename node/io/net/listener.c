@@ -221,14 +221,14 @@ static void on_listener_closed(uv_handle_t *handle)
 
 struct net_listener *net_listener_open(struct net_loop *loop,
                                        const struct net_listen_options *options,
-                                       char error[NET_ERROR_SIZE])
+                                       struct error *error)
 {
     struct net_target target;
     if (!net_target_parse(options->address, &target)) {
-        snprintf(error, NET_ERROR_SIZE,
-                 "cannot listen on \"%s\": write an address and a port such as 0.0.0.0:3333, "
-                 "[::1]:3333 or *:3333, or unix:/path/to/socket",
-                 options->address);
+        error_set(error,
+                  "cannot listen on \"%s\": write an address and a port such as 0.0.0.0:3333, "
+                  "[::1]:3333 or *:3333, or unix:/path/to/socket",
+                  options->address);
         return NULL;
     }
     struct net_listener *listener = memory_new(1, sizeof(*listener));

@@ -18,7 +18,7 @@ struct talk {
     struct router router;
     struct router_mapping mapping; // to be added or removed
     bool is_mapped;
-    char reason[ROUTER_REASON_SIZE];
+    struct error reason;
 };
 
 struct net_port_map {
@@ -34,7 +34,7 @@ struct net_port_map {
     bool is_mapped;
     bool is_stopping;
     struct net_address outside;
-    char reason[ROUTER_REASON_SIZE]; // reported last
+    struct error reason; // reported last
     int64_t retry_s;
 };
 
@@ -49,7 +49,7 @@ static void talk_run(void *data, struct net_call *call)
 {
     struct talk *talk = data;
     (void)call;
-    if (talk->router_url == NULL && !router_has_route(talk->reason))
+    if (talk->router_url == NULL && !router_has_route(&talk->reason))
         return;
     if (talk->is_removal) {
         router_unmap(&talk->router, talk->mapping.wanted);
@@ -57,9 +57,9 @@ static void talk_run(void *data, struct net_call *call)
     }
     // Try the last router first.
     talk->is_mapped = talk->router.control_url[0] != '\0' &&
-                      router_map(&talk->router, &talk->mapping, talk->reason);
-    if (!talk->is_mapped && router_find(&talk->router, talk->router_url, talk->reason))
-        talk->is_mapped = router_map(&talk->router, &talk->mapping, talk->reason);
+                      router_map(&talk->router, &talk->mapping, &talk->reason);
+    if (!talk->is_mapped && router_find(&talk->router, talk->router_url, &talk->reason))
+        talk->is_mapped = router_map(&talk->router, &talk->mapping, &talk->reason);
 }
 
 static void retry_later(struct net_port_map *map)
@@ -102,7 +102,7 @@ static void receive_mapping(struct net_port_map *map, const struct talk *talk)
     map->is_mapped = true;
     map->router = talk->router;
     map->outside = talk->mapping.outside;
-    map->reason[0] = '\0';
+    error_clear(&map->reason);
     map->retry_s = 0;
     struct mono_time now = net_loop_now(map->loop).mono;
     net_timer_start(map->timer, mono_after(now, (int64_t)lease_s * 500));
@@ -112,13 +112,13 @@ static void receive_mapping(struct net_port_map *map, const struct talk *talk)
 
 static void receive_failure(struct net_port_map *map, const char *reason)
 {
-    bool is_news = map->is_mapped || strcmp(map->reason, reason) != 0;
+    bool is_news = map->is_mapped || strcmp(map->reason.text, reason) != 0;
     map->is_mapped = false;
     memset(&map->router, 0, sizeof(map->router));
-    snprintf(map->reason, sizeof(map->reason), "%s", reason);
+    error_set(&map->reason, "%s", reason);
     retry_later(map);
     if (is_news)
-        map->events.failed(map->events.context, map->reason);
+        map->events.failed(map->events.context, map->reason.text);
 }
 
 static void receive_talk(struct net_port_map *map, const struct talk *talk)
@@ -131,7 +131,7 @@ static void receive_talk(struct net_port_map *map, const struct talk *talk)
     } else if (!map->is_stopping && talk->is_mapped) {
         receive_mapping(map, talk);
     } else if (!map->is_stopping) {
-        receive_failure(map, talk->reason);
+        receive_failure(map, talk->reason.text);
     }
 }
 

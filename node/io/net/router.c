@@ -40,7 +40,7 @@ static int find_connected(struct UPNPDev *devices, struct UPNPUrls *urls, struct
 #endif
 }
 
-bool router_has_route(char reason[ROUTER_REASON_SIZE])
+bool router_has_route(struct error *reason)
 {
     struct sockaddr_in group = {.sin_family = AF_INET, .sin_port = htons(SSDP_PORT)};
     inet_pton(AF_INET, SSDP_GROUP, &group.sin_addr);
@@ -51,11 +51,11 @@ bool router_has_route(char reason[ROUTER_REASON_SIZE])
     if (probe >= 0)
         close(probe);
     if (!has_route)
-        snprintf(reason, ROUTER_REASON_SIZE, "no network route to a router");
+        error_set(reason, "no network route to a router");
     return has_route;
 }
 
-bool router_find(struct router *router, const char *url, char reason[ROUTER_REASON_SIZE])
+bool router_find(struct router *router, const char *url, struct error *reason)
 {
     struct UPNPUrls urls = {0};
     struct IGDdatas data = {0};
@@ -78,19 +78,19 @@ bool router_find(struct router *router, const char *url, char reason[ROUTER_REAS
                     copy_text(router->service, sizeof(router->service), data.first.servicetype) &&
                     copy_text(router->own_address, sizeof(router->own_address), own);
     if (found == IGD_CONNECTED && !is_found)
-        snprintf(reason, ROUTER_REASON_SIZE, "the router's description is not usable");
+        error_set(reason, "the router's description is not usable");
     else if (!is_found)
-        snprintf(reason, ROUTER_REASON_SIZE,
-                 found == 0
-                     ? "no answer to UPnP from a router"
-                     : "the router supports UPnP but is not connected or has no public address");
+        error_set(reason,
+                  found == 0
+                      ? "no answer to UPnP from a router"
+                      : "the router supports UPnP but is not connected or has no public address");
     if (found != 0)
         FreeUPNPUrls(&urls);
     return is_found;
 }
 
 static bool request_outside(const struct router *router, struct net_address *outside,
-                            char reason[ROUTER_REASON_SIZE])
+                            struct error *reason)
 {
     char text[64] = ""; // miniupnpc writes at most 16 characters
     struct net_target target;
@@ -102,8 +102,7 @@ static bool request_outside(const struct router *router, struct net_address *out
         net_address_from_socket((const struct sockaddr *)&target.address, outside);
         return true;
     }
-    snprintf(reason, ROUTER_REASON_SIZE, "the router does not report its outside address");
-    return false;
+    return error_set(reason, "the router does not report its outside address");
 }
 
 static int add_mapping(const struct router *router, const char *protocol, const char *outside,
@@ -131,8 +130,7 @@ static int add_both(const struct router *router, uint16_t port, uint16_t outside
     return result;
 }
 
-bool router_map(const struct router *router, struct router_mapping *mapping,
-                char reason[ROUTER_REASON_SIZE])
+bool router_map(const struct router *router, struct router_mapping *mapping, struct error *reason)
 {
     if (!request_outside(router, &mapping->outside, reason))
         return false;
@@ -151,9 +149,8 @@ bool router_map(const struct router *router, struct router_mapping *mapping,
     if (result == UPNPCOMMAND_SUCCESS)
         return true;
     const char *text = strupnperror(result);
-    snprintf(reason, ROUTER_REASON_SIZE, "the router refused to forward a port: %.100s (%d)",
-             text == NULL ? "no reason" : text, result);
-    return false;
+    return error_set(reason, "the router refused to forward a port: %.100s (%d)",
+                     text == NULL ? "no reason" : text, result);
 }
 
 void router_unmap(const struct router *router, uint16_t outside_port)

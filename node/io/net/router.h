@@ -5,10 +5,10 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include "node/base/error.h"
 #include "node/io/net/tcp.h"
 
-#define ROUTER_REASON_SIZE 192
-#define ROUTER_TEXT_SIZE   256
+#define ROUTER_TEXT_SIZE 256
 
 // Address of the router; empty texts: not found yet.
 struct router {
@@ -19,10 +19,10 @@ struct router {
 
 // False with the reason if this machine has no route on which a router could be searched. miniupnpc
 // would then print errors of its sockets to standard error.
-bool router_has_route(char reason[ROUTER_REASON_SIZE]);
+bool router_has_route(struct error *reason);
 // Searches the local network for two seconds, or uses the router with this description. False with
 // the reason.
-bool router_find(struct router *router, const char *url, char reason[ROUTER_REASON_SIZE]);
+bool router_find(struct router *router, const char *url, struct error *reason);
 // A forwarded port, TCP and UDP.
 struct router_mapping {
     uint16_t port;              // local
@@ -31,8 +31,7 @@ struct router_mapping {
     struct net_address outside; // result
 };
 // False with the reason.
-bool router_map(const struct router *router, struct router_mapping *mapping,
-                char reason[ROUTER_REASON_SIZE]);
+bool router_map(const struct router *router, struct router_mapping *mapping, struct error *reason);
 void router_unmap(const struct router *router, uint16_t outside_port);
 
 #endif

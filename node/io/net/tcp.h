@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/error.h"
 #include "node/base/ip.h"
 #include "node/base/log.h"
 #include "node/io/net/loop.h"
@@ -63,13 +64,12 @@ struct net_listen_options {
     struct log *log; // not NULL; a lack of file descriptors is logged once each time it begins
 };
 
-#define NET_ERROR_SIZE 256
 // NULL with a message in `error` that contains the address, the problem and what to do. A unix
 // socket gets mode 0600; a socket left by a crashed process is replaced, any other file is not.
 // Port 0 selects a free port.
 struct net_listener *net_listener_open(struct net_loop *loop,
                                        const struct net_listen_options *options,
-                                       char error[NET_ERROR_SIZE]);
+                                       struct error *error);
 // Stops accepting; existing connections stay open. Removes the file of a unix socket.
 void net_listener_close(struct net_listener *listener);
 // Connections that the system keeps for a listener until they are accepted (net.core.somaxconn).

@@ -78,7 +78,7 @@ static const char *check_key(struct tls_identity *identity)
 }
 
 struct tls_identity *tls_identity_open(const char *certificate, const char *key,
-                                       char error[TLS_ERROR_SIZE])
+                                       struct error *error)
 {
     struct tls_identity *identity = memory_new(1, sizeof(*identity));
     atomic_init(&identity->references, 1);
@@ -86,8 +86,8 @@ struct tls_identity *tls_identity_open(const char *certificate, const char *key,
     if (wrong == NULL)
         wrong = check_certificate(identity);
     if (wrong != NULL) {
-        snprintf(error, TLS_ERROR_SIZE, "http-tls-cert: \"%.100s\" is not a PEM certificate: %s",
-                 certificate, wrong);
+        error_set(error, "http-tls-cert: \"%.100s\" is not a PEM certificate: %s", certificate,
+                  wrong);
         tls_identity_unref(identity);
         return NULL;
     }
@@ -96,9 +96,10 @@ struct tls_identity *tls_identity_open(const char *certificate, const char *key,
         wrong = check_key(identity);
     if (wrong == NULL)
         return identity;
-    snprintf(error, TLS_ERROR_SIZE,
-             "http-tls-key: \"%.100s\" is not a PEM key, or does not belong to the certificate: %s",
-             key, wrong);
+    error_set(
+        error,
+        "http-tls-key: \"%.100s\" is not a PEM key, or does not belong to the certificate: %s", key,
+        wrong);
     tls_identity_unref(identity);
     return NULL;
 }

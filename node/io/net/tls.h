@@ -5,8 +5,8 @@
 #define SHOAL_NODE_IO_NET_TLS_H
 
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 
-#define TLS_ERROR_SIZE 256
 // No RSA key exchange: a stolen key must not decrypt recorded connections.
 #define TLS_PRIORITIES "NORMAL:-VERS-ALL:+VERS-TLS1.2:+VERS-TLS1.3:-RSA:%SERVER_PRECEDENCE"
 
@@ -15,7 +15,7 @@ struct tls_identity;
 // Reads two PEM files; the certificate is followed by the intermediate ones. NULL with a message in
 // `error` that names the wrong file and the problem.
 struct tls_identity *tls_identity_open(const char *certificate, const char *key,
-                                       char error[TLS_ERROR_SIZE]);
+                                       struct error *error);
 // From one text with both, as tls_self_signed_write makes it. NULL if it is damaged.
 struct tls_identity *tls_identity_parse(const struct buffer *pem);
 // Adds a second certificate and key, in that form, before the first connection. A client gets the

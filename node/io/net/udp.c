@@ -68,14 +68,14 @@ static int bind_udp(struct net_udp *udp, const struct net_target *target)
 }
 
 struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp_received *received,
-                             void *context, char error[NET_ERROR_SIZE])
+                             void *context, struct error *error)
 {
     struct net_target target;
     if (!net_target_parse(address, &target) || target.path != NULL || target.is_any_family) {
-        snprintf(error, NET_ERROR_SIZE,
-                 "cannot receive datagrams on \"%s\": write an address and a port such as "
-                 "0.0.0.0:8400 or [::]:8400",
-                 address);
+        error_set(error,
+                  "cannot receive datagrams on \"%s\": write an address and a port such as "
+                  "0.0.0.0:8400 or [::]:8400",
+                  address);
         return NULL;
     }
     struct net_udp *udp = memory_new(1, sizeof(*udp));

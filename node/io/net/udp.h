@@ -7,6 +7,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/error.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tcp.h"
 
@@ -23,7 +24,7 @@ typedef void net_udp_received(void *context, const struct net_address *from, con
 // selects a free port. NULL with a message in `error` that contains the address, the problem and
 // what to do.
 struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp_received *received,
-                             void *context, char error[NET_ERROR_SIZE]);
+                             void *context, struct error *error);
 void net_udp_close(struct net_udp *udp); // accepts NULL; nothing is received after it
 uint16_t net_udp_port(const struct net_udp *udp);
 

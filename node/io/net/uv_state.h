@@ -6,6 +6,7 @@
 
 #include <sys/queue.h>
 #include <uv.h>
+#include "node/base/error.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tcp.h"
 
@@ -154,7 +155,6 @@ void net_address_from_socket(const struct sockaddr *from, struct net_address *to
 // False for the address of a unix socket.
 bool net_address_to_socket(const struct net_address *from, struct sockaddr_storage *to);
 // Describes why a socket cannot "listen on" this address, or "receive datagrams on" it.
-void net_describe_error(char error[NET_ERROR_SIZE], const char *what, const char *address,
-                        int code);
+void net_describe_error(struct error *error, const char *what, const char *address, int code);
 
 #endif

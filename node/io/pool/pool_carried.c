@@ -25,18 +25,16 @@ static bool collect_record(void *context, struct bytes_view key, struct bytes_vi
 }
 
 static bool collect(struct store *store, enum record_carry carry, struct buffer *out,
-                    char error[PRIVATE_FILE_ERROR_SIZE])
+                    struct error *error)
 {
     for (enum record_kind kind = 0; kind < RECORD_KINDS_COUNT; kind++) {
         struct collection collection = {record_prefix(kind), out};
         const struct record_walk walk = {
             .kind = kind, .visitor = collect_record, .context = &collection};
-        if (record_carry(kind) == carry && record_each(store, &walk) == FOUND_LATER) {
-            snprintf(error, PRIVATE_FILE_ERROR_SIZE,
-                     "data: cannot read the receivers of notifications from the store; check the "
-                     "disk");
-            return false;
-        }
+        if (record_carry(kind) == carry && record_each(store, &walk) == FOUND_LATER)
+            return error_set(
+                error, "data: cannot read the receivers of notifications from the store; check the "
+                       "disk");
     }
     return true;
 }
@@ -71,7 +69,7 @@ static void apply(struct store *store, const struct buffer *records, bool remove
     }
 }
 
-bool pool_carried_save(struct store *store, const char *data, char error[PRIVATE_FILE_ERROR_SIZE])
+bool pool_carried_save(struct store *store, const char *data, struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
     struct buffer records;
@@ -83,8 +81,7 @@ bool pool_carried_save(struct store *store, const char *data, char error[PRIVATE
     return is_saved;
 }
 
-static bool replace(struct store *store, const struct buffer *saved,
-                    char error[PRIVATE_FILE_ERROR_SIZE])
+static bool replace(struct store *store, const struct buffer *saved, struct error *error)
 {
     struct buffer own; // a store cannot be changed during a walk
     buffer_init(&own, SIZE_MAX);
@@ -98,8 +95,7 @@ static bool replace(struct store *store, const struct buffer *saved,
     return is_read;
 }
 
-bool pool_carried_apply(struct store *store, const char *data, struct log *log,
-                        char error[PRIVATE_FILE_ERROR_SIZE])
+bool pool_carried_apply(struct store *store, const char *data, struct log *log, struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
     struct buffer saved;

@@ -4,13 +4,14 @@
 #ifndef SHOAL_NODE_IO_POOL_POOL_CARRIED_H
 #define SHOAL_NODE_IO_POOL_POOL_CARRIED_H
 
+#include "node/base/error.h"
 #include "node/io/private_file.h"
 #include "sharechain/store/store.h"
 
-bool pool_carried_save(struct store *store, const char *data, char error[PRIVATE_FILE_ERROR_SIZE]);
+bool pool_carried_save(struct store *store, const char *data, struct error *error);
 // Replaces the store's records with the saved ones, removes those of CARRY_RESET, and deletes the
 // file. True without the file.
 bool pool_carried_apply(struct store *store, const char *data, struct log *log,
-                        char error[PRIVATE_FILE_ERROR_SIZE]);
+                        struct error *error);
 
 #endif

@@ -27,7 +27,7 @@ struct rpc_client {
     bool is_good;
     bool is_reached, is_accepted; // by any call
     bool lacks_rule; // the daemon requires a consensus rule that shoal does not support
-    char *error;
+    struct error *error;
 };
 
 static void on_answered(void *context, const struct daemon_answer *answer)
@@ -37,15 +37,15 @@ static void on_answered(void *context, const struct daemon_answer *answer)
     net_loop_stop(client->loop);
     client->is_reached = client->is_reached || !answer->is_unreachable;
     if (answer->error != NULL) {
-        snprintf(client->error, POOL_FILE_ERROR_SIZE, "daemon: %s", answer->error);
+        *client->error = *answer->error;
         return;
     }
-    char problem[DAEMON_ERROR_SIZE];
-    client->reply = daemon_parse_reply(&client->daemon, answer, client->method, &reply, problem);
+    struct error problem;
+    client->reply = daemon_parse_reply(&client->daemon, answer, client->method, &reply, &problem);
     if (client->reply == NULL) {
         char rule[RPC_RULE_SIZE];
         client->lacks_rule = rpc_read_rule(&reply, rule);
-        snprintf(client->error, POOL_FILE_ERROR_SIZE, "daemon: %s", problem);
+        *client->error = problem;
         return;
     }
     client->body = *answer->body; // the reply is a view of it
@@ -75,7 +75,7 @@ static bool call(struct rpc_client *client, const char *method, const struct par
 {
     struct buffer body;
     struct json_writer writer;
-    char problem[DAEMON_ERROR_SIZE];
+    struct error problem;
     forget_reply(client);
     buffer_init(&body, 4096);
     json_writer_init(&writer, &body);
@@ -97,11 +97,11 @@ static bool call(struct rpc_client *client, const char *method, const struct par
     client->is_good = false;
     client->call = (struct daemon_call){0};
     struct daemon_call_spec spec = {&body, CALL_TIMEOUT_MS, on_answered, client};
-    if (daemon_call_start(&client->call, &client->daemon, &spec, problem)) {
+    if (daemon_call_start(&client->call, &client->daemon, &spec, &problem)) {
         net_loop_run(client->loop);
         daemon_call_cancel(&client->call);
     } else {
-        snprintf(client->error, POOL_FILE_ERROR_SIZE, "daemon: %s", problem);
+        *client->error = problem;
     }
     buffer_clear(&body);
     return client->is_good;
@@ -109,8 +109,7 @@ static bool call(struct rpc_client *client, const char *method, const struct par
 
 static bool fail(struct rpc_client *client, const char *text)
 {
-    snprintf(client->error, POOL_FILE_ERROR_SIZE, "daemon: %s", text);
-    return false;
+    return error_set(client->error, " %s", text);
 }
 
 static bool check_chain(struct rpc_client *client, int64_t *height)
@@ -125,12 +124,11 @@ static bool check_chain(struct rpc_client *client, int64_t *height)
     if (!is_right) {
         char text[64] = "none";
         json_to_text(name, text, sizeof(text));
-        snprintf(
-            client->error, POOL_FILE_ERROR_SIZE,
-            "daemon: it runs the chain \"%.60s\", but the pool uses %s; correct the URL or the "
+        return error_set(
+            client->error,
+            "the daemon runs the chain \"%.60s\", but the pool uses %s; correct the URL or the "
             "chain",
             text, chain->name);
-        return false;
     }
     return json_to_i64(json_get(client->result, "blocks"), height) ||
            fail(client, "the reply to getblockchaininfo has no block count");
@@ -157,10 +155,9 @@ static bool check_first_block(struct rpc_client *client)
         if (!json_text_equals(client->result, first_blocks[i].id) ||
             strcmp(first_blocks[i].chain, wanted) == 0)
             continue;
-        snprintf(client->error, POOL_FILE_ERROR_SIZE,
-                 "daemon: it runs the chain %s, not %s; correct the URL or the chain",
-                 first_blocks[i].chain, wanted);
-        return false;
+        return error_set(client->error,
+                         "the daemon runs the chain %s, not %s; correct the URL or the chain",
+                         first_blocks[i].chain, wanted);
     }
     return true;
 }
@@ -239,14 +236,13 @@ static bool read_anchor(struct rpc_client *client, struct pool *pool)
     int64_t tip_height;
     if (!check_chain(client, &tip_height))
         return false;
-    if (is_syncing(client)) {
-        snprintf(client->error, POOL_FILE_ERROR_SIZE,
-                 "daemon: it still downloads the chain and is at block %lld; wait until it is "
-                 "synced: the pool's anchor comes from the end of the chain and cannot be changed "
-                 "later",
-                 (long long)tip_height);
-        return false;
-    }
+    if (is_syncing(client))
+        return error_set(
+            client->error,
+            "the daemon still downloads the chain and is at block %lld; wait until it is "
+            "synced: the pool's anchor comes from the end of the chain and cannot be changed "
+            "later",
+            (long long)tip_height);
     if (!check_rules(client))
         return false;
     int64_t deep = tip_height > ANCHOR_DEPTH ? tip_height - ANCHOR_DEPTH : 0;
@@ -274,18 +270,15 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
                                            .user = daemon->user,
                                            .password = daemon->password,
                                            .cookie_file = daemon->cookie_file};
-    char problem[BACKEND_ERROR_SIZE];
+    struct error problem;
     client->loop = net_loop_new();
-    if (client->loop == NULL) {
-        snprintf(client->error, POOL_FILE_ERROR_SIZE, "daemon: cannot start the event loop: %s",
-                 strerror(errno));
-        return false;
-    }
+    if (client->loop == NULL)
+        return error_set(client->error, " cannot start the event loop: %s", strerror(errno));
     client->http = http_client_new(client->loop);
     if (client->http == NULL)
         return fail(client, "the system lacks resources for the HTTP client");
-    if (!daemon_client_init(&client->daemon, &config, chain, problem))
-        return fail(client, problem);
+    if (!daemon_client_init(&client->daemon, &config, chain, &problem))
+        return fail(client, problem.text);
     client->daemon.http = client->http;
     client->daemon.connect_timeout_ms = CALL_TIMEOUT_MS;
     return true;
@@ -300,7 +293,7 @@ static void client_close(struct rpc_client *client)
 }
 
 bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
-                       struct pool_daemon_state *state, char error[POOL_FILE_ERROR_SIZE])
+                       struct pool_daemon_state *state, struct error *error)
 {
     struct rpc_client client = {.error = error};
     *state = (struct pool_daemon_state){.height = 0};
@@ -317,9 +310,9 @@ bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_para
 
 bool pool_daemon_has_other_anchor(const struct pool_daemon *daemon, const struct pool *pool)
 {
-    char ignored[POOL_FILE_ERROR_SIZE];
+    struct error ignored;
     uint8_t header[HEADER_SIZE];
-    struct rpc_client client = {.error = ignored};
+    struct rpc_client client = {.error = &ignored};
     bool is_other = client_open(&client, daemon, pool->chain) &&
                     get_header(&client, pool->anchor_height, header) &&
                     memcmp(header, pool->anchor_header, HEADER_SIZE) != 0;
@@ -327,8 +320,7 @@ bool pool_daemon_has_other_anchor(const struct pool_daemon *daemon, const struct
     return is_other;
 }
 
-bool pool_daemon_anchor(const struct pool_daemon *daemon, struct pool *pool,
-                        char error[POOL_FILE_ERROR_SIZE])
+bool pool_daemon_anchor(const struct pool_daemon *daemon, struct pool *pool, struct error *error)
 {
     struct rpc_client client = {.error = error};
     bool is_good = client_open(&client, daemon, pool->chain) && read_anchor(&client, pool);

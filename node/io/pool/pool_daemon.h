@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include "node/base/error.h"
 #include "node/io/pool/pool_file.h"
 #include "node/io/net/loop.h"
 
@@ -25,12 +26,11 @@ struct pool_daemon_state {
 };
 // Checks that a daemon accepts the credentials and runs this chain. False with an error.
 bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
-                       struct pool_daemon_state *state, char error[POOL_FILE_ERROR_SIZE]);
+                       struct pool_daemon_state *state, struct error *error);
 // True if the daemon has another block than the pool's anchor at that height. False also if it
 // does not answer, or has no block there yet.
 bool pool_daemon_has_other_anchor(const struct pool_daemon *daemon, const struct pool *pool);
 // Sets the anchor keys from a running daemon; pool->chain must be set. False with an error.
-bool pool_daemon_anchor(const struct pool_daemon *daemon, struct pool *pool,
-                        char error[POOL_FILE_ERROR_SIZE]);
+bool pool_daemon_anchor(const struct pool_daemon *daemon, struct pool *pool, struct error *error);
 
 #endif

@@ -30,11 +30,11 @@ static int compare_names(const void *a, const void *b)
 
 static bool read_file(const char *path, struct pool *pool)
 {
-    char wrong[POOL_FILE_ERROR_SIZE];
-    struct config_error error;
+    struct error wrong;
+    struct error error;
     struct config *setup = memory_new(1, sizeof(*setup));
     bool is_read =
-        config_setup_read(path, setup, &error) && pool_value_read(setup->pool, pool, wrong);
+        config_setup_read(path, setup, &error) && pool_value_read(setup->pool, pool, &wrong);
     explicit_bzero(setup, sizeof(*setup));
     free(setup);
     return is_read;

@@ -8,27 +8,26 @@
 #include "node/config/text_file.h"
 #include "node/base/limits.h"
 
-static bool fail(char error[POOL_FILE_ERROR_SIZE], const char *what, const char *path)
+static bool fail(struct error *error, const char *what, const char *path)
 {
-    snprintf(error, POOL_FILE_ERROR_SIZE, "%s \"%.300s\": %s", what, path, strerror(errno));
-    return false;
+    return error_set(error, "%s \"%.300s\": %s", what, path, strerror(errno));
 }
 
-bool pool_file_read(const char *path, struct pool *pool, char error[POOL_FILE_ERROR_SIZE])
+bool pool_file_read(const char *path, struct pool *pool, struct error *error)
 {
     struct buffer text;
     struct pool_error wrong;
-    char reason[TEXT_FILE_ERROR_SIZE];
+    struct error reason;
     buffer_init(&text, LIMIT_POOL_FILE_SIZE + 8192);
-    bool is_good = text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, reason);
+    bool is_good = text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &reason);
     if (!is_good)
-        snprintf(error, POOL_FILE_ERROR_SIZE, "cannot read \"%.300s\": %s", path, reason);
+        error_set(error, "cannot read \"%.300s\": %s", path, reason.text);
     if (is_good && !pool_parse((const char *)text.data, text.size, pool, &wrong)) {
         char line[32] = "";
         if (wrong.line > 0)
             snprintf(line, sizeof(line), ":%u", wrong.line);
-        snprintf(error, POOL_FILE_ERROR_SIZE, "%.240s%s: %s%s%s", path, line, wrong.key,
-                 wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+        error_set(error, "%.240s%s: %s%s%s", path, line, wrong.key,
+                  wrong.key[0] == '\0' ? "" : ": ", wrong.text);
         is_good = false;
     }
     buffer_clear(&text);
@@ -47,7 +46,7 @@ static bool write_whole(int file, const struct buffer *text)
     return true;
 }
 
-static bool write_new(const char *path, const struct buffer *text, char error[POOL_FILE_ERROR_SIZE])
+static bool write_new(const char *path, const struct buffer *text, struct error *error)
 {
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL, 0644);
     if (file < 0)
@@ -61,7 +60,7 @@ static bool write_new(const char *path, const struct buffer *text, char error[PO
     return is_written;
 }
 
-bool pool_file_write(const char *path, const struct pool *pool, char error[POOL_FILE_ERROR_SIZE])
+bool pool_file_write(const char *path, const struct pool *pool, struct error *error)
 {
     struct buffer text;
     buffer_init(&text, LIMIT_POOL_FILE_SIZE);

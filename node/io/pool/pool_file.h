@@ -3,13 +3,12 @@
 #define SHOAL_NODE_IO_POOL_POOL_FILE_H
 
 #include <stdbool.h>
+#include "node/base/error.h"
 #include "sharechain/pool.h"
 
-#define POOL_FILE_ERROR_SIZE 640
-
 // False with an error that names file, line and key.
-bool pool_file_read(const char *path, struct pool *pool, char error[POOL_FILE_ERROR_SIZE]);
+bool pool_file_read(const char *path, struct pool *pool, struct error *error);
 // Writes a new file and never overwrites one. "-" is standard output. False with an error.
-bool pool_file_write(const char *path, const struct pool *pool, char error[POOL_FILE_ERROR_SIZE]);
+bool pool_file_write(const char *path, const struct pool *pool, struct error *error);
 
 #endif

@@ -103,9 +103,9 @@ static void open_store(struct pool_kept *kept, const char *data)
     if (file >= 0 && mkdir(folder, 0700) == 0 &&
         ((is_intact && linkat(AT_FDCWD, path, AT_FDCWD, place, AT_SYMLINK_FOLLOW) == 0) ||
          copy_file(file, place)))
-        kept->store = store_lmdb_open(&options, kept->error, sizeof(kept->error));
+        kept->store = store_lmdb_open(&options, &kept->error);
     else
-        snprintf(kept->error, sizeof(kept->error), "%s", strerror(errno));
+        error_set(&kept->error, "%s", strerror(errno));
     if (file >= 0)
         close(file);
     remove_folder(folder);
@@ -149,7 +149,7 @@ void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool 
     open_store(kept, data);
     enum found rules = kept->store == NULL ? FOUND_NO : read_rules(kept->store, &kept->pool);
     if (rules == FOUND_LATER) {
-        snprintf(kept->error, sizeof(kept->error), "a read has failed");
+        error_set(&kept->error, "a read has failed");
         (void)store_close(kept->store);
         kept->store = NULL;
     }

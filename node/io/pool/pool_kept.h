@@ -3,11 +3,11 @@
 #ifndef SHOAL_NODE_IO_POOL_POOL_KEPT_H
 #define SHOAL_NODE_IO_POOL_POOL_KEPT_H
 
+#include "node/base/error.h"
 #include "node/io/pool/pool_earlier.h"
 #include "sharechain/store/store.h"
 
-#define POOL_KEPT_ID_SIZE    8
-#define POOL_KEPT_ERROR_SIZE 400
+#define POOL_KEPT_ID_SIZE 8
 
 struct pool_kept {
     char name[32];                 // of the file in the folder chain
@@ -17,7 +17,7 @@ struct pool_kept {
 
     // From pool_kept_open
     struct store *store; // NULL: it cannot be read
-    char error[POOL_KEPT_ERROR_SIZE];
+    struct error error;
     bool has_lost; // damage has cost records that no peer can supply
     bool has_pool;
     bool has_rules; // it names its pool; stores of the release b0f5d6d9 do not

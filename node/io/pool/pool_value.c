@@ -12,57 +12,53 @@ static bool is_file(const char *path)
     return stat(path, &status) == 0 ? !S_ISDIR(status.st_mode) : lstat(path, &status) == 0;
 }
 
-static bool read_file_or_name(const char *value, struct pool *pool,
-                              char error[POOL_FILE_ERROR_SIZE])
+static bool read_file_or_name(const char *value, struct pool *pool, struct error *error)
 {
     if (strchr(value, '/') != NULL || is_file(value))
         return pool_file_read(value, pool, error);
     if (pool_built_in_find(value, pool) || pool_file_read(value, pool, error))
         return true;
-    size_t size = strlen(error);
-    snprintf(error + size, POOL_FILE_ERROR_SIZE - size,
-             "; the built-in pools are " POOL_BUILT_IN_NAMES);
-    return false;
+    return error_append(error, "; the built-in pools are " POOL_BUILT_IN_NAMES);
 }
 
 bool pool_value_of_invitation(const struct invitation *invitation, struct pool *pool,
-                              char error[POOL_FILE_ERROR_SIZE])
+                              struct error *error)
 {
     struct pool_error wrong;
     if (pool_canonical_read(invitation->pool, invitation->pool_size, pool, &wrong))
         return true;
-    snprintf(error, POOL_FILE_ERROR_SIZE, "the pool of the invitation is not valid: %s%s%s",
-             wrong.key, wrong.key[0] == '\0' ? "" : ": ", wrong.text);
-    return false;
+    return error_set(error, "the pool of the invitation is not valid: %s%s%s", wrong.key,
+                     wrong.key[0] == '\0' ? "" : ": ", wrong.text);
 }
 
-bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_ERROR_SIZE])
+bool pool_value_read(const char *value, struct pool *pool, struct error *error)
 {
     struct invitation invitation;
-    char wrong[INVITATION_ERROR_SIZE];
+    struct error wrong;
     bool is_read = false;
-    switch (invitation_text_read_value(value, &invitation, wrong)) {
+    switch (invitation_text_read_value(value, &invitation, &wrong)) {
     case INVITATION_OK:
         is_read = pool_value_of_invitation(&invitation, pool, error);
         break;
     case INVITATION_ABSENT:
         is_read = read_file_or_name(value, pool, error);
         // Its seeds and secret would be lost: the configuration cannot read the pipe, too.
-        if (!is_read && is_file(value) && strcasestr(error, "'" INVITATION_PREFIX "1") != NULL)
-            snprintf(error, POOL_FILE_ERROR_SIZE,
-                     "%.300s: an invitation cannot be read from a pipe or a pool file; save it in "
-                     "a file of its own, or set it as the value",
-                     value);
+        if (!is_read && is_file(value) &&
+            strcasestr(error->text, "'" INVITATION_PREFIX "1") != NULL)
+            error_set(error,
+                      "%.300s: an invitation cannot be read from a pipe or a pool file; save it in "
+                      "a file of its own, or set it as the value",
+                      value);
         break;
     case INVITATION_REFUSED:
         if (is_file(value))
-            snprintf(error, POOL_FILE_ERROR_SIZE, "%.300s: %s", value, wrong);
+            error_set(error, "%.300s: %s", value, wrong.text);
         else
-            snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong);
+            *error = wrong;
         break;
     }
     if (!is_read)
-        invitation_text_hide(error, POOL_FILE_ERROR_SIZE);
+        invitation_text_hide(error->text, sizeof(error->text));
     invitation_clear(&invitation);
     return is_read;
 }
@@ -70,9 +66,9 @@ bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_
 const char *pool_value_shown(const char *value)
 {
     struct invitation invitation;
-    char ignored[INVITATION_ERROR_SIZE];
+    struct error ignored;
     bool is_invitation = !is_file(value) && invitation_text_read_value(
-                                                value, &invitation, ignored) != INVITATION_ABSENT;
+                                                value, &invitation, &ignored) != INVITATION_ABSENT;
     invitation_clear(&invitation);
     return is_invitation ? "INVITATION" : value;
 }

@@ -3,15 +3,16 @@
 #ifndef SHOAL_NODE_IO_POOL_POOL_VALUE_H
 #define SHOAL_NODE_IO_POOL_POOL_VALUE_H
 
+#include "node/base/error.h"
 #include "node/io/pool/pool_file.h"
 #include "node/config/invitation_text.h"
 
 // `value` is the path of a pool file, the name of a built-in pool, an invitation, or the path of a
 // file with one. An existing file wins over a name; a directory does not. False with an error that
 // names the cause, and repeats no invitation.
-bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_ERROR_SIZE]);
+bool pool_value_read(const char *value, struct pool *pool, struct error *error);
 bool pool_value_of_invitation(const struct invitation *invitation, struct pool *pool,
-                              char error[POOL_FILE_ERROR_SIZE]);
+                              struct error *error);
 // The value for messages: the word INVITATION instead of one.
 const char *pool_value_shown(const char *value);
 

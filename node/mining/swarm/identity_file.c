@@ -8,24 +8,23 @@ static void file_path(const char *data, char path[PRIVATE_FILE_PATH_SIZE])
     snprintf(path, PRIVATE_FILE_PATH_SIZE, "%s/%s", data, IDENTITY_FILE_NAME);
 }
 
-static bool fail(char error[IDENTITY_FILE_ERROR_SIZE], const char *reason)
+static bool fail(struct error *error, const char *reason)
 {
-    snprintf(error, IDENTITY_FILE_ERROR_SIZE, "identity: %.480s", reason);
-    return false;
+    return error_set(error, "identity: %s", reason);
 }
 
 enum identity_file identity_file_read(const char *data, struct log *log, unsigned puzzle_bits,
-                                      struct identity *identity,
-                                      char error[IDENTITY_FILE_ERROR_SIZE])
+                                      struct identity *identity, struct error *error)
 {
-    char path[PRIVATE_FILE_PATH_SIZE], reason[PRIVATE_FILE_ERROR_SIZE];
+    char path[PRIVATE_FILE_PATH_SIZE];
+    struct error reason;
     struct buffer bytes;
     enum identity_file result = IDENTITY_FILE_FAILED;
     enum identity_result decoded;
     // Larger than a valid file, so that a file with extra bytes is detected.
     buffer_init(&bytes, 2 * IDENTITY_KEY_FILE_SIZE);
     file_path(data, path);
-    switch (private_file_read(path, "this node's keys", log, &bytes, reason)) {
+    switch (private_file_read(path, "this node's keys", log, &bytes, &reason)) {
     case PRIVATE_FILE_MISSING:
         result = IDENTITY_FILE_MISSING;
         break;
@@ -36,13 +35,13 @@ enum identity_file identity_file_read(const char *data, struct log *log, unsigne
         else if (identity_decode(bytes.data, bytes.size, 0, identity) == IDENTITY_OK)
             result = IDENTITY_FILE_UNSOLVED;
         else
-            snprintf(error, IDENTITY_FILE_ERROR_SIZE,
-                     "identity: \"%.300s\": %s; restore a copy, or delete the file: the node then "
-                     "creates a new identity, and all credits stay valid",
-                     path, identity_result_text(decoded));
+            error_set(error,
+                      "identity: \"%.300s\": %s; restore a copy, or delete the file: the node then "
+                      "creates a new identity, and all credits stay valid",
+                      path, identity_result_text(decoded));
         break;
     case PRIVATE_FILE_FAILED:
-        fail(error, reason);
+        fail(error, reason.text);
         break;
     }
     if (bytes.data != NULL)
@@ -51,14 +50,14 @@ enum identity_file identity_file_read(const char *data, struct log *log, unsigne
     return result;
 }
 
-bool identity_file_write(const char *data, const struct identity *identity,
-                         char error[IDENTITY_FILE_ERROR_SIZE])
+bool identity_file_write(const char *data, const struct identity *identity, struct error *error)
 {
-    char path[PRIVATE_FILE_PATH_SIZE], reason[PRIVATE_FILE_ERROR_SIZE];
+    char path[PRIVATE_FILE_PATH_SIZE];
+    struct error reason;
     uint8_t bytes[IDENTITY_KEY_FILE_SIZE];
     file_path(data, path);
     identity_encode(identity, bytes);
-    bool is_written = private_file_write(path, bytes, sizeof(bytes), reason);
+    bool is_written = private_file_write(path, bytes, sizeof(bytes), &reason);
     sodium_memzero(bytes, sizeof(bytes));
-    return is_written || fail(error, reason);
+    return is_written || fail(error, reason.text);
 }

@@ -5,10 +5,10 @@
 
 #include <stdbool.h>
 #include "dht/transport/identity.h"
+#include "node/base/error.h"
 #include "node/base/log.h"
 
-#define IDENTITY_FILE_NAME       "identity.key"
-#define IDENTITY_FILE_ERROR_SIZE 512
+#define IDENTITY_FILE_NAME "identity.key"
 
 enum identity_file {
     IDENTITY_FILE_READ,
@@ -21,10 +21,8 @@ enum identity_file {
 
 // `data` is the data directory. log: as for private_file_read.
 enum identity_file identity_file_read(const char *data, struct log *log, unsigned puzzle_bits,
-                                      struct identity *identity,
-                                      char error[IDENTITY_FILE_ERROR_SIZE]);
+                                      struct identity *identity, struct error *error);
 // False with an error message.
-bool identity_file_write(const char *data, const struct identity *identity,
-                         char error[IDENTITY_FILE_ERROR_SIZE]);
+bool identity_file_write(const char *data, const struct identity *identity, struct error *error);
 
 #endif

@@ -16,7 +16,7 @@ static void on_save(void *context, const uint8_t *data, size_t size)
 }
 
 // Loads the known peers and the bans of the last run.
-static bool load_saved(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+static bool load_saved(struct swarm *swarm, struct error *error)
 {
     struct store *store = swarm->core->store;
     buffer_init(&swarm->saved,
@@ -25,8 +25,7 @@ static bool load_saved(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     swarm->has_saved = found == FOUND_YES;
     if (found != FOUND_LATER && bans_load(store, BANS_NODES, &swarm->bans))
         return true;
-    snprintf(error, NODE_ERROR_SIZE, "the known peers and their bans" RECORD_UNREADABLE);
-    return false;
+    return error_set(error, "the known peers and their bans" RECORD_UNREADABLE);
 }
 
 static struct swarm_peer *find_peer(struct swarm *swarm, uint32_t number)
@@ -359,18 +358,17 @@ static bool wants_mapping(const struct swarm *swarm)
     return config->upnp && is_open && swarm->public_ipv4.address.family == IP_NONE;
 }
 
-static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+static bool read_public(struct swarm *swarm, struct error *error)
 {
     const struct config_list *list = &swarm->core->config->peer_public;
     for (size_t i = 0; i < list->count; i++) {
         struct endpoint endpoint;
         if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
-            endpoint.port == 0) {
-            snprintf(error, NODE_ERROR_SIZE,
-                     "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
-                     list->items[i]);
-            return false;
-        }
+            endpoint.port == 0)
+            return error_set(
+                error,
+                "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
+                list->items[i]);
         bool is_ipv6 = endpoint.address.family == IP_V6;
         *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
     }
@@ -388,22 +386,21 @@ void swarm_membership(const struct pool *pool, const char *secret, struct member
 }
 
 // Without seeds or saved peers, the node would wait forever, and its miners with it.
-static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+static bool has_way_to_peers(struct swarm *swarm, struct error *error)
 {
     if (swarm->seeds_count > 0 || !needs_seed(swarm))
         return true;
-    snprintf(
-        error, NODE_ERROR_SIZE,
+    return error_set(
+        error,
         "seed: missing; give --seed HOST:PORT of a node of the pool (\"shoal dht\" there shows "
         "its line), %s",
         swarm->core->is_built_in
             ? "or --rendezvous 1 to search for nodes in the mainline DHT"
             : "--rendezvous 1 if its nodes use that, or --first-node if this is the first "
               "node of a new pool");
-    return false;
 }
 
-static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+static bool open_parts(struct swarm *swarm, struct error *error)
 {
     swarm->streams = map_new(swarm->core->env);
     swarm->timer = net_timer_new(swarm->core->loop, on_timer, swarm);
@@ -439,7 +436,7 @@ struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatc
     return swarm;
 }
 
-bool swarm_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+bool swarm_open(struct swarm *swarm, struct error *error)
 {
     if (!open_parts(swarm, error))
         return false;

@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/network.h"
+#include "node/base/error.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/chain_port/chain_port.h"
 #include "node/io/net/udp.h"
@@ -48,7 +49,7 @@ struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatc
 // Opens the ports, and reads or creates the identity. Needs a loaded share-chain. The network
 // engine starts later, when identity and seeds are ready. After a failure the swarm can only be
 // freed.
-bool swarm_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+bool swarm_open(struct swarm *swarm, struct error *error);
 // Adds the seeds of a changed configuration. Earlier ones stay known until the next start.
 void swarm_configure(struct swarm *swarm);
 // Before swarm_open: this process continues one that was synced. It counts as synced until that

@@ -37,14 +37,14 @@ struct identity_save {
     char data[CONFIG_TEXT_SIZE];
     struct identity identity;
     bool is_done;
-    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct error error;
 };
 
 static void saving_run(void *data, struct net_call *call)
 {
     struct identity_save *saving = data;
     (void)call;
-    saving->is_done = identity_file_write(saving->data, &saving->identity, saving->error);
+    saving->is_done = identity_file_write(saving->data, &saving->identity, &saving->error);
 }
 
 static void saving_free(void *data)
@@ -68,7 +68,7 @@ static void on_saved(void *context, void *data)
     if (saving == NULL)
         log_not_saved(swarm, "the node stopped before the file was written");
     else if (!saving->is_done)
-        log_not_saved(swarm, saving->error);
+        log_not_saved(swarm, saving->error.text);
     else
         log_plain(swarm->core->log, LOG_INFO, "network", "node identity created");
     if (saving != NULL)
@@ -142,7 +142,7 @@ static bool make_identity(struct swarm *swarm)
 // With peer-proof, shares carry a tag derived from the identity and a stored salt, which the record
 // publishes. Otherwise the tag is zeros, as at all such nodes: any lasting value of its own would
 // link the payout addresses at this node.
-static bool set_node_tag(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+static bool set_node_tag(struct swarm *swarm, struct error *error)
 {
     const struct node_core *core = swarm->core;
     struct buffer value;
@@ -151,10 +151,8 @@ static bool set_node_tag(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     swarm->proves_work = true;
     buffer_init_fixed(&value, swarm->work_salt, sizeof(swarm->work_salt));
     enum found found = record_get(core->store, RECORD_WORK_SALT, RECORD_NO_KEY, &value);
-    if (found == FOUND_LATER) {
-        snprintf(error, NODE_ERROR_SIZE, "the salt of peer-proof" RECORD_UNREADABLE);
-        return false;
-    }
+    if (found == FOUND_LATER)
+        return error_set(error, "the salt of peer-proof" RECORD_UNREADABLE);
     if (found == FOUND_NO || value.size != sizeof(swarm->work_salt)) {
         env_random_bytes(core->env, swarm->work_salt, sizeof(swarm->work_salt));
         record_put(core->store, RECORD_WORK_SALT, RECORD_NO_KEY,
@@ -164,7 +162,7 @@ static bool set_node_tag(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     return true;
 }
 
-bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+bool swarm_identity_open(struct swarm *swarm, struct error *error)
 {
     enum identity_file state =
         identity_file_read(swarm->core->config->data, swarm->core->log,
@@ -174,10 +172,8 @@ bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     if (state == IDENTITY_FILE_MISSING)
         identity_begin(&swarm->identity, swarm->core->env);
     swarm->has_identity = state == IDENTITY_FILE_READ;
-    if (!swarm->has_identity && !make_identity(swarm)) {
-        snprintf(error, NODE_ERROR_SIZE, "the system provides no thread");
-        return false;
-    }
+    if (!swarm->has_identity && !make_identity(swarm))
+        return error_set(error, "the system provides no thread");
     return set_node_tag(swarm, error);
 }
 

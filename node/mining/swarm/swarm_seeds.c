@@ -9,7 +9,7 @@
 #define LOOK_UP_MS       600000
 #define ANSWER_WAIT_MS   3000
 
-bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+bool swarm_seeds_init(struct swarm *swarm, struct error *error)
 {
     const struct config_list *list = &swarm->core->config->seed;
     const char *wrong;
@@ -18,10 +18,8 @@ bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         const char *item = list->items[i];
         struct swarm_seed *seed = &swarm->seeds[i];
         *seed = (struct swarm_seed){.swarm = swarm, .logged = SEED_UNKNOWN};
-        if (!seed_name_parse(item, &seed->name, &wrong)) {
-            snprintf(error, NODE_ERROR_SIZE, "seed: \"%.120s\" %s", item, wrong);
-            return false;
-        }
+        if (!seed_name_parse(item, &seed->name, &wrong))
+            return error_set(error, "seed: \"%.120s\" %s", item, wrong);
         int size = (int)strcspn(item, "/");
         size_t used = strlen(swarm->seeds_text);
         snprintf(seed->text, sizeof(seed->text), "%.*s", size, item);
@@ -232,11 +230,11 @@ void swarm_seed_text(struct swarm *swarm, char out[SWARM_SEED_TEXT_SIZE])
 
 void swarm_configure(struct swarm *swarm)
 {
-    char ignored[NODE_ERROR_SIZE]; // the configuration has checked them
+    struct error ignored; // the configuration has checked them
     swarm_seeds_clear(swarm);
     swarm->seeds_pending = 0;
     swarm->resolved_count = 0;
-    if (!swarm_seeds_init(swarm, ignored))
+    if (!swarm_seeds_init(swarm, &ignored))
         return;
     swarm_problem_init(swarm);
     swarm_seeds_resolve(swarm);

@@ -3,6 +3,7 @@
 #define SHOAL_NODE_MINING_SWARM_SWARM_STATE_H
 
 #include "dht/transport/contact.h"
+#include "node/base/error.h"
 #include "node/base/log_limit.h"
 #include "node/base/ring.h"
 #include "node/config/config_check.h"
@@ -145,7 +146,7 @@ struct swarm {
 };
 
 // swarm_streams.c.
-bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+bool swarm_listen(struct swarm *swarm, struct error *error);
 void swarm_close_listeners(struct swarm *swarm);
 void swarm_close_sockets(struct swarm *swarm);
 void swarm_fill_io(struct swarm *swarm, struct network_events *events);
@@ -155,7 +156,7 @@ struct endpoint swarm_endpoint(const struct net_address *address);
 bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoint *endpoint);
 
 // swarm_seeds.c.
-bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+bool swarm_seeds_init(struct swarm *swarm, struct error *error);
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
 // The highest state of all seeds, and in *seed a seed that has it. SEED_UNKNOWN without seeds.
@@ -185,7 +186,7 @@ void swarm_bootstrap_wanted(void *context, struct now now);
 struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool stops_work);
 
 // swarm_identity.c.
-bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+bool swarm_identity_open(struct swarm *swarm, struct error *error);
 void swarm_identity_close(struct swarm *swarm);
 
 // swarm_problem.c.

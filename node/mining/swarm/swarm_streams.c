@@ -234,7 +234,7 @@ static void on_datagram(void *context, const struct net_address *from, const uin
         network_datagram(swarm->network, &endpoint, data, size, net_loop_now(swarm->core->loop));
 }
 
-static bool open_udp(struct swarm *swarm, const char *address, char error[NET_ERROR_SIZE])
+static bool open_udp(struct swarm *swarm, const char *address, struct error *error)
 {
     bool is_ipv6 = address[0] == '[';
     struct net_udp *udp = net_udp_open(swarm->core->loop, address, on_datagram, swarm, error);
@@ -245,7 +245,7 @@ static bool open_udp(struct swarm *swarm, const char *address, char error[NET_ER
     return udp != NULL;
 }
 
-static bool open_listener(struct swarm *swarm, const char *address, char error[NET_ERROR_SIZE])
+static bool open_listener(struct swarm *swarm, const char *address, struct error *error)
 {
     const struct config *config = swarm->core->config;
     size_t miners_max = config->stratum_public ? config->stratum_connections : 0;
@@ -268,26 +268,24 @@ static bool open_listener(struct swarm *swarm, const char *address, char error[N
     return open_udp(swarm, address, error);
 }
 
-static bool set_listen_port(struct swarm *swarm, const char *address, char error[NODE_ERROR_SIZE])
+static bool set_listen_port(struct swarm *swarm, const char *address, struct error *error)
 {
     struct endpoint endpoint;
     swarm_parse_endpoint(address, 0, &endpoint); // the configuration was checked
-    if (swarm->listen_port != 0 && swarm->listen_port != endpoint.port) {
-        snprintf(error, NODE_ERROR_SIZE,
-                 "peer-listen: ports %u and %u differ: use the same port for all addresses",
-                 (unsigned)swarm->listen_port, (unsigned)endpoint.port);
-        return false;
-    }
+    if (swarm->listen_port != 0 && swarm->listen_port != endpoint.port)
+        return error_set(error,
+                         "peer-listen: ports %u and %u differ: use the same port for all addresses",
+                         (unsigned)swarm->listen_port, (unsigned)endpoint.port);
     swarm->listen_port = endpoint.port;
     return true;
 }
 
-bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+bool swarm_listen(struct swarm *swarm, struct error *error)
 {
     const struct config_list *list = &swarm->core->config->peer_listen;
-    char reason[NET_ERROR_SIZE];
+    struct error reason;
     // A machine without IPv6 starts all the same, if it has IPv4.
-    struct net_udp *probe = net_udp_open(swarm->core->loop, "[::]:0", on_datagram, swarm, reason);
+    struct net_udp *probe = net_udp_open(swarm->core->loop, "[::]:0", on_datagram, swarm, &reason);
     bool has_v6 = probe != NULL;
     net_udp_close(probe);
     for (size_t i = 0; i < list->count; i++) {
@@ -299,16 +297,14 @@ bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE])
                       "not listening on IPv6: this machine has none", LOG_TEXT("address", address));
             continue;
         }
-        if (!open_listener(swarm, address, reason)) {
-            snprintf(error, NODE_ERROR_SIZE, "peer-listen: %s", reason);
-            return false;
-        }
+        if (!open_listener(swarm, address, &reason))
+            return error_set(error, "peer-listen: %s", reason.text);
     }
     // Without a listener, the node still needs a UDP socket to query other nodes.
     if (swarm->udp_ipv4_count == 0 && list->count == 0 && !open_udp(swarm, "0.0.0.0:0", error))
         return false;
     if (swarm->udp_ipv6_count == 0 && list->count == 0 && has_v6)
-        open_udp(swarm, "[::]:0", reason);
+        open_udp(swarm, "[::]:0", &reason);
     return true;
 }
 

@@ -15,10 +15,10 @@ static bool is_usual_port(const struct chain_params *chain, const char *url)
 bool trial_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
                         struct trial_daemon *found)
 {
-    bool is_good = pool_daemon_check(daemon, chain, &found->state, found->error);
+    bool is_good = pool_daemon_check(daemon, chain, &found->state, &found->error);
     // A daemon without peers passes the check, although it refuses a template.
     if (is_good)
-        found->error[0] = '\0';
+        error_clear(&found->error);
     found->chain = is_good ? chain : NULL;
     return is_good;
 }
@@ -108,10 +108,10 @@ bool trial_daemon_check_pool(const struct pool_daemon *daemon, const struct pool
                          other.chain != pool->chain;
     found->is_of_other_chain = is_usable || is_other_coin;
     if (found->is_of_other_chain)
-        snprintf(found->error, sizeof(found->error),
-                 "The pool is on %s, but your coin daemon is on %s. Choose a daemon of the pool's "
-                 "chain, or another pool.",
-                 pool->chain->name,
-                 is_other_coin ? other.chain->name : "a chain without the pool's anchor block");
+        error_set(&found->error,
+                  "The pool is on %s, but your coin daemon is on %s. Choose a daemon of the pool's "
+                  "chain, or another pool.",
+                  pool->chain->name,
+                  is_other_coin ? other.chain->name : "a chain without the pool's anchor block");
     return false;
 }

@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_DAEMON_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_DAEMON_H
 
+#include "node/base/error.h"
 #include "node/io/pool/pool_daemon.h"
 #include "node/config/config.h"
 
@@ -10,8 +11,8 @@ struct trial_daemon {
     char cookie[CONFIG_TEXT_SIZE];
     const struct chain_params *chain; // NULL: unknown
     struct pool_daemon_state state;
-    bool is_of_other_chain;           // than the pool of trial_daemon_check_pool
-    char error[POOL_FILE_ERROR_SIZE]; // "" if the daemon is usable
+    bool is_of_other_chain; // than the pool of trial_daemon_check_pool
+    struct error error;     // "" if the daemon is usable
 };
 
 // Checks that a daemon runs this chain, and sets *found. False with found->error.

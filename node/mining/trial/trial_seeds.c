@@ -188,11 +188,11 @@ static void ask(struct seed_run *run)
                                              .seed_answered = on_answered,
                                              .key_reported = on_key_reported,
                                              .knock_answered = on_knock_answered};
-    char ignored[NET_ERROR_SIZE];
+    struct error ignored;
     const char *wrong;
     struct now now = net_loop_now(run->loop);
-    run->ipv4 = net_udp_open(run->loop, "0.0.0.0:0", on_datagram, run, ignored);
-    run->ipv6 = net_udp_open(run->loop, "[::]:0", on_datagram, run, ignored);
+    run->ipv4 = net_udp_open(run->loop, "0.0.0.0:0", on_datagram, run, &ignored);
+    run->ipv6 = net_udp_open(run->loop, "[::]:0", on_datagram, run, &ignored);
     const struct dht_config config = {.identity = &run->identity,
                                       .membership = &run->membership,
                                       .events = &events,
@@ -216,52 +216,52 @@ static void ask(struct seed_run *run)
     net_loop_run(run->loop);
 }
 
-static void describe(const struct seed_run *run, char problem[CONFIG_MESSAGE_SIZE])
+static void describe(const struct seed_run *run, struct error *problem)
 {
     struct dht_stats stats;
     const struct seed_name *first = &run->seeds[0].name;
     dht_stats(run->dht, &stats);
     if (stats.other_pools > 0)
-        snprintf(problem, CONFIG_MESSAGE_SIZE,
-                 "The seed belongs to another pool%s. Ask its operator for an invitation.",
-                 run->membership.is_private ? ", or has another secret" : "");
+        error_set(problem,
+                  "The seed belongs to another pool%s. Ask its operator for an invitation.",
+                  run->membership.is_private ? ", or has another secret" : "");
     else if (run->changed != NULL)
-        snprintf(problem, CONFIG_MESSAGE_SIZE,
-                 "The seed %.200s has another key: it was set up anew, or another node has its "
-                 "address. Ask its operator for a new invitation.",
-                 run->changed->host);
+        error_set(problem,
+                  "The seed %.200s has another key: it was set up anew, or another node has its "
+                  "address. Ask its operator for a new invitation.",
+                  run->changed->host);
     else if (stats.refused_record > 0)
-        snprintf(problem, CONFIG_MESSAGE_SIZE,
-                 "The answer of the seed is not valid. Check the clocks of both machines, and that "
-                 "the seed is not this node.");
+        error_set(
+            problem,
+            "The answer of the seed is not valid. Check the clocks of both machines, and that "
+            "the seed is not this node.");
     else if (stats.requests_sent + stats.knocks_sent == 0)
-        snprintf(problem, CONFIG_MESSAGE_SIZE,
-                 "The host name %.200s of the seed was not found. Check its spelling.",
-                 first->host);
+        error_set(problem, "The host name %.200s of the seed was not found. Check its spelling.",
+                  first->host);
     else
-        snprintf(problem, CONFIG_MESSAGE_SIZE,
-                 "The seed %.200s does not answer on UDP port %u%s. Check that its node runs with "
-                 "the same pool and secret, and that its router forwards the port.",
-                 first->host, (unsigned)first->port,
-                 run->trial->seeds->count > 1 ? ", nor does any other" : "");
+        error_set(problem,
+                  "The seed %.200s does not answer on UDP port %u%s. Check that its node runs with "
+                  "the same pool and secret, and that its router forwards the port.",
+                  first->host, (unsigned)first->port,
+                  run->trial->seeds->count > 1 ? ", nor does any other" : "");
 }
 
 // A proof of work for a real chain takes seconds, so it is saved for the next test and the node.
 static bool get_identity(struct seed_run *run)
 {
-    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct error error;
     unsigned bits = run->membership.puzzle_bits;
     enum identity_file state =
-        identity_file_read(run->trial->data, NULL, bits, &run->identity, error);
+        identity_file_read(run->trial->data, NULL, bits, &run->identity, &error);
     if (state == IDENTITY_FILE_MISSING)
         identity_begin(&run->identity, &run->env);
     if (state == IDENTITY_FILE_MISSING || state == IDENTITY_FILE_UNSOLVED) {
         (void)identity_search(&run->identity, bits, UINT64_MAX);
         if (bits == IDENTITY_PUZZLE_BITS) // if this fails, the node searches again
-            (void)identity_file_write(run->trial->data, &run->identity, error);
+            (void)identity_file_write(run->trial->data, &run->identity, &error);
     }
     if (state == IDENTITY_FILE_FAILED)
-        snprintf(run->trial->problem, CONFIG_MESSAGE_SIZE, "%.500s", error);
+        run->trial->problem = error;
     return state != IDENTITY_FILE_FAILED;
 }
 
@@ -286,12 +286,12 @@ bool trial_seeds_run(struct trial_seeds *trial)
     run->trial = trial;
     memset(trial->has_answered, 0, sizeof(trial->has_answered));
     swarm_membership(trial->pool, trial->secret, &run->membership);
-    snprintf(trial->problem, CONFIG_MESSAGE_SIZE, "The system lacks resources for the test.");
+    error_set(&trial->problem, "The system lacks resources for the test.");
     if (net_env_init(&run->env, log) && get_identity(run))
         run->loop = net_loop_new();
     if (run->loop != NULL) {
         ask(run);
-        describe(run, trial->problem);
+        describe(run, &trial->problem);
     }
     bool has_answer = run->answers_count > 0;
     run_free(run);

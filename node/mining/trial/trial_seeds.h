@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_SEEDS_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_SEEDS_H
 
+#include "node/base/error.h"
 #include "node/config/config.h"
 #include "sharechain/pool.h"
 
@@ -15,7 +16,7 @@ struct trial_seeds {
     const struct config_list *seeds;
     // The results
     bool has_answered[CONFIG_LIST_MAX];
-    char problem[CONFIG_MESSAGE_SIZE];
+    struct error problem;
 };
 
 // False with the problem, in sentences, unless a seed has answered.

@@ -101,11 +101,11 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
              pool->stream != NULL ? "no answer within 10 seconds" : "the system lacks resources");
 }
 
-bool trial_upstream_run(const struct config_list *urls, char problem[CONFIG_MESSAGE_SIZE])
+bool trial_upstream_run(const struct config_list *urls, struct error *problem)
 {
     struct upstream_run run = {.loop = net_loop_new()};
     bool is_good = run.loop != NULL;
-    snprintf(problem, CONFIG_MESSAGE_SIZE, "The system lacks resources for the test.");
+    error_set(problem, "The system lacks resources for the test.");
     if (!is_good)
         return false;
     struct net_timer *timer = net_timer_new(run.loop, on_timer, run.loop);
@@ -117,9 +117,8 @@ bool trial_upstream_run(const struct config_list *urls, char problem[CONFIG_MESS
     for (size_t i = 0; i < urls->count; i++) {
         struct asked_pool *pool = &run.pools[i];
         if (is_good && pool->failure[0] != '\0')
-            snprintf(problem, CONFIG_MESSAGE_SIZE,
-                     "The pool %.200s fails the test: %s. Check its address and port.",
-                     urls->items[i], pool->failure);
+            error_set(problem, "The pool %.200s fails the test: %s. Check its address and port.",
+                      urls->items[i], pool->failure);
         is_good = is_good && pool->failure[0] == '\0';
         client_stream_close(pool->stream);
         buffer_clear(&pool->received);

@@ -3,10 +3,11 @@
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_UPSTREAM_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_UPSTREAM_H
 
+#include "node/base/error.h"
 #include "node/config/config.h"
 
 // `urls` is a value of upstream-url. Asks all pools at once. False with a sentence about the first
 // one that fails.
-bool trial_upstream_run(const struct config_list *urls, char problem[CONFIG_MESSAGE_SIZE]);
+bool trial_upstream_run(const struct config_list *urls, struct error *problem);
 
 #endif

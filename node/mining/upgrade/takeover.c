@@ -101,15 +101,13 @@ static bool receive_state(struct takeover *takeover)
     return receive_descriptors(takeover);
 }
 
-bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
-                   char error[NODE_ERROR_SIZE])
+bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error)
 {
     struct node_core *core = upgrade->mining->core;
     if (takeover == NULL)
         return true;
-    snprintf(error, NODE_ERROR_SIZE,
-             "the state of the running process did not arrive; check the "
-             "limit of open files (ulimit -n, LimitNOFILE)");
+    error_set(error, "the state of the running process did not arrive; check the "
+                     "limit of open files (ulimit -n, LimitNOFILE)");
     if (!send_text(takeover, UPGRADE_LOADED) || !receive_state(takeover))
         return false;
     net_loop_renew_now(core->loop);
@@ -122,7 +120,7 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
     upstreams_continue(feeds_upstreams(upgrade->mining->miners.feeds), &takeover->facts.upstream);
     if (takeover->facts.is_synced)
         swarm_continue(upgrade->mining->swarm, mono_after(net_loop_now(core->loop).mono, PEERS_MS));
-    snprintf(error, NODE_ERROR_SIZE, "the share-chain changed too much meanwhile: try again");
+    error_set(error, "the share-chain changed too much meanwhile: try again");
     if (!store_reread(core->store) || !sharechain_load_newer(core->sharechain))
         return false;
     struct link_view tip;
@@ -170,20 +168,19 @@ static void note_session(void *context, const struct stratum_session_view *sessi
                          net_loop_now(upgrade->mining->core->loop));
 }
 
-bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade,
-                     char error[NODE_ERROR_SIZE])
+bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error)
 {
     struct node_core *core = upgrade->mining->core;
     struct net_message message;
     if (takeover == NULL)
         return true;
-    snprintf(error, NODE_ERROR_SIZE, "the state of the running process is not usable");
+    error_set(error, "the state of the running process is not usable");
     if (!restore(takeover, upgrade))
         return false;
     stratum_each_session(upgrade->mining->miners.stratum, net_loop_now(core->loop), note_session,
                          upgrade);
     net_inherited_close();
-    snprintf(error, NODE_ERROR_SIZE, "the running process has ended");
+    error_set(error, "the running process has ended");
     if (!send_text(takeover, UPGRADE_READY) ||
         net_message_receive(takeover->predecessor.socket, GO_MS, &message) != NET_MESSAGE_ARRIVED)
         return false;

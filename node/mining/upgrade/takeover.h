@@ -5,6 +5,7 @@
 #define SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 
 #include <stdbool.h>
+#include "node/base/error.h"
 #include "node/base/limits.h"
 
 struct node_upgrade;
@@ -18,12 +19,10 @@ void takeover_begin(struct takeover *takeover);
 int takeover_lock(const struct takeover *takeover);
 // The share-chain is loaded. Waits until the running process has stopped, and adds what it has
 // stored meanwhile.
-bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
-                   char error[NODE_ERROR_SIZE]);
+bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error);
 // All parts of the node are open: restores jobs and connections, and waits for the end of the
 // running process.
-bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade,
-                     char error[NODE_ERROR_SIZE]);
+bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error);
 // Tells the running process why this one ends, and ends it. Closes nothing: sockets and files still
 // belong to the running one. Returns only without a takeover.
 void takeover_fail(struct takeover *takeover, const char *error);

@@ -56,7 +56,7 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
 {
     struct buffer errors;
     buffer_init(&errors, 1 << 20);
-    snprintf(upgrade->problem, sizeof(upgrade->problem), "%s", reason);
+    error_set(&upgrade->problem, "%s", reason);
     end_attempt(upgrade, &errors);
     // The last line that the program wrote says why it ended.
     size_t end = errors.size;
@@ -66,12 +66,11 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
     while (begin > 0 && errors.data[begin - 1] != '\n')
         begin--;
     if (end > begin)
-        snprintf(upgrade->problem, sizeof(upgrade->problem), "%.*s", (int)(end - begin),
-                 (const char *)errors.data + begin);
+        error_set(&upgrade->problem, "%.*s", (int)(end - begin), (const char *)errors.data + begin);
     buffer_clear(&errors);
     upgrade->state = UPGRADE_FAILED;
     log_event(upgrade->mining->core->log, LOG_ERROR, "upgrade",
-              "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem));
+              "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem.text));
 }
 
 // Why the new program does not send the message that this process expects.
@@ -349,7 +348,7 @@ void upgrade_begin(struct node_upgrade *upgrade)
     attempt->successor = (struct net_successor){.socket = -1, .errors = -1};
     upgrade->attempt = attempt;
     upgrade->state = UPGRADE_LOADING;
-    upgrade->problem[0] = '\0';
+    error_clear(&upgrade->problem);
     log_plain(core->log, LOG_INFO, "upgrade", "starting the installed version");
     sharechain_keep_root(core->sharechain, true);
     begin_step(attempt, STEP_HOLD, LOAD_MS);

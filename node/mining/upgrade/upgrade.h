@@ -16,10 +16,10 @@
 #ifndef SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 #define SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 
+#include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/base/time.h"
 
-#define UPGRADE_PROBLEM_SIZE 1024
 #define UPGRADE_VERSION_SIZE 32
 
 enum upgrade_state {
@@ -47,12 +47,12 @@ struct node_upgrade {
     struct mining *mining; // borrowed
     struct upgrade_host host;
     // State
-    enum upgrade_state state;           // of the last attempt
-    char problem[UPGRADE_PROBLEM_SIZE]; // why it failed
-    char before[UPGRADE_VERSION_SIZE];  // the version that this process has replaced
-    bool is_idle;                       // the replaced process had no work of its own
-    int64_t silence_ms;                 // time in which neither process answered miners
-    struct attempt *attempt;            // in progress, or NULL
+    enum upgrade_state state;          // of the last attempt
+    struct error problem;              // why it failed
+    char before[UPGRADE_VERSION_SIZE]; // the version that this process has replaced
+    bool is_idle;                      // the replaced process had no work of its own
+    int64_t silence_ms;                // time in which neither process answered miners
+    struct attempt *attempt;           // in progress, or NULL
 };
 
 // Why no attempt can begin now: a sentence, or NULL.

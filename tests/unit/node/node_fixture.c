@@ -17,7 +17,7 @@ static void open_daemons(struct node_fixture *fixture)
     struct config_list *daemons = &fixture->config.daemon.urls;
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
     daemons->count = 1;
-    assert_true(mining_open_daemons(&fixture->node.mining, COIN_OWN, fixture->error));
+    assert_true(mining_open_daemons(&fixture->node.mining, COIN_OWN, &fixture->error));
 }
 
 static void open_node(struct node_fixture *fixture)

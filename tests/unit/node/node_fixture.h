@@ -3,6 +3,7 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_NODE_FIXTURE_H
 #define SHOAL_TESTS_UNIT_NODE_NODE_FIXTURE_H
 
+#include "node/base/error.h"
 #include "tests/support/idle_node.h"
 #include "tests/support/share_maker.h"
 
@@ -16,7 +17,7 @@ struct node_fixture {
     uint64_t salt;
     int64_t clock_s;
     uint32_t links_grown;
-    char error[NODE_ERROR_SIZE];
+    struct error error;
 };
 
 void node_fixture_open(struct node_fixture *fixture);

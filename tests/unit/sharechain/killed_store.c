@@ -71,10 +71,9 @@ static uint64_t killed_durable(const struct store *store)
     return killed->sequence - killed->count;
 }
 
-static bool killed_close(struct store *store, char *reason, size_t capacity)
+static bool killed_close(struct store *store, struct error *error)
 {
-    (void)reason;
-    (void)capacity;
+    (void)error;
     struct killed_store *killed = killed_of(store);
     while (killed->count > 0)
         free(take_late(killed));
@@ -97,11 +96,11 @@ static struct store *disk_open(const struct store_folder *folder)
 {
     if (folder == NULL)
         return store_memory_new();
-    char error[300] = "";
+    struct error error = {0};
     struct store *disk =
-        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, error, sizeof(error));
+        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
     if (disk == NULL) {
-        fprintf(stderr, "%s\n", error);
+        fprintf(stderr, "%s\n", error.text);
         abort();
     }
     return disk;

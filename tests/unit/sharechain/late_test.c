@@ -231,7 +231,7 @@ static void any_failed_read_refuses_the_load_and_changes_nothing(void **state)
 {
     struct pair pair;
     struct slow_disk disk;
-    char error[256];
+    struct error error;
     pair_open(&pair, state, 3);
     pair_grow_far(&pair, &pair.a);
     uint64_t sequence = store_durable(pair.a.store);
@@ -241,8 +241,8 @@ static void any_failed_read_refuses_the_load_and_changes_nothing(void **state)
     for (size_t failing = 0; failing < 16; failing++) {
         struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
         disk.late_count = failing;
-        assert_false(sharechain_load(chain, error, sizeof(error)));
-        assert_non_null(strstr(error, "cannot read the share-chain"));
+        assert_false(sharechain_load(chain, &error));
+        assert_non_null(strstr(error.text, "cannot read the share-chain"));
         assert_int_equal(store_durable(pair.a.store), sequence);
         sharechain_free(chain);
     }

@@ -294,11 +294,11 @@ static void store_that_cannot_be_read_is_left_as_it_is(void **state)
     assert_true(root > 20);
     // The root's skeleton, whose key begins with serial number 0, cannot be read for a while.
     struct hanging_store hanging;
-    char error[256];
+    struct error error;
     size_t shares = port_node_entries(node, STORE_SHARES);
     hanging_store_hang_from(&hanging, node->store, 0);
     struct sharechain *chain = sharechain_new(&node->env, &pair.pool, node->store, NULL);
-    assert_false(sharechain_load(chain, error, sizeof(error)));
+    assert_false(sharechain_load(chain, &error));
     sharechain_free(chain);
     hanging_store_respond(&hanging, node->store);
     assert_int_equal(port_node_entries(node, STORE_SHARES), shares);

@@ -230,8 +230,8 @@ static void restart_reads_the_same_chain_from_the_store(void **state)
     world_run(&world, 400);
     struct peer *peer = &world.peers[1];
     struct sharechain *again = sharechain_new(&peer->env, &world.pool, peer->store, NULL);
-    char error[256] = "";
-    assert_true(sharechain_load(again, error, sizeof(error)));
+    struct error error = {0};
+    assert_true(sharechain_load(again, &error));
     assert_same_state(&world, peer->chain, again);
     sharechain_free(again);
     world_close(&world);
@@ -270,8 +270,8 @@ static void restart_finds_a_body_that_was_used_long_before(void **state)
     assert_int_equal(before.height, 1100);
     assert_int_equal(before.grains_count, 0);
     struct sharechain *again = sharechain_new(&peer->env, &world.pool, peer->store, NULL);
-    char error[256] = "";
-    assert_true(sharechain_load(again, error, sizeof(error)));
+    struct error error = {0};
+    assert_true(sharechain_load(again, &error));
     sharechain_tip(again, &after);
     assert_int_equal(after.height, before.height);
     sharechain_free(again);
@@ -295,11 +295,11 @@ static struct wall_time no_clock(void *context)
 static size_t complaints_of_load(struct world *world, struct peer *peer)
 {
     size_t count = 0;
-    char error[256] = "";
+    struct error error = {0};
     struct env env = peer->env;
     env.log = log_new(LOG_INFO, LOG_FORM_TEXT, count_line, no_clock, &count);
     struct sharechain *again = sharechain_new(&env, &world->pool, peer->store, NULL);
-    assert_true(sharechain_load(again, error, sizeof(error)));
+    assert_true(sharechain_load(again, &error));
     sharechain_free(again);
     log_free(env.log);
     return count;
@@ -341,15 +341,15 @@ static void store_of_another_pool_is_refused(void **state)
     (void)state;
     struct world world;
     world_open(&world, 5);
-    char error[256] = "";
-    assert_true(sharechain_load(world.peers[0].chain, error, sizeof(error)));
+    struct error error = {0};
+    assert_true(sharechain_load(world.peers[0].chain, &error));
     struct pool other = world.pool;
     other.link_spacing = 11;
     struct pool_error pool_error;
     assert_true(pool_finish(&other, &pool_error));
     struct sharechain *chain = sharechain_new(&world.env, &other, world.peers[0].store, NULL);
-    assert_false(sharechain_load(chain, error, sizeof(error)));
-    assert_non_null(strstr(error, "another pool"));
+    assert_false(sharechain_load(chain, &error));
+    assert_non_null(strstr(error.text, "another pool"));
     sharechain_free(chain);
     world_close(&world);
 }

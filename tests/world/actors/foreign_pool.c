@@ -429,16 +429,16 @@ static void on_timer(void *context, struct now now)
 
 void foreign_pool_start(struct foreign_pool *pool)
 {
-    char error[NET_ERROR_SIZE];
+    struct error error;
     for (size_t i = 0; i < 2; i++) {
         const struct net_listen_options options = {
             .address = world_text(pool->world, "0.0.0.0:%d", i == 0 ? PORT : FOREIGN_SIDE_PORT),
             .accepted = i == 0 ? on_accepted : on_side_accepted,
             .context = pool,
             .log = world_env(pool->world)->log};
-        pool->listeners[i] = net_listener_open(pool->loop, &options, error);
+        pool->listeners[i] = net_listener_open(pool->loop, &options, &error);
         if (pool->listeners[i] == NULL)
-            fail_msg("%s", error);
+            fail_msg("%s", error.text);
     }
     net_timer_start(pool->timer, mono_after(net_loop_now(pool->loop).mono, JOB_MS));
 }

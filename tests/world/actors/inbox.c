@@ -153,7 +153,7 @@ struct inbox *inbox_new(struct world *world, const char *host)
     struct net_loop *loop = host_loop(world_host(world, host));
     *inbox = (struct inbox){.world = world, .host = world_text(world, "%s", host), .older = newest};
     for (size_t i = 0; i < 2; i++) {
-        char error[HTTP_SERVER_ERROR_SIZE];
+        struct error error;
         struct http_server_options options = {.address = addresses[i],
                                               .names = {inbox->host},
                                               .names_count = 1,
@@ -163,7 +163,7 @@ struct inbox *inbox_new(struct world *world, const char *host)
                                               .handler = on_request,
                                               .context = inbox,
                                               .log = world_env(world)->log};
-        inbox->servers[i] = http_server_open(loop, &options, error);
+        inbox->servers[i] = http_server_open(loop, &options, &error);
         assert_non_null(inbox->servers[i]);
     }
     newest = inbox;

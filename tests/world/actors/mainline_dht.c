@@ -57,7 +57,7 @@ struct mainline_dht *mainline_dht_new(struct world *world)
 
 void mainline_dht_add(struct mainline_dht *dht, const char *name, uint16_t port)
 {
-    char error[NET_ERROR_SIZE];
+    struct error error;
     struct host *machine = world_host(dht->world, name);
     struct endpoint endpoint = {.port = port};
     assert_in_range(dht->model.count, 0, NODES_MAX - 1);
@@ -66,7 +66,7 @@ void mainline_dht_add(struct mainline_dht *dht, const char *name, uint16_t port)
     *host = (struct dht_host){.model = &dht->model, .name = name, .loop = host_loop(machine)};
     host->node = mainline_model_add(&dht->model, &endpoint, MODEL_HONEST, true);
     host->udp = net_udp_open(host->loop, world_text(dht->world, "0.0.0.0:%u", (unsigned)port),
-                             on_datagram, host, error);
+                             on_datagram, host, &error);
     assert_non_null(host->udp);
     mainline_model_aim(&dht->model, NULL, 0);
 }

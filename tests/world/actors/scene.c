@@ -37,7 +37,7 @@ struct scene scene_prepare_merged(struct world *world)
 
 void scene_use_setup(const struct scene *scene)
 {
-    char error[PRIVATE_FILE_ERROR_SIZE];
+    struct error error;
     const char *data = shoal_data(scene->node);
     const char *text = world_text(
         scene->world, "pool = %s.pool\nfirst-node = 1\ndaemon = %s\n[aux]\ndaemon = %s\n", data,
@@ -46,7 +46,7 @@ void scene_use_setup(const struct scene *scene)
     shoal_configure(scene->node, "pool =\nfirst-node =\ndaemon =\naux-daemon =");
     assert_int_equal(mkdir(data, 0700), 0);
     assert_true(private_file_write(world_text(scene->world, "%s/setup.conf", data), text,
-                                   strlen(text), error));
+                                   strlen(text), &error));
 }
 
 static bool has_work(struct shoal *node)

@@ -41,10 +41,8 @@ struct disk {
 static LIST_HEAD(, disk) disks;
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-struct store *__real_store_lmdb_open(const struct store_lmdb_options *options, char *error,
-                                     size_t error_capacity);
-struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, char *error,
-                                     size_t error_capacity);
+struct store *__real_store_lmdb_open(const struct store_lmdb_options *options, struct error *error);
+struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, struct error *error);
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 static struct disk *disk_of(const struct store *store)
@@ -234,10 +232,9 @@ static enum store_health disk_health(const struct store *store)
                                                                             : STORE_HEALTHY;
 }
 
-static void disk_describe_health(const struct store *store, char *out, size_t capacity)
+static void disk_describe_health(const struct store *store, struct error *error)
 {
-    snprintf(out, capacity, "%s",
-             disk_health(store) == STORE_HEALTHY ? "" : "the disk does not respond");
+    error_set(error, "%s", disk_health(store) == STORE_HEALTHY ? "" : "the disk does not respond");
 }
 
 static bool disk_next_commit(struct store *store, struct store_commit *next)
@@ -279,13 +276,13 @@ static struct store_copy *disk_copy(struct store *store)
 }
 
 // The real store is held, so it discards what was not committed.
-static bool disk_close(struct store *store, char *reason, size_t capacity)
+static bool disk_close(struct store *store, struct error *error)
 {
     struct disk *disk = disk_of(store);
     bool is_settled = disk_settle(store, 0);
     store->kind = disk->real;
     store_close(store);
-    snprintf(reason, capacity, "%s", is_settled ? "" : "the disk does not respond");
+    error_set(error, "%s", is_settled ? "" : "the disk does not respond");
     store_close(disk->recent);
     store_close(disk->fetched);
     net_timer_free(disk->timer);
@@ -324,15 +321,14 @@ static void take_over(struct store_kind *kind)
 }
 
 // A store that a test or a command opens for itself stays as it is.
-struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, char *error,
-                                     size_t error_capacity)
+struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, struct error *error)
 {
     struct net_loop *loop = the_world->starting;
     if (loop == NULL)
-        return __real_store_lmdb_open(options, error, error_capacity);
+        return __real_store_lmdb_open(options, error);
     struct store_lmdb_options without_wake = *options;
     without_wake.wake = NULL;
-    struct store *store = __real_store_lmdb_open(&without_wake, error, error_capacity);
+    struct store *store = __real_store_lmdb_open(&without_wake, error);
     if (store == NULL)
         return NULL;
     struct disk *disk = memory_new(1, sizeof(*disk));

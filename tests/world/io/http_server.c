@@ -67,11 +67,11 @@ static bool refuse(const struct http_server *server, const struct http_request *
                    struct http_reply *reply)
 {
     const struct http_server_options *options = &server->options;
-    char reason[HTTP_GUARD_REASON_SIZE];
+    struct error reason;
     if (request->body_size > options->body_size_max)
         return !http_reply_fail(reply, 413, NULL, "The body of the request is too large.");
-    if (!http_guard_allows(request, options, reason))
-        return !http_reply_fail(reply, 403, NULL, reason);
+    if (!http_guard_allows(request, options, &reason))
+        return !http_reply_fail(reply, 403, NULL, reason.text);
     if (request->is_loopback || options->limiter == NULL ||
         options->limiter(options->limiter_context, request->address,
                          net_loop_now(server->binding.loop).mono))
@@ -224,8 +224,7 @@ static void copy_texts(const char **texts, size_t count)
 }
 
 struct http_server *http_server_open(struct net_loop *loop,
-                                     const struct http_server_options *options,
-                                     char error[HTTP_SERVER_ERROR_SIZE])
+                                     const struct http_server_options *options, struct error *error)
 {
     struct http_server *server = memory_new(1, sizeof(*server));
     server->binding = (struct binding){.kind = BINDING_HTTP, .loop = loop, .owner = server};

@@ -6,6 +6,7 @@
 #define SHOAL_TESTS_WORLD_IO_INTERNAL_H
 
 #include <sys/queue.h>
+#include "node/base/error.h"
 #include "node/io/net/tcp.h"
 #include "tests/world/world.h"
 
@@ -132,7 +133,7 @@ struct route route_to(struct host *from, const struct net_address *address);
 bool route_is_open(const struct route *route);
 uint16_t host_select_port(struct host *host);
 // Set kind, loop, owner and is_ipv6_only before.
-bool binding_open(struct binding *binding, const char *address, char error[NET_ERROR_SIZE]);
+bool binding_open(struct binding *binding, const char *address, struct error *error);
 void binding_close(struct binding *binding);
 // The owner of what listens there, or NULL.
 void *binding_find(enum binding_kind kind, const struct host *host,

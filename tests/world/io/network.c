@@ -178,11 +178,11 @@ static const char *bind_problem(struct binding *binding, const char *text)
     return NULL;
 }
 
-bool binding_open(struct binding *binding, const char *address, char error[NET_ERROR_SIZE])
+bool binding_open(struct binding *binding, const char *address, struct error *error)
 {
     const char *problem = bind_problem(binding, address);
     if (problem != NULL)
-        snprintf(error, NET_ERROR_SIZE, "cannot listen on %.160s: %s", address, problem);
+        error_set(error, "cannot listen on %.160s: %s", address, problem);
     else
         TAILQ_INSERT_TAIL(&the_world->bindings, binding, link);
     return problem == NULL;

@@ -362,7 +362,7 @@ struct net_connection *net_connect(struct net_loop *loop, const struct net_conne
 
 struct net_listener *net_listener_open(struct net_loop *loop,
                                        const struct net_listen_options *options,
-                                       char error[NET_ERROR_SIZE])
+                                       struct error *error)
 {
     assert(!options->is_proxied && "the world has no load balancers");
     struct net_listener *listener = memory_new(1, sizeof(*listener));

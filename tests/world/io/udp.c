@@ -39,7 +39,7 @@ static void on_arrival(void *context, struct now now)
 }
 
 struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp_received *received,
-                             void *context, char error[NET_ERROR_SIZE])
+                             void *context, struct error *error)
 {
     struct net_udp *udp = memory_new(1, sizeof(*udp));
     udp->binding = (struct binding){

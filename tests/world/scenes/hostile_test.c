@@ -148,12 +148,12 @@ static void greet(struct intruder *intruder, struct shoal *victim)
                                                    on_transport_closed};
     const struct env *env = world_env(intruder->world);
     struct now now = net_loop_now(intruder->loop);
-    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct error error;
     struct identity of_victim;
     struct node_record record;
     struct buffer encoded;
     assert_int_equal(
-        identity_file_read(shoal_data(victim), NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, error),
+        identity_file_read(shoal_data(victim), NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
         IDENTITY_FILE_READ);
     identity_begin(&intruder->identity, env);
     assert_true(identity_search(&intruder->identity, IDENTITY_PUZZLE_BITS_TEST, 1 << 20));

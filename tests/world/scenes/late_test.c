@@ -144,11 +144,11 @@ static bool note_record(void *context, struct bytes_view key, struct bytes_view 
 
 static struct store *open_store(struct story *story, struct shoal *node, int lock)
 {
-    char error[300] = "";
+    struct error error = {0};
     const struct store_lmdb_options options = {
         .path = world_text(story->world, "%s/chain", shoal_data(node)), .lock = lock};
-    struct store *store = store_lmdb_open(&options, error, sizeof(error));
-    assert_string_equal(error, "");
+    struct store *store = store_lmdb_open(&options, &error);
+    assert_string_equal(error.text, "");
     return store;
 }
 

@@ -34,7 +34,7 @@ static void free_device(void *context)
 // A miner of ana on this host, whose worker has the name of the host.
 static struct device *start_device(struct shoal *node, struct host *host, const char *name)
 {
-    char error[HTTP_SERVER_ERROR_SIZE];
+    struct error error;
     struct world *world = shoal_world(node);
     struct device *device = memory_new(1, sizeof(*device));
     const struct http_server_options options = {.address = "0.0.0.0:80",
@@ -42,7 +42,7 @@ static struct device *start_device(struct shoal *node, struct host *host, const 
                                                 .handler = on_request,
                                                 .context = device,
                                                 .log = world_env(world)->log};
-    device->server = http_server_open(host_loop(host), &options, error);
+    device->server = http_server_open(host_loop(host), &options, &error);
     world_at_end(world, free_device, device);
     const struct rig_options miner = {
         .name = world_text(world, "ana.%s", name), .agent = "bitaxe/1", .host = name};

@@ -461,20 +461,20 @@ WORLD_TEST(built_in_pool_is_joined_by_its_name)
 // Gives the node an identity for test chains whose nonce is shortly before one for real chains.
 static void give_test_identity(struct shoal *node)
 {
-    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct error error;
     struct identity identity;
     struct shoal *donor = shoal_new(shoal_world(node), "donor", shoal_pool(node));
     shoal_give_identity(donor);
-    assert_int_equal(identity_file_read(shoal_data(donor), NULL, 0, &identity, error),
+    assert_int_equal(identity_file_read(shoal_data(donor), NULL, 0, &identity, &error),
                      IDENTITY_FILE_READ);
     identity.pow_nonce -= 10000;
     assert_true(identity_search(&identity, IDENTITY_PUZZLE_BITS_TEST, 5000));
-    assert_true(identity_file_write(shoal_data(node), &identity, error));
+    assert_true(identity_file_write(shoal_data(node), &identity, &error));
 }
 
 WORLD_TEST(node_of_a_test_chain_joins_a_real_one_with_its_keys)
 {
-    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct error error;
     struct identity saved;
     struct pool pool;
     struct owner owner = begin(scene_prepare(world));
@@ -487,7 +487,7 @@ WORLD_TEST(node_of_a_test_chain_joins_a_real_one_with_its_keys)
     await_restart(&owner, post(&owner, "pool", "{'pool':'litecoin','url':'%s'}", url));
     assert_string_equal(pool_name(&owner), "litecoin");
     assert_int_equal(
-        identity_file_read(shoal_data(node), NULL, IDENTITY_PUZZLE_BITS, &saved, error),
+        identity_file_read(shoal_data(node), NULL, IDENTITY_PUZZLE_BITS, &saved, &error),
         IDENTITY_FILE_READ);
     const char *earlier = text_at(client_read(owner.admin, "settings"), "pools.1.value");
     await_restart(&owner, post(&owner, "pool", "{'pool':'%s'}", earlier));
@@ -533,7 +533,7 @@ WORLD_TEST(receivers_survive_an_interrupted_change_of_the_pool)
 // On a full disk, the store of the new pool stays without any record, also that of its pool.
 WORLD_TEST(store_that_stayed_empty_does_not_hide_the_earlier_one)
 {
-    char error[256];
+    struct error error;
     struct owner owner = begin(scene_prepare(world));
     struct shoal *node = owner.scene.node;
     struct shoal *other = add_other_pool(world, owner.scene.daemon, "other", "");
@@ -546,7 +546,7 @@ WORLD_TEST(store_that_stayed_empty_does_not_hide_the_earlier_one)
     await_restart(&owner, post(&owner, "pool", "{'pool':'%s'}", invitation_of(other)));
     shoal_stop(node);
     assert_int_equal(unlink(world_text(world, "%s/store.mdb", chain)), 0);
-    store_close(store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error, sizeof(error)));
+    store_close(store_lmdb_open(&(struct store_lmdb_options){.path = chain}, &error));
     assert_int_equal(rename(earlier, world_text(world, "%s/setup.conf", data)), 0);
     shoal_start(node);
     client_read(owner.admin, "shares/%s", grain);
@@ -556,11 +556,11 @@ WORLD_TEST(store_that_stayed_empty_does_not_hide_the_earlier_one)
 // Of a node that does not run: adds 3 MB of records, or checks that they are there.
 static void use_filling(struct shoal *node, bool adds)
 {
-    char error[256], key[16], value[16384];
+    char key[16], value[16384];
+    struct error error;
     struct buffer found;
     const char *path = world_text(shoal_world(node), "%s/chain", shoal_data(node));
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof(error));
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     assert_non_null(store);
     for (int i = 0; i < 200; i++) {
         snprintf(key, sizeof(key), "filling-%03d", i);

@@ -93,7 +93,7 @@ __attribute__((format(printf, 1, 2))) static void run_shell(const char *format, 
 
 static int set_up(void **state)
 {
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     struct fixture *fixture = *state = memory_new(1, sizeof(*fixture));
     struct test_store *used = &fixture->used;
     snprintf(fixture->data, sizeof(fixture->data), "/tmp/shoal-intake-XXXXXX");
@@ -101,7 +101,7 @@ static int set_up(void **state)
     run_shell("cd '" RELEASED "/node' && install -m 600 pool-" KEPT_ID ".conf %s && "
               "install -D -m 600 -t %s/chain chain/" KEPT_ID ".mdb",
               fixture->data, fixture->data);
-    assert_true(pool_file_read(RELEASED "/pool", &fixture->pool, error));
+    assert_true(pool_file_read(RELEASED "/pool", &fixture->pool, &error));
     used->store = store_memory_new();
     used->memory = used->store->kind;
     used->kind = *used->memory;
@@ -127,14 +127,14 @@ static int tear_down(void **state)
 
 static bool start(const struct fixture *fixture, struct store *store, bool is_live)
 {
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     struct log *log = log_new_silent();
     struct intake intake = {.log = log,
                             .data = fixture->data,
                             .pool = &fixture->pool,
                             .store = store,
                             .is_live = is_live};
-    bool is_started = intake_open(&intake, error) && intake_run(&intake, NOW_S, error);
+    bool is_started = intake_open(&intake, &error) && intake_run(&intake, NOW_S, &error);
     intake_close(&intake);
     log_free(log);
     return is_started;
@@ -244,11 +244,11 @@ static void failed_read_is_stated_and_made_up_at_the_next_start(void **state)
 static void add_many_payments(const struct fixture *fixture)
 {
     static const uint8_t value[1024];
-    char path[64], error[256];
+    char path[64];
+    struct error error;
     snprintf(path, sizeof(path), "%s/chain", fixture->data);
     run_shell("cd %s && mv " KEPT_ID ".mdb store.mdb", path);
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof(error));
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     for (unsigned i = 0; i < MANY; i++) {
         const uint8_t key[] = {COIN_OWN, 0xff, (uint8_t)(i >> 8), (uint8_t)i};
         record_put(store, RECORD_PAYMENT, (struct bytes_view){key, sizeof(key)},

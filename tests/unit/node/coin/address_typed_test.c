@@ -59,12 +59,13 @@ static void what_is_longer_than_any_address_stays_too_long(void **state)
 
 static void assert_explained(const char *chain, const char *text, const char *reason)
 {
-    char why[ADDRESS_WHY_SIZE];
-    address_typed_explain(chain_params_by_name(chain), text, why);
-    if (strstr(why, reason) == NULL)
-        fail_msg("%s on %s: \"%s\" does not say \"%s\"", text, chain, why, reason);
-    for (size_t i = 0; why[i] != '\0'; i++) // it goes into a JSON string as it is
-        assert_true(why[i] >= ' ' && why[i] < 0x7f && why[i] != '"' && why[i] != '\\');
+    struct error why;
+    address_typed_explain(chain_params_by_name(chain), text, &why);
+    if (strstr(why.text, reason) == NULL)
+        fail_msg("%s on %s: \"%s\" does not say \"%s\"", text, chain, why.text, reason);
+    for (size_t i = 0; why.text[i] != '\0'; i++) // it goes into a JSON string as it is
+        assert_true(why.text[i] >= ' ' && why.text[i] < 0x7f && why.text[i] != '"' &&
+                    why.text[i] != '\\');
 }
 
 static void kinds_that_a_coinbase_cannot_pay_are_named(void **state)

@@ -16,7 +16,7 @@
 
 struct fixture {
     struct config config;
-    struct config_error error;
+    struct error error;
 };
 
 static int set_up(void **state)
@@ -184,7 +184,7 @@ static void secret_of_another_size_is_refused_and_never_shown(void **state)
     }
     assert_true(READ(fixture, REQUIRED, "--secret", KEY));
     assert_int_equal(fixture->config.warnings.count, 1);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "SHOAL_SECRET"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "SHOAL_SECRET"));
     struct buffer values;
     buffer_init(&values, 65536);
     config_write_values(&fixture->config, &values);
@@ -198,8 +198,8 @@ static void password_of_a_url_in_a_flag_is_a_warning(void **state)
     struct fixture *fixture = *state;
     assert_true(READ(fixture, "--pool", "p", "--daemon", "http://ana:x@host"));
     assert_int_equal(fixture->config.warnings.count, 1);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "SHOAL_DAEMON"));
-    assert_null(strstr(fixture->config.warnings.items[0], "ana"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "SHOAL_DAEMON"));
+    assert_null(strstr(fixture->config.warnings.items[0].text, "ana"));
     assert_true(READ(fixture, "--pool", "p", "--daemon", "http://host"));
     assert_int_equal(fixture->config.warnings.count, 0);
 }
@@ -217,7 +217,7 @@ static void secret_in_a_file_that_others_can_read_is_a_warning(void **state)
     chmod(path, 0644);
     assert_true(READ(fixture, "--config", path));
     unlink(path);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "chmod o="));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "chmod o="));
 }
 
 static void switch_needs_no_value_as_a_flag(void **state)

@@ -71,7 +71,7 @@ static void whole_name_is_valid_below_any_section(void **state)
     assert_true(config->daemon.urls.count == 0 && config->aux_daemon.urls.count == 1);
     assert_true(config->aux_coin_price > 0 && !(config->coin_price > 0));
     assert_int_equal(config->warnings.count, 1);
-    assert_non_null(strstr(config->warnings.items[0], "below [aux] sets aux-coin-price"));
+    assert_non_null(strstr(config->warnings.items[0].text, "below [aux] sets aux-coin-price"));
 }
 
 static void key_below_the_wrong_section_gets_its_whole_name(void **state)
@@ -124,7 +124,7 @@ static void number_with_three_decimals_is_refused_unless_the_node_has_run_before
     rmdir(data);
     assert_true(is_read && !(fixture->config.coin_price > 0));
     assert_non_null(
-        strstr(fixture->config.warnings.items[0], "is ignored, because it is ambiguous"));
+        strstr(fixture->config.warnings.items[0].text, "is ignored, because it is ambiguous"));
 }
 
 static void new_node_refuses_a_mail_address(void **state)
@@ -142,7 +142,7 @@ static void only_the_file_sets_a_program(void **state)
     assert_file_fails(fixture, "notify-program = pause\n", "must be the absolute path");
     write_file(fixture, "[notify]\nprogram = /bin/sh -c true\n");
     assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
-    assert_non_null(strstr(fixture->config.warnings.items[0], "it takes no arguments"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "it takes no arguments"));
     buffer_init(&backup, 65536);
     config_write_setup(&fixture->config, &backup);
     assert_null(memmem(backup.data, backup.size, "program", 7));
@@ -242,7 +242,8 @@ static void unreadable_file_of_certificates_is_a_warning(void **state)
     bool is_read = READ(fixture, "--pool", "p", "--daemon", "http://a");
     unsetenv("SSL_CERT_FILE");
     assert_true(is_read);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "\"/nowhere/own.pem\": No such"));
+    assert_non_null(
+        strstr(fixture->config.warnings.items[0].text, "\"/nowhere/own.pem\": No such"));
 }
 
 static void file_that_cannot_be_read_is_named(void **state)
@@ -274,7 +275,7 @@ static void password_in_a_file_that_all_can_read_is_a_warning(void **state)
     chmod(fixture->path, 0644);
     assert_true(READ(fixture, "--config", fixture->path));
     assert_int_equal(fixture->config.warnings.count, 1);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "chmod o="));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "chmod o="));
     write_file(fixture, "pool = p\ndaemon = http://ana:x@host\n");
     chmod(fixture->path, 0644);
     assert_true(READ(fixture, "--config", fixture->path));
@@ -324,7 +325,7 @@ static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **sta
     bool is_read = READ(fixture, REQUIRED);
     unsetenv("SHOAL_DAEMON_RPC_PORT");
     assert_true(is_read);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "http://HOST:PORT"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "http://HOST:PORT"));
 }
 
 int main(void)

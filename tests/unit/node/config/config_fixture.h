@@ -16,7 +16,7 @@
 
 struct fixture {
     struct config config;
-    struct config_error error;
+    struct error error;
     char path[64]; // of a configuration file
 };
 

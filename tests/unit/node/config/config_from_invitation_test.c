@@ -34,7 +34,7 @@ static void flag_environment_and_file_take_an_invitation(void **state)
     assert_string_equal(fixture->config.pool, sample);
     assert_is_applied(&fixture->config);
     assert_int_equal(fixture->config.warnings.count, 1);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "pool: flags are visible"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "pool: flags are visible"));
 
     setenv("SHOAL_POOL", sample, 1);
     bool is_read = READ(fixture, DAEMON);
@@ -49,7 +49,7 @@ static void flag_environment_and_file_take_an_invitation(void **state)
     assert_int_equal(fixture->config.warnings.count, 0);
     chmod(fixture->path, 0644);
     assert_true(READ(fixture, DAEMON, "--config", fixture->path));
-    assert_non_null(strstr(fixture->config.warnings.items[0], "readable by all users"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "readable by all users"));
     // A later source replaces the whole invitation.
     assert_true(READ(fixture, DAEMON, "--config", fixture->path, "--pool", "p"));
     assert_string_equal(fixture->config.secret, "");
@@ -66,7 +66,7 @@ static void invitation_may_be_saved_in_a_file_but_not_in_a_pool_file(void **stat
     assert_int_equal(fixture->config.warnings.count, 0);
     chmod(fixture->path, 0644);
     assert_true(READ(fixture, DAEMON, "--pool", fixture->path));
-    assert_non_null(strstr(fixture->config.warnings.items[0], "readable by all users"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "readable by all users"));
     write_file(fixture, "# " SAMPLE "\nanchor_header = 00\n");
     assert_true(READ(fixture, DAEMON, "--pool", fixture->path));
     assert_string_equal(fixture->config.secret, "");

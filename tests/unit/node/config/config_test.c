@@ -260,8 +260,8 @@ static void unknown_variable_is_a_warning(void **state)
     unsetenv("SHOAL_LOG_LEVLE");
     assert_true(is_read);
     assert_int_equal(fixture->config.warnings.count, 1);
-    assert_non_null(strstr(fixture->config.warnings.items[0], "SHOAL_LOG_LEVLE"));
-    assert_non_null(strstr(fixture->config.warnings.items[0], "log-level"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "SHOAL_LOG_LEVLE"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "log-level"));
 }
 
 // Invalid values for each key that has any, and a part of the expected message.

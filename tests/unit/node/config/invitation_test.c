@@ -19,12 +19,12 @@
 
 struct reading {
     struct invitation invitation;
-    char error[INVITATION_ERROR_SIZE];
+    struct error error;
 };
 
 static enum invitation_result read_text(const char *text, struct reading *out)
 {
-    return invitation_text_read(text_span_of(text), &out->invitation, out->error);
+    return invitation_text_read(text_span_of(text), &out->invitation, &out->error);
 }
 
 static enum invitation_result read_fields(const uint8_t *fields, size_t size, struct reading *out)
@@ -39,8 +39,8 @@ static void assert_refused(const uint8_t *fields, size_t size, const char *cause
 {
     struct reading got;
     assert_int_equal(read_fields(fields, size, &got), INVITATION_REFUSED);
-    if (strstr(got.error, cause) == NULL)
-        fail_msg("\"%s\" is not in \"%s\"", cause, got.error);
+    if (strstr(got.error.text, cause) == NULL)
+        fail_msg("\"%s\" is not in \"%s\"", cause, got.error.text);
 }
 
 static void sample_is_read_and_written_byte_for_byte(void **state)

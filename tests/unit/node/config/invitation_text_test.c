@@ -21,10 +21,10 @@ static const char sample[] = SAMPLE;
 static void assert_result(const char *text, enum invitation_result wanted, const char *cause)
 {
     struct invitation invitation;
-    char error[INVITATION_ERROR_SIZE] = "";
-    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, error);
-    if (result != wanted || strstr(error, cause) == NULL)
-        fail_msg("%d \"%s\" instead of %d \"%s\" for %s", result, error, wanted, cause, text);
+    struct error error = {0};
+    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &error);
+    if (result != wanted || strstr(error.text, cause) == NULL)
+        fail_msg("%d \"%s\" instead of %d \"%s\" for %s", result, error.text, wanted, cause, text);
 }
 
 static void make_invitation(struct random *random, struct invitation *invitation)
@@ -82,19 +82,20 @@ static void random_invitation_survives_the_mail_and_no_typing_error(void **state
         struct random random;
         struct invitation sent, received;
         struct buffer mail;
-        char text[INVITATION_TEXT_SIZE], bytes[TEXT_SIZE], error[INVITATION_ERROR_SIZE] = "";
+        char text[INVITATION_TEXT_SIZE], bytes[TEXT_SIZE];
+        struct error error = {0};
         random_init(&random, seed, 0);
         make_invitation(&random, &sent);
         assert_true(invitation_encode(&sent, text));
         buffer_init_fixed(&mail, bytes, sizeof(bytes));
         write_mailed(&random, text, &mail);
         struct text_span span = {bytes, mail.size};
-        if (invitation_text_read(span, &received, error) != INVITATION_OK ||
+        if (invitation_text_read(span, &received, &error) != INVITATION_OK ||
             !invitation_equal(&sent, &received))
-            fail_msg("seed %llu: %s", (unsigned long long)seed, error);
+            fail_msg("seed %llu: %s", (unsigned long long)seed, error.text);
         char *typo = &text[random_below(&random, strlen(text))];
         *typo = *typo == 'x' ? 'y' : 'x';
-        if (invitation_text_read(text_span_of(text), &received, error) == INVITATION_OK)
+        if (invitation_text_read(text_span_of(text), &received, &error) == INVITATION_OK)
             fail_msg("seed %llu: a typing error is accepted", (unsigned long long)seed);
     }
 }

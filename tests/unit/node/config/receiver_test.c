@@ -58,10 +58,10 @@ static void receivers_are_recognised(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(valid) / sizeof(valid[0]); i++) {
         struct receiver receiver;
-        const char *wrong;
+        struct error wrong;
         char name[RECEIVER_NAME_SIZE];
         if (!receiver_parse(valid[i].text, &receiver, &wrong))
-            fail_msg("%s: %s", valid[i].text, wrong);
+            fail_msg("%s: %s", valid[i].text, wrong.text);
         receiver_describe(&receiver, name);
         assert_int_equal(receiver.kind, valid[i].kind);
         assert_string_equal(receiver.audience, valid[i].audience);
@@ -77,7 +77,7 @@ static void sender_of_mails_is_the_account_or_the_receiver(void **state)
 {
     (void)state;
     struct receiver receiver;
-    const char *wrong;
+    struct error wrong;
     assert_true(receiver_parse("smtps://a@x.org:p@x.org/b@y.org", &receiver, &wrong));
     assert_string_equal(receiver.from, "a@x.org");
     assert_true(receiver_parse("smtps://a:p@x.org/b@y.org", &receiver, &wrong));
@@ -120,11 +120,11 @@ static void wrong_receivers_are_explained(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
         struct receiver receiver;
-        const char *wrong;
+        struct error wrong;
         if (receiver_parse(invalid[i].text, &receiver, &wrong))
             fail_msg("\"%s\" is accepted", invalid[i].text);
-        if (strstr(wrong, invalid[i].wrong) == NULL)
-            fail_msg("\"%s\": \"%s\"", invalid[i].text, wrong);
+        if (strstr(wrong.text, invalid[i].wrong) == NULL)
+            fail_msg("\"%s\": \"%s\"", invalid[i].text, wrong.text);
     }
 }
 

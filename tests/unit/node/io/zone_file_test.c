@@ -17,9 +17,9 @@
 
 static void read_zone(const char *name, struct zone *zone)
 {
-    char error[ZONE_FILE_ERROR_SIZE];
-    if (!zone_file_read(name, zone, error))
-        fail_msg("%s", error);
+    struct error error;
+    if (!zone_file_read(name, zone, &error))
+        fail_msg("%s", error.text);
 }
 
 static int32_t offset_of_library(int64_t seconds)
@@ -94,8 +94,8 @@ static void name_is_read_in_any_letter_case_and_an_offset_as_before(void **state
 static void assert_refused(const char *name, const char *reason)
 {
     struct zone zone;
-    char error[ZONE_FILE_ERROR_SIZE];
-    if (zone_file_read(name, &zone, error) || strstr(error, reason) == NULL)
+    struct error error;
+    if (zone_file_read(name, &zone, &error) || strstr(error.text, reason) == NULL)
         fail_msg("%s", name);
 }
 
@@ -137,9 +137,9 @@ static void shortened_file_is_refused(void **state)
     (void)state;
     struct buffer file;
     struct zone zone;
-    char wrong[TEXT_FILE_ERROR_SIZE];
+    struct error wrong;
     buffer_init(&file, 100000);
-    assert_true(text_file_read(DATABASE "/Europe/London", 100000, &file, wrong));
+    assert_true(text_file_read(DATABASE "/Europe/London", 100000, &file, &wrong));
     assert_true(zone_decode(&zone, file.data, file.size));
     for (size_t size = 0; size < file.size; size++)
         assert_false(zone_decode(&zone, file.data, size));

@@ -24,7 +24,7 @@ struct fixture {
     struct log *log;
     struct env env;
     uint8_t secret[CURVE_SECRET_SIZE];
-    char error[AUTHORITY_FILE_ERROR_SIZE];
+    struct error error;
 };
 
 static int set_up(void **state)
@@ -51,7 +51,7 @@ static int tear_down(void **state)
 
 static bool open_file(struct fixture *fixture)
 {
-    return authority_file_open(fixture->folder, &fixture->env, fixture->secret, fixture->error);
+    return authority_file_open(fixture->folder, &fixture->env, fixture->secret, &fixture->error);
 }
 
 static void write_file(const struct fixture *fixture, const void *content, size_t size)
@@ -115,8 +115,8 @@ static void damaged_file_is_refused_with_the_way_out(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         write_file(fixture, rows[i].content, rows[i].size);
         assert_false(open_file(fixture));
-        assert_non_null(strstr(fixture->error, fixture->path));
-        assert_non_null(strstr(fixture->error, "delete the file"));
+        assert_non_null(strstr(fixture->error.text, fixture->path));
+        assert_non_null(strstr(fixture->error.text, "delete the file"));
     }
 }
 
@@ -139,8 +139,8 @@ static void file_of_another_user_that_others_can_read_is_refused(void **state)
     fixture->log = log_new(LOG_ERROR, LOG_FORM_TEXT, drop_line, net_wall_clock, NULL);
     fixture->env.log = fixture->log;
     assert_false(open_file(fixture));
-    assert_non_null(strstr(fixture->error, "chmod 600"));
-    assert_non_null(strstr(fixture->error, fixture->path));
+    assert_non_null(strstr(fixture->error.text, "chmod 600"));
+    assert_non_null(strstr(fixture->error.text, fixture->path));
 }
 
 // As on a full disk: miners with Stratum V1 do not need the key at all.

@@ -46,7 +46,7 @@ static int set_up(void **state)
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
     daemons->count = 1;
     fixture->config.aux_required = true;
-    assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, fixture->error));
+    assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, &fixture->error));
     bring_own_template(fixture);
     *state = fixture;
     return 0;
@@ -153,10 +153,10 @@ static void daemon_without_an_auxiliary_chain_is_refused(void **state)
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
     fixture->pool.aux_chain = NULL;
-    assert_false(mining_open_daemons(&node->mining, COIN_AUX, fixture->error));
-    assert_non_null(strstr(fixture->error, "aux-daemon: this pool has no auxiliary chain"));
+    assert_false(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error));
+    assert_non_null(strstr(fixture->error.text, "aux-daemon: this pool has no auxiliary chain"));
     fixture->config.aux_daemon.urls.count = 0;
-    assert_true(mining_open_daemons(&node->mining, COIN_AUX, fixture->error));
+    assert_true(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error));
 }
 
 static void pool_mines_without_an_auxiliary_daemon(void **state)
@@ -165,7 +165,7 @@ static void pool_mines_without_an_auxiliary_daemon(void **state)
     struct idle_node *node = &fixture->node;
     bring_aux_template(fixture, 1, 0);
     fixture->config.aux_daemon.urls.count = 0;
-    assert_true(mining_open_daemons(&node->mining, COIN_AUX, fixture->error)); // a reload
+    assert_true(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error)); // a reload
     assert_null(node->mining.aux_daemons.backend);
     struct share_info info;
     work_make(&node->mining.work);

@@ -73,7 +73,7 @@ static void serve_work(struct idle_node *node)
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     node_fixture_open(&test->node);
     struct idle_node *node = &test->node.node;
     snprintf(test->folder, sizeof(test->folder), "/tmp/shoal-miners-XXXXXX");
@@ -84,7 +84,7 @@ static int set_up(void **state)
     snprintf(config->stratum_listen.items[0], CONFIG_TEXT_SIZE, "unix:%s/s", test->folder);
     config->stratum_listen_proxied.count = 1;
     snprintf(config->stratum_listen_proxied.items[0], CONFIG_TEXT_SIZE, "unix:%s/p", test->folder);
-    assert_true(miners_listen(&node->mining.miners, error));
+    assert_true(miners_listen(&node->mining.miners, &error));
     serve_work(node);
     buffer_init(&test->heard, 4096);
     test->patience = net_timer_new(node->loop, on_late, test);

@@ -30,7 +30,7 @@ static int set_up(void **state)
     struct config_list *daemons = &fixture->config.aux_daemon.urls;
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
     daemons->count = 1;
-    assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, fixture->error));
+    assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, &fixture->error));
     node_fixture_grow(fixture, 30, 3);
     struct idle_node *node = &fixture->node;
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));

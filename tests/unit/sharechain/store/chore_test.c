@@ -96,9 +96,9 @@ static void check_closed(struct sample *sample, uint32_t first, uint32_t end)
 // Without threads, the test decides when the steps happen.
 static struct lmdb_file *open_file(const struct sample *sample)
 {
-    char error[400];
+    struct error error;
     const struct lmdb_file_options options = {sample->folder.path, 1 << 20, 0};
-    return lmdb_file_open(&options, error, sizeof error);
+    return lmdb_file_open(&options, &error);
 }
 
 static int commit_one(struct lmdb_file *file, enum store_table table, uint8_t key, bool is_removal)
@@ -158,7 +158,7 @@ static void schema_0_is_refused(void **state)
     struct sample *sample = *state;
     sample_write_old(sample, 0, 10, 0);
     assert_false(sample_try_to_open(sample, 0));
-    assert_non_null(strstr(sample->error, "format that this version does not support"));
+    assert_non_null(strstr(sample->error.text, "format that this version does not support"));
 }
 
 static void migration_needs_no_second_file_and_adds_all_checksums(void **state)
@@ -319,7 +319,7 @@ static void rescue_survives_a_crash_and_names_the_space_that_it_needs(void **sta
     buffer_clear(&file);
     disk()->is_small = true;
     assert_false(sample_try_to_open(sample, 0));
-    assert_non_null(strstr(sample->error, "MB of free space: free some space"));
+    assert_non_null(strstr(sample->error.text, "MB of free space: free some space"));
     disk()->is_small = false;
     long nth = 1;
     while (crashes_at(sample, nth))

@@ -24,11 +24,10 @@ struct test {
 
 static struct store *open_at(const char *path)
 {
-    char error[400] = "";
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof error);
+    struct error error = {0};
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     if (store == NULL)
-        fail_msg("%s", error);
+        fail_msg("%s", error.text);
     return store;
 }
 

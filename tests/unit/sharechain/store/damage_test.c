@@ -61,7 +61,7 @@ static uint32_t count_lost(struct sample *sample)
 {
     struct store_notice notice = {.kind = STORE_NOTICE_KINDS};
     if (!sample_try_to_open(sample, 0)) { // the number of the schema has no checksum
-        assert_non_null(strstr(sample->error, "of a newer shoal"));
+        assert_non_null(strstr(sample->error.text, "of a newer shoal"));
         return 0;
     }
     (void)store_next_notice(sample->store, &notice);
@@ -279,7 +279,7 @@ static void file_without_any_record_is_refused_and_left_alone(void **state)
     seeded_bytes(&seeded, file.data + 2 * PAGE, file.size - 2 * PAGE);
     sample_write_file(sample, file.data, file.size);
     assert_false(sample_try_to_open(sample, 0));
-    assert_non_null(strstr(sample->error, "move it away"));
+    assert_non_null(strstr(sample->error.text, "move it away"));
     struct buffer after = sample_read_file(sample);
     assert_int_equal(after.size, file.size);
     assert_memory_equal(after.data, file.data, file.size);
@@ -345,7 +345,7 @@ static void successor_repairs_records_after_the_takeover_and_refuses_broken_page
     assert_true(store_hold(old, true));
     break_leaf(sample, &file, SHARE);
     assert_false(sample_try_to_open(sample, dup(store_lmdb_lock(old))));
-    assert_non_null(strstr(sample->error, "restart the node"));
+    assert_non_null(strstr(sample->error.text, "restart the node"));
     write_flipped(sample, &file, 8 * sample_find(&file, SHARE));
     assert_true(sample_try_to_open(sample, dup(store_lmdb_lock(old))));
     assert_true(store_reread(sample->store));

@@ -194,13 +194,13 @@ static int tear_down(void **state)
 
 static struct store *open_with_map(const struct store_folder *folder, uint64_t map_size)
 {
-    char error[400] = "";
+    struct error error = {0};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = folder->path,
                                                                        .map_size_first = map_size,
                                                                        .retry_ms = 1},
-                                          error, sizeof error);
+                                          &error);
     if (store == NULL)
-        print_error("%s\n", error);
+        print_error("%s\n", error.text);
     assert_non_null(store);
     return store;
 }
@@ -356,12 +356,13 @@ static void check_full_or_broken(const struct store_folder *folder, int error,
     assert_int_equal(store_durable(store), durable);
     uint64_t pending = 100 + 80 * HISTORY_VALUE; // of 100 puts every fifth is a removal
     assert_int_equal(store_pending_bytes(store), pending);
-    char text[300], bytes[30];
-    store_health_text(store, text, sizeof text);
+    char bytes[30];
+    struct error text;
+    store_health_text(store, &text);
     snprintf(bytes, sizeof bytes, "%llu bytes", (unsigned long long)pending);
-    assert_non_null(strstr(text, words));
-    assert_non_null(strstr(text, folder->path));
-    assert_non_null(strstr(text, bytes));
+    assert_non_null(strstr(text.text, words));
+    assert_non_null(strstr(text.text, folder->path));
+    assert_non_null(strstr(text.text, bytes));
     assert_true(holds_history(store, 200));
     struct store_folder copy = copy_of(folder);
     no_more_faults();
@@ -369,8 +370,8 @@ static void check_full_or_broken(const struct store_folder *folder, int error,
     assert_true(store_settle(store, SETTLE_MS));
     assert_int_equal(store_health(store), STORE_HEALTHY);
     assert_int_equal(store_durable(store), sequence);
-    store_health_text(store, text, sizeof text);
-    assert_string_equal(text, "");
+    store_health_text(store, &text);
+    assert_string_equal(text.text, "");
     assert_copy_holds(copy_of(folder), 200);
     store_close(store);
 }
@@ -456,12 +457,12 @@ static void disk_that_goes_read_only_stays_readable(void **state)
         (void)store_settle(store, 1);
     }
     // The writer reports this once it has tried to reopen the file.
-    char text[300] = "";
-    for (unsigned i = 0; i < SETTLE_MS && strstr(text, "Read-only file system") == NULL; i++) {
+    struct error text = {0};
+    for (unsigned i = 0; i < SETTLE_MS && strstr(text.text, "Read-only file system") == NULL; i++) {
         (void)store_settle(store, 1);
-        store_health_text(store, text, sizeof text);
+        store_health_text(store, &text);
     }
-    assert_non_null(strstr(text, "Read-only file system"));
+    assert_non_null(strstr(text.text, "Read-only file system"));
     no_more_faults();
     assert_true(store_settle(store, SETTLE_MS));
     assert_int_equal(store_health(store), STORE_HEALTHY);
@@ -537,15 +538,15 @@ static void nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind(v
     long nth = 0;
     for (bool has_failed = true; has_failed; nth++) {
         struct store_folder folder = store_folder_new();
-        char error[400] = "";
+        struct error error = {0};
         fail_writes(FAULT_ERROR, ENOSPC, nth, 1);
         struct store *store =
-            store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, error, sizeof error);
+            store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, &error);
         has_failed = faults()->happened > 0;
         no_more_faults();
         assert_int_equal(store == NULL, has_failed);
         if (has_failed)
-            assert_non_null(strstr(error, "disk is full"));
+            assert_non_null(strstr(error.text, "disk is full"));
         store_close(store);
         store = open_in(&folder);
         assert_false(raw_get(store, STORE_META, "x", 1, NULL));

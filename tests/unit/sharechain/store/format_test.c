@@ -43,9 +43,9 @@ static void assert_refused(struct sample *sample, const struct buffer *file, con
 {
     sample_write_file(sample, file->data, file->size);
     assert_false(sample_try_to_open(sample, 0));
-    assert_non_null(strstr(sample->error, cause));
-    assert_null(strstr(sample->error, "damaged"));
-    assert_null(strstr(sample->error, "move it away"));
+    assert_non_null(strstr(sample->error.text, cause));
+    assert_null(strstr(sample->error.text, "damaged"));
+    assert_null(strstr(sample->error.text, "move it away"));
     struct buffer after = sample_read_file(sample);
     assert_int_equal(after.size, file->size);
     assert_memory_equal(after.data, file->data, file->size);

@@ -148,7 +148,7 @@ static void await_answers(struct disk *disk)
 
 static void open_store(struct disk *disk, unsigned silent_ms)
 {
-    char error[400] = "";
+    struct error error = {0};
     const struct store_lmdb_options options = {.path = disk->folder.path,
                                                .wake = note_wake,
                                                .context = &disk->wakes,
@@ -156,8 +156,8 @@ static void open_store(struct disk *disk, unsigned silent_ms)
     assert_true(store_close(disk->store));
     while (sem_trywait(&disk->wakes) == 0)
         continue;
-    disk->store = store_lmdb_open(&options, error, sizeof error);
-    assert_string_equal(error, "");
+    disk->store = store_lmdb_open(&options, &error);
+    assert_string_equal(error.text, "");
     assert_true(store_hold(disk->store, true)); // only the reader wakes the test
     store_end_start(disk->store);
 }

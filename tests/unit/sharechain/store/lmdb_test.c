@@ -36,11 +36,10 @@ static int tear_down(void **state)
 
 static struct store *open_at(const char *path)
 {
-    char error[400] = "";
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof error);
+    struct error error = {0};
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     if (store == NULL)
-        print_error("%s\n", error);
+        print_error("%s\n", error.text);
     assert_non_null(store);
     return store;
 }
@@ -53,13 +52,12 @@ static struct store *open_in(const struct store_folder *folder)
 // Opening must fail with a message that contains both texts.
 static void assert_refused(const char *path, const char *reason, const char *advice)
 {
-    char error[400] = "";
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof error);
+    struct error error = {0};
+    struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     assert_null(store);
-    if (strstr(error, path) == NULL || strstr(error, reason) == NULL ||
-        strstr(error, advice) == NULL)
-        fail_msg("the sentence says: %s", error);
+    if (strstr(error.text, path) == NULL || strstr(error.text, reason) == NULL ||
+        strstr(error.text, advice) == NULL)
+        fail_msg("the sentence says: %s", error.text);
 }
 
 static void put_number(struct store *store, enum store_table table, unsigned n, size_t value_size)
@@ -270,10 +268,9 @@ static void leftovers_of_an_interrupted_start_do_not_matter(void **state)
 static void map_grows_under_a_reader(void **state)
 {
     const struct store_folder *folder = *state;
-    char error[400];
+    struct error error;
     struct store *store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = folder->path, .map_size_first = 128 << 10}, error,
-        sizeof error);
+        &(struct store_lmdb_options){.path = folder->path, .map_size_first = 128 << 10}, &error);
     assert_non_null(store);
     enum { COUNT = 20000 };
     for (unsigned n = 0; n < COUNT; n++) {
@@ -336,10 +333,9 @@ static void what_was_looked_at_does_not_stay_in_memory(void **state)
 static void one_value_larger_than_the_map_makes_it_grow_more_than_once(void **state)
 {
     const struct store_folder *folder = *state;
-    char error[400];
+    struct error error;
     struct store *store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = folder->path, .map_size_first = 128 << 10}, error,
-        sizeof error);
+        &(struct store_lmdb_options){.path = folder->path, .map_size_first = 128 << 10}, &error);
     assert_non_null(store);
     size_t size = 3 << 20;
     uint8_t *value = test_malloc(size);
@@ -377,11 +373,11 @@ static void ring(void *context)
 static struct store *open_with_alarm(const struct store_folder *folder, struct alarm *alarm,
                                      unsigned delay_ms)
 {
-    char error[400];
+    struct error error;
     *alarm = (struct alarm){.mutex = PTHREAD_MUTEX_INITIALIZER, .rung = PTHREAD_COND_INITIALIZER};
     const struct store_lmdb_options options = {
         .path = folder->path, .wake = ring, .context = alarm, .delay_ms = delay_ms};
-    struct store *store = store_lmdb_open(&options, error, sizeof error);
+    struct store *store = store_lmdb_open(&options, &error);
     assert_non_null(store);
     return store;
 }
@@ -445,9 +441,9 @@ static void many_bytes_or_many_removals_do_not_wait_for_the_delay(void **state)
 static void every_commit_is_told_once(void **state)
 {
     const struct store_folder *folder = *state;
-    char error[400];
+    struct error error;
     struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, error, sizeof error);
+        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
     struct store_commit commit;
     assert_non_null(store);
     assert_false(store_next_commit(store, &commit));

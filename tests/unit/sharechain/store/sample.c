@@ -75,14 +75,14 @@ bool sample_try_to_open(struct sample *sample, int lock)
                                                .delay_ms = UINT_MAX,
                                                .retry_ms = 1,
                                                .lock = lock};
-    sample->store = store_lmdb_open(&options, sample->error, sizeof sample->error);
+    sample->store = store_lmdb_open(&options, &sample->error);
     return sample->store != NULL;
 }
 
 void sample_open(struct sample *sample)
 {
     if (!sample_try_to_open(sample, 0))
-        fail_msg("%s", sample->error);
+        fail_msg("%s", sample->error.text);
 }
 
 void sample_close(struct sample *sample)

@@ -13,7 +13,7 @@ struct sample {
     struct store_folder folder;
     char path[300];      // of the data file
     struct store *store; // NULL: closed
-    char error[400];     // of the last attempt to open it
+    struct error error;  // of the last attempt to open it
     pthread_mutex_t mutex;
     pthread_cond_t woken;
     unsigned wakes;

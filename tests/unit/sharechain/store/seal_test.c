@@ -112,7 +112,7 @@ static void two_flipped_bits_never_make_a_damaged_record_valid(void **state)
             assert_true(count == END || store_next_notice(sample->store, &notice));
             assert_int_equal(count_after_commit(sample), count);
         } else { // the number of the schema has no checksum
-            assert_non_null(strstr(sample->error, "of a newer shoal"));
+            assert_non_null(strstr(sample->error.text, "of a newer shoal"));
         }
         flip(&file, bits[0]);
         flip(&file, bits[1]);

@@ -110,9 +110,9 @@ static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
 {
     (void)state;
     struct store_folder folder = store_folder_new();
-    char error[400] = "";
+    struct error error = {0};
     struct lmdb_file *file =
-        lmdb_file_open(&(struct lmdb_file_options){folder.path, 128 << 10, 0}, error, sizeof error);
+        lmdb_file_open(&(struct lmdb_file_options){folder.path, 128 << 10, 0}, &error);
     assert_non_null(file);
     *fixture() = (struct fixture){.seeded = {7}, .file = file};
     for (size_t i = 0; i < COMMITS; i++) {

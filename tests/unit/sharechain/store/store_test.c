@@ -29,11 +29,11 @@ static int set_up_lmdb(void **state)
     struct fixture *fixture = test_calloc(1, sizeof *fixture);
     fixture->folder = store_folder_new();
     fixture->has_folder = true;
-    char error[300] = "";
-    fixture->store = store_lmdb_open(&(struct store_lmdb_options){.path = fixture->folder.path},
-                                     error, sizeof error);
+    struct error error = {0};
+    fixture->store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = fixture->folder.path}, &error);
     if (fixture->store == NULL)
-        print_error("%s\n", error);
+        print_error("%s\n", error.text);
     *state = fixture;
     return fixture->store == NULL ? -1 : 0;
 }
@@ -344,9 +344,9 @@ static void sequence_grows_and_becomes_durable(void **state)
     assert_int_equal(store_durable(store), third);
     assert_int_equal(store_pending_bytes(store), 0);
     assert_int_equal(store_health(store), STORE_HEALTHY);
-    char text[100] = "x";
-    store_health_text(store, text, sizeof text);
-    assert_string_equal(text, "");
+    struct error text = {.text = "x"};
+    store_health_text(store, &text);
+    assert_string_equal(text.text, "");
 }
 
 static void schema_is_on_record(void **state)

@@ -29,9 +29,9 @@ static int tear_down(void **state)
 
 static struct store *try_to_open(const struct store_folder *folder, int lock)
 {
-    char error[400] = "";
+    struct error error = {0};
     const struct store_lmdb_options options = {.path = folder->path, .lock = lock};
-    return store_lmdb_open(&options, error, sizeof error);
+    return store_lmdb_open(&options, &error);
 }
 
 static struct store *open_in(const struct store_folder *folder, int lock)

@@ -33,7 +33,7 @@ static void assert_problem(const struct access_fixture *fixture, bool done, int 
 {
     assert_false(done);
     if (fixture->change.problem.status != status)
-        fail_msg("%d: %s", fixture->change.problem.status, fixture->change.problem.detail);
+        fail_msg("%d: %s", fixture->change.problem.status, fixture->change.problem.detail.text);
 }
 
 static void only_admins_add_and_remove_accounts(void **state)
@@ -207,8 +207,8 @@ static void everything_is_read_back_after_a_restart(void **state)
 static void two_processes_do_not_have_the_accounts(void **state)
 {
     struct access_fixture *fixture = *state;
-    assert_null(access_open(fixture->folder, &fixture->env, fixture->error));
-    assert_non_null(strstr(fixture->error, "accounts.lock"));
+    assert_null(access_open(fixture->folder, &fixture->env, &fixture->error));
+    assert_non_null(strstr(fixture->error.text, "accounts.lock"));
 }
 
 static void new_password_of_oneself_needs_the_old_one(void **state)
@@ -410,11 +410,12 @@ static void assert_damaged(struct access_fixture *fixture, const char *text, con
     assert_true(fputs(text, file) >= 0);
     assert_int_equal(fchmod(fileno(file), 0600), 0);
     fclose(file);
-    fixture->access = access_open(fixture->folder, &fixture->env, fixture->error);
+    fixture->access = access_open(fixture->folder, &fixture->env, &fixture->error);
     if (fixture->access != NULL)
         fail_msg("was taken: %s", text);
-    if (strstr(fixture->error, why) == NULL || strstr(fixture->error, fixture->path) == NULL)
-        fail_msg("\"%s\" instead of \"%s\"", fixture->error, why);
+    if (strstr(fixture->error.text, why) == NULL ||
+        strstr(fixture->error.text, fixture->path) == NULL)
+        fail_msg("\"%s\" instead of \"%s\"", fixture->error.text, why);
 }
 
 #define HASH                                                                                       \
@@ -472,9 +473,9 @@ static void file_that_others_may_read_is_refused_without_a_log(void **state)
     access_fixture_add(fixture, "alice", API_ADMIN);
     access_close(fixture->access);
     assert_int_equal(chmod(fixture->path, 0644), 0);
-    fixture->access = access_open(fixture->folder, &fixture->env, fixture->error);
+    fixture->access = access_open(fixture->folder, &fixture->env, &fixture->error);
     assert_null(fixture->access);
-    assert_non_null(strstr(fixture->error, "chmod 600"));
+    assert_non_null(strstr(fixture->error.text, "chmod 600"));
     assert_int_equal(chmod(fixture->path, 0600), 0);
     access_fixture_reopen(fixture);
     assert_true(access_has_admin(fixture->access));
@@ -521,7 +522,7 @@ static void full_disk_changes_nothing_and_says_so(void **state)
     assert_false(was_added);
     assert_false(was_added_later);
     assert_int_equal(fixture->change.problem.status, 503);
-    assert_non_null(strstr(fixture->change.problem.detail, "accounts.json"));
+    assert_non_null(strstr(fixture->change.problem.detail.text, "accounts.json"));
     char *after = access_fixture_read(fixture->path);
     char *log_after = access_fixture_read(fixture->audit_path);
     assert_string_equal(before, after);

@@ -55,9 +55,9 @@ int access_fixture_close(void **state)
 void access_fixture_reopen(struct access_fixture *fixture)
 {
     access_close(fixture->access);
-    fixture->access = access_open(fixture->folder, &fixture->env, fixture->error);
+    fixture->access = access_open(fixture->folder, &fixture->env, &fixture->error);
     if (fixture->access == NULL)
-        fail_msg("%s", fixture->error);
+        fail_msg("%s", fixture->error.text);
 }
 
 void access_fixture_pass(struct access_fixture *fixture, int64_t seconds)
@@ -106,7 +106,7 @@ void access_fixture_add(struct access_fixture *fixture, const char *name, enum a
                              access_account_add(fixture->access,
                                                 access_fixture_as(fixture, &fixture->local), name,
                                                 role, access_fixture_hash())))
-        fail_msg("%s", fixture->change.problem.detail);
+        fail_msg("%s", fixture->change.problem.detail.text);
 }
 
 bool access_fixture_login(struct access_fixture *fixture, const char *name, bool is_right,

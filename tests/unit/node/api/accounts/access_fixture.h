@@ -3,6 +3,7 @@
 #define SHOAL_TESTS_UNIT_NODE_API_ACCOUNTS_ACCESS_FIXTURE_H
 
 #include "node/api/accounts/access.h"
+#include "node/base/error.h"
 
 #define FIXTURE_PASSWORD "correct horse battery"
 
@@ -16,7 +17,7 @@ struct access_fixture {
     struct api_identity local;
     struct access_change change;
     int64_t retry_after_s;
-    char error[API_PROBLEM_SIZE];
+    struct error error;
 };
 
 int access_fixture_open(void **state);

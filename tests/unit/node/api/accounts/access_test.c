@@ -13,7 +13,7 @@
 static void enter(struct access_fixture *fixture, struct access_session *session)
 {
     if (!access_fixture_login(fixture, "alice", true, "", session))
-        fail_msg("%s", fixture->change.problem.detail);
+        fail_msg("%s", fixture->change.problem.detail.text);
 }
 
 static void make_token(struct access_fixture *fixture, enum api_role role, int64_t expires_s,
@@ -24,7 +24,7 @@ static void make_token(struct access_fixture *fixture, enum api_role role, int64
                              access_token_create(fixture->access,
                                                  access_fixture_as(fixture, &fixture->local), &wish,
                                                  token)))
-        fail_msg("%s", fixture->change.problem.detail);
+        fail_msg("%s", fixture->change.problem.detail.text);
 }
 
 static void assert_nobody(struct access_fixture *fixture, const char *cookie)
@@ -89,7 +89,7 @@ static void unknown_name_is_answered_as_a_wrong_password(void **state)
     known = fixture->change.problem;
     assert_false(access_fixture_login(fixture, "mallory", false, "", &session));
     assert_int_equal(fixture->change.problem.status, known.status);
-    assert_string_equal(fixture->change.problem.detail, known.detail);
+    assert_string_equal(fixture->change.problem.detail.text, known.detail.text);
     // Not even if the job said that the password of nobody is right.
     assert_false(access_fixture_login(fixture, "mallory", true, "", &session));
     // What was typed as a name may be a password.

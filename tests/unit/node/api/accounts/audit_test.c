@@ -29,12 +29,12 @@ struct fixture {
 
 static void reopen(struct fixture *fixture, uint64_t size_max)
 {
-    char error[API_PROBLEM_SIZE];
+    struct error error;
     assert_true(fixture->writer == NULL || net_lane_wait(fixture->writer, WAIT_MS));
     net_lane_free(fixture->writer, WAIT_MS);
     audit_close(fixture->audit);
     fixture->writer = net_lane_new(&(struct net_lane_options){.load_max = 65536});
-    fixture->audit = audit_open(fixture->path, size_max, fixture->writer, error);
+    fixture->audit = audit_open(fixture->path, size_max, fixture->writer, &error);
     assert_non_null(fixture->audit);
 }
 
@@ -241,7 +241,7 @@ static void full_disk_leaves_no_half_of_a_line(void **state)
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);
     assert_false(was_written);
     assert_int_equal(fixture->problem.status, 503);
-    assert_non_null(strstr(fixture->problem.detail, fixture->path));
+    assert_non_null(strstr(fixture->problem.detail.text, fixture->path));
     read_log(fixture, after, sizeof(after));
     assert_string_equal(after, before);
     assert_true(write_what(fixture, "c"));
@@ -251,9 +251,9 @@ static void full_disk_leaves_no_half_of_a_line(void **state)
 static void folder_that_is_not_there_is_said(void **state)
 {
     (void)state;
-    char error[API_PROBLEM_SIZE];
-    assert_null(audit_open("/nowhere/at/all/audit.log", AUDIT_SIZE_MAX, NULL, error));
-    assert_non_null(strstr(error, "/nowhere/at/all/audit.log"));
+    struct error error;
+    assert_null(audit_open("/nowhere/at/all/audit.log", AUDIT_SIZE_MAX, NULL, &error));
+    assert_non_null(strstr(error.text, "/nowhere/at/all/audit.log"));
 }
 
 int main(void)

@@ -34,17 +34,16 @@ static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
     uint8_t record[RECORD_SIZE] = {0};
-    char error[API_PROBLEM_SIZE];
+    struct error error;
     assert_non_null(test);
     node_fixture_open(&test->fixture);
     struct idle_node *node = &test->fixture.node;
     test->data = store_folder_new();
     test->chain = store_folder_new();
-    node->access = access_open(test->data.path, &node->env, error);
+    node->access = access_open(test->data.path, &node->env, &error);
     assert_non_null(node->access);
     test->store = node->store;
-    node->store = store_lmdb_open(&(struct store_lmdb_options){.path = test->chain.path}, error,
-                                  sizeof(error));
+    node->store = store_lmdb_open(&(struct store_lmdb_options){.path = test->chain.path}, &error);
     assert_non_null(node->store);
     for (uint32_t i = 0; i < RECORDS; i++)
         store_put(node->store, STORE_SHARES, &i, sizeof(i), record, sizeof(record));
@@ -81,7 +80,7 @@ static void take_answer(struct access_task *task)
 {
     struct test *test = task->caller.context;
     if (task->change.problem.status != 0)
-        api_problem_write(task->change.problem.detail, &test->answer);
+        api_problem_write(task->change.problem.detail.text, &test->answer);
     else
         write_bytes(&test->answer, task->document.data, task->document.size);
 }

@@ -78,12 +78,12 @@ static void on_late(void *context, struct now now)
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     node_fixture_open(&test->node);
     snprintf(test->node.config.data, sizeof(test->node.config.data), "/tmp/shoal-control-XXXXXX");
     assert_non_null(mkdtemp(test->node.config.data));
     test->queue = report_queue_new(test->node.node.loop, test->node.node.store);
-    test->control = control_new(&test->node.node.operate, test->queue, error);
+    test->control = control_new(&test->node.node.operate, test->queue, &error);
     assert_non_null(test->control);
     test->patience = net_timer_new(test->node.node.loop, on_late, test);
     net_timer_start(test->patience,
@@ -289,10 +289,10 @@ static void data_directory_that_is_not_there_is_named(void **state)
     struct test *test = *state;
     struct idle_node *node = &test->node.node;
     struct config other = {.data = "/nowhere/at/all"};
-    char error[NODE_ERROR_SIZE];
+    struct error error;
     node->operate.config = &other;
-    assert_null(control_new(&node->operate, test->queue, error));
-    assert_non_null(strstr(error, "/nowhere/at/all/control.sock"));
+    assert_null(control_new(&node->operate, test->queue, &error));
+    assert_non_null(strstr(error.text, "/nowhere/at/all/control.sock"));
 }
 
 int main(void)

@@ -26,7 +26,7 @@ struct test {
     char flag[CONFIG_TEXT_SIZE + 64];
     char listen[CONFIG_TEXT_SIZE + 64]; // where miners connect
     const char *argv[4];
-    char error[API_PROBLEM_SIZE];
+    struct error error;
 };
 
 static void write_config(struct test *test, const char *text)
@@ -48,12 +48,12 @@ static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
     struct idle_node *node = &test->fixture.node;
-    struct config_error error;
+    struct error error;
     node_fixture_open(&test->fixture);
     snprintf(test->fixture.config.data, sizeof(test->fixture.config.data),
              "/tmp/shoal-operate-XXXXXX");
     assert_non_null(mkdtemp(test->fixture.config.data));
-    node->access = access_open(node->config->data, &node->env, test->error);
+    node->access = access_open(node->config->data, &node->env, &test->error);
     assert_non_null(node->access);
     snprintf(test->file, sizeof(test->file), "%s/shoal.conf", node->config->data);
     snprintf(test->flag, sizeof(test->flag), "--config=%s", test->file);
@@ -99,7 +99,7 @@ static void take_answer(struct access_task *task)
 {
     struct test *test = task->caller.context;
     if (task->change.problem.status != 0)
-        api_problem_write(task->change.problem.detail, &test->out);
+        api_problem_write(task->change.problem.detail.text, &test->out);
     else
         write_bytes(&test->out, task->document.data, task->document.size);
 }

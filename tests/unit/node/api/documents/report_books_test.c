@@ -220,7 +220,7 @@ static void what_is_not_here_is_not_found(void **state)
         assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);
         assert_int_equal(call.status, 404);
         assert_string_equal(call.parameter, "id");
-        assert_true(strlen(call.detail) > 20);
+        assert_true(strlen(call.detail.text) > 20);
         assert_int_equal(out.size, 0);
         buffer_clear(&out);
     }

@@ -133,9 +133,9 @@ static void all_workers_of_a_large_farm_are_listed_also_after_a_restart(void **s
     }
     assert_farm_is_listed(fixture);
     books_close(&node->books);
-    char error[NODE_ERROR_SIZE];
-    assert_true(books_open_standings(&node->books, error));
-    assert_true(books_open(&node->books, error));
+    struct error error;
+    assert_true(books_open_standings(&node->books, &error));
+    assert_true(books_open(&node->books, &error));
     assert_farm_is_listed(fixture);
 }
 

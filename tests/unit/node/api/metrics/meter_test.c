@@ -473,7 +473,7 @@ static void each_daemon_has_its_series_and_no_other(void **state)
     assert_null(strstr(write_all(test), "daemon=\"2\""));
     struct config_list *urls = &test->fixture.config.daemon.urls;
     snprintf(urls->items[urls->count++], sizeof(urls->items[0]), "http://ana:secret@127.0.0.1:2");
-    assert_true(daemons_open(&test->fixture.node.mining.daemons, test->fixture.error)); // a reload
+    assert_true(daemons_open(&test->fixture.node.mining.daemons, &test->fixture.error)); // a reload
     assert_value(test, "shoal_daemon_ready{daemon=\"2\"}", 0);
     assert_value(test, "shoal_daemon_failures_total{daemon=\"2\"}", 0);
     assert_null(strstr(write_all(test), "daemon=\"3\""));
@@ -492,7 +492,7 @@ static void each_metric_and_series_is_written_once(void **state)
     struct test *test = *state;
     struct config_list *urls = &test->fixture.config.aux_daemon.urls;
     snprintf(urls->items[urls->count++], sizeof(urls->items[0]), "http://ana:secret@127.0.0.1:2");
-    assert_true(mining_open_daemons(&test->fixture.node.mining, COIN_AUX, test->fixture.error));
+    assert_true(mining_open_daemons(&test->fixture.node.mining, COIN_AUX, &test->fixture.error));
     const char *text = write_all(test);
     assert_null(strstr(text, "daemon=\"2\"")); // the auxiliary one has no number
     for (const char *line = text; *line != '\0'; line = strchr(line, '\n') + 1) {

@@ -40,7 +40,7 @@ static void format(const char *to, const struct notify_message *message, int64_t
                    struct buffer *out)
 {
     struct receiver receiver;
-    const char *wrong;
+    struct error wrong;
     assert_true(receiver_parse(to, &receiver, &wrong));
     struct format_options options = {.receiver = &receiver,
                                      .topic = "rigs",

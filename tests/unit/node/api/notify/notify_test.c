@@ -10,7 +10,8 @@
 static size_t apply(const struct event *event, struct notify_message *first)
 {
     static struct farm farm;
-    char id[NOTIFY_ID_SIZE], error[NODE_ERROR_SIZE];
+    char id[NOTIFY_ID_SIZE];
+    struct error error;
     struct outbox_queue queue = {.waiting = 0};
     farm_open(&farm, 1);
     const struct notify_options options = {.loop = net_loop_new(),
@@ -18,7 +19,7 @@ static size_t apply(const struct event *event, struct notify_message *first)
                                            .store = store_memory_new(),
                                            .pool = "pool",
                                            .source = farm_source(&farm)};
-    struct notify *notify = notify_new(&options, error);
+    struct notify *notify = notify_new(&options, &error);
     assert_true(notify_add(notify, "http://127.0.0.1/hook", id));
     notify_apply(notify, event);
     notify_free(notify);

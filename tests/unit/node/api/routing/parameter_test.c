@@ -23,17 +23,17 @@ static const struct api_parameter *row(const char *name)
 
 static bool takes(const char *name, const char *text, size_t size, struct api_value *value)
 {
-    char detail[API_DETAIL_SIZE] = "";
-    bool is_taken = api_parameter_read(row(name), text, size, value, detail);
+    struct error detail = {0};
+    bool is_taken = api_parameter_read(row(name), text, size, value, &detail);
     if (is_taken) {
         assert_true(value->is_given);
         assert_int_equal(strlen(value->text), size);
         assert_memory_equal(value->text, text, size);
     } else {
-        assert_non_null(strstr(detail, name));
-        assert_non_null(strstr(detail, "must be"));
-        for (size_t i = 0; detail[i] != '\0'; i++)
-            assert_true(detail[i] >= 0x20 && detail[i] < 0x7f);
+        assert_non_null(strstr(detail.text, name));
+        assert_non_null(strstr(detail.text, "must be"));
+        for (size_t i = 0; detail.text[i] != '\0'; i++)
+            assert_true(detail.text[i] >= 0x20 && detail.text[i] < 0x7f);
     }
     return is_taken;
 }
@@ -113,11 +113,11 @@ static void text_of_one_length_is_said_to_be_so(void **state)
     static const struct api_parameter id = {"id", API_NAME, .min = 16, .max = 16,
                                             .meaning = "Of a token."};
     struct api_value value;
-    char detail[API_DETAIL_SIZE] = "";
-    assert_false(api_parameter_read(&id, "99", 2, &value, detail));
-    assert_non_null(strstr(detail, "text of 16 bytes"));
-    assert_false(api_parameter_read(row("label"), "a", 1, &value, detail));
-    assert_non_null(strstr(detail, "text of 2 to 10 bytes"));
+    struct error detail = {0};
+    assert_false(api_parameter_read(&id, "99", 2, &value, &detail));
+    assert_non_null(strstr(detail.text, "text of 16 bytes"));
+    assert_false(api_parameter_read(row("label"), "a", 1, &value, &detail));
+    assert_non_null(strstr(detail.text, "text of 2 to 10 bytes"));
 }
 
 static void longest_text_of_all_is_refused_without_being_shown_whole(void **state)

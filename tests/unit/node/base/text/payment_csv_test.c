@@ -115,7 +115,7 @@ static void assert_file(struct payment_csv *file, const char *wanted)
 static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
 {
     (void)state;
-    char error[PRICES_ERROR_SIZE];
+    struct error error;
     struct payment_csv file = {.csv.form = CSV_COMMA};
     assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
                             "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q,cd01\r\n");
@@ -125,7 +125,7 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
     assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address;txid\r\n"
                             "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q;cd01\r\n");
     file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
-    assert_true(prices_read(&file.prices[COIN_OWN], "61000,50", error));
+    assert_true(prices_read(&file.prices[COIN_OWN], "61000,50", &error));
     assert_file(&file,
                 MARK "date (UTC);coin;block;hash;amount;address;price;value;txid\r\n"
                      "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03;cd01\r\n");
@@ -149,11 +149,11 @@ static void old_prices_and_unused_lines_are_noted(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        char error[PRICES_ERROR_SIZE];
+        struct error error;
         struct payment_csv file = {.csv.form = CSV_COMMA};
         struct buffer out;
         buffer_init(&out, 4000);
-        assert_true(prices_read(&file.prices[COIN_OWN], cases[i][0], error));
+        assert_true(prices_read(&file.prices[COIN_OWN], cases[i][0], &error));
         payment_csv_begin(&file, &out);
         payment_csv_add(&file, &row);
         payment_csv_each_note(&file, COIN_OWN, "BTC", add_note, &file.csv);

@@ -15,9 +15,9 @@
 static struct prices read_valid(const char *text)
 {
     struct prices prices;
-    char error[PRICES_ERROR_SIZE];
-    if (!prices_read(&prices, text, error))
-        fail_msg("%s: %s", text, error);
+    struct error error;
+    if (!prices_read(&prices, text, &error))
+        fail_msg("%s: %s", text, error.text);
     return prices;
 }
 
@@ -189,9 +189,9 @@ static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
     (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct prices prices;
-        char error[PRICES_ERROR_SIZE];
-        if (prices_read(&prices, cases[i][0], error) || strstr(error, cases[i][1]) == NULL)
-            fail_msg("%s: %s", cases[i][0], error);
+        struct error error;
+        if (prices_read(&prices, cases[i][0], &error) || strstr(error.text, cases[i][1]) == NULL)
+            fail_msg("%s: %s", cases[i][0], error.text);
         prices_clear(&prices);
     }
 }

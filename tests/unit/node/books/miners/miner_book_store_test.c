@@ -154,13 +154,14 @@ static bool copy_record(void *store, const void *key, size_t key_size, const voi
 // Returns the records of workers that the release has written, in a store in memory.
 static struct store *released_records(void)
 {
-    char folder[] = "/tmp/shoal-test-XXXXXX", file[64], lock[64], error[256];
+    char folder[] = "/tmp/shoal-test-XXXXXX", file[64], lock[64];
+    struct error error;
     assert_non_null(mkdtemp(folder));
     snprintf(file, sizeof(file), "%s/store.mdb", folder);
     snprintf(lock, sizeof(lock), "%s/store.lock", folder);
     copy_file(RELEASED_STORE, file);
     struct store_lmdb_options options = {.path = folder, .wake = ignore_wake};
-    struct store *disk = store_lmdb_open(&options, error, sizeof(error));
+    struct store *disk = store_lmdb_open(&options, &error);
     struct store *records = store_memory_new();
     assert_non_null(disk);
     assert_true(raw_each(disk, STORE_WORKERS, NULL, 0, copy_record, records));

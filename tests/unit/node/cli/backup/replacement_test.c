@@ -84,12 +84,13 @@ static bool fill(int file, const char *text)
 
 static struct store_folder make_old(void)
 {
-    char path[300], error[BACKUP_ERROR_SIZE];
+    char path[300];
+    struct error error;
     struct store_folder data = store_folder_new();
     assert_int_equal(mkdir(store_folder_file(&data, BACKUP_CHAIN, path), 0700), 0);
     for (size_t i = 0; i < FILES_COUNT; i++) {
         if (files[i].old != NULL)
-            assert_true(fill(backup_create(data.path, files[i].name, error), files[i].old));
+            assert_true(fill(backup_create(data.path, files[i].name, &error), files[i].old));
     }
     return data;
 }
@@ -102,24 +103,24 @@ static void remove_all(const struct store_folder *data)
 
 static bool replace(const char *data)
 {
-    char error[BACKUP_ERROR_SIZE];
-    struct replacement *replacement = replacement_open(data, error);
+    struct error error;
+    struct replacement *replacement = replacement_open(data, &error);
     bool is_good = replacement != NULL;
     for (size_t i = 0; i < FILES_COUNT && is_good; i++) {
         if (files[i].new == NULL)
             replacement_remove(replacement, files[i].name);
         else
-            is_good = fill(replacement_add(replacement, files[i].name, error), files[i].new);
+            is_good = fill(replacement_add(replacement, files[i].name, &error), files[i].new);
     }
-    is_good = is_good && replacement_commit(replacement, error);
+    is_good = is_good && replacement_commit(replacement, &error);
     replacement_close(replacement);
     return is_good;
 }
 
 static bool recover(const char *data)
 {
-    char error[BACKUP_ERROR_SIZE];
-    bool is_whole = replacement_recover(data, error) != REPLACEMENT_MIXED;
+    struct error error;
+    bool is_whole = replacement_recover(data, &error) != REPLACEMENT_MIXED;
     replacement_tidy(data);
     return is_whole;
 }
@@ -144,10 +145,10 @@ static bool has_all(const char *data, bool is_new)
 {
     bool is_same = true;
     for (size_t i = 0; i < FILES_COUNT && is_same; i++) {
-        char error[BACKUP_ERROR_SIZE];
+        struct error error;
         struct buffer text;
         const char *wanted = is_new ? files[i].new : files[i].old;
-        is_same = backup_read(data, files[i].name, &text, error)
+        is_same = backup_read(data, files[i].name, &text, &error)
                       ? wanted != NULL && text.size == strlen(wanted) &&
                             memcmp(text.data, wanted, text.size) == 0
                       : wanted == NULL;
@@ -210,13 +211,13 @@ static void kill_at_any_step_is_undone_also_if_the_recovery_is_killed(void **sta
 static void recovery_leaves_a_replacement_in_progress_alone(void **state)
 {
     (void)state;
-    char error[BACKUP_ERROR_SIZE];
+    struct error error;
     struct store_folder data = make_old();
-    struct replacement *replacement = replacement_open(data.path, error);
-    assert_true(fill(replacement_add(replacement, BACKUP_STORE, error), "new store"));
+    struct replacement *replacement = replacement_open(data.path, &error);
+    assert_true(fill(replacement_add(replacement, BACKUP_STORE, &error), "new store"));
     assert_true(recover(data.path));
     assert_true(backup_has(data.path, BACKUP_STORE BACKUP_STAGED));
-    assert_null(replacement_open(data.path, error));
+    assert_null(replacement_open(data.path, &error));
     replacement_close(replacement);
     assert_true(has_all(data.path, false));
     assert_no_leftovers(data.path);

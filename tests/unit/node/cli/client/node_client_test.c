@@ -41,7 +41,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &events, context);
 }
 
-static void on_answered(void *context, struct json *answer, const char *error)
+static void on_answered(void *context, struct json *answer, const struct error *error)
 {
     struct test *test = context;
     (void)error;
@@ -52,13 +52,14 @@ static void on_answered(void *context, struct json *answer, const char *error)
 
 static struct test ask(const char *command, unsigned unanswered)
 {
-    char folder[] = "/tmp/shoal-client-XXXXXX", address[64], error[NET_ERROR_SIZE];
+    char folder[] = "/tmp/shoal-client-XXXXXX", address[64];
+    struct error error;
     struct test test = {.loop = net_loop_new(), .unanswered = unanswered};
     assert_non_null(mkdtemp(folder));
     snprintf(address, sizeof(address), "unix:%s/control.sock", folder);
     const struct net_listen_options options = {
         .address = address, .accepted = on_accepted, .context = &test, .log = log_new_silent()};
-    struct net_listener *listener = net_listener_open(test.loop, &options, error);
+    struct net_listener *listener = net_listener_open(test.loop, &options, &error);
     struct node_client *client = node_client_new(test.loop, folder, on_answered, &test);
     node_client_request(client, command);
     assert_true(node_client_send(client));

@@ -53,7 +53,7 @@ static void clear(struct daemon_thread *thread)
     net_loop_free(thread->loop);
 }
 
-static bool ask(struct daemon_thread *thread, struct pool *pool, char error[POOL_FILE_ERROR_SIZE])
+static bool ask(struct daemon_thread *thread, struct pool *pool, struct error *error)
 {
     char url[64];
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread->daemon));
@@ -69,10 +69,10 @@ static uint32_t anchor_height(size_t blocks, int64_t early_height)
 {
     struct daemon_thread thread;
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE] = "";
+    struct error error = {0};
     start(&thread, &(struct fake_daemon_settings){.early_height = early_height}, blocks);
-    if (!ask(&thread, &pool, error))
-        fail_msg("%s", error);
+    if (!ask(&thread, &pool, &error))
+        fail_msg("%s", error.text);
     const uint8_t *header = fake_daemon_header(thread.daemon, pool.anchor_height);
     assert_memory_equal(pool.anchor_header, header, HEADER_SIZE);
     clear(&thread);
@@ -104,20 +104,20 @@ static void pool_is_not_anchored_in_the_chain_of_other_rules(void **state)
     (void)state;
     struct daemon_thread thread;
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE] = "";
+    struct error error = {0};
     struct fake_daemon_settings settings = {
         .error_method = "getblocktemplate",
         .error_code = -8,
         .error_message = "Support for 'blake2b' rule requires explicit client support"};
     start(&thread, &settings, 300);
-    assert_false(ask(&thread, &pool, error));
-    assert_non_null(strstr(error, "is not on Bitcoin's chain"));
-    assert_non_null(strstr(error, "Use Bitcoin Core"));
+    assert_false(ask(&thread, &pool, &error));
+    assert_non_null(strstr(error.text, "is not on Bitcoin's chain"));
+    assert_non_null(strstr(error.text, "Use Bitcoin Core"));
     clear(&thread);
     settings.error_code = -9;
     settings.error_message = "Bitcoin is not connected!";
     start(&thread, &settings, 300);
-    assert_true(ask(&thread, &pool, error));
+    assert_true(ask(&thread, &pool, &error));
     clear(&thread);
 }
 
@@ -126,19 +126,20 @@ static void check_tells_closed_port_wrong_chain_and_usable_daemon_apart(void **s
     (void)state;
     struct daemon_thread thread;
     struct pool_daemon_state found;
-    char url[64], error[POOL_FILE_ERROR_SIZE] = "";
+    char url[64];
+    struct error error = {0};
     const struct pool_daemon daemon = {.url = url};
     start(&thread, &(struct fake_daemon_settings){0}, 7);
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
-    assert_false(pool_daemon_check(&daemon, chain_params_by_name("testnet4"), &found, error));
+    assert_false(pool_daemon_check(&daemon, chain_params_by_name("testnet4"), &found, &error));
     assert_true(found.is_reached && found.is_accepted);
-    assert_non_null(strstr(error, "the pool uses testnet4"));
-    assert_true(pool_daemon_check(&daemon, chain_params_by_name("regtest"), &found, error));
+    assert_non_null(strstr(error.text, "the pool uses testnet4"));
+    assert_true(pool_daemon_check(&daemon, chain_params_by_name("regtest"), &found, &error));
     assert_int_equal(found.height, 7);
     net_wake_send(thread.end);
     pthread_join(thread.thread, NULL);
     clear(&thread);
-    assert_false(pool_daemon_check(&daemon, chain_params_by_name("regtest"), &found, error));
+    assert_false(pool_daemon_check(&daemon, chain_params_by_name("regtest"), &found, &error));
     assert_false(found.is_reached);
 }
 
@@ -160,7 +161,7 @@ static int upgrade(const char *old_path, const char *new_path)
 static void assert_successor_of(uint8_t version)
 {
     char folder[] = "/tmp/shoal-upgrade-XXXXXX", old_path[64], new_path[64];
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     struct pool old, successor;
     struct pool_error wrong;
     assert_non_null(mkdtemp(folder));
@@ -178,9 +179,9 @@ static void assert_successor_of(uint8_t version)
     old.anchor_header[75] = 0x20; // bits 20000001 without the anchor of a chain
     old.anchor_header[72] = 1;
     assert_true(pool_finish(&old, &wrong));
-    assert_true(pool_file_write(old_path, &old, error));
+    assert_true(pool_file_write(old_path, &old, &error));
     assert_int_equal(upgrade(old_path, new_path), EXIT_OK);
-    assert_true(pool_file_read(new_path, &successor, error));
+    assert_true(pool_file_read(new_path, &successor, &error));
     struct pool_key_info key;
     for (size_t i = 0; pool_key_row(i, &key); i++) {
         char before[161], after[161];

@@ -37,19 +37,20 @@ static bool has_only(const char *data, const char *name, const char *password)
 static void repeated_attempt_sets_the_new_password(void **state)
 {
     static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log"};
-    char data[] = "/tmp/shoal-account-XXXXXX", error[CLIENT_ERROR_SIZE];
+    char data[] = "/tmp/shoal-account-XXXXXX";
+    struct error error;
     bool exists;
     (void)state;
     assert_non_null(mkdtemp(data));
-    assert_true(setup_account_exists(data, NULL, &exists, error));
+    assert_true(setup_account_exists(data, NULL, &exists, &error));
     assert_false(exists);
-    assert_true(setup_account_set(data, "admin", "first password", error));
+    assert_true(setup_account_set(data, "admin", "first password", &error));
     assert_true(has_only(data, "admin", "first password"));
-    assert_true(setup_account_set(data, "admin", "second password", error));
+    assert_true(setup_account_set(data, "admin", "second password", &error));
     assert_true(has_only(data, "admin", "second password"));
-    assert_true(setup_account_exists(data, NULL, &exists, error));
+    assert_true(setup_account_exists(data, NULL, &exists, &error));
     assert_true(exists);
-    assert_true(setup_account_exists(data, "other", &exists, error));
+    assert_true(setup_account_exists(data, "other", &exists, &error));
     assert_false(exists);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         char path[64];

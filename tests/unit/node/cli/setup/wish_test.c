@@ -40,7 +40,7 @@ static void url_gets_its_scheme_and_the_credentials(void **state)
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         if (!read_wish(&fixture, cases[i].body))
-            fail_msg("%s", fixture.problems.items[0].text);
+            fail_msg("%s", fixture.problems.items[0].error.text);
         assert_string_equal(fixture.wish.url, cases[i].url);
         setup_wish_clear(&fixture.wish);
     }
@@ -67,7 +67,7 @@ static void wrong_answer_names_its_part_of_the_page(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_false(read_wish(&fixture, cases[i].body));
         assert_string_equal(fixture.problems.items[0].about, cases[i].about);
-        assert_true(strlen(fixture.problems.items[0].text) > 10);
+        assert_true(strlen(fixture.problems.items[0].error.text) > 10);
         setup_wish_clear(&fixture.wish);
     }
 }
@@ -79,7 +79,8 @@ static void all_wrong_answers_are_reported_at_once(void **state)
     assert_false(read_wish(&fixture, "{\"url\":\"a:0\",\"pool_file\":\"\",\"seed\":\"a\"}"));
     assert_int_equal(fixture.problems.count, 3);
     assert_int_equal(fixture.wish.way, WAY_UPLOADED);
-    assert_string_equal(fixture.problems.items[1].text, "Choose the pool file, or paste its text.");
+    assert_string_equal(fixture.problems.items[1].error.text,
+                        "Choose the pool file, or paste its text.");
     setup_wish_clear(&fixture.wish);
 }
 
@@ -141,10 +142,10 @@ static void invitation_is_found_in_a_pasted_mail(void **state)
     assert_string_equal(fixture.wish.invitation.secret, SAMPLE_SECRET);
     setup_wish_clear(&fixture.wish);
     assert_false(read_wish(&fixture, "{\"invitation\":\"\"}"));
-    assert_non_null(strstr(fixture.problems.items[0].text, "Paste the invitation"));
+    assert_non_null(strstr(fixture.problems.items[0].error.text, "Paste the invitation"));
     assert_false(read_wish(&fixture, "{\"invitation\":\"litecoin\"}"));
     assert_string_equal(fixture.problems.items[0].about, "invitation");
-    assert_non_null(strstr(fixture.problems.items[0].text, "begins with shoal1"));
+    assert_non_null(strstr(fixture.problems.items[0].error.text, "begins with shoal1"));
 }
 
 int main(void)

@@ -29,7 +29,7 @@ static void template_of_a_working_daemon_arrives(void **state)
     assert_int_equal(view.daemons[0].height, 10);
     assert_true(hash_equal(&view.daemons[0].tip, &tip));
     assert_true(view.daemons[0].latency_ms >= 0);
-    assert_string_equal(view.daemons[0].error, "");
+    assert_string_equal(view.daemons[0].error.text, "");
     world_clear(&world);
 }
 
@@ -189,14 +189,14 @@ static const struct fault_case faults[] = {
 static void assert_error(struct world *world, size_t i, const char *part)
 {
     struct daemon_view view = world_daemon_view(world, i);
-    if (strstr(view.error, part) == NULL)
-        fail_msg("daemon %zu: '%s' lacks '%s'", i, view.error, part);
+    if (strstr(view.error.text, part) == NULL)
+        fail_msg("daemon %zu: '%s' lacks '%s'", i, view.error.text, part);
 }
 
 static bool first_is_down_second_works(struct world *world)
 {
     return has_work(world) && is_second_active(world) &&
-           world_daemon_view(world, 0).error[0] != '\0';
+           world_daemon_view(world, 0).error.text[0] != '\0';
 }
 
 static void daemon_that_is_broken_from_the_start_is_passed_over(void **state)
@@ -239,7 +239,7 @@ static void work_ends_and_comes_back(void **state)
         assert_int_equal(world.new_blocks_count,
                          2); // reported as new, because miners were disconnected
         assert_int_equal(world.unsafe_count, 1);
-        assert_string_equal(world_daemon_view(&world, 0).error, "");
+        assert_string_equal(world_daemon_view(&world, 0).error.text, "");
         world_clear(&world);
     }
 }
@@ -334,7 +334,7 @@ static void daemon_that_changes_its_chain_is_left(void **state)
 
 static bool first_has_error(struct world *world)
 {
-    return world_daemon_view(world, 0).error[0] != '\0';
+    return world_daemon_view(world, 0).error.text[0] != '\0';
 }
 
 static void words_of_the_daemon_are_translated(void **state)
@@ -367,7 +367,7 @@ static void words_of_the_daemon_are_translated(void **state)
         assert_error(&world, 0, cases[i].part);
         settings->error_code = 0;
         world_run_until(&world, has_work);
-        assert_string_equal(world_daemon_view(&world, 0).error, "");
+        assert_string_equal(world_daemon_view(&world, 0).error.text, "");
         world_clear(&world);
     }
 }
@@ -493,7 +493,7 @@ static void daemon_behind_the_others_is_left(void **state)
         assert_error(&world, 0, "its tip (height 10) is behind the tip of");
         fake_daemon_mine(world.daemons[0], 1, 1);
         world_run_until(&world, is_first_active); // after good minutes
-        assert_string_equal(world_daemon_view(&world, 0).error, "");
+        assert_string_equal(world_daemon_view(&world, 0).error.text, "");
         assert_int_equal(world.unsafe_count, 0);
         world_clear(&world);
     }

@@ -10,10 +10,11 @@
 
 static bool advises(const struct chain_params *params, int reason, const char *text)
 {
-    char path[COOKIE_PATH_SIZE] = "", error[DAEMON_ERROR_SIZE];
+    char path[COOKIE_PATH_SIZE] = "";
+    struct error error;
     memset(path, 'x', sizeof(path) - 1); // the advice must fit behind the longest path
-    cookie_describe_unread(params, path, reason, error);
-    return strstr(error, text) != NULL;
+    cookie_describe_unread(params, path, reason, &error);
+    return strstr(error.text, text) != NULL;
 }
 
 static void only_bitcoind_can_share_its_cookie_with_a_group(void **state)

@@ -15,12 +15,12 @@
 
 static bool is_refused(struct world *world)
 {
-    return strstr(world_daemon_view(world, 0).error, "rejected the user and password") != NULL;
+    return strstr(world_daemon_view(world, 0).error.text, "rejected the user and password") != NULL;
 }
 
 static bool is_unreached(struct world *world)
 {
-    return strstr(world_daemon_view(world, 0).error, "connection refused") != NULL;
+    return strstr(world_daemon_view(world, 0).error.text, "connection refused") != NULL;
 }
 
 // The advice contains an option only if the daemon supports it.
@@ -38,7 +38,7 @@ static void advice_fits_the_daemon_of_the_chain(void **state)
         world_kill(&world, 0);
         world_start(&world);
         world_run_until(&world, is_unreached);
-        assert_non_null(strstr(world_daemon_view(&world, 0).error, cases[i].advice));
+        assert_non_null(strstr(world_daemon_view(&world, 0).error.text, cases[i].advice));
         world_clear(&world);
     }
 }
@@ -89,7 +89,7 @@ static void user_and_password_are_taken_from_the_url_and_never_shown(void **stat
     char wanted[64];
     snprintf(wanted, sizeof(wanted), "http://127.0.0.1:%u/", world.ports[0]);
     assert_string_equal(view.url, wanted);
-    assert_null(strstr(view.error, "opensesame"));
+    assert_null(strstr(view.error.text, "opensesame"));
     assert_null(strstr(world.unsafe_reason, "opensesame"));
     assert_int_equal(world_log_count(&world, "opensesame"), 0);
     assert_int_equal(world_log_count(&world, "alice"), 0);
@@ -107,7 +107,7 @@ static void write_file(const char *path, const char *text)
 
 static bool has_error(struct world *world)
 {
-    return world_daemon_view(world, 0).error[0] != '\0';
+    return world_daemon_view(world, 0).error.text[0] != '\0';
 }
 
 static bool has_no_error(struct world *world)
@@ -128,8 +128,8 @@ static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void 
     fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
     world_start(&world);
     world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error, "cannot read the cookie file"));
-    assert_non_null(strstr(world_daemon_view(&world, 0).error, "No such file"));
+    assert_non_null(strstr(world_daemon_view(&world, 0).error.text, "cannot read the cookie file"));
+    assert_non_null(strstr(world_daemon_view(&world, 0).error.text, "No such file"));
     write_file(path, "\ufeff__cookie__:one\r\n"); // as copied by PowerShell
     world_run_until(&world, has_work);
 
@@ -144,7 +144,7 @@ static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void 
     fake_daemon_settings(world.daemons[0])->authorization = "Basic b3RoZXI=";
     world_run_until(&world, is_refused);
     assert_non_null(
-        strstr(world_daemon_view(&world, 0).error, "cookie file belongs to this daemon"));
+        strstr(world_daemon_view(&world, 0).error.text, "cookie file belongs to this daemon"));
     unlink(path);
     world_clear(&world);
 }
@@ -164,7 +164,7 @@ static void blocked_cookie_file_delays_no_other_daemon(void **state)
     fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
     world_start(&world);
     world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error, "does not respond"));
+    assert_non_null(strstr(world_daemon_view(&world, 0).error.text, "does not respond"));
     world_run_until(&world, has_work); // from the other daemon
     int pipe = open(path, O_WRONLY | O_CLOEXEC);
     assert_int_equal(unlink(path), 0);
@@ -196,7 +196,7 @@ static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
         fake_daemon_settings(world.daemons[0])->status_text = cases[i].text;
         world_start(&world);
         world_run_until(&world, has_error);
-        assert_non_null(strstr(world_daemon_view(&world, 0).error, cases[i].remedy));
+        assert_non_null(strstr(world_daemon_view(&world, 0).error.text, cases[i].remedy));
         fake_daemon_settings(world.daemons[0])->status = 0;
         world_run_until(&world, has_work);
         world_clear(&world);
@@ -214,7 +214,8 @@ static void file_that_is_no_cookie_is_told(void **state)
     world.config.daemons[0].cookie_file = path;
     world_start(&world);
     world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error, "does not contain user:password"));
+    assert_non_null(
+        strstr(world_daemon_view(&world, 0).error.text, "does not contain user:password"));
     assert_int_equal(world_log_count(&world, "no colon here"), 0); // it may be a secret
     assert_int_equal(fake_daemon_requests(world.daemons[0]), 0);
     unlink(path);
@@ -229,8 +230,8 @@ static void assert_rule(const struct fake_daemon_settings *settings, const char 
     world_start(&world);
     world_run_until(&world, has_error);
     struct daemon_view view = world_daemon_view(&world, 0);
-    if (strstr(view.error, part) == NULL)
-        fail_msg("\"%s\" is not in \"%s\"", part, view.error);
+    if (strstr(view.error.text, part) == NULL)
+        fail_msg("\"%s\" is not in \"%s\"", part, view.error.text);
     *fake_daemon_settings(world.daemons[0]) = (struct fake_daemon_settings){.rule = "optional"};
     world_run_until(&world, has_work);
     world_clear(&world);
@@ -267,7 +268,7 @@ static void litecoind_in_place_of_dogecoind_is_named(void **state)
         .error_message = "getblocktemplate must be called with the segwit & mweb rule sets"};
     world_start(&world);
     world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error,
+    assert_non_null(strstr(world_daemon_view(&world, 0).error.text,
                            "is not on dogecoin-regtest: it requires the consensus rule \"segwit\"; "
                            "write the URL of a dogecoind"));
     world_clear(&world);
@@ -283,7 +284,7 @@ static void auxiliary_daemon_on_another_chain_is_named_as_such(void **state)
     fake_daemon_settings(world.daemons[0])->chain = "test";
     world_start(&world);
     world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error,
+    assert_non_null(strstr(world_daemon_view(&world, 0).error.text,
                            "is on the chain \"test\", but the auxiliary chain of this pool is "
                            "dogecoin-regtest (\"regtest\"): start dogecoind on that chain"));
     world_clear(&world);
@@ -302,12 +303,12 @@ static void url_without_a_port_goes_to_the_usual_one(void **state)
 
 static void assert_refused(struct world *world, const char *part)
 {
-    char error[BACKEND_ERROR_SIZE] = "";
+    struct error error = {0};
     const struct backend_events events = {.context = world};
-    assert_null(backend_new(world->loop, &world->env, &world->config, &events, error));
-    if (strstr(error, part) == NULL)
-        fail_msg("'%s' lacks '%s'", error, part);
-    assert_null(strstr(error, "opensesame"));
+    assert_null(backend_new(world->loop, &world->env, &world->config, &events, &error));
+    if (strstr(error.text, part) == NULL)
+        fail_msg("'%s' lacks '%s'", error.text, part);
+    assert_null(strstr(error.text, "opensesame"));
 }
 
 static void wrong_configs_are_refused_with_what_would_be_right(void **state)

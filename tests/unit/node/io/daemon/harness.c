@@ -165,7 +165,7 @@ void world_init(struct world *world, size_t daemons_count)
 
 void world_start(struct world *world)
 {
-    char error[BACKEND_ERROR_SIZE] = "";
+    struct error error = {0};
     const struct backend_events events = {.context = world,
                                           .tip_changed = world->has_tips ? on_tip : NULL,
                                           .template_changed = on_template,
@@ -175,9 +175,9 @@ void world_start(struct world *world)
                                           .headers_finished = on_headers_finished,
                                           .blocks_context = world,
                                           .block_result = on_result};
-    world->backend = backend_new(world->loop, &world->env, &world->config, &events, error);
+    world->backend = backend_new(world->loop, &world->env, &world->config, &events, &error);
     if (world->backend == NULL)
-        fail_msg("%s", error);
+        fail_msg("%s", error.text);
 }
 
 void world_clear(struct world *world)

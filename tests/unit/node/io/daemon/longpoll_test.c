@@ -83,7 +83,7 @@ static bool has_height_13(struct world *world)
 
 static bool is_away(struct world *world)
 {
-    return strstr(world_daemon_view(world, 0).error, "connection refused") != NULL;
+    return strstr(world_daemon_view(world, 0).error.text, "connection refused") != NULL;
 }
 
 static bool is_refused(struct world *world)

@@ -53,7 +53,7 @@ static bool has_probed_often(struct world *world)
 
 static bool has_warning(struct world *world)
 {
-    return world_daemon_view(world, 0).warning[0] != '\0';
+    return world_daemon_view(world, 0).warning.text[0] != '\0';
 }
 
 static bool is_down(struct world *world)
@@ -81,9 +81,9 @@ static void only_releases_without_the_newest_rule_get_a_warning(void **state)
         struct daemon_view view = world_daemon_view(&world, 0);
         assert_int_equal(view.state, DAEMON_READY);
         if (cases[i].warning == NULL)
-            assert_string_equal(view.warning, "");
+            assert_string_equal(view.warning.text, "");
         else
-            assert_non_null(strstr(view.warning, cases[i].warning));
+            assert_non_null(strstr(view.warning.text, cases[i].warning));
     }
     assert_int_equal(world_log_count(&world, "coin daemon is too old"), 3);
     world_clear(&world);

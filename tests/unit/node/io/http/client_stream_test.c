@@ -145,7 +145,7 @@ static void on_guard(void *context, struct now now)
 
 static int set_up(void **state)
 {
-    char error[NET_ERROR_SIZE];
+    struct error error;
     struct world *world = calloc(1, sizeof(*world));
     world->loop = net_loop_new();
     world->log = log_new_silent();
@@ -153,7 +153,7 @@ static int set_up(void **state)
     net_timer_start(world->guard, mono_after(net_loop_now(world->loop).mono, GUARD_MS));
     const struct net_listen_options options = {
         .address = "127.0.0.1:0", .accepted = on_accepted, .context = world, .log = world->log};
-    world->listener = net_listener_open(world->loop, &options, error);
+    world->listener = net_listener_open(world->loop, &options, &error);
     unsetenv("SSL_CERT_FILE");
     unsetenv("SSL_CERT_DIR");
     *state = world;

@@ -19,14 +19,14 @@ static void on_abandoned(void *loop, uint64_t ticket)
 static void held_request_is_abandoned_when_its_client_has_left(void **state)
 {
     (void)state;
-    char error[HTTP_SERVER_ERROR_SIZE];
+    struct error error;
     int ends[2];
     struct net_loop *loop = net_loop_new();
     const struct http_server_options options = {.address = "127.0.0.1:0",
                                                 .abandoned = on_abandoned,
                                                 .context = loop,
                                                 .log = log_new_silent()};
-    struct http_core core = {.server = http_server_open(loop, &options, error)};
+    struct http_core core = {.server = http_server_open(loop, &options, &error)};
     assert_non_null(core.server);
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
     struct http_connection held = {.core = &core,

@@ -61,7 +61,7 @@ static void on_tick(void *context, struct now now)
 
 static int open_server(void **state, const char *origin)
 {
-    char error[HTTP_SERVER_ERROR_SIZE];
+    struct error error;
     struct fixture *fixture = *state = calloc(1, sizeof(*fixture));
     fixture->loop = net_loop_new();
     fixture->log = log_new_silent();
@@ -78,7 +78,7 @@ static int open_server(void **state, const char *origin)
                                           .stream_closed = on_closed,
                                           .context = fixture,
                                           .log = fixture->log};
-    fixture->server = http_server_open(fixture->loop, &options, error);
+    fixture->server = http_server_open(fixture->loop, &options, &error);
     return fixture->server == NULL ? -1 : 0;
 }
 

@@ -89,7 +89,7 @@ static void on_tick(void *context, struct now now)
 static int set_up(void **state)
 {
     static const char *const open_paths[] = {"/ready"};
-    char error[HTTP_SERVER_ERROR_SIZE];
+    struct error error;
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     fixture->loop = net_loop_new();
     fixture->log = log_new_silent();
@@ -108,7 +108,7 @@ static int set_up(void **state)
         .context = fixture,
         .log = fixture->log,
     };
-    fixture->server = http_server_open(fixture->loop, &options, error);
+    fixture->server = http_server_open(fixture->loop, &options, &error);
     *state = fixture;
     return fixture->server == NULL ? -1 : 0;
 }
@@ -561,15 +561,16 @@ static void closing_ends_streams_and_requests_under_way(void **state)
 static void address_that_is_none_or_taken_is_refused(void **state)
 {
     struct fixture *fixture = *state;
-    char error[HTTP_SERVER_ERROR_SIZE], address[64];
+    char address[64];
+    struct error error;
     struct http_server_options options = {
         .address = "nowhere", .handler = on_request, .log = fixture->log};
-    assert_null(http_server_open(fixture->loop, &options, error));
-    assert_non_null(strstr(error, "nowhere"));
+    assert_null(http_server_open(fixture->loop, &options, &error));
+    assert_non_null(strstr(error.text, "nowhere"));
     snprintf(address, sizeof(address), "127.0.0.1:%u", http_server_port(fixture->server));
     options.address = address;
-    assert_null(http_server_open(fixture->loop, &options, error));
-    assert_non_null(strstr(error, "port is in use"));
+    assert_null(http_server_open(fixture->loop, &options, &error));
+    assert_non_null(strstr(error.text, "port is in use"));
 }
 
 int main(void)

@@ -36,7 +36,7 @@ static struct tls_identity *make_identity(const char *path)
 
 struct secure_server *secure_server_new(struct net_loop *loop, const char *path)
 {
-    char error[HTTP_SERVER_ERROR_SIZE];
+    struct error error;
     struct secure_server *server = calloc(1, sizeof(*server));
     struct tls_identity *identity = make_identity(path);
     server->log = log_new_silent();
@@ -47,7 +47,7 @@ struct secure_server *secure_server_new(struct net_loop *loop, const char *path)
         .reply_size_max = 1000,
         .log = server->log,
     };
-    server->server = http_server_open(loop, &options, error);
+    server->server = http_server_open(loop, &options, &error);
     assert_non_null(server->server);
     tls_identity_unref(identity);
     return server;

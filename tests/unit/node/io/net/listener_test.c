@@ -34,15 +34,16 @@ static void each_family_has_a_listener_of_its_own_if_it_wants(void **state)
     (void)state;
     struct world world;
     world_init(&world, "0.0.0.0:0", 0);
-    char address[32], error[NET_ERROR_SIZE] = "";
+    char address[32];
+    struct error error = {0};
     snprintf(address, sizeof(address), "[::]:%u", (unsigned)net_listener_port(world.listener));
     struct net_listen_options options = {
         .address = address, .accepted = world_accept, .context = &world, .log = world.log};
-    assert_null(net_listener_open(world.loop, &options, error));
+    assert_null(net_listener_open(world.loop, &options, &error));
     options.is_ipv6_only = true;
-    struct net_listener *v6 = net_listener_open(world.loop, &options, error);
+    struct net_listener *v6 = net_listener_open(world.loop, &options, &error);
     if (v6 == NULL)
-        assert_non_null(strstr(error, "no IPv6")); // of this machine, then
+        assert_non_null(strstr(error.text, "no IPv6")); // of this machine, then
     net_listener_close(v6);
     world_clear(&world);
 }
@@ -91,7 +92,7 @@ static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
     struct world paths;
     struct world world;
     char address[80];
-    char error[NET_ERROR_SIZE] = "";
+    struct error error = {0};
     make_socket_path(&paths, address);
     struct sockaddr_un bound = {.sun_family = AF_UNIX};
     memcpy(bound.sun_path, paths.socket_path, strlen(paths.socket_path) + 1);
@@ -103,15 +104,15 @@ static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
     // While the first listener is open, a second one is refused and the first still works.
     struct net_listen_options options = {
         .address = address, .accepted = world_accept, .context = &world, .log = world.log};
-    assert_null(net_listener_open(world.loop, &options, error));
-    assert_non_null(strstr(error, "the file exists"));
+    assert_null(net_listener_open(world.loop, &options, &error));
+    assert_non_null(strstr(error.text, "the file exists"));
     world_echo(&world, address, 0);
     world_clear(&world);
 
     int file = open(paths.socket_path, O_CREAT | O_WRONLY, 0600);
     close(file);
     struct net_loop *loop = net_loop_new();
-    assert_null(net_listener_open(loop, &options, error));
+    assert_null(net_listener_open(loop, &options, &error));
     net_loop_free(loop);
     struct stat status;
     assert_int_equal(stat(paths.socket_path, &status), 0);
@@ -148,14 +149,15 @@ static void errors_of_listening_say_what_to_do(void **state)
          "too long"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        char error[NET_ERROR_SIZE] = "";
+        struct error error = {0};
         const struct net_listen_options options = {.address = cases[i].address,
                                                    .accepted = world_accept,
                                                    .context = &world,
                                                    .log = world.log};
-        assert_null(net_listener_open(world.loop, &options, error));
-        if (strstr(error, cases[i].part) == NULL || strstr(error, cases[i].address) == NULL)
-            fail_msg("%s: %s", cases[i].address, error);
+        assert_null(net_listener_open(world.loop, &options, &error));
+        if (strstr(error.text, cases[i].part) == NULL ||
+            strstr(error.text, cases[i].address) == NULL)
+            fail_msg("%s: %s", cases[i].address, error.text);
     }
     world_clear(&world);
 }
@@ -227,14 +229,14 @@ static void lack_of_descriptors_refuses_newcomers_and_keeps_the_rest(void **stat
 
 static struct net_listener *listen_proxied(struct world *world)
 {
-    char error[NET_ERROR_SIZE] = "";
+    struct error error = {0};
     world_init(world, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_proxied = true,
                                                .accepted = world_accept,
                                                .context = world,
                                                .log = world->log};
-    struct net_listener *listener = net_listener_open(world->loop, &options, error);
+    struct net_listener *listener = net_listener_open(world->loop, &options, &error);
     assert_non_null(listener);
     return listener;
 }
@@ -341,13 +343,13 @@ static void who_sends_no_header_to_a_proxied_listener_is_reset(void **state)
 static uint16_t connect_from_listener(struct world *world, const struct net_listener *from,
                                       const char *host)
 {
-    char error[NET_ERROR_SIZE];
+    struct error error;
     const struct net_listen_options other = {.address = strchr(host, ':') != NULL ? "[::1]:0"
                                                                                   : "127.0.0.1:0",
                                              .accepted = world_accept,
                                              .context = world,
                                              .log = world->log};
-    struct net_listener *called = net_listener_open(world->loop, &other, error);
+    struct net_listener *called = net_listener_open(world->loop, &other, &error);
     assert_non_null(called);
     const struct net_connect_options options = {
         .host = host, .port = net_listener_port(called), .from = from};
@@ -363,7 +365,8 @@ static void connections_leave_from_the_listening_port_which_stays_taken(void **s
 {
     (void)state;
     struct world world;
-    char address[32], error[NET_ERROR_SIZE];
+    char address[32];
+    struct error error;
     world_init(&world, "127.0.0.1:0", 0);
     uint16_t port = net_listener_port(world.listener);
     assert_int_equal(net_listener_family(world.listener), IP_V4);
@@ -372,14 +375,14 @@ static void connections_leave_from_the_listening_port_which_stays_taken(void **s
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
     const struct net_listen_options same = {
         .address = address, .accepted = world_accept, .context = &world, .log = world.log};
-    assert_null(net_listener_open(world.loop, &same, error));
-    assert_non_null(strstr(error, "the port is in use"));
+    assert_null(net_listener_open(world.loop, &same, &error));
+    assert_non_null(strstr(error.text, "the port is in use"));
     int client = plain_client(port);
     while (net_listener_connections(world.listener) == 0)
         world_run_for(&world, 1);
     // After a restart, while these connections still exist.
     net_listener_close(world.listener);
-    world.listener = net_listener_open(world.loop, &same, error);
+    world.listener = net_listener_open(world.loop, &same, &error);
     assert_non_null(world.listener);
     close(client);
     world_clear(&world);
@@ -389,14 +392,14 @@ static void ipv6_connection_leaves_from_the_listening_port(void **state)
 {
     (void)state;
     struct world world;
-    char error[NET_ERROR_SIZE];
+    struct error error;
     world_init(&world, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "[::1]:0",
                                                .is_ipv6_only = true,
                                                .accepted = world_accept,
                                                .context = &world,
                                                .log = world.log};
-    struct net_listener *ipv6 = net_listener_open(world.loop, &options, error);
+    struct net_listener *ipv6 = net_listener_open(world.loop, &options, &error);
     if (ipv6 == NULL) { // this machine has no IPv6
         world_clear(&world);
         skip();

@@ -76,22 +76,23 @@ static void listener_continues_with_an_inherited_socket(void **state)
 {
     (void)state;
     int files[64];
-    char address[64], error[NET_ERROR_SIZE];
+    char address[64];
+    struct error error;
     struct log *log = log_new_silent();
     struct net_loop *loop = net_loop_new();
     struct net_listen_options options = {.address = "127.0.0.1:0", .log = log};
-    struct net_listener *old = net_listener_open(loop, &options, error);
+    struct net_listener *old = net_listener_open(loop, &options, &error);
     assert_non_null(old);
     assert_int_equal(net_listening(files, 64), 1);
     int inherited = fcntl(files[0], F_DUPFD, 3);
     uint16_t port = net_listener_port(old);
     snprintf(address, sizeof(address), "127.0.0.1:%d", port);
     options.address = address;
-    struct net_listener *successor = net_listener_open(loop, &options, error);
+    struct net_listener *successor = net_listener_open(loop, &options, &error);
     assert_non_null(successor); // the port is in use by the old one
     assert_int_equal(net_listener_port(successor), port);
     assert_int_equal(fcntl(inherited, F_GETFD), FD_CLOEXEC);
-    assert_null(net_listener_open(loop, &options, error)); // taken once
+    assert_null(net_listener_open(loop, &options, &error)); // taken once
     net_listener_close(old);
     net_listener_close(successor);
     net_loop_free(loop);
@@ -102,11 +103,11 @@ static void sockets_that_are_not_wanted_any_more_are_closed(void **state)
 {
     (void)state;
     int files[64];
-    char error[NET_ERROR_SIZE];
+    struct error error;
     struct log *log = log_new_silent();
     struct net_loop *loop = net_loop_new();
     struct net_listen_options options = {.address = "127.0.0.1:0", .log = log};
-    struct net_listener *old = net_listener_open(loop, &options, error);
+    struct net_listener *old = net_listener_open(loop, &options, &error);
     assert_int_equal(net_listening(files, 64), 1);
     int inherited = fcntl(files[0], F_DUPFD, 3);
     net_inherited_close();

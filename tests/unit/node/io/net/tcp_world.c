@@ -77,7 +77,7 @@ void world_accept(void *context, struct net_connection *connection)
 
 void world_init(struct world *world, const char *address, size_t connections_max)
 {
-    char error[NET_ERROR_SIZE] = "";
+    struct error error = {0};
     memset(world, 0, sizeof(*world));
     world->loop = net_loop_new();
     world->log = log_new_silent();
@@ -91,9 +91,9 @@ void world_init(struct world *world, const char *address, size_t connections_max
                                                .accepted = world_accept,
                                                .context = world,
                                                .log = world->log};
-    world->listener = net_listener_open(world->loop, &options, error);
+    world->listener = net_listener_open(world->loop, &options, &error);
     if (world->listener == NULL)
-        fail_msg("%s", error);
+        fail_msg("%s", error.text);
 }
 
 void world_clear(struct world *world)

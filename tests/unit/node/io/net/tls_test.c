@@ -42,15 +42,16 @@ static void write_utf16(char path[32], const char *text)
 static void files_that_powershell_joined_are_read(void **state)
 {
     (void)state;
-    char certificate[32], key[32], error[TLS_ERROR_SIZE];
+    char certificate[32], key[32];
+    struct error error;
     write_utf16(certificate, certificate_text);
     write_utf16(key, key_text);
-    struct tls_identity *identity = tls_identity_open(certificate, key, error);
+    struct tls_identity *identity = tls_identity_open(certificate, key, &error);
     assert_non_null(identity);
     assert_string_equal(tls_identity_certificate(identity), certificate_text);
     tls_identity_unref(identity);
-    assert_null(tls_identity_open(key, key, error));
-    assert_non_null(strstr(error, "http-tls-cert"));
+    assert_null(tls_identity_open(key, key, &error));
+    assert_non_null(strstr(error.text, "http-tls-cert"));
     unlink(certificate);
     unlink(key);
 }

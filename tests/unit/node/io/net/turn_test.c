@@ -63,14 +63,14 @@ static void preferred_connection_does_not_wait_until_a_burst_is_read(void **stat
     (void)state;
     struct crowd crowd = {.accepted_count = 0};
     int clients[CLIENTS];
-    char error[NET_ERROR_SIZE] = "";
+    struct error error = {0};
     world_init(&crowd.world, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_patient = true,
                                                .accepted = on_accepted,
                                                .context = &crowd,
                                                .log = crowd.world.log};
-    struct net_listener *listener = net_listener_open(crowd.world.loop, &options, error);
+    struct net_listener *listener = net_listener_open(crowd.world.loop, &options, &error);
     assert_non_null(listener);
     for (size_t i = 0; i < CLIENTS; i++)
         clients[i] = plain_client(net_listener_port(listener));

@@ -84,10 +84,10 @@ static void run_until(struct world *world, size_t wanted)
 
 static struct net_udp *open_udp(struct world *world, const char *address)
 {
-    char error[NET_ERROR_SIZE] = "";
-    struct net_udp *udp = net_udp_open(world->loop, address, on_received, world, error);
+    struct error error = {0};
+    struct net_udp *udp = net_udp_open(world->loop, address, on_received, world, &error);
     if (udp == NULL)
-        fail_msg("%s", error);
+        fail_msg("%s", error.text);
     return udp;
 }
 
@@ -133,11 +133,12 @@ static void both_families_have_the_same_port(void **state)
 {
     struct world *world = *state;
     struct net_udp *v4 = open_udp(world, "0.0.0.0:0");
-    char address[32], error[NET_ERROR_SIZE];
+    char address[32];
+    struct error error;
     snprintf(address, sizeof(address), "[::]:%u", (unsigned)net_udp_port(v4));
-    struct net_udp *v6 = net_udp_open(world->loop, address, on_received, world, error);
+    struct net_udp *v6 = net_udp_open(world->loop, address, on_received, world, &error);
     if (v6 == NULL) { // only where the machine has no IPv6
-        assert_non_null(strstr(error, "no IPv6"));
+        assert_non_null(strstr(error.text, "no IPv6"));
         net_udp_close(v4);
         skip();
     }
@@ -198,17 +199,17 @@ static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
         {"somewhere", "0.0.0.0:8400"},
         {"192.0.2.1:0", "does not have the address"},
     };
-    char error[NET_ERROR_SIZE];
+    struct error error;
     for (size_t i = 0; i < sizeof(addresses) / sizeof(addresses[0]); i++) {
-        assert_null(net_udp_open(world->loop, addresses[i][0], on_received, world, error));
-        assert_non_null(strstr(error, addresses[i][0]));
-        assert_non_null(strstr(error, addresses[i][1]));
+        assert_null(net_udp_open(world->loop, addresses[i][0], on_received, world, &error));
+        assert_non_null(strstr(error.text, addresses[i][0]));
+        assert_non_null(strstr(error.text, addresses[i][1]));
     }
     struct net_udp *first = open_udp(world, "127.0.0.1:0");
     char address[32];
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)net_udp_port(first));
-    assert_null(net_udp_open(world->loop, address, on_received, world, error));
-    assert_non_null(strstr(error, "port is in use"));
+    assert_null(net_udp_open(world->loop, address, on_received, world, &error));
+    assert_non_null(strstr(error.text, "port is in use"));
     net_udp_close(first);
 }
 

@@ -16,9 +16,9 @@
 static struct pool read_value(const char *value)
 {
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE];
-    if (!pool_value_read(value, &pool, error))
-        fail_msg("%s", error);
+    struct error error;
+    if (!pool_value_read(value, &pool, &error))
+        fail_msg("%s", error.text);
     return pool;
 }
 
@@ -34,9 +34,9 @@ static void assert_id(const char *value, const char *wanted)
 static void assert_refused(const char *value, const char *cause)
 {
     struct pool pool;
-    char error[POOL_FILE_ERROR_SIZE];
-    assert_false(pool_value_read(value, &pool, error));
-    assert_non_null(strstr(error, cause));
+    struct error error;
+    assert_false(pool_value_read(value, &pool, &error));
+    assert_non_null(strstr(error.text, cause));
 }
 
 // Another id is another pool, which has none of the nodes.
@@ -62,14 +62,14 @@ static void unknown_name_lists_all_names(void **state)
 static void file_of_that_name_wins_and_only_its_id_counts(void **state)
 {
     (void)state;
-    char error[POOL_FILE_ERROR_SIZE];
+    struct error error;
     struct pool_error wrong;
     struct pool pool = read_value("litecoin");
-    assert_true(pool_file_write("copy", &pool, error));
+    assert_true(pool_file_write("copy", &pool, &error));
     assert_id("copy", LITECOIN_ID);
     pool.outputs = 13;
     assert_true(pool_finish(&pool, &wrong));
-    assert_true(pool_file_write("litecoin", &pool, error));
+    assert_true(pool_file_write("litecoin", &pool, &error));
     pool = read_value("litecoin");
     assert_int_equal(pool.outputs, 13);
     assert_false(pool_is_built_in(&pool));

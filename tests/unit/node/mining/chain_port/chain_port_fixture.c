@@ -83,10 +83,10 @@ static struct wall_time no_time(void *context)
 static void node_start(struct port_node *node)
 {
     struct sharechain_events events = {node, on_share, on_tip};
-    char error[256] = "";
+    struct error error = {0};
     node->chain = sharechain_new(&node->env, node->pool, node->store, &events);
     assert_non_null(node->chain);
-    assert_true(sharechain_load(node->chain, error, sizeof(error)));
+    assert_true(sharechain_load(node->chain, &error));
     node->port = chain_port_new(&node->env, node->chain);
     assert_non_null(node->port);
     chain_port_table(node->port, &node->table);

@@ -72,13 +72,13 @@ static void on_accepted(void *context, struct net_connection *connection)
 
 static void mock_open(struct world *world, struct mock *mock)
 {
-    char error[NET_ERROR_SIZE];
+    struct error error;
     struct net_listen_options options = {.address = "127.0.0.1:0",
                                          .send_bytes_max = 1u << 20,
                                          .accepted = on_accepted,
                                          .context = mock,
                                          .log = world->log};
-    mock->listener = net_listener_open(world->loop, &options, error);
+    mock->listener = net_listener_open(world->loop, &options, &error);
     assert_non_null(mock->listener);
     mock->answer = "";
 }

@@ -16,7 +16,7 @@ struct fixture {
     char folder[64];
     char path[128];
     struct identity identity;
-    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct error error;
     char logged[512];
 };
 
@@ -55,10 +55,10 @@ static void keep_line(void *context, enum log_level level, const char *line, siz
 
 static enum identity_file read_file(struct fixture *fixture, unsigned bits, struct identity *read)
 {
-    fixture->error[0] = '\0';
+    fixture->error.text[0] = '\0';
     struct log *log = log_new(LOG_INFO, LOG_FORM_TEXT, keep_line, net_wall_clock, fixture);
     enum identity_file result =
-        identity_file_read(fixture->folder, log, bits, read, fixture->error);
+        identity_file_read(fixture->folder, log, bits, read, &fixture->error);
     log_free(log);
     return result;
 }
@@ -68,14 +68,14 @@ static void written_identity_is_read_back(void **state)
     struct fixture *fixture = *state;
     struct identity read;
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_MISSING);
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
     assert_memory_equal(&read.id, &fixture->identity.id, sizeof(read.id));
     assert_memory_equal(read.sign_secret, fixture->identity.sign_secret, 64);
     assert_memory_equal(read.transport_secret, fixture->identity.transport_secret, 32);
     assert_memory_equal(read.dht_secret, fixture->identity.dht_secret, 32);
     // Also replaces an older file.
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
 }
 
 static void file_is_for_its_user_alone(void **state)
@@ -84,7 +84,7 @@ static void file_is_for_its_user_alone(void **state)
     struct identity read;
     struct stat status;
     mode_t mask = umask(0);
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
     umask(mask);
     assert_int_equal(stat(fixture->path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
@@ -103,13 +103,13 @@ static void mode_of_a_linked_file_is_not_changed(void **state)
     struct stat status;
     char target[128];
     snprintf(target, sizeof(target), "%s/shared", fixture->folder);
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
     assert_int_equal(rename(fixture->path, target), 0);
     assert_int_equal(symlink(target, fixture->path), 0);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
     assert_int_equal(chmod(target, 0640), 0);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
-    assert_non_null(strstr(fixture->error, "chmod 600"));
+    assert_non_null(strstr(fixture->error.text, "chmod 600"));
     assert_int_equal(stat(target, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0640);
     unlink(target);
@@ -119,7 +119,7 @@ static void harder_puzzle_is_not_solved_by_an_easier_one(void **state)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
     assert_int_equal(read_file(fixture, 60, &read), IDENTITY_FILE_UNSOLVED);
     assert_memory_equal(&read.dht_key, &fixture->identity.dht_key, sizeof(read.dht_key));
 }
@@ -137,21 +137,21 @@ static void damage_is_said(void **state)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
     change(fixture, 50, "\x5a\xa5\x5a\xa5", 4);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
-    assert_non_null(strstr(fixture->error, "checksum"));
-    assert_non_null(strstr(fixture->error, "delete the file"));
+    assert_non_null(strstr(fixture->error.text, "checksum"));
+    assert_non_null(strstr(fixture->error.text, "delete the file"));
     change(fixture, 0, "x", 1);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
-    assert_non_null(strstr(fixture->error, "not a key file"));
+    assert_non_null(strstr(fixture->error.text, "not a key file"));
 }
 
 static void file_of_another_size_is_refused(void **state)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, fixture->error));
+    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
     change(fixture, IDENTITY_KEY_FILE_SIZE, "x", 1);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
     assert_int_equal(truncate(fixture->path, IDENTITY_KEY_FILE_SIZE - 1), 0);
@@ -163,8 +163,8 @@ static void file_of_another_size_is_refused(void **state)
 static void folder_that_is_not_there_is_said(void **state)
 {
     struct fixture *fixture = *state;
-    assert_false(identity_file_write("/nowhere/at/all", &fixture->identity, fixture->error));
-    assert_non_null(strstr(fixture->error, "/nowhere/at/all"));
+    assert_false(identity_file_write("/nowhere/at/all", &fixture->identity, &fixture->error));
+    assert_non_null(strstr(fixture->error.text, "/nowhere/at/all"));
 }
 
 int main(void)

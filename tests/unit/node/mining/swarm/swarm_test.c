@@ -26,7 +26,7 @@
 struct test {
     struct node_fixture fixture;
     struct net_timer *guard;
-    char error[NODE_ERROR_SIZE];
+    struct error error;
 };
 
 static void on_guard(void *context, struct now now)
@@ -71,14 +71,14 @@ static bool try_open(struct test *test)
     mining_init(&node->mining, &node->core, &node->books);
     node->stratum = node->mining.miners.stratum;
     idle_node_sources(node);
-    assert_true(mining_open_daemons(&node->mining, COIN_OWN, test->error));
-    return swarm_open(node->mining.swarm, test->error);
+    assert_true(mining_open_daemons(&node->mining, COIN_OWN, &test->error));
+    return swarm_open(node->mining.swarm, &test->error);
 }
 
 static struct swarm *open_swarm(struct test *test)
 {
     if (!try_open(test))
-        fail_msg("%s", test->error);
+        fail_msg("%s", test->error.text);
     return test->fixture.node.mining.swarm;
 }
 
@@ -115,8 +115,8 @@ static void node_that_knows_nobody_is_told_what_to_give(void **state)
 {
     struct test *test = *state;
     assert_false(try_open(test));
-    assert_non_null(strstr(test->error, "seed: missing; give --seed HOST:PORT"));
-    assert_non_null(strstr(test->error, "--first-node"));
+    assert_non_null(strstr(test->error.text, "seed: missing; give --seed HOST:PORT"));
+    assert_non_null(strstr(test->error.text, "--first-node"));
 }
 
 static void first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity(void **state)
@@ -255,17 +255,19 @@ static void damaged_identity_is_no_start(void **state)
     chmod(path, 0600);
     test->fixture.config.is_first_node = true;
     assert_false(try_open(test));
-    assert_non_null(strstr(test->error, path));
+    assert_non_null(strstr(test->error.text, path));
 }
 
 static void seed_line_names_the_best_address_that_is_known(void **state)
 {
     struct test *test = *state;
     struct config *config = &test->fixture.config;
-    char text[SWARM_SEED_TEXT_SIZE], error[NET_ERROR_SIZE], listen[64], expected[64];
+    char text[SWARM_SEED_TEXT_SIZE], listen[64], expected[64];
+    struct error error;
     // A port that is probably free for TCP and UDP, on an address of its own: on 127.0.0.1, other
     // programs use ports at any time.
-    struct net_udp *probe = net_udp_open(test->fixture.node.loop, "127.0.0.2:0", NULL, NULL, error);
+    struct net_udp *probe =
+        net_udp_open(test->fixture.node.loop, "127.0.0.2:0", NULL, NULL, &error);
     unsigned port = net_udp_port(probe);
     net_udp_close(probe);
     config->is_first_node = true;
@@ -292,7 +294,7 @@ static void public_address_needs_a_port(void **state)
     test->fixture.config.is_first_node = true;
     add_text(&test->fixture.config.peer_public, "203.0.113.5");
     assert_false(try_open(test));
-    assert_non_null(strstr(test->error, "peer-public: \"203.0.113.5\" has no port"));
+    assert_non_null(strstr(test->error.text, "peer-public: \"203.0.113.5\" has no port"));
 }
 
 static bool is_banned(struct test *test, const struct ip *address)
@@ -429,7 +431,7 @@ static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(
     node_fixture_grow(&test->fixture, 80, 7);
     node_fixture_mint(&test->fixture);
     assert_true(job_is_of_team(test)); // without peers, no proof is needed
-    assert_true(swarm_open(node->mining.swarm, test->error));
+    assert_true(swarm_open(node->mining.swarm, &test->error));
     run_until_begun(test);
     uint8_t of_team[SHARE_NODE_TAG_SIZE];
     struct team team = {.name = "reef"};
@@ -453,7 +455,7 @@ static void node_without_proof_names_the_team_in_every_job(void **state)
     test->fixture.config.is_first_node = true;
     node_fixture_grow(&test->fixture, 3, 7);
     node_fixture_mint(&test->fixture);
-    assert_true(swarm_open(test->fixture.node.mining.swarm, test->error));
+    assert_true(swarm_open(test->fixture.node.mining.swarm, &test->error));
     run_until_begun(test);
     for (size_t i = 0; i < 16; i++)
         assert_true(job_is_of_team(test));

@@ -110,13 +110,13 @@ static void on_accepted(void *context, struct net_connection *connection)
 
 static void open_mock(struct world *world, size_t i)
 {
-    char error[NET_ERROR_SIZE];
+    struct error error;
     struct mock *mock = &world->mocks[i];
     const struct net_listen_options options = {
         .address = "127.0.0.1:0", .accepted = on_accepted, .context = mock, .log = world->env.log};
     mock->world = world;
     mock->extranonce2_size = 8;
-    mock->listener = net_listener_open(world->loop, &options, error);
+    mock->listener = net_listener_open(world->loop, &options, &error);
     assert_non_null(mock->listener);
     mock->port = net_listener_port(mock->listener);
 }
