@@ -9,7 +9,6 @@
 #define DAY_S 86400
 // Each address has room for this number, also if others have invented names.
 #define WORKERS_SURE  2048
-#define HINTS         16384 // the low bits of sessions' ids count up from 0
 #define SAVE_MS       60000
 #define SAVED_AT_ONCE 64
 // A day takes about 30 us to read, and as long again for so many workers.
@@ -31,7 +30,6 @@ struct unsaved {
     struct hash256 key; // in by_name
     int64_t number;     // of its day, so that a share need not read that
     struct work_day *day;
-    struct unsaved **hint; // the only one that may point to it; NULL: none
     struct worker_work work;
 };
 
@@ -57,8 +55,6 @@ struct work_days {
     size_t commit_turn; // counts the items that commits have visited
     int64_t reads;      // since reads_at, and those before that time has not made up for
     struct mono_time reads_at;
-    // The worker of each session's last share, which saves the cache misses of by_name.
-    struct unsaved *hints[HINTS];
 };
 
 static int compare_unsaved(const void *a, const void *b)
@@ -107,18 +103,10 @@ struct work_days *work_days_new(const struct env *env, struct store *store)
     return days;
 }
 
-static void drop_hint(const struct unsaved *worker)
-{
-    if (worker->hint != NULL && *worker->hint == worker)
-        *worker->hint = NULL;
-}
-
 static void forget_workers(struct work_days *days, struct work_day *day)
 {
-    for (size_t i = 0; i < day->count; i++) {
-        drop_hint(day->workers[i]);
+    for (size_t i = 0; i < day->count; i++)
         free(map_remove(days->by_name, &day->workers[i]->key));
-    }
     day->count = 0;
 }
 
@@ -183,27 +171,11 @@ static struct unsaved *get_worker(struct work_days *days, const struct script *p
     return worker;
 }
 
-static struct unsaved *worker_of(struct work_days *days, const struct stratum_checked_share *share)
-{
-    struct unsaved **hint = &days->hints[share->session % HINTS];
-    if (*hint != NULL) {
-        memory_prefetch(*hint, sizeof(**hint));
-        struct hash256 key = worker_key(share->payout, share->worker);
-        if (hash_equal(&key, &(*hint)->key))
-            return *hint;
-    }
-    struct unsaved *worker = get_worker(days, share->payout, share->worker);
-    drop_hint(worker);
-    worker->hint = hint;
-    *hint = worker;
-    return worker;
-}
-
 void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
                    struct now now)
 {
     int64_t today = wall_seconds(now.wall) / DAY_S;
-    struct unsaved *worker = worker_of(days, share);
+    struct unsaved *worker = get_worker(days, share->payout, share->worker);
     if (worker->number != today) {
         save(days, worker->day);
         worker->day->day = today;
