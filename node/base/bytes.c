@@ -1,7 +1,6 @@
 #include "node/base/bytes.h"
 
 #include <assert.h>
-#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,17 +9,6 @@
 
 // First allocation of a growing buffer. Most messages fit, so most buffers allocate once.
 #define CAPACITY_FIRST 256
-
-double read_double(struct reader *reader)
-{
-    double value;
-    uint64_t bits = read_u64(reader);
-    memcpy(&value, &bits, sizeof(value));
-    if (isfinite(value))
-        return value;
-    reader->failed = true;
-    return 0;
-}
 
 uint64_t read_varint(struct reader *reader)
 {
@@ -92,13 +80,6 @@ bool buffer_grow(struct buffer *buffer, size_t size)
     if (!buffer->failed)
         grow(buffer, buffer->size + size);
     return !buffer->failed;
-}
-
-void write_double(struct buffer *buffer, double value)
-{
-    uint64_t bits;
-    memcpy(&bits, &value, sizeof(bits));
-    write_u64(buffer, bits);
 }
 
 void write_varint(struct buffer *buffer, uint64_t value)

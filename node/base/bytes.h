@@ -108,8 +108,6 @@ static inline uint64_t read_u64_be(struct reader *reader)
     return __builtin_bswap64(read_u64(reader));
 }
 
-// Reads the 8 bytes of a double. Infinities and NaN are a failure.
-double read_double(struct reader *reader);
 // Reads a CompactSize; a form that is not the shortest is a failure.
 uint64_t read_varint(struct reader *reader);
 // True if no read failed and no bytes are left. Every decoder ends with this check.
@@ -197,7 +195,6 @@ static inline void write_u64_be(struct buffer *buffer, uint64_t value)
     write_bytes(buffer, bytes, sizeof bytes);
 }
 
-void write_double(struct buffer *buffer, double value);
 void write_varint(struct buffer *buffer, uint64_t value);
 void write_text(struct buffer *buffer, const char *text);
 // printf into the buffer. Needs room for the terminating zero, which is not part of the size.

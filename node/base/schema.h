@@ -163,11 +163,9 @@ const struct column *schema_get(const struct schema *schema, const char *path);
      .storage = _Generic(&ROW_MEMBER(row, member), HOLDS_##kind(sizeof(ROW_MEMBER(row, member)))), \
      .doc = __VA_ARGS__}
 
-// An object: a struct in the row, one that a member points to, or the one that a function puts.
+// An object: a struct in the row, or the one that a function puts.
 #define NESTED(key, row, member, of, ...) \
     {.name = (key), ROW_IN_PLACE(row, member), .schema = &(of), .doc = __VA_ARGS__}
-#define NESTED_AT(key, row, member, of, ...) \
-    {.name = (key), ROW_BY_POINTER(row, member), .schema = &(of), .doc = __VA_ARGS__}
 #define NESTED_BY(key, function, of, ...) \
     {.name = (key), ROWS_BY(function, NESTED), .schema = &(of), .doc = __VA_ARGS__}
 

@@ -257,11 +257,6 @@ uint64_t u256_low_u64(const struct u256 *value)
     return value->limbs[0];
 }
 
-u128 u256_low_u128(const struct u256 *value)
-{
-    return (u128)value->limbs[1] << 64 | value->limbs[0];
-}
-
 double u256_to_double(const struct u256 *value)
 {
     unsigned length = u256_bit_length(value);
@@ -289,26 +284,6 @@ void u256_to_decimal(const struct u256 *value, char out[80])
     }
     *end = '\0';
     memmove(out, at, (size_t)(end - at) + 1);
-}
-
-bool u256_from_decimal(struct u256 *out, const char *text)
-{
-    size_t size = strlen(text);
-    if (size == 0 || size > 78 || (size > 1 && text[0] == '0'))
-        return false;
-    struct u256 value = {{0}};
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] < '0' || text[i] > '9')
-            return false;
-        bool overflowed;
-        struct u256 digit = u256_from_u64((uint64_t)(text[i] - '0'));
-        value = u256_multiply_u64(&value, 10, &overflowed);
-        value = u256_add(&value, &digit);
-        if (overflowed || u256_compare(&value, &digit) < 0)
-            return false;
-    }
-    *out = value;
-    return true;
 }
 
 void u256_to_hex(const struct u256 *value, char out[65])

@@ -34,13 +34,11 @@ struct u256 u256_multiply_u64(const struct u256 *a, uint64_t b, bool *overflowed
 // Rounds down; the divisor must not be zero (asserted). `remainder` may be NULL.
 struct u256 u256_divide(const struct u256 *a, const struct u256 *b, struct u256 *remainder);
 struct u256 u256_divide_u64(const struct u256 *a, uint64_t b);
-// The low 64 and 128 bits.
+// The low 64 bits.
 uint64_t u256_low_u64(const struct u256 *value);
-u128 u256_low_u128(const struct u256 *value);
 double u256_to_double(const struct u256 *value);
 // Decimal without leading zeros; out has room for 79 characters.
 void u256_to_decimal(const struct u256 *value, char out[80]);
-bool u256_from_decimal(struct u256 *out, const char *text);
 // 64 hex digits, most significant first.
 void u256_to_hex(const struct u256 *value, char out[65]);
 bool u256_from_hex(struct u256 *out, const char *hex);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/coin/chain_params.h"
 #include "sharechain/header_chain.h"
+#include "tests/support/u256_decimal.h"
 #include "tests/vectors/vectors.h"
 
 static bool read_chain(const struct vector_case *c, const struct chain_params **params)

@@ -1,3 +1,4 @@
+#include "tests/support/u256_decimal.h"
 #include "tests/vectors/vectors.h"
 #include <inttypes.h>
 #include <stdarg.h>

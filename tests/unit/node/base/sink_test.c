@@ -144,7 +144,7 @@ static void list_has_the_shape_of_its_rows_also_when_empty(void **state)
 static void row_is_nested_or_inline_and_may_be_missing(void **state)
 {
     static const struct column columns[] = {
-        NESTED_AT("at", shelf, items, object_schema, NULL, .null = IF_UNSET),
+        NESTED_BY("at", put_items, object_schema, NULL, .null = IF_UNSET),
         NESTED_BY("by", put_items, object_schema, NULL, .omit = IF_UNSET),
         INLINE_AT(shelf, items, object_schema, .omit = IF_UNSET),
     };

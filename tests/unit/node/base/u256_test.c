@@ -4,10 +4,16 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/u256_decimal.h"
 #include "tests/unit/node/base/seeded.h"
 #include "tests/unit/node/base/u256_vectors.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+
+static u128 low_u128(const struct u256 *value)
+{
+    return (u128)value->limbs[1] << 64 | value->limbs[0];
+}
 
 static struct u256 from_hex(const char *hex)
 {
@@ -58,11 +64,11 @@ static void sums_and_differences_agree_with_the_compilers_128_bits(void **state)
         struct u256 a = u256_from_u128(x);
         struct u256 b = u256_from_u128(y);
         struct u256 sum = u256_add(&a, &b);
-        assert_true(u256_low_u128(&sum) == (u128)(x + y));
+        assert_true(low_u128(&sum) == (u128)(x + y));
         assert_int_equal(sum.limbs[2], x + y < x); // the carry out of 128 bits
         assert_int_equal(sum.limbs[3], 0);
         struct u256 difference = u256_subtract(&a, &b);
-        assert_true(u256_low_u128(&difference) == (u128)(x - y));
+        assert_true(low_u128(&difference) == (u128)(x - y));
         assert_true(difference.limbs[3] == (x < y ? UINT64_MAX : 0)); // borrows run to the top
         assert_int_equal(u256_compare(&a, &b), x < y ? -1 : x > y);
     }
@@ -79,14 +85,14 @@ static void products_and_quotients_agree_with_the_compilers_128_bits(void **stat
         struct u256 b = u256_from_u128(y);
         struct u256 rest;
         struct u256 quotient = u256_divide(&a, &b, &rest);
-        assert_true(u256_low_u128(&quotient) == x / y && u256_low_u128(&rest) == x % y);
+        assert_true(low_u128(&quotient) == x / y && low_u128(&rest) == x % y);
         assert_true((quotient.limbs[2] | quotient.limbs[3] | rest.limbs[2] | rest.limbs[3]) == 0);
         uint64_t small = (uint64_t)y;
         quotient = u256_divide_u64(&a, small);
-        assert_true(u256_low_u128(&quotient) == x / small);
+        assert_true(low_u128(&quotient) == x / small);
         bool overflowed;
         struct u256 product = u256_multiply_u64(&a, small, &overflowed);
-        assert_true(u256_low_u128(&product) == (u128)(x * small));
+        assert_true(low_u128(&product) == (u128)(x * small));
         assert_false(overflowed); // 128 by 64 bits always fit
     }
 }

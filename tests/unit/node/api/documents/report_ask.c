@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include "tests/support/idle_node.h"
 #include "node/api/documents/report_table.h"
+#include "tests/support/u256_decimal.h"
 
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {

@@ -12,6 +12,7 @@
 #include "node/base/hex.h"
 #include "node/base/json.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/u256_decimal.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
 

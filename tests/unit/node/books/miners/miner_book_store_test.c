@@ -10,6 +10,13 @@
 struct shape {
     uint8_t spans, verdicts;
 };
+static void write_double(struct buffer *buffer, double value)
+{
+    uint64_t bits;
+    memcpy(&bits, &value, sizeof(bits));
+    write_u64(buffer, bits);
+}
+
 static const struct shape released = {.spans = 4, .verdicts = 11};
 
 static void write_old_tally(struct buffer *out, struct shape shape, uint64_t accepted)
