@@ -463,15 +463,6 @@ void network_add_seed(struct network *network, const struct network_seed *seed, 
     settle(network, now);
 }
 
-void network_knock(struct network *network, const struct endpoint *to, struct now now)
-{
-    if (network->is_stopped)
-        return;
-    begin(network, now);
-    dht_knock(network->dht, to, now);
-    settle(network, now);
-}
-
 void network_add_bootstrap(struct network *network, const struct endpoint *endpoint, struct now now)
 {
     if (network->is_stopped || network->mainline == NULL)

@@ -162,10 +162,6 @@ enum network_seed_state network_seed_state(const struct network *network,
                                            const struct network_seed *seed, struct now now);
 // Knocks at a seed to find out whether it has another key. A node with another key is not trusted.
 void network_check_seed(struct network *network, const struct endpoint *seed, struct now now);
-// Knocks once at an address where a node of the pool may run, see dht_knock. A node that answers
-// enters routing table and book. If its record has no address, it is dialled from the listening
-// port (docs/wire.md, Two nodes behind routers).
-void network_knock(struct network *network, const struct endpoint *to, struct now now);
 // The coin header that topic keys depend on (docs/p2p.md): the latest one at a height divisible by
 // 144 that is six blocks deep. `before` is the one that preceded it in this role, or NULL.
 void network_set_topic_block(struct network *network, const struct hash256 *block,

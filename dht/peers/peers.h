@@ -18,7 +18,6 @@
 
 #define PEERS_OUTBOUND       8
 #define PEERS_NEAREST        3
-#define PEERS_RANDOM         3
 #define PEERS_KEPT           2
 #define PEERS_TRIED          24 // round trips measured before the nearest are chosen
 #define PEERS_EXTRA          4  // more than 8: for the trial, or when no peer sends shares

@@ -144,12 +144,6 @@ void noise_init(struct noise_handshake *handshake, const struct noise_config *co
              NOISE_KEY_SIZE);
 }
 
-void noise_clear(struct noise_handshake *handshake)
-{
-    sodium_memzero(handshake, sizeof *handshake);
-    handshake->has_failed = true;
-}
-
 bool noise_is_done(const struct noise_handshake *handshake)
 {
     return !handshake->has_failed && handshake->messages_done == NOISE_MESSAGES;

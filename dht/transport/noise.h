@@ -42,7 +42,7 @@ struct noise_cipher {
     uint64_t nonce;
 };
 
-// State of one handshake; the fields are private to noise.c. Contains secrets: call noise_clear.
+// State of one handshake; the fields are private to noise.c. Contains secrets: wipe it after use.
 struct noise_handshake {
     enum noise_role role;
     bool has_psk;
@@ -68,7 +68,6 @@ struct noise_keys {
 };
 
 void noise_init(struct noise_handshake *handshake, const struct noise_config *config);
-void noise_clear(struct noise_handshake *handshake);
 
 // Whether this side writes the next message.
 bool noise_is_our_turn(const struct noise_handshake *handshake);

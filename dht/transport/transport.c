@@ -447,16 +447,6 @@ bool transport_is_open(const struct transport *transport)
     return !transport_is_closed(transport) && transport->handshake == NULL;
 }
 
-enum transport_close transport_close_reason(const struct transport *transport)
-{
-    return transport->reason;
-}
-
-enum record_verdict transport_record_verdict(const struct transport *transport)
-{
-    return transport->record_verdict;
-}
-
 const struct transport_key *transport_peer(const struct transport *transport)
 {
     return transport->has_peer ? &transport->peer : NULL;

@@ -54,7 +54,7 @@ enum transport_close {
     TRANSPORT_CLOSE_HANDSHAKE_TIMEOUT,
     TRANSPORT_CLOSE_STRANGER,         // message 1: wrong pool, secret or responder, or not Noise
     TRANSPORT_CLOSE_HANDSHAKE_FAILED, // message 2 or 3
-    TRANSPORT_CLOSE_RECORD_REFUSED,   // of the initiator, see transport_record_verdict
+    TRANSPORT_CLOSE_RECORD_REFUSED,   // of the initiator
     TRANSPORT_CLOSE_SELF,             // connected to itself
     TRANSPORT_CLOSE_OVERSIZE,         // frame longer than allowed, or altered
     TRANSPORT_CLOSE_TAMPERED,         // wrong tag of a frame
@@ -153,8 +153,6 @@ size_t transport_arriving_memory(const struct transport *transport, enum transpo
 void transport_close(struct transport *transport);
 
 bool transport_is_open(const struct transport *transport); // handshake done and not closed
-enum transport_close transport_close_reason(const struct transport *transport);
-enum record_verdict transport_record_verdict(const struct transport *transport);
 // The peer's transport key. NULL for the responder until the handshake is done.
 const struct transport_key *transport_peer(const struct transport *transport);
 

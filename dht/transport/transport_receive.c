@@ -76,9 +76,7 @@ static bool check_initiator(struct transport *transport, const uint8_t payload[R
         transport_fail(transport, TRANSPORT_CLOSE_HANDSHAKE_FAILED);
         return false;
     }
-    transport->record_verdict =
-        record_verify(payload + 1, size, transport->membership, now.wall, record);
-    if (transport->record_verdict != RECORD_VALID) {
+    if (record_verify(payload + 1, size, transport->membership, now.wall, record) != RECORD_VALID) {
         transport_fail(transport, TRANSPORT_CLOSE_RECORD_REFUSED);
         return false;
     }

@@ -83,7 +83,6 @@ struct transport {
     const struct env *env;
     const struct membership *membership;
     const struct identity *identity;
-    enum record_verdict record_verdict;
     struct transport_key peer;
     struct mono_time started;
 };

@@ -19,6 +19,7 @@ struct owner {
     struct transport *link;
     unsigned opened;
     unsigned closed;
+    enum transport_close reason;
     uint64_t announced; // bytes of large messages that were admitted
 };
 
@@ -62,6 +63,7 @@ static void closed(void *context, enum transport_close reason, struct now now)
     (void)now;
     assert(reason != TRANSPORT_OPEN && owner->closed == 0);
     owner->closed++;
+    owner->reason = reason;
 }
 
 static const struct transport_events events = {opened, received, admits, closed};
@@ -220,7 +222,7 @@ static void feed_frames(struct world *world, const uint8_t *data, size_t size, s
         assert(is_sealed);
         feed(world, owner, out.data, out.size, piece * 64);
         // Rightly sealed: whatever is wrong with it is not the tag.
-        enum transport_close reason = transport_close_reason(owner->link);
+        enum transport_close reason = owner->reason;
         assert(reason != TRANSPORT_CLOSE_TAMPERED && reason != TRANSPORT_CLOSE_OVERSIZE);
         carry(world, 1);
     }

@@ -72,7 +72,6 @@ static void write_message(const struct bad_peer *peer, struct drip *drip)
     noise_init(&handshake, &config);
     buffer_init_fixed(&out, drip->message, sizeof drip->message);
     noise_write(&handshake, NULL, 0, &out);
-    noise_clear(&handshake);
     identity_clear(&identity);
     buffer_clear(&prologue);
 }

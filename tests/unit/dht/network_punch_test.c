@@ -5,6 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include "dht/network_state.h"
 #include "tests/unit/dht/network_fixture.h"
 
 #define SECOND_MS 1000
@@ -30,9 +31,11 @@ static struct net_node *with_key(struct net_world *world, bool is_smaller)
     return &world->nodes[(order < 0) == is_smaller ? 0 : 1];
 }
 
+// Knocks as rendezvous does at an address that it has found.
 static void knock(struct net_node *from, const struct net_node *to)
 {
-    network_knock(from->network, &to->endpoint, net_now(from));
+    dht_knock(from->network->dht, &to->endpoint, net_now(from));
+    network_tick(from->network, net_now(from));
 }
 
 static struct network_peer_view only_peer(const struct net_node *node)

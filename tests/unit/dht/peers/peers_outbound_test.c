@@ -10,9 +10,9 @@ static void nearest_of_24_stay_with_random_ones(void **state)
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
     assert_int_equal(count_roles(&pool, PEER_ROLE_NEAR), PEERS_NEAREST);
     // Without a last run, its slots are filled by random peers.
-    assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), PEERS_RANDOM + PEERS_KEPT);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), PEERS_OUTBOUND - PEERS_NEAREST);
     assert_int_equal(dropped, PEERS_TRIED - PEERS_NEAREST);
-    assert_int_equal(pool.last_peer, PEERS_TRIED + PEERS_RANDOM + PEERS_KEPT);
+    assert_int_equal(pool.last_peer, PEERS_TRIED + PEERS_OUTBOUND - PEERS_NEAREST);
     pool_close(&pool);
 }
 
@@ -109,7 +109,7 @@ static void few_are_tried_at_once(void **state)
         random += dial.role == PEER_ROLE_RANDOM;
         tried += dial.role == PEER_ROLE_TRIED;
     }
-    assert_int_equal(random, PEERS_RANDOM + PEERS_KEPT);
+    assert_int_equal(random, PEERS_OUTBOUND - PEERS_NEAREST);
     assert_int_equal(tried, 4);
     assert_false(peers_next_drop(pool.peers, pool.now, &peer));
     assert_true(peers_next_deadline(pool.peers).ms > pool.now.mono.ms);
@@ -322,7 +322,7 @@ static void worst_random_one_is_rotated_every_ten_minutes(void **state)
     assert_false(peers_next_drop(pool.peers, pool.now, &dropped));
     settle(&pool);
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
-    assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), PEERS_RANDOM + PEERS_KEPT);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), PEERS_OUTBOUND - PEERS_NEAREST);
     // Only recent deliveries count: the new peer delivers one.
     idle = all_but_one_deliver(&pool, 1, idle + 1);
     assert_true(idle < pool.last_peer);

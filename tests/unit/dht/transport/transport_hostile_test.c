@@ -11,7 +11,7 @@ static void must_be_closed(const struct end *end, enum transport_close reason)
 {
     assert_int_equal(end->closed, 1);
     assert_int_equal(end->reason, reason);
-    assert_int_equal(transport_close_reason(end->transport), reason);
+    assert_false(transport_is_open(end->transport));
     assert_false(transport_has_output(end->transport));
 }
 
@@ -296,8 +296,6 @@ static void caller_whose_record_is_wrong_is_closed_in_silence(void **state)
     struct membership membership = node_membership();
     record_init(&good, &identity, &membership, 1, node_wall(0));
     struct node_record bad[4] = {good, good, good, good};
-    static const enum record_verdict verdicts[4] = {RECORD_VALID, RECORD_OTHER_POOL, RECORD_EXPIRED,
-                                                    RECORD_EXPIRY_TOO_FAR};
     bad[1].pool_prefix[0] ^= 1;
     bad[2].expiry = NODE_START_SECONDS;
     bad[3].expiry += RECORD_SLACK_SECONDS + 1;
@@ -305,7 +303,6 @@ static void caller_whose_record_is_wrong_is_closed_in_silence(void **state)
         struct end *b = end_new(2);
         call_with_record(&bad[i], &identity, &identity, b);
         assert_int_equal(b->opened, i == 0);
-        assert_int_equal(transport_record_verdict(b->transport), verdicts[i]);
         if (i > 0)
             must_be_closed(b, TRANSPORT_CLOSE_RECORD_REFUSED);
         end_free(b);
@@ -442,9 +439,8 @@ static void every_foul_has_its_reason(void **state)
         struct end *b = open_raw(&raw);
         memcpy(payload, fouls[i].start, sizeof fouls[i].start);
         raw_send(&raw, b, fouls[i].type, payload, fouls[i].size);
-        if (transport_close_reason(b->transport) != fouls[i].reason)
-            fail_msg("%s: %s", fouls[i].name,
-                     transport_close_text(transport_close_reason(b->transport)));
+        if (b->reason != fouls[i].reason)
+            fail_msg("%s: %s", fouls[i].name, transport_close_text(b->reason));
         assert_int_equal(b->closed, fouls[i].reason != TRANSPORT_OPEN);
         assert_int_equal(b->messages_count, 0);
         end_free(b);
@@ -469,8 +465,7 @@ static void chunks_that_are_not_full_or_begin_twice_close(void **state)
         assert_int_equal(b->closed, 0);
         raw_send(&raw, b, i == 4 ? 2 : 3, payload, sizes[i]);
         assert_int_equal(b->messages_count, sizes[i] == 6);
-        assert_int_equal(transport_close_reason(b->transport),
-                         sizes[i] == 6 ? TRANSPORT_OPEN : TRANSPORT_CLOSE_MALFORMED);
+        assert_int_equal(b->reason, sizes[i] == 6 ? TRANSPORT_OPEN : TRANSPORT_CLOSE_MALFORMED);
         end_free(b);
     }
     free(payload);

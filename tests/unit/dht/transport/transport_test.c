@@ -476,7 +476,7 @@ static void handler_may_close_while_a_message_is_read(void **state)
         assert_int_equal(b->messages_count, 1);
         assert_memory_equal(b->last.data, data, size);
         assert_int_equal(b->closed, 0);
-        assert_int_equal(transport_close_reason(b->transport), TRANSPORT_CLOSE_OWNER);
+        assert_false(transport_is_open(b->transport));
         assert_false(transport_send(b->transport, TRANSPORT_LANE_URGENT, 90, data, 1));
         end_free(a);
         end_free(b);
