@@ -57,11 +57,3 @@ void v2_url_write_key(const struct curve_x *authority, char out[V2_URL_KEY_SIZE]
     base58check_encode(payload, sizeof payload, key);
     memcpy(out, key, V2_URL_KEY_SIZE); // the version gives all keys the same length
 }
-
-void v2_url_write(const struct v2_url *url, char out[V2_URL_SIZE])
-{
-    char key[V2_URL_KEY_SIZE] = "";
-    if (url->has_authority)
-        v2_url_write_key(&url->authority, key);
-    snprintf(out, V2_URL_SIZE, SCHEME "%s%s%s", url->address, url->has_authority ? "/" : "", key);
-}

@@ -8,7 +8,6 @@
 
 #define V2_URL_KEY_SIZE     52  // of the text form, including the terminating zero
 #define V2_URL_ADDRESS_SIZE 264 // of HOST:PORT, including the terminating zero
-#define V2_URL_SIZE         (V2_URL_ADDRESS_SIZE + V2_URL_KEY_SIZE + 16)
 
 struct v2_url {
     char address[V2_URL_ADDRESS_SIZE]; // HOST:PORT, not checked
@@ -25,8 +24,7 @@ enum v2_url_result {
 
 enum v2_url_result v2_url_parse(const char *text, struct v2_url *url);
 const char *v2_url_result_text(enum v2_url_result result);
-void v2_url_write(const struct v2_url *url, char out[V2_URL_SIZE]);
-// The text form of the key alone, for settings with a field of its own.
+// The text form of the key, as in a URL.
 void v2_url_write_key(const struct curve_x *authority, char out[V2_URL_KEY_SIZE]);
 
 #endif

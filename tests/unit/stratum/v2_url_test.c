@@ -1,8 +1,18 @@
 #include "stratum/v2_url.h"
 
+#include <stdio.h>
 #include "tests/unit/stratum/v2_support.h"
 
 #define KEY "9axyEG5bASfivgHzqZTvGPnforoki8Z1qXvSAe6CbAK3wFAVETn"
+
+#define V2_URL_SIZE (V2_URL_ADDRESS_SIZE + V2_URL_KEY_SIZE + 16)
+
+static void write_url(const struct v2_url *url, char out[V2_URL_SIZE])
+{
+    char key[V2_URL_KEY_SIZE];
+    v2_url_write_key(&url->authority, key);
+    snprintf(out, V2_URL_SIZE, "stratum2+tcp://%s/%s", url->address, key);
+}
 
 static void known_keys_and_their_text_convert_both_ways(void **state)
 {
@@ -17,7 +27,7 @@ static void known_keys_and_their_text_convert_both_ways(void **state)
         struct v2_url parsed;
         char text[V2_URL_SIZE];
         unhex(pairs[i][0], url.authority.bytes, sizeof url.authority.bytes);
-        v2_url_write(&url, text);
+        write_url(&url, text);
         assert_non_null(strstr(text, pairs[i][1]));
         assert_int_equal(v2_url_parse(text, &parsed), V2_URL_OK);
         assert_string_equal(parsed.address, url.address);
@@ -34,7 +44,7 @@ static void longest_url_fits(void **state)
     char text[V2_URL_SIZE];
     memset(url.address, 'a', sizeof url.address - 1);
     memset(&url.authority, 0xff, sizeof url.authority);
-    v2_url_write(&url, text);
+    write_url(&url, text);
     assert_int_equal(v2_url_parse(text, &parsed), V2_URL_OK);
     assert_memory_equal(&parsed.authority, &url.authority, sizeof url.authority);
 }

@@ -100,7 +100,7 @@ static void say_hello(struct fixture *fixture, size_t client)
 static struct v2_certificate finish(struct fixture *fixture, size_t index)
 {
     struct client *client = &fixture->clients[index];
-    char text[V2_URL_SIZE];
+    char text[256];
     struct v2_certificate certificate;
     struct v2_noise_keys keys;
     struct v2_url url;
