@@ -261,11 +261,6 @@ size_t header_chain_count(const struct header_chain *chain)
     return header_index_count(chain->index);
 }
 
-size_t header_chain_waiting_count(const struct header_chain *chain)
-{
-    return map_count(chain->waiting);
-}
-
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id)
 {
     struct header_ref ref = {.id = *id};

@@ -110,9 +110,7 @@ MUST_USE enum found header_chain_after(const struct header_chain *chain,
 const struct header_node *header_chain_anchor(const struct header_chain *chain);
 // The good header with most work; on a tie, the one received first.
 const struct header_node *header_chain_best(const struct header_chain *chain);
-size_t header_chain_count(const struct header_chain *chain);        // good headers
-size_t header_chain_memory_count(const struct header_chain *chain); // those in memory
-size_t header_chain_waiting_count(const struct header_chain *chain);
+size_t header_chain_count(const struct header_chain *chain); // good headers
 
 // The ancestor of node, or node itself, at this height. It must be between the heights of anchor
 // and node. NULL if a header on the way is not in memory; the recent ones always are.

@@ -106,11 +106,6 @@ bool header_chain_lost(const struct header_chain *chain, struct hash256 *id)
     return !hash_is_zero(id);
 }
 
-size_t header_chain_memory_count(const struct header_chain *chain)
-{
-    return map_count(chain->cache->nodes);
-}
-
 static bool is_swept(const struct header_chain *chain, const struct header_node *node,
                      int64_t height)
 {

@@ -20,13 +20,6 @@ size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, 
     return count;
 }
 
-enum found sharechain_skeleton(struct sharechain *chain, const struct hash256 *id,
-                               struct buffer *out)
-{
-    const struct entry *entry = map_find(chain->entries, id);
-    return entry != NULL && entry->link != NULL ? skeleton_get(chain, entry, out) : FOUND_NO;
-}
-
 // The root's anchor.
 static enum found below_root(struct sharechain *chain, struct hash256 *id, uint32_t *height)
 {

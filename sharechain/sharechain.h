@@ -341,9 +341,6 @@ uint32_t sharechain_fork_height(const struct sharechain *chain, const struct has
 // out has the first ones.
 MUST_USE enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height,
                                               size_t count_max, struct buffer *out);
-// Appends the skeleton of a valid link.
-MUST_USE enum found sharechain_skeleton(struct sharechain *chain, const struct hash256 *id,
-                                        struct buffer *out);
 // Starts a skeleton walk at a valid link or link 0. Returns false if the id is neither.
 bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *id,
                           struct skeleton_walk *walk);

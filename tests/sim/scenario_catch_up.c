@@ -99,12 +99,13 @@ static double skeleton_bytes(const struct full_node *node)
 {
     struct link_view tip;
     struct buffer skeleton;
-    buffer_init(&skeleton, CHAIN_SKELETON_MAX);
+    buffer_init(&skeleton, sizeof(uint16_t) + CHAIN_SKELETON_MAX);
     sharechain_tip(node->chain, &tip);
-    if (sharechain_skeleton(node->chain, &tip.id, &skeleton) == FOUND_LATER)
+    if (sharechain_skeletons_from(node->chain, tip.height, 1, &skeleton) == FOUND_LATER)
         abort();
+    size_t size = skeleton.size == 0 ? 0 : skeleton.size - sizeof(uint16_t); // without its prefix
     uint32_t oldest = node->pool->version < 3 ? 0 : sharechain_root_height(node->chain);
-    double bytes = (double)skeleton.size * (tip.height - oldest);
+    double bytes = (double)size * (tip.height - oldest);
     buffer_clear(&skeleton);
     return bytes;
 }

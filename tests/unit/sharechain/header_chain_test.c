@@ -8,6 +8,7 @@
 #include "node/base/hex.h"
 #include "node/coin/pow/target.h"
 #include "sharechain/header_chain.h"
+#include "tests/support/header_counts.h"
 #include "tests/unit/sharechain/header_fixture.h"
 
 static void real_blocks_of_bitcoin_are_good(void **state)

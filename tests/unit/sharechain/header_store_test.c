@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include "node/base/memory.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/header_counts.h"
 #include "tests/unit/sharechain/header_fixture.h"
 
 #define ANCHOR     2016

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/limits.h"
+#include "tests/support/header_counts.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 #define SOURCE 7
