@@ -50,11 +50,11 @@ bool proposal_fail_over(struct backend *backend, const char *reason)
         has_other |= i != source->index && backend->daemons[i].state == DAEMON_READY;
     if (!has_other)
         return false;
-    char error[DAEMON_ERROR_SIZE];
-    snprintf(error, sizeof(error),
-             "%s refused a block made of its own template (%.120s): check its version and its log",
-             source->client.shown, reason);
-    coin_daemon_fail(&backend->daemons[source->index], DAEMON_DOWN, error, true);
+    struct error error;
+    error_set(&error,
+              "%s refused a block made of its own template (%.120s): check its version and its log",
+              source->client.shown, reason);
+    coin_daemon_fail(&backend->daemons[source->index], DAEMON_DOWN, error.text, true);
     return true;
 }
 
@@ -156,10 +156,10 @@ static void read_error(struct proposal *proposal, const struct rpc_reply *reply,
 static void on_answer(void *context, const struct daemon_answer *answer)
 {
     struct proposal *proposal = context;
-    char error[DAEMON_ERROR_SIZE];
+    struct error error;
     struct rpc_reply reply;
     if (answer->body == NULL) {
-        settle(proposal, PROPOSAL_INCONCLUSIVE, answer->error);
+        settle(proposal, PROPOSAL_INCONCLUSIVE, answer->error->text);
         return;
     }
     if (answer->status == 200 && answer->body->size > VERDICT_SIZE_MAX) {
@@ -167,25 +167,25 @@ static void on_answer(void *context, const struct daemon_answer *answer)
         return;
     }
     struct json *json =
-        daemon_parse_reply(&proposal->client, answer, "getblocktemplate", &reply, error);
+        daemon_parse_reply(&proposal->client, answer, "getblocktemplate", &reply, &error);
     if (json != NULL)
         read_result(proposal, reply.result);
     else
-        read_error(proposal, &reply, error);
+        read_error(proposal, &reply, error.text);
     json_free(json);
 }
 
 void proposal_send(struct proposal *proposal)
 {
-    char error[DAEMON_ERROR_SIZE] = "the system lacks resources for the HTTP client";
+    struct error error = {.text = "the system lacks resources for the HTTP client"};
     const struct daemon_call_spec spec = {.body = &proposal->body,
                                           .timeout_ms = TIMEOUT_MS,
                                           .answered = on_answer,
                                           .context = proposal};
     proposal->client.http = http_client_new(proposal->loop);
     if (proposal->client.http == NULL ||
-        !daemon_call_start(&proposal->call, &proposal->client, &spec, error))
-        settle(proposal, PROPOSAL_INCONCLUSIVE, error);
+        !daemon_call_start(&proposal->call, &proposal->client, &spec, &error))
+        settle(proposal, PROPOSAL_INCONCLUSIVE, error.text);
 }
 
 enum proposal_verdict proposal_verdict(const struct proposal *proposal)
