@@ -10,7 +10,7 @@
 #include "node/io/net/lane.h"
 #include "node/mining/daemons.h"
 #include "node/mining/merged.h"
-#include "node/mining/sample.h"
+#include "node/mining/self_check_sample.h"
 #include "node/mining/share_block.h"
 
 #define EVERY_MS         3600000
@@ -26,14 +26,14 @@
 #define CALM_MS     86400000
 
 // The coinbases of these differ in their structure, so each has its own checks.
-enum block_kind { KIND_SOLO, KIND_PAYS_FINDER, KIND_SHARED, KINDS_COUNT };
+enum coinbase_kind { KIND_SOLO, KIND_PAYS_FINDER, KIND_SHARED, KINDS_COUNT };
 
-enum step { STEP_IDLE, STEP_WAITING, STEP_BUILDING, STEP_BUILT, STEP_ASKING };
+enum self_check_step { STEP_IDLE, STEP_WAITING, STEP_BUILDING, STEP_BUILT, STEP_ASKING };
 
 // The lane owns this during STEP_BUILDING.
-struct attempt {
+struct self_check_attempt {
     enum coin coin;
-    struct sample *sample;
+    struct self_check_sample *sample;
     struct proposal *proposal;
     size_t payouts_count;
     const char *fault; // that the node has found itself; NULL: none
@@ -46,8 +46,8 @@ struct self_check {
     struct node_daemons *daemons;
     struct self_check_result *result;
     // The check under way
-    enum step step;
-    struct attempt attempt;
+    enum self_check_step step;
+    struct self_check_attempt attempt;
     struct net_lane *lane;
     struct net_timer *timer;
     // The next checks
@@ -91,7 +91,7 @@ static const struct block_template *template_of(const struct self_check *check,
     return is_aux(check) ? base->aux_template : base->block_template;
 }
 
-static enum block_kind kind_of(const struct self_check *check, const struct stratum_share *share)
+static enum coinbase_kind kind_of(const struct self_check *check, const struct stratum_share *share)
 {
     const struct mint *mint = ((const struct node_workbase *)share->owner)->mint;
     if (share->commitment->is_solo)
@@ -178,7 +178,7 @@ static struct mono_time next_retry(struct self_check *check, struct now now)
 
 static void retry_with_later_share(struct self_check *check, struct now now)
 {
-    const struct sample *sample = check->attempt.sample;
+    const struct self_check_sample *sample = check->attempt.sample;
     check->share_at[kind_of(check, &sample->share)] = next_retry(check, now);
     memcpy(check->passed_over, sample->user, sizeof(check->passed_over));
 }
@@ -196,7 +196,7 @@ static bool ends_refusal(const struct self_check *check, const struct self_check
 static void take_valid(struct self_check *check, const struct self_check_result *verdict,
                        struct now now)
 {
-    const struct sample *sample = check->attempt.sample;
+    const struct self_check_sample *sample = check->attempt.sample;
     check->result->valid_count++;
     log_event(check->core->log, LOG_INFO, "check", "block checked by the coin daemon: valid",
               LOG_TEXT("chain", chain_name(check)), LOG_TEXT("daemon", verdict->daemon),
@@ -272,15 +272,15 @@ static void take_unsupported(struct self_check *check, const struct self_check_r
 static void end_attempt(struct self_check *check)
 {
     proposal_free(check->attempt.proposal);
-    sample_free(check->attempt.sample);
-    check->attempt = (struct attempt){.coin = check->daemons->coin};
+    self_check_sample_free(check->attempt.sample);
+    check->attempt = (struct self_check_attempt){.coin = check->daemons->coin};
     check->step = STEP_IDLE;
 }
 
 static void conclude(struct self_check *check, enum proposal_verdict verdict, const char *reason,
                      struct now now)
 {
-    const struct sample *sample = check->attempt.sample;
+    const struct self_check_sample *sample = check->attempt.sample;
     struct self_check_result facts = {.checked_at = now.wall,
                                       .height = template_of(check, &sample->share)->height,
                                       .payouts_count = check->attempt.payouts_count,
@@ -318,7 +318,7 @@ static void conclude(struct self_check *check, enum proposal_verdict verdict, co
 void self_check_offer(struct self_check *check, const struct stratum_share *share)
 {
     struct now now = net_loop_now(check->core->loop);
-    enum block_kind kind = kind_of(check, share);
+    enum coinbase_kind kind = kind_of(check, share);
     if (check->step != STEP_IDLE || !mono_is_due(check->share_at[kind], now) ||
         mono_is_due(check->fresh_at, now) || check->is_stopped || !is_current(check, share))
         return;
@@ -331,14 +331,14 @@ void self_check_offer(struct self_check *check, const struct stratum_share *shar
     if (strncmp(share->user, check->passed_over, sizeof(check->passed_over) - 1) == 0 &&
         !mono_is_due(mono_after(check->share_at[kind], PATIENCE_MS), now))
         return;
-    check->attempt.sample = sample_new(share);
+    check->attempt.sample = self_check_sample_new(share);
     check->step = STEP_WAITING;
 }
 
 // Runs on the lane.
 static void build(void *data, struct net_call *call)
 {
-    struct attempt *attempt = data;
+    struct self_check_attempt *attempt = data;
     bool is_aux_block = attempt->coin == COIN_AUX;
     struct buffer block;
     (void)call;
@@ -422,9 +422,9 @@ static void drop_if_overtaken(struct self_check *check, struct now now)
 
 static void take_step(struct self_check *check, struct now now)
 {
-    struct attempt *attempt = &check->attempt;
+    struct self_check_attempt *attempt = &check->attempt;
     if (check->step == STEP_IDLE && mono_is_due(check->fresh_at, now) && is_quiet(check, now)) {
-        attempt->sample = sample_new_fresh(check->work, attempt->coin);
+        attempt->sample = self_check_sample_new_fresh(check->work, attempt->coin);
         if (attempt->sample != NULL)
             check->step = STEP_WAITING;
         else

@@ -1,19 +1,19 @@
-#include "node/mining/sample.h"
+#include "node/mining/self_check_sample.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/mining/jobs.h"
 
-struct sample *sample_new(const struct stratum_share *share)
+struct self_check_sample *self_check_sample_new(const struct stratum_share *share)
 {
     const struct node_workbase *base = share->owner;
     const struct coinbase_prefix *prefix = share->prefix;
-    struct sample *sample = memory_new(1, sizeof(*sample));
-    *sample = (struct sample){.share = *share,
-                              .base = *base,
-                              .payee = *share->payee,
-                              .commitment = *share->commitment,
-                              .prefix = *prefix};
+    struct self_check_sample *sample = memory_new(1, sizeof(*sample));
+    *sample = (struct self_check_sample){.share = *share,
+                                         .base = *base,
+                                         .payee = *share->payee,
+                                         .commitment = *share->commitment,
+                                         .prefix = *prefix};
     mint_hold(base->mint);
     block_template_hold(base->block_template);
     if (base->aux_template != NULL)
@@ -62,7 +62,7 @@ static void write_header(struct stratum_share *share)
     header_encode(&header, share->header);
 }
 
-struct sample *sample_new_fresh(struct node_work *work, enum coin coin)
+struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, enum coin coin)
 {
     struct node_workbase *base = work_draft(work, coin);
     if (base == NULL)
@@ -79,19 +79,19 @@ struct sample *sample_new_fresh(struct node_work *work, enum coin coin)
         .user = "", .owner = base, .payee = &payee, .commitment = &commitment, .prefix = &prefix};
     uint8_t bytes[STRATUM_OWN_PREFIX_MAX];
     struct buffer own;
-    struct sample *sample = NULL;
+    struct self_check_sample *sample = NULL;
     buffer_init_fixed(&own, bytes, sizeof(bytes));
     if (jobs_commitment(work, &request, &commitment, &own)) {
         choose_prefix(base, &own, &prefix);
         write_header(&share);
-        sample = sample_new(&share);
+        sample = self_check_sample_new(&share);
         sample->is_fresh = true;
     }
     work_released(NULL, base);
     return sample;
 }
 
-void sample_free(struct sample *sample)
+void self_check_sample_free(struct self_check_sample *sample)
 {
     if (sample == NULL)
         return;
