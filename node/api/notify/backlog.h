@@ -1,5 +1,13 @@
 // Events whose messages for single payout addresses are still to be written. A message costs about
 // 10 us and an event can concern thousands of addresses, so the caller takes a part in each turn.
+//
+// The backlog is empty or pending: backlog_add fills it, and backlog_take empties it, the oldest
+// event first. It exists only in memory. While it is pending, notify.c therefore begins no new
+// look, starts no delivery from its timer, and does not save which events it has reported. After a
+// crash, the watches find those events again.
+//
+// Invariant: each event in it has at least one fact left, and its facts are sorted by address, so
+// that an owner gets one message for each event.
 #ifndef SHOAL_NODE_API_NOTIFY_BACKLOG_H
 #define SHOAL_NODE_API_NOTIFY_BACKLOG_H
 

@@ -103,6 +103,7 @@ static void record(struct notify_delivery *to, const struct outbox_answer *answe
     if (answer->moved_to != 0)
         follow_chat(to, answer->moved_to);
     bool is_dropped = to->queue.answer.result == OUTBOX_REFUSED;
+    // The log gets each dropped message, but only the first failure of a series.
     if (!is_dropped && (was_failing || !delivery_is_failing(to)))
         return;
     delivery_describe(to, name);
@@ -144,8 +145,8 @@ static void find_click(const struct notify_delivery *to, char out[RECEIVER_PART_
         find_dashboard(to->means->config, out);
 }
 
-// A program changes machines. After a crash, the node must still know that it has to report the end
-// of the trouble.
+// A program may pause a machine. If the node crashed before it had stored that it has reported the
+// trouble, it would never report the end, and the machine would stay paused.
 static bool awaits_commit(const struct notify_delivery *to, struct now now)
 {
     return to->receiver.kind == RECEIVER_PROGRAM &&
@@ -200,14 +201,15 @@ void delivery_test(struct notify_delivery *to, const struct notify_message *mess
 {
     const struct waiting_message *first = outbox_find_first(to->means->outbox, &to->queue);
     if (to->sender == NULL)
-        to->answers++; // the reason stands for its answer
-    // Failed tests do not pile up.
+        to->answers++; // the caller waits for an answer, and gets the reason why it is invalid
+    // A test that still waits is sent again, so that failed tests do not fill the queue.
     if (first == NULL || first->message.kind != message->kind)
         delivery_add(to, delivery_is_for_owners(to) ? "shoal-test" : "", message);
     outbox_hasten(&to->queue, now);
     delivery_send(to, now);
 }
 
+// The hashes let the roster recognise a receiver whose secret the operator has corrected.
 static struct roster_member member_of(struct notify_delivery *to)
 {
     struct roster_member member = {.queue = &to->queue};
@@ -249,7 +251,8 @@ struct notify_delivery *delivery_new(const struct delivery_means *means, const c
         answer_append(&to->queue.answer, problem.text);
         return to;
     }
-    // An alarm for each owner must not wait for a second each; ntfy answers 429 at its limit.
+    // With a pause of a second, the last of thousands of owners would get an alarm an hour late.
+    // The ntfy server sets the pace instead, by answering 429 at its limit.
     to->queue.pause_ms = delivery_is_for_owners(to) ? 0 : PAUSE_MS;
     to->queue.waiting_max = delivery_is_for_owners(to) ? OUTBOX_TOPICS_MAX : OUTBOX_QUEUE_MAX;
     open_sender(to);

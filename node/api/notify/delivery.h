@@ -1,5 +1,21 @@
 // One receiver at work: takes its messages from the outbox, formats and sends them, and records the
 // answers. notify.c keeps the list of receivers and decides which messages each one gets.
+//
+// The queue (outbox.h) holds the state of sending. What the operator sees follows from the queue's
+// last answer, and is not stored:
+//
+//   working -> failing  An answer other than "delivered". One deferral of up to a minute is usual
+//                       at a limit of the rate, and does not count.
+//   failing -> working  The receiver accepts a message, or the node restarts.
+//   invalid             The text names no valid receiver. It has no sender, gets no messages, and
+//                       is shown as failing until it is removed.
+//
+// Invariants:
+//
+//   - Each outbox_take is followed by exactly one outbox_answered, also if the sender cannot start,
+//     unless the receiver is freed first. Its message then still waits.
+//   - A program gets a message only once that is on disk, or after the disk has had five seconds.
+//   - `text` contains secrets. Logs and documents get only the name of delivery_describe.
 #ifndef SHOAL_NODE_API_NOTIFY_DELIVERY_H
 #define SHOAL_NODE_API_NOTIFY_DELIVERY_H
 

@@ -37,7 +37,7 @@ static struct bytes_view make_key(uint64_t number, uint8_t key[KEY_SIZE])
     return (struct bytes_view){key, KEY_SIZE};
 }
 
-// Version 1 has a number for the kind.
+// Records of version 1 have a number instead of the kind's name, so this list must keep its order.
 static void kind_field(struct codec *codec, uint8_t version, const struct notify_kind **kind)
 {
     static const char *const numbered[] = {
@@ -76,6 +76,7 @@ static void message_fields(struct codec *codec, struct waiting_message *waiting)
     codec_i64(codec, "height", &message->height);
     if (version >= 3)
         codec_text(codec, "coin", message->coin, sizeof(message->coin));
+    // Earlier releases end the record here.
     if (!codec_has_more(codec))
         return;
     codec_wall(codec, "since", &message->since);
@@ -122,7 +123,8 @@ static void flush(const struct outbox *outbox)
         store_flush(outbox->store);
 }
 
-// A trouble and its end have the same rank, so that the last message tells the present state.
+// A lower rank is sent earlier and dropped later. A trouble and its end have the same rank, so that
+// the last message that arrives describes the present state.
 static int rank_of(const struct waiting_message *waiting, const struct outbox_queue *queue)
 {
     const struct notify_kind *kind = waiting->message.kind;
@@ -152,7 +154,8 @@ const struct waiting_message *outbox_find_first(const struct outbox *outbox,
     return first;
 }
 
-// The other messages take turns, because the receiver may refuse several.
+// Chooses the message to send in place of the disputed one. The others take turns, because the
+// receiver may refuse several of them, and one that it accepts has to come up in the end.
 static const struct waiting_message *find_probe(const struct outbox *outbox,
                                                 const struct outbox_queue *queue)
 {
@@ -219,9 +222,9 @@ static bool is_before(const void *item, const void *number)
     return (*(struct waiting_message *const *)item)->number < *(const uint64_t *)number;
 }
 
-// The index of the oldest message of this rank, or outbox->count. The message being sent stays
-// until its answer. Each search continues the last one, because an event can add thousands of
-// messages to a full queue.
+// Returns the index of the oldest message of this rank that may be dropped, or outbox->count. Each
+// search continues the last one, because an event can add thousands of messages to a full queue.
+// The message under way is passed over, but `rank_from` stays before it: it may wait again later.
 static size_t find_oldest(const struct outbox *outbox, struct outbox_queue *queue, int rank)
 {
     uint64_t *from = &queue->rank_from[rank];
@@ -258,56 +261,66 @@ void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *t
                 const struct notify_message *message)
 {
     struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
-    // Starts from the time, so that numbers rise even after all messages were delivered.
+    // Receivers recognise a repeated message by its number. An empty outbox stores no last number,
+    // so numbers begin at the time in order to rise over a restart.
     uint64_t number = (uint64_t)message->at.ms;
     waiting->number = number > outbox->last_number ? number : outbox->last_number + 1;
     outbox->last_number = waiting->number;
     waiting->receiver = queue->id;
     memcpy(waiting->topic, topic, strnlen(topic, sizeof(waiting->topic) - 1));
-    // Without the unused end: thousands of messages can wait.
+    // The unused end of `workers` is not copied, so that its pages stay untouched while thousands
+    // of messages wait.
     memcpy(&waiting->message, message,
            offsetof(struct notify_message, workers) + strlen(message->workers));
     append(outbox, waiting);
     queue->waiting++;
     save(outbox, waiting);
     trim(outbox, queue);
-    // The receiver may work. This message can settle the dispute, and need not share its pause.
+    // A disputed message that was alone had no probe. This message can be one, and it must not wait
+    // out a pause of up to 30 minutes at a receiver that may work.
     if (queue->waiting == 2 && queue->answer.result == OUTBOX_DISPUTED &&
         queue->answer.wait_ms == 0)
         queue->next_at = (struct mono_time){0};
 }
 
+static void cancel_probe(struct outbox_queue *queue)
+{
+    if (queue->dispute.state == OUTBOX_PROBING)
+        queue->dispute.state = OUTBOX_UNPROVEN;
+}
+
 const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_queue *queue,
                                           struct now now)
 {
-    if (queue->sending != 0 || queue->waiting == 0 || queue->is_stopped ||
-        !mono_is_due(queue->next_at, now))
+    if (queue->state != OUTBOX_READY || queue->waiting == 0 || !mono_is_due(queue->next_at, now))
         return NULL;
     const struct waiting_message *next =
-        queue->dispute.is_probing ? find_probe(outbox, queue) : NULL;
-    queue->dispute.is_probing = next != NULL;
-    if (next != NULL)
+        queue->dispute.state == OUTBOX_PROBING ? find_probe(outbox, queue) : NULL;
+    if (next != NULL) {
         queue->dispute.probe = next->number;
-    else
+    } else {
+        cancel_probe(queue);
         next = outbox_find_first(outbox, queue);
+    }
+    queue->state = next == NULL ? OUTBOX_READY : OUTBOX_SENDING;
     queue->sending = next == NULL ? 0 : next->number;
     return next;
 }
 
-// Returns OUTBOX_REFUSED instead of OUTBOX_DISPUTED once the message is proven to be the cause.
+// Moves the dispute on by one answer. Returns OUTBOX_REFUSED instead of OUTBOX_DISPUTED once the
+// message is proven to be the cause.
 static enum outbox_result settle(struct outbox_queue *queue, enum outbox_result result)
 {
     bool is_again = queue->sending == queue->dispute.number;
-    bool was_probe = queue->dispute.is_probing, was_proven = queue->dispute.is_proven;
-    queue->dispute.is_probing = false;
-    queue->dispute.is_proven = result == OUTBOX_DELIVERED;
-    if (result != OUTBOX_DISPUTED || was_probe)
+    enum outbox_dispute before = queue->dispute.state;
+    queue->dispute.state = result == OUTBOX_DELIVERED ? OUTBOX_PROVEN : OUTBOX_UNPROVEN;
+    if (result != OUTBOX_DISPUTED || before == OUTBOX_PROBING)
         return result;
-    if (is_again && was_proven)
+    if (is_again && before == OUTBOX_PROVEN)
         return OUTBOX_REFUSED;
-    // The probe follows at once: a repair in between would change the order of the messages.
     queue->dispute.number = queue->sending;
-    queue->dispute.is_probing = queue->waiting > 1;
+    if (queue->waiting > 1)
+        queue->dispute.state = OUTBOX_PROBING;
     return result;
 }
 
@@ -320,9 +333,11 @@ void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
     queue->sending = 0;
     queue->answer = *answer;
     queue->answer.result = result;
-    queue->is_stopped = result == OUTBOX_GONE;
+    queue->state = result == OUTBOX_GONE ? OUTBOX_STOPPED : OUTBOX_READY;
     queue->failures = is_done ? 0 : queue->failures + 1;
-    int64_t wait_ms = is_done || queue->dispute.is_probing
+    // A probe follows without the pause of a failure. If the operator repaired the receiver during
+    // such a pause, the probe would arrive before an older message for no reason.
+    int64_t wait_ms = is_done || queue->dispute.state == OUTBOX_PROBING
                           ? queue->pause_ms
                           : backoff_after(queue->failures, RETRY_MS_MIN, RETRY_MS_MAX);
     if (answer->wait_ms > 0)
@@ -341,10 +356,12 @@ void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
 
 void outbox_hasten(struct outbox_queue *queue, struct now now)
 {
-    if (queue->sending == 0)
-        queue->dispute.is_probing = false;
-    queue->is_stopped = false;
     queue->next_at = now.mono;
+    // A probe that is under way must still count as one when its answer arrives.
+    if (queue->state == OUTBOX_SENDING)
+        return;
+    queue->state = OUTBOX_READY;
+    cancel_probe(queue);
 }
 
 uint64_t outbox_last_number(const struct outbox *outbox)
@@ -376,6 +393,7 @@ void outbox_pass(struct outbox *outbox, struct receiver_id id, uint64_t number_m
         heir->waiting++;
         save(outbox, waiting);
     }
+    // The moved messages may be older than the places where the searches of trim have stopped.
     memset(heir->rank_from, 0, sizeof(heir->rank_from));
     trim(outbox, heir);
 }

@@ -151,6 +151,7 @@ static void on_job(void *context, void *data)
     struct sender_job *job = data;
     struct outbox_answer answer = {.result = OUTBOX_FAILED, .text = "request timed out"};
     sender->job = NULL;
+    // Without a job, the lane has given up on the thread, which frees the job when it ends.
     if (job != NULL) {
         answer = job->answer;
         free_job(job);

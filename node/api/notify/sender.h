@@ -1,5 +1,17 @@
 // Sends a formatted message to one receiver, without blocking the loop: HTTP by libcurl's
-// asynchronous client, a mail or a program on a thread of its own. One message at a time.
+// asynchronous client, a mail or a program on a thread of its own. It repeats nothing.
+//
+//   idle -> busy  sender_start returns true.
+//   busy -> idle  The receiver answers, or the time is over: 20 s for HTTP, 30 s for a program and
+//                 60 s for a mail. The sender is idle when it calls `answered`, so that callback may
+//                 start the next message.
+//
+// Invariants:
+//
+//   - The caller starts a message only while the sender is idle.
+//   - Each start gets exactly one answer, in a later turn of the loop, and none after sender_free.
+//   - A thread uses only its own copy of the receiver and the text, so it may outlive the sender.
+//     One that hangs is reported as a time-out after two minutes, and starts fail until it ends.
 #ifndef SHOAL_NODE_API_NOTIFY_SENDER_H
 #define SHOAL_NODE_API_NOTIFY_SENDER_H
 
