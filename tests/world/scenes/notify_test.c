@@ -287,6 +287,27 @@ WORLD_TEST(block_is_reported_at_once_and_its_payment_after_six_confirmations)
                         world_text(world, "%lld", (long long)paid));
 }
 
+WORLD_TEST(orphaned_block_is_never_announced_as_a_payment)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with(world, "http://hook/");
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    coin_daemon_reorganise(scene.daemon, 1);
+    world_advance(world, 10 * SECOND);
+    assert_string_equal(text_at(shoal_ask(scene.node, "blocks"), "blocks.0.place"), "orphaned");
+    // The payment of a later block shows that the notifications have passed the orphan's height.
+    rig_submit(scene.rig, SHARE_BLOCK);
+    int64_t height = coin_daemon_height(scene.daemon);
+    coin_daemon_mine(scene.daemon, 5);
+    world_until(world, inbox_count(hook, "\"event\":\"payment\"") > 0, MINUTE);
+    struct json_value message = only_message(hook, "\"event\":\"payment\"");
+    int64_t paid = coin_daemon_paid(scene.daemon, height, rig_address(scene.rig));
+    assert_int_equal(integer_at(message, "body.height"), height);
+    assert_string_equal(text_at(message, "body.amount_sats"),
+                        world_text(world, "%lld", (long long)paid));
+}
+
 WORLD_TEST(reload_changes_the_receivers_and_notify_test_prints_each_answer)
 {
     struct inbox *old = inbox_new(world, "old"), *added = inbox_new(world, "added");
