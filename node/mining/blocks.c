@@ -57,6 +57,23 @@ void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const v
     ledger_keep_bytes(blocks->books->ledger, block, bytes, size);
 }
 
+void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id, const void *bytes,
+                           size_t size)
+{
+    // The id of a Litecoin block does not cover all of it, and a daemon's answer names only the id.
+    // The rejection of a peer's altered copy would count as that of the block found here, which the
+    // node submits from its own bytes anyway.
+    const struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, id);
+    if (block != NULL && block_is_found_here(block))
+        return;
+    char hash[65];
+    hash_to_display(id, hash);
+    log_event(blocks->core->log, LOG_INFO, "network",
+              "block received from peer, submitting to daemons", LOG_TEXT("hash", hash),
+              LOG_U64("bytes", size));
+    daemons_submit_block(blocks->daemons, id, bytes, size);
+}
+
 static void offer_again(struct node_blocks *blocks, struct ledger_block *block, const char *reason)
 {
     struct buffer bytes;

@@ -54,6 +54,9 @@ struct ledger_block *blocks_add(struct node_blocks *blocks, const struct ledger_
 // right after it accepted the block.
 void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const void *bytes,
                  size_t size);
+// Submits a block of the pool's own coin that a peer has relayed.
+void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id, const void *bytes,
+                           size_t size);
 // The daemons, if they and the books are open, get those blocks again that none has accepted.
 void blocks_resume(struct node_blocks *blocks);
 // Call at the end of each turn of the loop. is_synced: the share-chain has the pool's shares.

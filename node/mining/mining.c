@@ -66,16 +66,10 @@ static void on_block_arrived(void *context, const struct hash256 *share,
                              const struct chain_block *block)
 {
     struct mining *mining = context;
-    if (block->coin == COIN_AUX) {
+    if (block->coin == COIN_AUX)
         merged_block_arrived(&mining->merged, share, block);
-        return;
-    }
-    char hash[65];
-    hash_to_display(share, hash);
-    log_event(mining->core->log, LOG_INFO, "network",
-              "block received from peer, submitting to daemons", LOG_TEXT("hash", hash),
-              LOG_U64("bytes", block->size));
-    daemons_submit_block(&mining->daemons, share, block->data, block->size);
+    else
+        blocks_submit_relayed(&mining->blocks, share, block->data, block->size);
 }
 
 static void on_miner_arrived(void *context, struct net_connection *connection, const uint8_t *data,

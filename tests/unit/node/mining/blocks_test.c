@@ -121,6 +121,17 @@ static void block_that_others_delivered_is_known(void **state)
     assert_int_equal(block->find.fate, BLOCK_KNOWN);
 }
 
+static void copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block(void **state)
+{
+    static const uint8_t altered[HEADER_SIZE + 1] = {0};
+    struct node_fixture *fixture = *state;
+    struct node_blocks *blocks = &fixture->node.mining.blocks;
+    blocks_submit_relayed(blocks, &keep_block(fixture)->id, altered, sizeof(altered));
+    assert_int_equal(submissions(fixture), 0);
+    blocks_submit_relayed(blocks, &(struct hash256){{7}}, altered, sizeof(altered));
+    assert_int_equal(submissions(fixture), 1);
+}
+
 #define NODE_TEST(f) cmocka_unit_test_setup_teardown(f, node_fixture_set_up, node_fixture_tear_down)
 
 int main(void)
@@ -133,6 +144,7 @@ int main(void)
         NODE_TEST(bytes_of_an_orphan_go_when_it_cannot_return),
         NODE_TEST(refused_block_is_not_told_as_an_orphan),
         NODE_TEST(block_that_others_delivered_is_known),
+        NODE_TEST(copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
