@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#define FAULT_CHOICES     "off|hang|slow|garbage|error500|empty|warmup|overpay|other-chain"
+#define FAULT_CHOICES     "off|hang|slow|garbage|error500|empty|warmup|overpay|other-chain|reject"
 #define FAULT_METHOD_SIZE 32
 
 enum fault_kind {
@@ -17,6 +17,7 @@ enum fault_kind {
     FAULT_WARMUP,      // RPC error -28, like bitcoind while it starts
     FAULT_OVERPAY,     // the coinbasevalue of its templates is one satoshi too high
     FAULT_OTHER_CHAIN, // reports the chain "main" and builds templates on an unknown block
+    FAULT_REJECT,      // submitblock answers bad-cb-amount
 };
 
 struct fault {
