@@ -188,11 +188,27 @@ groups:
           description: "The last miner gets new work after {{ $value | humanizeDuration }}; its work until then is lost. Check the load of the machine and the miners' network."
 
       - alert: ShoalBlockLost
-        expr: delta(shoal_blocks{fate=~"stale|rejected|unreachable"}[30m]) > 0
+        expr: |
+          delta(shoal_blocks{fate=~"stale|rejected|unreachable"}[30m]) > 0
+            or delta(shoal_aux_blocks{fate="rejected"}[30m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "A block of node {{ $labels.instance }} was lost: {{ $labels.fate }}"
           description: "Run `shoal blocks` for the daemon's reason."
+
+      - alert: ShoalWorkRefused
+        expr: shoal_self_check{state="stopped"} == 1 or shoal_aux_self_check{state="stopped"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A coin daemon refuses the blocks of node {{ $labels.instance }}"
+          description: "The node has stopped its own work for that coin. Run `shoal status` for the reason, and update shoal and the daemon."
+
+      - alert: ShoalTestBlockRefused
+        expr: shoal_self_check{state="refused"} == 1 or shoal_aux_self_check{state="refused"} == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "A coin daemon refused a test block of node {{ $labels.instance }}"
+          description: "Mining continues. Run `shoal status` for the miner or the daemon at fault, and update it."
 
       - alert: ShoalNotificationsFail
         expr: shoal_notify_receivers_failing > 0

@@ -460,6 +460,45 @@ tests:
         eval_time: 45m
         exp_samples: [{value: 1}]
 
+  - name: a rejected block of the auxiliary chain
+    interval: 1m
+    input_series:
+      - series: 'shoal_aux_blocks{fate="rejected",instance="a:1",job="shoal"}'
+        values: 0x5 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalBlockLost",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalBlockLost",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{value: 1}]
+
+  - name: the self-check stops the own work
+    interval: 1m
+    input_series:
+      - series: 'shoal_self_check{state="stopped",instance="a:1",job="shoal"}'
+        values: 0x5 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalWorkRefused",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalWorkRefused",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{value: 1}]
+
+  - name: the self-check refuses a miner's auxiliary block
+    interval: 1m
+    input_series:
+      - series: 'shoal_aux_self_check{state="refused",instance="a:1",job="shoal"}'
+        values: 0x5 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalTestBlockRefused",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalTestBlockRefused",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{value: 1}]
+
   - name: files run out
     interval: 1m
     input_series:

@@ -29,6 +29,7 @@ enum event_kind {
     EVENT_PEER_DOWN,      // its connection has ended
     EVENT_CHAIN_REPLACED, // another chain has replaced the own one
     EVENT_DEEP_FORK,      // the own chain has switched to a branch from long ago
+    EVENT_SELF_CHECK,     // the self-check of a coin has another state
 };
 
 struct event {

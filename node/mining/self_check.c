@@ -133,6 +133,8 @@ static void publish(struct self_check *check, struct now now)
     result->valid_count = old.valid_count;
     result->refused_count = old.refused_count;
     result->inconclusive_count = old.inconclusive_count;
+    if (result->state != old.state)
+        core_publish(check->core, &(struct event){.kind = EVENT_SELF_CHECK});
 }
 
 static void open_refusal(struct self_check *check, const struct self_check_result *refusal,

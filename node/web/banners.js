@@ -111,6 +111,20 @@ function ruleAlarms({ banner, network }) {
         [{ tone: 'warn', title: 'Update this node', text: sentence(warning) }];
 }
 
+/**
+ * Blocks that a daemon has refused. No other problem may hide them.
+ * @param {Api['Status']} status
+ * @returns {Banner[]}
+ */
+function blockAlarms({ block_problems: problems }) {
+    return problems.map(({ code, level, text, advice }) => {
+        const [title, ...rest] = text.split(/(?<=\.) /);
+        return { tone: level === 'error' ? 'bad' : 'warn', title, text: [...rest, advice].join(' '),
+                 link: code.endsWith('block_rejected') ?
+                     { words: 'Show the blocks', href: '#/blocks' } : undefined };
+    });
+}
+
 /** @param {Api['Status']} status @param {Api['Daemons']} daemons */
 function isStarting(status, daemons) {
     return status.job === null && daemons.daemons.some((daemon) => daemon.state === 'checking');
@@ -146,6 +160,7 @@ function pauseAlarm(status) {
 function ownBanner(status, hasDaemonAlarm, hasAuxAlarm) {
     const { banner, daemons } = status;
     if (banner === null || isAboutPause(status) || (banner.code === 'aux_daemon' && hasAuxAlarm) ||
+        status.block_problems.some(({ code }) => code === banner.code) ||
         (/^No coin daemon[^.]*\.$/.test(banner.text) && daemons.ready === 0 && hasDaemonAlarm))
         return [];
     return [{ tone: banner.level === 'error' ? 'bad' : 'warn', title: banner.text,
@@ -167,9 +182,12 @@ export function alarmsOf({ isLost, status, daemons }) {
                               REPAIRS.daemon);
     const auxLost = daemonAlarms(daemons.aux_daemons ?? [], AUX_MONEY.chain(),
                                  meaningOfAuxLoss(status), REPAIRS.aux_daemon);
+    const blocks = blockAlarms(status);
     return [...(status.stratum.is_paused ? [pauseAlarm(status)] : []),
+            ...blocks.filter(({ tone }) => tone === 'bad'),
             ...ownBanner(status, lost.length > 0, auxLost.length > 0), ...lost, ...auxLost,
-            ...ruleAlarms(status), ...versionAlarms(status)];
+            ...blocks.filter(({ tone }) => tone !== 'bad'), ...ruleAlarms(status),
+            ...versionAlarms(status)];
 }
 
 /**

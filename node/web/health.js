@@ -46,6 +46,31 @@ function templateRow({ daemons, job }, all) {
                    `${since(daemons.confirmed_ms_ago)}` };
 }
 
+/**
+ * @param {Api['SelfCheck'] | undefined} check
+ * @param {string} chain
+ * @param {number} now
+ * @returns {Fact[]} A fact, if the node mines that chain.
+ */
+function selfCheckRows(check, chain, now) {
+    if (check === undefined)
+        return [];
+    const label = `${chain} self-check`;
+    const { state, program, reason } = check;
+    if (state === 'not_yet')
+        return [{ label, tone: 'idle', words: 'not yet',
+                  note: `${program} checks a block of this node after the first share` }];
+    if (state === 'unsupported')
+        return [{ label, tone: 'idle', words: 'not checked',
+                  note: `this ${program} has no proposal mode (${reason ?? ''})` }];
+    const maker = state === 'refused' && check.user !== null ? 'a miner' : 'this node';
+    const note = `${program} checked a block of ${maker} ${ago(check.checked_at ?? now, now)}`;
+    if (state === 'valid')
+        return [{ label, tone: 'ok', words: `valid, ${counted(check.payouts, 'payout')}`, note }];
+    return [{ label, note, problem: reason ?? '', tone: state === 'refused' ? 'warn' : 'bad',
+              words: state === 'refused' ? 'refused' : 'refused, work stopped' }];
+}
+
 /** @type {{ state: 'away' | 'silent' | 'low', label: string, note: string }[]} */
 const TROUBLED = [
     { state: 'away', label: 'Away',
@@ -181,7 +206,9 @@ function rowsOf(documents, now) {
     const aux = daemons?.aux_daemons ?? [];
     return [...all.map((daemon) => daemonRow(daemon, `${OWN_MONEY.chain()} daemon`)),
             ...aux.map((daemon) => daemonRow(daemon, `${AUX_MONEY.chain()} daemon`)),
-            templateRow(status, all), ...auxRows(status, aux), workRow(status),
+            templateRow(status, all), ...auxRows(status, aux),
+            ...selfCheckRows(status.self_check, OWN_MONEY.chain(), now),
+            ...selfCheckRows(status.aux_self_check, AUX_MONEY.chain(), now), workRow(status),
             ...fallBackRows(status), ...troubledRows(documents), ...refusedRows(documents),
             recordRow(status, now), networkRow(status), diskRow(status)];
 }

@@ -294,6 +294,8 @@ export function fateOf(block) {
         return { main: 'orphaned', tone: 'bad', note: 'replaced by another block' };
     if ((block.fate ?? null) === null)
         return { main: 'submitted', tone: 'idle', note: 'waiting for the coin daemon' };
+    if (block.fate === 'rejected')
+        return { main: 'rejected', tone: 'bad', note: block.reason ?? '' };
     return { main: block.fate ?? '', tone: block.fate === 'accepted' ? 'ok' : 'warn',
              note: block.reason ?? 'not in the chain yet' };
 }

@@ -44,6 +44,7 @@ struct report_sources {
     const struct node_merged *merged;
     const struct node_miners *miners;
     const struct node_own_shares *own_shares;
+    const struct self_check_result *self_checks; // by coin
     struct node_clock *clock;
     const struct stopwatch *stopwatch;
     const struct node_upgrade *upgrade;

@@ -7,7 +7,7 @@
 #include "node/base/sorted.h"
 #include "node/coin/address_typed.h"
 #include "node/api/notify/notify.h"
-#include "node/api/documents/report_parts.h"
+#include "node/api/documents/report_judged.h"
 #include "node/mining/devices/devices.h"
 
 // Confirmations after which a payment is reported; hardly any block is replaced then.
@@ -151,23 +151,57 @@ static bool read_address(void *context, const char *address, struct script *out)
 }
 
 struct problem_visit {
+    const struct report_sources *sources;
     notify_problem_seen *seen;
     void *visitor;
 };
 
+// A daemon's verdict on a block is no short interruption that might end by itself.
+static bool is_verdict(const char *code)
+{
+    for (enum judged_kind kind = 0; kind < JUDGED_KINDS_COUNT; kind++) {
+        if (strcmp(code, report_judged_code(kind, COIN_OWN)) == 0 ||
+            strcmp(code, report_judged_code(kind, COIN_AUX)) == 0)
+            return true;
+    }
+    return false;
+}
+
 static void see_problem(void *context, const struct report_problem *found)
 {
     const struct problem_visit *visit = context;
-    struct notify_problem problem = {found->code, found->text, found->advice};
+    struct notify_problem problem = {found->code, found->text, found->advice,
+                                     is_verdict(found->code) ? NOTIFY_URGENT : NOTIFY_LASTING};
+    // The message about stopped work has said that miners are not served.
+    if (strcmp(found->code, "paused") == 0 &&
+        visit->sources->self_checks[COIN_OWN].state == SELF_CHECK_STOPPED)
+        problem.urgency = NOTIFY_UNDECIDED;
     // node/api/notify reports each failing receiver itself, and only to the others.
     if (!found->is_intended && strcmp(found->code, NOTIFY_FAILURE_CODE) != 0)
         visit->seen(visit->visitor, &problem);
 }
 
+// A restart forgets the result of the self-check, and solves nothing. The next result decides.
+static void see_unchecked(const struct report_sources *sources, enum coin coin,
+                          const struct problem_visit *visit)
+{
+    static const enum judged_kind kinds[] = {JUDGED_WORK_REFUSED, JUDGED_DAEMON_REFUSES,
+                                             JUDGED_SHARE_REFUSED};
+    if (sources->self_checks[coin].state != SELF_CHECK_NOT_YET)
+        return;
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+        visit->seen(visit->visitor, &(struct notify_problem){report_judged_code(kinds[i], coin), "",
+                                                             "", NOTIFY_UNDECIDED});
+}
+
 static void each_problem(void *context, notify_problem_seen *seen, void *visitor)
 {
-    struct problem_visit visit = {seen, visitor};
-    report_each_problem(context, see_problem, &visit);
+    const struct report_sources *sources = context;
+    struct problem_visit visit = {sources, seen, visitor};
+    report_each_problem(sources, see_problem, &visit);
+    see_unchecked(sources, COIN_OWN, &visit);
+    if (sources->aux_daemons->backend != NULL)
+        see_unchecked(sources, COIN_AUX, &visit);
 }
 
 // Coins of test chains have no name.

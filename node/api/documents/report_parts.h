@@ -250,6 +250,9 @@ typedef void report_problem_seen(void *context, const struct report_problem *pro
 void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
                          void *context);
 
+// What it means for miners that the node has no work of the auxiliary chain.
+const char *report_aux_loss_effect(const struct report_sources *sources);
+
 // Puts the first problem. Operators get the name of a failing receiver.
 void report_put_banner_for(struct sink *sink, enum api_role role);
 // The notifications in the status (report_notify.c).

@@ -1,7 +1,7 @@
 // The problems of the node, in the order of their importance, and the banner that shows the first.
 #include <stdio.h>
 #include <string.h>
-#include "node/api/documents/report_parts.h"
+#include "node/api/documents/report_judged.h"
 #include "node/api/notify/notify.h"
 #include "node/coin/chain_names.h"
 #include "node/mining/swarm/swarm.h"
@@ -34,13 +34,18 @@ static const char *daemons_advice(const struct backend_view *view)
     return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
 }
 
+const char *report_aux_loss_effect(const struct report_sources *sources)
+{
+    return sources->config->aux_required
+               ? "Miners with an address on that chain switch to their backup pool."
+               : "Miners earn the pool's own coin only.";
+}
+
 static const char *aux_effect(const struct report_sources *sources)
 {
     if (sources->merged->block_template != NULL)
         return "For up to ten minutes, miners work on its last block, which is soon outdated.";
-    return sources->config->aux_required
-               ? "Miners with an address on that chain switch to their backup pool."
-               : "Miners earn the pool's own coin only.";
+    return report_aux_loss_effect(sources);
 }
 
 // Daemons that are slow at the start count, too, once miners get work without their template.
@@ -197,6 +202,7 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
                                                     daemons_advice(&daemons), false});
     if (clock.ahead_s != 0 && !clock.is_refused)
         add_problem(&list, &wrong_clock);
+    report_judged_each_problem(sources, JUDGED_WORK_REFUSED, seen, context);
     if (has_begun)
         find_aux_daemons(sources, &list);
     if (drained != NULL)
@@ -214,6 +220,9 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
         add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
                                                     report_pause_effect(sources),
                                                     drained != NULL || sources->core->is_stopping});
+    report_judged_each_problem(sources, JUDGED_BLOCK_REJECTED, seen, context);
+    report_judged_each_problem(sources, JUDGED_DAEMON_REFUSES, seen, context);
+    report_judged_each_problem(sources, JUDGED_SHARE_REFUSED, seen, context);
     find_rule_change(sources, &list);
     find_old_daemon(&daemons, &list);
     if (miner_book_is_full(sources->miner_book, net_loop_now(sources->loop)))
@@ -250,7 +259,9 @@ static void put_first(void *context, const struct report_problem *problem)
         return;
     const struct report_sources *sources = first->sink->context;
     char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
-    bool is_away = strcmp(problem->code, "upstream") != 0 && report_upstream_host(sources, host);
+    bool names_pool = strcmp(problem->code, "upstream") == 0 ||
+                      strcmp(problem->code, report_judged_code(JUDGED_WORK_REFUSED, COIN_OWN)) == 0;
+    bool is_away = !names_pool && report_upstream_host(sources, host);
     bool is_solo = strcmp(problem->code, "solo") != 0 && work_is_alone(sources->work);
     bool is_network = strcmp(problem->code, "network") == 0;
     const char *seeds = is_network ? swarm_problem_seeds(sources->swarm) : NULL;

@@ -27,6 +27,7 @@ struct report_sources report_sources_of(struct mining *mining, const struct node
         .merged = &mining->merged,
         .miners = &mining->miners,
         .own_shares = &mining->own_shares,
+        .self_checks = mining->self_checks,
         .clock = &mining->clock,
         .stopwatch = &mining->stopwatch,
         .upgrade = upgrade,

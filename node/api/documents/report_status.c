@@ -1,6 +1,6 @@
 // The document "status": a summary of the whole node. Its larger members have files of their own.
 #include <unistd.h>
-#include "node/api/documents/report_parts.h"
+#include "node/api/documents/report_judged.h"
 #include "node/mining/upgrade/upgrade.h"
 
 struct pool_row {
@@ -106,7 +106,7 @@ static const struct column counts_columns[] = {
 static const struct schema counts_schema = SCHEMA(sharechain_counts, counts_columns);
 
 struct finds_row {
-    uint64_t shares, links, blocks, solo_blocks;
+    uint64_t shares, links, blocks, solo_blocks, rejected_blocks, rejected_solo_blocks;
 };
 
 static const struct column found_columns[] = {
@@ -124,6 +124,10 @@ static const struct column found_columns[] = {
            .metric =
                METRIC("shoal_solo_blocks_found_total",
                       "Blocks of solo miners, which shoal_blocks_found_total does not count.")),
+    COLUMN("rejected_blocks", finds_row, rejected_blocks, COUNT,
+           "Those of `blocks` that the daemons have rejected as invalid."),
+    COLUMN("rejected_solo_blocks", finds_row, rejected_solo_blocks, COUNT,
+           "The same for `solo_blocks`."),
 };
 static const struct schema found_schema = SCHEMA(finds_row, found_columns);
 
@@ -233,6 +237,9 @@ static const struct column status_columns[] = {
     COLUMN("uptime_s", status_page, uptime_s, COUNT, NULL),
     NESTED_BY("banner", put_banner, report_banner_schema, "The most important problem; null: none.",
               .null = IF_UNSET),
+    LIST("block_problems", report_put_block_problems, report_banner_schema,
+         "Refusals of the self-check, and blocks rejected in the last day. The banner may be one "
+         "of them."),
     NESTED("pool", status_page, pool, pool_schema, NULL),
     NESTED("tip", status_page, tip, tip_schema, "Newest link of the share-chain."),
     COLUMN("pool_hashrate", status_page, pool_hashrate, ESTIMATE,
@@ -261,6 +268,11 @@ static const struct column status_columns[] = {
               "Coin daemons together; the document `daemons` has each."),
     NESTED_BY("aux_daemons", report_put_aux_daemons_summary, report_daemons_summary_schema,
               "The same for the auxiliary chain; absent if none is configured.", .omit = IF_UNSET),
+    NESTED_BY("self_check", report_put_self_check, report_self_check_schema,
+              "The self-check of the pool's own coin."),
+    NESTED_BY("aux_self_check", report_put_aux_self_check, report_self_check_schema,
+              "The same for the auxiliary chain; absent without a daemon for it.",
+              .omit = IF_UNSET),
     NESTED_BY("network", report_put_network, report_network_schema,
               "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
     NESTED("store", status_page, store, store_schema, "Database of the node."),
@@ -289,7 +301,9 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .found = {.shares = sources->own_shares->count,
                   .links = sources->own_shares->links,
                   .blocks = ledger_count_found(sources->ledger, COIN_OWN, false),
-                  .solo_blocks = ledger_count_found(sources->ledger, COIN_OWN, true)},
+                  .solo_blocks = ledger_count_found(sources->ledger, COIN_OWN, true),
+                  .rejected_blocks = report_judged_count_rejected(sources, false),
+                  .rejected_solo_blocks = report_judged_count_rejected(sources, true)},
         .network_difficulty = report_network_difficulty(sources),
         .store = make_store(sources->store),
         .upgrade = report_upgrade_row(sources->upgrade),

@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/api/documents/report_judged.h"
 #include "node/api/metrics/meter_state.h"
 #include "node/io/net/log_output.h"
 #include "node/mining/stopwatch.h"
@@ -163,17 +164,39 @@ static void write_blocks(struct ledger_list blocks, const char *const metrics[2]
         metrics_add(text, states[i], by_state[i]);
 }
 
+// `metrics` has name and help of the state, the age and the answers.
+static void write_self_check(const struct report_sources *sources, enum coin coin,
+                             const char *const metrics[3][2], struct metrics_text *text)
+{
+    const struct self_check_result *check = &sources->self_checks[coin];
+    int64_t age_ms = net_loop_now(sources->loop).wall.ms - check->checked_at.ms;
+    metrics_begin(text, metrics[0][0], metrics[0][1], "state");
+    for (enum self_check_state state = SELF_CHECK_NOT_YET; state <= SELF_CHECK_UNSUPPORTED; state++)
+        metrics_add(text, report_judged_state_text(state), check->state == state ? 1 : 0);
+    metrics_write(text, metrics[1][0], metrics[1][1],
+                  check->state == SELF_CHECK_NOT_YET ? NAN : (double)age_ms / 1e3);
+    metrics_begin(text, metrics[2][0], metrics[2][1], "answer");
+    metrics_add(text, "valid", (double)check->valid_count);
+    metrics_add(text, "refused", (double)check->refused_count);
+    metrics_add(text, "inconclusive", (double)check->inconclusive_count);
+}
+
 static void write_work(const struct meter *meter, struct metrics_text *text)
 {
     static const char *const metrics[2][2] = {
         {"shoal_blocks",
          "Blocks found by this node's miners by the daemons' answer; open: no answer yet."},
         {"shoal_blocks_placed", "Accepted blocks by their current place in the coin's chain."}};
+    static const char *const checks[3][2] = {
+        {"shoal_self_check", "1 for the state of the self-check, 0 for the others."},
+        {"shoal_self_check_age_seconds", "Time since its last result; NaN before the first."},
+        {"shoal_self_check_answers_total", "Test blocks by the daemon's answer."}};
     struct backend_view view = {.daemons_count = 0};
     backend_get_view(meter->sources->daemons->backend, &view);
     write_template(meter, &view, text);
     write_daemons(&view, text);
     write_blocks(ledger_found(meter->sources->ledger, COIN_OWN), metrics, text);
+    write_self_check(meter->sources, COIN_OWN, checks, text);
 }
 
 // Only in pools with an auxiliary chain.
@@ -183,6 +206,10 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
         {"shoal_aux_blocks", "The same by the daemons' answer; open: no answer yet."},
         {"shoal_aux_blocks_placed",
          "Accepted ones by their current place in the auxiliary chain."}};
+    static const char *const checks[3][2] = {
+        {"shoal_aux_self_check", "1 for the state of the auxiliary chain's self-check."},
+        {"shoal_aux_self_check_age_seconds", "Time since its last result; NaN before the first."},
+        {"shoal_aux_self_check_answers_total", "Test blocks by the auxiliary daemon's answer."}};
     const struct block_template *newest = sources->merged->block_template;
     const struct mint *mint = sources->work->mint;
     struct backend_view view;
@@ -208,6 +235,7 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
                   "Auxiliary blocks found by this node's miners, also before a restart.",
                   (double)ledger_count_found(sources->ledger, COIN_AUX, false));
     write_blocks(ledger_found(sources->ledger, COIN_AUX), metrics, text);
+    write_self_check(sources, COIN_AUX, checks, text);
 }
 
 static void write_chain(const struct meter *meter, struct metrics_text *text)

@@ -204,7 +204,11 @@ static void write_solved(const struct draft *draft)
     duration_of(&event->facts[0], duration);
     snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
     draft_title(draft, "Solved: %.*s", (int)first_sentence(event->text), event->text);
-    draft_text(draft, "The problem lasted %s.", duration);
+    // This problem ends by its age, which must not read as if the block had been accepted.
+    if (strstr(event->code, "block_rejected") != NULL)
+        draft_text(draft, "The node no longer shows this problem. A rejected block pays nothing.");
+    else
+        draft_text(draft, "The problem lasted %s.", duration);
 }
 
 // Without zeros at the end: "0.063".

@@ -10,6 +10,7 @@
 #include "node/api/notify/watch_node.h"
 #include "node/api/notify/watches.h"
 #include "node/base/memory.h"
+#include "node/books/payments/ledger_block.h"
 
 #define STATE_SIZE_MAX (8u << 20)
 #define TICK_MS        1000
@@ -17,7 +18,9 @@
 #define LOOKS_PER_AWAY 20
 #define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
 #define STEP_ADDRESSES 256  // whose messages are written in one turn of the loop
-#define TOPIC_SIZE     65
+// A look follows a daemon's verdict after this time, in which other daemons answer and miners move.
+#define VERDICT_MS 2000
+#define TOPIC_SIZE 65
 
 struct notify {
     struct notify_options options;
@@ -160,7 +163,8 @@ static void each_failure(void *context, notify_problem_seen *seen, void *visitor
         if (!delivery_is_failing(notify->to[i]))
             continue;
         delivery_explain(notify->to[i], &failure);
-        seen(visitor, &(struct notify_problem){notify->to[i]->id, failure.text, failure.advice});
+        seen(visitor, &(struct notify_problem){notify->to[i]->id, failure.text, failure.advice,
+                                               NOTIFY_LASTING});
     }
 }
 
@@ -175,6 +179,9 @@ static void report_now(struct notify *notify, const char *kind, struct notify_fa
 // loses nor repeats one.
 void notify_apply(struct notify *notify, const struct event *event)
 {
+    if (event->kind == EVENT_SELF_CHECK ||
+        (event->kind == EVENT_BLOCK && block_is_refused(event->block)))
+        notify->look_at = mono_min(notify->look_at, mono_after(now_of(notify).mono, VERDICT_MS));
     if (event->kind == EVENT_CHAIN_REPLACED)
         report_now(notify, "chain_replaced", (struct notify_fact){.links_left = event->links_left});
     if (event->kind == EVENT_DEEP_FORK)

@@ -58,7 +58,8 @@ bool notify_has(const struct notify *notify, const char *id);
 // recognised; -1: no receiver has this id.
 int64_t notify_test(struct notify *notify, const char *id);
 
-// Sends a replaced chain or a deep fork to the operator's receivers.
+// Sends a replaced chain or a deep fork to the operator's receivers. A refused block or a new
+// result of the self-check brings the next look for problems forward.
 void notify_apply(struct notify *notify, const struct event *event);
 
 const struct notify_history *notify_history(const struct notify *notify);

@@ -26,7 +26,8 @@
 // Invariants:
 //
 //   - A queue has at most one message under way, and that message stays until its answer.
-//   - A message leaves the outbox only if it is delivered, if it is at fault itself, if its queue is
+//   - A message leaves the outbox only if it is delivered, if it is at fault itself, if its queue
+//   is
 //     full, or if its receiver is removed (roster.h). A receiver's failure alone drops none.
 //   - Numbers rise with each message, and `waiting` counts the messages with the queue's id.
 //   - Only messages are stored, so each queue is READY and UNPROVEN after a start. A crash between
@@ -60,7 +61,7 @@ struct waiting_message {
 
 enum outbox_result {
     OUTBOX_DELIVERED,
-    OUTBOX_REFUSED, // this message will never be accepted
+    OUTBOX_REFUSED,  // this message will never be accepted
     OUTBOX_DISPUTED, // refused, but the receiver's account or chat may be the cause
     OUTBOX_DEFERRED, // a limit of the rate, or a new address: the next attempt should succeed
     OUTBOX_FAILED,   // try again later
@@ -121,7 +122,8 @@ const struct waiting_message *outbox_take(const struct outbox *outbox, struct ou
 // Takes the answer to the message of outbox_take, and sets the time of the next attempt.
 void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
                      const struct outbox_answer *answer, struct now now);
-// Ends the pause after a failure, and resumes a stopped queue. The message with the first rank goes next.
+// Ends the pause after a failure, and resumes a stopped queue. The message with the first rank goes
+// next.
 void outbox_hasten(struct outbox_queue *queue, struct now now);
 
 // For roster.h, about receivers that have no queue any more.

@@ -3,8 +3,8 @@
 //
 //   idle -> busy  sender_start returns true.
 //   busy -> idle  The receiver answers, or the time is over: 20 s for HTTP, 30 s for a program and
-//                 60 s for a mail. The sender is idle when it calls `answered`, so that callback may
-//                 start the next message.
+//                 60 s for a mail. The sender is idle when it calls `answered`, so that callback
+//                 may start the next message.
 //
 // Invariants:
 //

@@ -25,11 +25,18 @@ struct notify_worker {
 };
 typedef void notify_worker_seen(void *visitor, const struct notify_worker *worker);
 
+enum notify_urgency {
+    NOTIFY_LASTING,   // reported once it has lasted for a while
+    NOTIFY_URGENT,    // reported at once, in a message of its own
+    NOTIFY_UNDECIDED, // the node cannot tell yet: the problem neither begins nor ends
+};
+
 // A problem of the node, as the dashboard shows it.
 struct notify_problem {
     const char *code;   // "daemon"; the same for as long as it lasts
     const char *text;   // "No coin daemon is ready."
     const char *advice; // what to do
+    enum notify_urgency urgency;
 };
 typedef void notify_problem_seen(void *visitor, const struct notify_problem *problem);
 

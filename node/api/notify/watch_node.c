@@ -27,6 +27,10 @@ static void see(void *visitor, const struct notify_problem *seen)
         i++;
     if (i == WATCH_PROBLEMS_MAX)
         return;
+    if (seen->urgency == NOTIFY_UNDECIDED) {
+        look->is_seen[i] = true;
+        return;
+    }
     struct watched_problem *problem = &watch->problems[i];
     if (i == watch->count) {
         *problem = (struct watched_problem){.began_at = look->now.wall};
@@ -36,6 +40,7 @@ static void see(void *visitor, const struct notify_problem *seen)
     // Later texts may be more precise.
     snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
     snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
+    problem->is_urgent = seen->urgency == NOTIFY_URGENT;
     set_there(problem, true, look->now);
     look->is_seen[i] = true;
 }
@@ -52,33 +57,39 @@ static bool is_news(const struct watched_problem *problem, bool is_there)
     return problem->is_there == is_there && problem->is_notified != is_there;
 }
 
-// Whether one of the news has lasted for `wait_ms`.
+static bool has_lasted(const struct watched_problem *problem, int64_t wait_ms, struct now now)
+{
+    return now.mono.ms - problem->since.ms >= wait_ms;
+}
+
+// Whether the news of a problem that is not urgent has lasted for `wait_ms`.
 static bool is_due(const struct watch_node *watch, bool is_there, int64_t wait_ms, struct now now)
 {
     for (size_t i = 0; i < watch->count; i++) {
         const struct watched_problem *problem = &watch->problems[i];
-        if (is_news(problem, is_there) && now.mono.ms - problem->since.ms >= wait_ms)
+        if (!problem->is_urgent && is_news(problem, is_there) && has_lasted(problem, wait_ms, now))
             return true;
     }
     return false;
 }
 
-// Reports all news together. Later problems are often effects of the first one, so only that one
-// gives advice.
-static void notify(struct watch_node *watch, bool is_there, struct now now)
+// Reports the news in one message: that of `only`, or with NULL of all problems that are not
+// urgent. Later problems are often effects of the first one, so only that one gives advice.
+static void notify(struct watch_node *watch, const struct watched_problem *only, bool is_there,
+                   struct now now)
 {
     char text[2 * WATCH_TEXT_SIZE] = "";
     const struct watched_problem *first = NULL;
     for (size_t i = 0; i < watch->count; i++) {
         struct watched_problem *problem = &watch->problems[i];
-        if (!is_news(problem, is_there))
+        if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
             continue;
         append(text, problem->text);
         first = first == NULL ? problem : first;
         problem->is_notified = is_there;
     }
     watch->has_changed = true;
-    assert(first != NULL); // is_due has found one
+    assert(first != NULL); // the caller has found one
     struct notify_fact fact = {.since = first->began_at, .until = first->ended_at};
     struct notify_event event = {
         .kind = is_there ? "problem" : "solved",
@@ -92,6 +103,17 @@ static void notify(struct watch_node *watch, bool is_there, struct now now)
     watch->happened(watch->context, &event);
 }
 
+// The end waits as that of any problem does, so that one that comes and goes causes one message.
+static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now now)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watched_problem *problem = &watch->problems[i];
+        if (problem->is_urgent && is_news(problem, problem->is_there) &&
+            (problem->is_there || has_lasted(problem, wait_ms, now)))
+            notify(watch, problem, problem->is_there, now);
+    }
+}
+
 void watch_node_look(struct watch_node *watch, const struct notify_source *source, int64_t wait_ms,
                      struct now now)
 {
@@ -101,10 +123,11 @@ void watch_node_look(struct watch_node *watch, const struct notify_source *sourc
         if (!look.is_seen[i])
             set_there(&watch->problems[i], false, now);
     }
+    notify_urgent(watch, wait_ms, now);
     if (is_due(watch, true, wait_ms, now))
-        notify(watch, true, now);
+        notify(watch, NULL, true, now);
     if (is_due(watch, false, wait_ms, now))
-        notify(watch, false, now);
+        notify(watch, NULL, false, now);
     size_t kept = 0;
     for (size_t i = 0; i < watch->count; i++) {
         if (watch->problems[i].is_there || watch->problems[i].is_notified)

@@ -1,5 +1,6 @@
 // Reports problems of the node that last, and their end. The problems are those of the dashboard
-// (source.h); short interruptions are not reported. The state survives a restart.
+// (source.h); short interruptions are not reported, unless the problem is urgent. The end of a
+// problem is reported with the text of its beginning. The state survives a restart.
 #ifndef SHOAL_NODE_API_NOTIFY_WATCH_NODE_H
 #define SHOAL_NODE_API_NOTIFY_WATCH_NODE_H
 
@@ -7,7 +8,7 @@
 #include "node/api/notify/event.h"
 #include "node/api/notify/source.h"
 
-#define WATCH_PROBLEMS_MAX 16
+#define WATCH_PROBLEMS_MAX 24
 #define WATCH_TEXT_SIZE    400
 
 struct watched_problem {
@@ -16,6 +17,7 @@ struct watched_problem {
     struct wall_time began_at, ended_at;
     struct mono_time since; // of the current state
     bool is_there, is_notified;
+    bool is_urgent; // not stored: the source says it again after a start
 };
 
 struct watch_node {
@@ -26,7 +28,7 @@ struct watch_node {
     bool has_changed;
 };
 
-// wait_ms: a problem is reported after this time, and its end too.
+// wait_ms: a problem that is not urgent is reported after this time, and the end of any problem.
 void watch_node_look(struct watch_node *watch, const struct notify_source *source, int64_t wait_ms,
                      struct now now);
 bool watch_node_has_changed(struct watch_node *watch);

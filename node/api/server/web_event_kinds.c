@@ -349,6 +349,7 @@ void web_event_send(struct api_events *events, const struct report_sources *sour
     case EVENT_TEMPLATE:
     case EVENT_CHAIN_REPLACED:
     case EVENT_DEEP_FORK:
+    case EVENT_SELF_CHECK:
         break;
     }
 }

@@ -166,6 +166,14 @@ static struct show_coins read_coins(struct node_client *client)
     return coins;
 }
 
+static bool has_block_error(struct json_value status)
+{
+    struct json_value problem = json_first(json_get(status, "block_problems"));
+    while (json_exists(problem) && !json_text_equals(json_get(problem, "level"), "error"))
+        problem = json_next(problem);
+    return json_exists(problem);
+}
+
 // Miners that work for a fall-back pool count as served; the document then has no job.
 static bool fails_check(struct json_value status)
 {
@@ -173,7 +181,7 @@ static bool fails_check(struct json_value status)
     json_to_bool(json_get(json_get(status, "stratum"), "is_paused"), &is_paused);
     json_to_bool(json_get(json_get(status, "job"), "is_stale"), &is_stale);
     json_to_bool(json_get(json_get(status, "aux_daemons"), "is_failing"), &is_aux_failing);
-    return is_paused || is_stale || is_aux_failing;
+    return is_paused || is_stale || is_aux_failing || has_block_error(status);
 }
 
 // A negative answer: an unknown block, or with --check a node that fails the check.

@@ -14,8 +14,8 @@ static const struct command_option restore_options[] = {
 
 static const struct command_option status_options[] = {
     {"check", NULL,
-     "exit with status 1 if the node does not serve miners, or has no daemon for a chain that they "
-     "mine",
+     "exit with status 1 if the node does not serve miners, has no daemon for a chain that they "
+     "mine, or a daemon refuses its blocks",
      false},
     {"json", NULL, "print the whole document as JSON", false},
     {"live", NULL, "also succeed while the node waits for its setup, for health checks", false},
@@ -102,8 +102,8 @@ const struct command command_table[] = {
      .description =
          "The most important problem comes first, then miners, earnings, blocks, daemons and "
          "peers.\n\nThe exit status is 0 if the node answers. With --check it is 1 if the node "
-         "does not serve miners, for example without a coin daemon: shoal status --check || "
-         "mail ...\n\n" TABLE_THEN_JSON,
+         "does not serve miners, for example without a coin daemon, or if a daemon refuses its "
+         "blocks: shoal status --check || mail ...\n\n" TABLE_THEN_JSON,
      .keys = COMMAND_KEYS_DATA, .options = status_options, .run = command_query},
     {"top", COMMAND_GROUP_ASK, "", "show live status in the terminal",
      .description =

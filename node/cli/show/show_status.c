@@ -26,6 +26,19 @@ static void show_banner(struct json_value document, struct show_out *out)
     show_problem_of(out, "", "", banner, "advice");
 }
 
+// No other problem may hide these. The banner may have shown one of them.
+static void show_block_problems(struct json_value document, struct show_out *out)
+{
+    struct show_text shown = show_get_text(json_get(document, "banner"), "code");
+    struct json_value problem = json_first(json_get(document, "block_problems"));
+    for (; json_exists(problem); problem = json_next(problem)) {
+        if (json_text_equals(json_get(problem, "code"), shown.value))
+            continue;
+        show_problem_of(out, show_get_text(problem, "level").value, "", problem, "text");
+        show_problem_of(out, "", "", problem, "advice");
+    }
+}
+
 // The banner shows the first failing receiver, unless the node has a worse problem.
 static void show_receivers(struct json_value document, struct show_out *out)
 {
@@ -165,6 +178,16 @@ static void show_aux_tips(struct json_value tips, struct show_out *out)
                   show_part(none).value, out->aux_name);
 }
 
+// " (1 rejected)"; empty without any.
+static struct show_text rejected_of(struct json_value found, const char *name)
+{
+    struct show_text text = {""};
+    if (show_get_number(found, name) > 0)
+        snprintf(text.value, sizeof(text.value), " (%" PRId64 " rejected)",
+                 show_get_number(found, name));
+    return text;
+}
+
 static void show_blocks_summary(struct json_value document, struct show_out *out)
 {
     struct json_value job = json_get(document, "job"), found = json_get(document, "found");
@@ -179,13 +202,15 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
         show_line(out, "mining", "no work yet");
     }
     show_aux_tips(json_get(document, "aux_tips"), out);
-    show_line(out, "found", "%s in total; %s and %s since the start",
+    show_line(out, "found", "%s in total%s; %s and %s since the start",
               show_get_count(found, "blocks", "block").value,
+              rejected_of(found, "rejected_blocks").value,
               show_get_count(found, "shares", "share").value,
               show_get_count(found, "links", "link").value);
     if (show_get_number(found, "solo_blocks") > 0)
-        show_line(out, "", "plus %s by solo miners",
-                  show_get_count(found, "solo_blocks", "block").value);
+        show_line(out, "", "plus %s by solo miners%s",
+                  show_get_count(found, "solo_blocks", "block").value,
+                  rejected_of(found, "rejected_solo_blocks").value);
 }
 
 static void show_daemon_in_use(struct json_value daemons, const char *label, const char *before,
@@ -211,6 +236,29 @@ static void show_daemons_summary(struct json_value document, struct show_out *ou
         show_daemon_in_use(aux, "", before, out);
     if (!json_text_equals(json_get(json_get(document, "banner"), "code"), "daemon_version"))
         show_problem_of(out, "", "", own, "warning");
+}
+
+// Shows nothing without the member: the node has no such coin, or is of an earlier release.
+static void show_self_check(struct json_value document, const char *name, const char *label,
+                            struct show_out *out)
+{
+    struct json_value check = json_get(document, name), state = json_get(check, "state");
+    struct show_text program = show_get_text(check, "program");
+    struct show_text reason = show_get_text(check, "reason");
+    struct show_text ago = show_get_ago(check, "checked_at", show_get_number(document, "now"));
+    if (json_text_equals(state, "not_yet"))
+        show_line(out, label, "not yet: %s checks a block of this node after the first share",
+                  program.value);
+    else if (json_text_equals(state, "unsupported"))
+        show_line(out, label, "not checked: this %s has no proposal mode (%s)", program.value,
+                  reason.value);
+    else if (json_text_equals(state, "valid"))
+        show_line(out, label, "%s checked a block of this node %s: valid, %s", program.value,
+                  ago.value, show_get_count(check, "payouts", "payout").value);
+    else if (json_exists(state))
+        show_line(out, label, "%s checked a block of %s %s: refused, %s", program.value,
+                  json_is_text(json_get(check, "user")) ? "a miner" : "this node", ago.value,
+                  reason.value);
 }
 
 static void show_nodes(struct json_value document, struct show_out *out)
@@ -254,11 +302,14 @@ static void show_pool(struct json_value document, struct show_out *out)
 void show_overview(struct json_value document, struct show_out *out)
 {
     show_banner(document, out);
+    show_block_problems(document, out);
     show_receivers(document, out);
     show_miners_summary(document, out);
     show_earnings(document, out);
     show_blocks_summary(document, out);
     show_daemons_summary(document, out);
+    show_self_check(document, "self_check", "self-check", out);
+    show_self_check(document, "aux_self_check", "", out);
     show_nodes(document, out);
     show_pool(document, out);
 }

@@ -127,7 +127,8 @@ static inline void farm_each_problem(void *context, notify_problem_seen *seen, v
     for (size_t i = 0; i < PROBLEM_MAX && farm->problems[i] != NULL; i++) {
         char text[64];
         snprintf(text, sizeof(text), "Problem with %s 1.5.", farm->problems[i]);
-        seen(visitor, &(struct notify_problem){farm->problems[i], text, "Repair it."});
+        seen(visitor,
+             &(struct notify_problem){farm->problems[i], text, "Repair it.", NOTIFY_LASTING});
     }
 }
 

@@ -61,11 +61,53 @@ static void restart_does_not_repeat_a_problem(void **state)
     maker_env_clear(&farm.env);
 }
 
+static void see_the_one(void *context, notify_problem_seen *seen, void *visitor)
+{
+    const struct notify_problem *problem = context;
+    if (problem->code != NULL)
+        seen(visitor, problem);
+}
+
+static void pass_with(struct farm *farm, struct watch_node *watch, struct notify_problem problem,
+                      int64_t ms)
+{
+    const struct notify_source source = {.context = &problem, .each_problem = see_the_one};
+    for (int64_t passed = 0; passed < ms; passed += 10000) {
+        farm_pass(farm, 10000);
+        watch_node_look(watch, &source, MINUTE_MS, farm->now);
+    }
+}
+
+static void urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes(void **state)
+{
+    (void)state;
+    struct farm farm;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    const struct notify_problem urgent = {"share_refused", "Refused.", "", NOTIFY_URGENT},
+                                undecided = {"share_refused", "", "", NOTIFY_UNDECIDED},
+                                none = {.code = NULL};
+    farm_open(&farm, 1);
+    pass_with(&farm, &watch, undecided, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+    pass_with(&farm, &watch, urgent, 10000);
+    farm_expect(&farm, "problem", 1);
+    for (int i = 0; i < 10; i++) {
+        pass_with(&farm, &watch, none, 30000);
+        pass_with(&farm, &watch, urgent, 10000);
+    }
+    pass_with(&farm, &watch, undecided, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+    pass_with(&farm, &watch, none, HOUR_MS);
+    farm_expect(&farm, "solved", 1);
+    maker_env_clear(&farm.env);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lasting_problem_is_reported_with_its_effects),
         cmocka_unit_test(restart_does_not_repeat_a_problem),
+        cmocka_unit_test(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -57,12 +57,13 @@ static void whatever_a_document_holds_it_can_be_shown(void **state)
 {
     (void)state;
     static const char *const members[] = {
-        "banner",    "pool",     "tip",       "counts",     "job",     "found",
-        "stratum",   "network",  "store",     "income",     "daemons", "miners",
-        "refused",   "shares",   "addresses", "pending",    "paid",    "workers",
-        "window",    "blocks",   "outputs",   "next_block", "spans",   "peers",
-        "standings", "template", "upcoming",  "own",        "sync",    "bans",
-        "now",       "requests", "epoch",     "datagrams",  "gossip",  "coinbase",
+        "banner",     "pool",           "tip",       "counts",     "job",     "found",
+        "stratum",    "network",        "store",     "income",     "daemons", "miners",
+        "refused",    "shares",         "addresses", "pending",    "paid",    "workers",
+        "window",     "blocks",         "outputs",   "next_block", "spans",   "peers",
+        "standings",  "template",       "upcoming",  "own",        "sync",    "bans",
+        "now",        "requests",       "epoch",     "datagrams",  "gossip",  "coinbase",
+        "self_check", "block_problems",
     };
     static const char *const values[] = {
         "null",
