@@ -37,9 +37,12 @@ static void see(void *visitor, const struct notify_problem *seen)
         snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
         watch->count++;
     }
-    // Later texts may be more precise.
-    snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
-    snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
+    // A later text may be more precise. Once one is sent it stays, because the reader matches the
+    // message about the end with the first one by its title.
+    if (!problem->is_notified) {
+        snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
+        snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
+    }
     problem->is_urgent = seen->urgency == NOTIFY_URGENT;
     set_there(problem, true, look->now);
     look->is_seen[i] = true;

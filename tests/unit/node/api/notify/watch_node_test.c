@@ -78,6 +78,34 @@ static void pass_with(struct farm *farm, struct watch_node *watch, struct notify
     }
 }
 
+static void end_has_the_text_that_was_sent_also_after_a_restart(void **state)
+{
+    (void)state;
+    struct farm farm;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm}, next = watch;
+    struct notify_problem problem = {"network", "The node searches.", "", NOTIFY_LASTING};
+    struct buffer saved;
+    farm_open(&farm, 1);
+    pass_with(&farm, &watch, problem, 10000);
+    problem.text = "DHT not reachable.";
+    pass_with(&farm, &watch, problem, HOUR_MS);
+    assert_string_equal(farm.events[0].text, "DHT not reachable.");
+    farm_expect(&farm, "problem", 1);
+    problem.text = "The node is syncing.";
+    pass_with(&farm, &watch, problem, MINUTE_MS);
+    buffer_init(&saved, 10000);
+    struct codec codec = codec_writer(CODEC_PACKED, &saved);
+    watch_node_save(&watch, &codec);
+    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
+    watch_node_load(&next, &codec, farm.now);
+    pass_with(&farm, &next, problem, MINUTE_MS);
+    pass_with(&farm, &next, (struct notify_problem){.code = NULL}, HOUR_MS);
+    assert_string_equal(farm.events[0].text, "DHT not reachable.");
+    farm_expect(&farm, "solved", 1);
+    buffer_clear(&saved);
+    maker_env_clear(&farm.env);
+}
+
 static void urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes(void **state)
 {
     (void)state;
@@ -107,6 +135,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(lasting_problem_is_reported_with_its_effects),
         cmocka_unit_test(restart_does_not_repeat_a_problem),
+        cmocka_unit_test(end_has_the_text_that_was_sent_also_after_a_restart),
         cmocka_unit_test(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
