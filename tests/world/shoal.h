@@ -36,6 +36,16 @@ void shoal_kill(struct shoal *shoal);   // SIGKILL: what was not committed is lo
 void shoal_reload(struct shoal *shoal); // SIGHUP
 // Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
 bool shoal_upgrade(struct shoal *shoal);
+// What happens to the new process of the next upgrade in the world.
+enum successor_fault {
+    SUCCESSOR_WORKS,
+    SUCCESSOR_CANNOT_START,
+    SUCCESSOR_EXITS, // at once, after two lines on standard error; the last is "no library"
+    SUCCESSOR_NEVER_LOADS,
+    SUCCESSOR_GETS_NO_SOCKETS, // as above its limit of open files
+    SUCCESSOR_ENDS_BEFORE_GO,
+};
+void shoal_break_successor(enum successor_fault fault);
 // SIGTERM, without advancing.
 void shoal_terminate(struct shoal *shoal);
 bool shoal_is_running(const struct shoal *shoal);

@@ -1,5 +1,7 @@
-// Listening sockets and locks that this process was started with: it continues for another one
-// (node/io/net/successor.h). Unlike its own, they lack the close-on-exec flag.
+// Finds the listening sockets and locks that this process has inherited from the one that it
+// replaces (successor.h). They are recognised by the close-on-exec flag: all descriptors that this
+// process opens have it, and inherited ones do not. Taking one sets the flag, so each is taken
+// once.
 #ifndef SHOAL_NODE_IO_NET_INHERITED_H
 #define SHOAL_NODE_IO_NET_INHERITED_H
 
@@ -18,7 +20,8 @@ int net_inherited_take(int type, const struct sockaddr *address);
 // The inherited descriptor of a file that is open here as `file`, to share its lock. It then
 // belongs to the caller; -1 if there is none.
 int net_inherited_file(int file);
-// Closes those that were not taken: the configuration has changed.
+// Closes the inherited sockets that were not taken, because the configuration no longer has their
+// addresses.
 void net_inherited_close(void);
 
 #endif

@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include <uv.h>
 #include "node/io/net/inherited.h"
-#include "node/io/net/successor.h"
+#include "node/io/net/message.h"
 
 #define SEARCH_PATH "PATH=/usr/local/bin:/usr/bin:/bin"
 #define POLL_MS     10

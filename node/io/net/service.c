@@ -11,8 +11,8 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "node/io/net/successor.h"
 #include "node/base/memory.h"
+#include "node/io/net/message.h"
 
 #define LEAVE_MS  1000
 #define PARENT_MS 5000   // for the end of the replaced process

@@ -1,5 +1,4 @@
 #include "node/io/net/successor.h"
-#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
@@ -7,133 +6,33 @@
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/mman.h>
+#include <string.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "node/io/net/inherited.h"
 #include "node/base/memory.h"
+#include "node/io/net/inherited.h"
+#include "node/io/net/message.h"
 
-// "SOCKET LOCK ERRORS", three descriptors. The name does not begin like those of the configuration.
+// Its value is three descriptors: "SOCKET LOCK ERRORS". The underscore keeps it from being read as
+// a configuration key, whose variables begin with SHOAL_.
 #define VARIABLE      "_SHOAL_PREDECESSOR"
 #define COMMAND_MAX   (128u << 10)
 #define ARGUMENTS_MAX 1024
 #define LISTENERS_MAX 256
-#define STACK_SIZE    (256u << 10) // of the process in between
-// A disk that does not respond can block the new process, but not this one.
+#define STACK_SIZE    (256u << 10) // of the intermediate process in launch_orphan
+// A disk that does not respond can block the new process. These limits, for sending to it and for
+// its end, keep it from blocking this one too.
 #define SEND_S 10
 #define END_MS 1000
-
-// Room for the descriptors, aligned for its header.
-union descriptors_room {
-    struct cmsghdr header;
-    uint8_t bytes[CMSG_SPACE(NET_FILES_MAX * sizeof(int))];
-};
-
-bool net_message_send(int socket, const struct net_message *message)
-{
-    union descriptors_room control = {.bytes = {0}};
-    struct net_message copy = *message;
-    struct iovec text = {.iov_base = copy.text, .iov_len = strlen(copy.text) + 1};
-    struct msghdr header = {.msg_iov = &text, .msg_iovlen = 1};
-    size_t size = copy.files_count * sizeof(int);
-    if (size > 0) {
-        header.msg_control = control.bytes;
-        header.msg_controllen = CMSG_SPACE(size);
-        struct cmsghdr *rights = CMSG_FIRSTHDR(&header);
-        rights->cmsg_level = SOL_SOCKET;
-        rights->cmsg_type = SCM_RIGHTS;
-        rights->cmsg_len = CMSG_LEN(size);
-        memcpy(CMSG_DATA(rights), copy.files, size);
-    }
-    ssize_t sent;
-    while ((sent = sendmsg(socket, &header, MSG_NOSIGNAL)) < 0 && errno == EINTR)
-        continue;
-    return sent > 0;
-}
-
-static bool is_readable(int socket, int64_t wait_ms)
-{
-    struct pollfd poll_for = {.fd = socket, .events = POLLIN};
-    int count;
-    while ((count = poll(&poll_for, 1, (int)wait_ms)) < 0 && errno == EINTR)
-        continue;
-    return count == 1;
-}
-
-enum net_message_result net_message_receive(int socket, int64_t wait_ms,
-                                            struct net_message *message)
-{
-    union descriptors_room control;
-    struct iovec text = {.iov_base = message->text, .iov_len = sizeof(message->text) - 1};
-    struct msghdr header = {.msg_iov = &text,
-                            .msg_iovlen = 1,
-                            .msg_control = control.bytes,
-                            .msg_controllen = sizeof(control.bytes)};
-    message->files_count = 0;
-    message->text[0] = '\0';
-    if (!is_readable(socket, wait_ms))
-        return NET_MESSAGE_LATE;
-    ssize_t size = recvmsg(socket, &header, MSG_CMSG_CLOEXEC);
-    if (size <= 0)
-        return NET_MESSAGE_ENDED;
-    message->text[size] = '\0';
-    const struct cmsghdr *rights = CMSG_FIRSTHDR(&header);
-    if (rights != NULL && rights->cmsg_level == SOL_SOCKET && rights->cmsg_type == SCM_RIGHTS) {
-        message->files_count = (rights->cmsg_len - CMSG_LEN(0)) / sizeof(int);
-        memcpy(message->files, CMSG_DATA(rights), message->files_count * sizeof(int));
-    }
-    if ((header.msg_flags & MSG_CTRUNC) != 0) { // the limit of open files
-        while (message->files_count > 0)
-            close(message->files[--message->files_count]);
-    }
-    return NET_MESSAGE_ARRIVED;
-}
-
-static bool write_all(int file, const uint8_t *data, size_t size)
-{
-    while (size > 0) {
-        ssize_t written = write(file, data, size);
-        if (written <= 0)
-            return false;
-        data += written;
-        size -= (size_t)written;
-    }
-    return true;
-}
-
-int net_memory_file(const void *data, size_t size)
-{
-    int file = memfd_create("shoal", MFD_CLOEXEC);
-    if (file >= 0 && !write_all(file, data, size)) {
-        close(file);
-        return -1;
-    }
-    return file;
-}
-
-bool net_memory_read(int file, struct buffer *out)
-{
-    struct stat status;
-    bool is_read = fstat(file, &status) == 0 && buffer_reserve(out, (size_t)status.st_size);
-    for (off_t at = 0; is_read && at < status.st_size;) {
-        ssize_t size = pread(file, out->data + out->size, (size_t)(status.st_size - at), at);
-        is_read = size > 0;
-        at += is_read ? size : 0;
-        out->size += is_read ? (size_t)size : 0;
-    }
-    close(file);
-    return is_read;
-}
 
 struct start_command {
     char bytes[COMMAND_MAX];
     char *arguments[ARGUMENTS_MAX + 1];
 };
 
-// The first argument is the program as it was typed, so a replaced file or link leads to the new
-// version.
+// Reads the command line of this process. Its first argument is the program as it was typed, so it
+// leads to the new version even if the file or a link was replaced.
 static bool read_command(struct start_command *command)
 {
     int file = open("/proc/self/cmdline", O_RDONLY | O_CLOEXEC);
@@ -164,7 +63,8 @@ static char **environment_with(char *variable)
     return all;
 }
 
-// Descriptors that pass on keep their numbers. All others close themselves (net_keep_files).
+// The successor gets these descriptors under the same numbers: dup2 onto itself only clears the
+// close-on-exec flag. All others have that flag (net_keep_files).
 static bool add_files(posix_spawn_file_actions_t *actions, const int *files, size_t count)
 {
     int result = 0;
@@ -190,10 +90,10 @@ static int launch_program(void *context)
     return 0;
 }
 
-// systemd stops a main process in order only if it is systemd's own child when it is announced. So
-// a process in between starts the program and ends, and systemd inherits the orphan. That process
-// shares the memory of this one, whose thread waits: fork would copy the page tables of a large
-// node.
+// systemd stops a main process in an orderly way only if that is systemd's own child when it is
+// announced. So an intermediate process starts the program and ends, and systemd inherits the
+// orphan. The intermediate process shares the memory of this one, whose thread waits meanwhile,
+// because fork would copy the page tables of a large node.
 static void launch_orphan(struct launch *launch)
 {
     sigset_t all, before;
@@ -257,20 +157,20 @@ bool net_successor_start(struct net_successor *successor, int store_lock, int ac
     return is_started;
 }
 
-// The socket shows the end of an orphan, too, for which this process cannot wait.
+// waitpid does not work for an orphan, but its end closes the socket.
 static bool has_closed(int socket, int wait_ms)
 {
     struct pollfd end = {.fd = socket}; // reports POLLHUP in any case
     return poll(&end, 1, wait_ms) == 1;
 }
 
-// If a disk blocks the process, it ends later.
+// Waits at most END_MS. A process that is blocked by a disk ends later.
 static void kill_successor(const struct net_successor *successor)
 {
     pid_t waited = waitpid(successor->pid, NULL, WNOHANG);
     bool is_orphan = waited < 0;
     if (is_orphan ? has_closed(successor->socket, 0) : waited > 0)
-        return; // its number may belong to another process by now
+        return; // it has ended, and its process id may belong to another process by now
     kill(successor->pid, SIGKILL);
     if (is_orphan)
         (void)has_closed(successor->socket, END_MS);
@@ -306,7 +206,8 @@ bool net_predecessor_find(struct net_predecessor *predecessor)
     getsockopt(predecessor->socket, SOL_SOCKET, SO_PEERCRED, &other, &(socklen_t){sizeof(other)});
     predecessor->parent = other.pid == getppid() ? other.pid : 0;
     unsetenv(VARIABLE);
-    unsetenv("WATCHDOG_PID"); // the service manager expects the messages of this process soon
+    // The variable names the old process, and would keep this one from serving the watchdog.
+    unsetenv("WATCHDOG_PID");
     return true;
 }
 

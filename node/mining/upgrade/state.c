@@ -1,3 +1,5 @@
+// Writes and reads the state of an upgrade. One function does both for each record, so the two
+// sides cannot differ.
 #include "node/mining/upgrade/state.h"
 
 #include "node/base/memory.h"
@@ -61,7 +63,7 @@ void upgrade_connection_records(struct codec *state, struct upgrade_connections 
     }
 }
 
-// Missing if there is no such template.
+// A template that is NULL is left out, and is read as NULL.
 static void template_field(struct codec *codec, const char *name,
                            struct block_template **block_template)
 {

@@ -1,5 +1,6 @@
-// What both processes of an upgrade agree on. Later versions read what this one writes: they may
-// add fields (node/base/codec.h), but must not change the meaning of existing ones.
+// The messages and the state that pass between the two processes of an upgrade (upgrade.h). Later
+// versions read what this one writes: they may add fields (node/base/codec.h), but must not change
+// the meaning of existing ones.
 #ifndef SHOAL_NODE_MINING_UPGRADE_STATE_H
 #define SHOAL_NODE_MINING_UPGRADE_STATE_H
 
@@ -21,7 +22,7 @@ struct upgrade_facts {
     int64_t frozen_ns;  // when the old process stopped answering miners
     struct hash256 tip; // the best link
     uint32_t root;      // the height of the oldest complete link
-    bool is_synced;     // the pool's chain was complete
+    bool is_synced;     // the node had caught up with its peers
     bool is_drained;
     bool is_idle; // there was no valid template
     char version[32];
@@ -42,8 +43,8 @@ struct codec upgrade_stratum_record(struct codec *state);
 // Reading allocates the items, without descriptors; the caller frees them.
 void upgrade_connection_records(struct codec *state, struct upgrade_connections *connections);
 
-// The workbase behind a work of the Stratum engine. After reading, a damaged member is NULL. So is
-// the mint if the share-chain lacks its anchor.
+// Writes or reads the workbase behind a work of the Stratum engine. After reading, a damaged member
+// is NULL. So is the mint if the share-chain lacks its anchor.
 void upgrade_work_fields(struct codec *codec, struct sharechain *chain, struct node_workbase *work);
 
 #endif

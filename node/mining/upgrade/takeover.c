@@ -1,3 +1,14 @@
+// The new process of a live upgrade; upgrade.h describes the steps. It blocks while it waits for a
+// message, because its event loop does not run yet. Its start fails, and the old process continues,
+// if:
+//
+// - the state or a descriptor does not arrive within STATE_MS, for example above the limit of open
+//   files.
+// - its share-chain does not have the tip and root of the old process after it has read the newer
+//   records.
+// - the Stratum engine or a connection cannot be restored, or another part of the node cannot be
+//   opened.
+// - "go" does not arrive within GO_MS.
 #include "node/mining/upgrade/takeover.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -5,6 +16,7 @@
 #include <unistd.h>
 #include "node/base/memory.h"
 #include "node/io/net/inherited.h"
+#include "node/io/net/message.h"
 #include "node/io/net/service.h"
 #include "node/io/net/successor.h"
 #include "node/mining/mining.h"
@@ -13,9 +25,9 @@
 #include "node/mining/upstream/feeds.h"
 #include "stratum/save.h"
 
-#define STATE_MS 60000 // for the running process to stop
+#define STATE_MS 60000 // longer than the old process may take for pending work and commits
 #define GO_MS    20000
-#define PEERS_MS 60000 // for peers to connect again
+#define PEERS_MS 60000 // a synced node keeps mining for this long while its peers reconnect
 
 struct takeover {
     struct net_predecessor predecessor;
@@ -110,6 +122,7 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, stru
                      "limit of open files (ulimit -n, LimitNOFILE)");
     if (!send_text(takeover, UPGRADE_LOADED) || !receive_state(takeover))
         return false;
+    // The loop has not run yet, so its time is still that of the start.
     net_loop_renew_now(core->loop);
     core->started = takeover->facts.started;
     if (takeover->facts.is_drained)
@@ -129,13 +142,14 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, stru
            sharechain_root_height(core->sharechain) == takeover->facts.root;
 }
 
-// Restores the owner of a work of the Stratum engine. The first one is the current work of the
-// node, too. NULL if the share-chain lacks its anchor.
+// Restores the workbase behind a work of the Stratum engine. The first one also becomes the current
+// work of the node, unless the old process had no valid template. NULL if it is damaged or the
+// share-chain lacks its anchor.
 static void *restore_work(void *context, struct codec *codec)
 {
     struct node_upgrade *upgrade = context;
     struct node_workbase *work = memory_new(1, sizeof(*work));
-    buffer_init(&work->prefix, 0); // the engine has its copy
+    buffer_init(&work->prefix, 0); // the Stratum engine has restored its own copy
     upgrade_work_fields(codec, upgrade->mining->core->sharechain, work);
     if (work->mint == NULL || work->block_template == NULL) {
         work_released(NULL, work);

@@ -1,6 +1,7 @@
-// The new process of an upgrade (upgrade.h): it continues with state and connections of the running
-// one. Every function does nothing, and succeeds, if the takeover is NULL: the node was started in
-// the usual way.
+// The new process of a live upgrade (upgrade.h): it continues with the state and connections of the
+// running one. The start of a node calls new, begin, join and finish in this order, or fail. If the
+// node was started in the usual way, the takeover is NULL, and every function does nothing and
+// succeeds.
 #ifndef SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 #define SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 
@@ -13,18 +14,19 @@ struct takeover;
 
 // NULL if no process is waiting for this one. Call it before there are threads.
 struct takeover *takeover_new(void);
-// The configuration is valid: from now on, messages go to the log of the running process.
+// Call it once the configuration is valid. Standard error then goes to the log of the running
+// process; before, it is kept as the reason of a failure.
 void takeover_begin(struct takeover *takeover);
 // The lock of the store (store_lmdb_options); 0 without a takeover.
 int takeover_lock(const struct takeover *takeover);
-// The share-chain is loaded. Waits until the running process has stopped, and adds what it has
-// stored meanwhile.
+// Call it once the share-chain is loaded. Sends "loaded", waits for the state of the running
+// process, and reads the records that it has stored meanwhile. Miners wait from here on.
 bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error);
-// All parts of the node are open: restores jobs and connections, and waits for the end of the
-// running process.
+// Call it once all parts of the node are open. Restores jobs and connections, sends "ready", and
+// waits for "go".
 bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error);
-// Tells the running process why this one ends, and ends it. Closes nothing: sockets and files still
-// belong to the running one. Returns only without a takeover.
+// Sends the reason to the running process, and ends this one. It closes nothing, because sockets
+// and files still belong to the running one. Returns only without a takeover.
 void takeover_fail(struct takeover *takeover, const char *error);
 void takeover_free(struct takeover *takeover);
 

@@ -1,10 +1,14 @@
-// The running process.
+// The old process of a live upgrade: starts the new one, and hands the node over to it. upgrade.h
+// describes the steps and their failures. One timer drives the steps of enum step; the switch then
+// runs in a single call, so that nothing changes between saving the state and the end of the
+// process.
 #include "node/mining/upgrade/upgrade.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/io/net/message.h"
 #include "node/io/net/service.h"
 #include "node/io/net/successor.h"
 #include "node/mining/mining.h"
@@ -12,23 +16,22 @@
 #include "node/mining/upstream/feeds.h"
 #include "stratum/save.h"
 
-#define LOOK_MS     20
-#define LOAD_MS     1800000 // the largest share-chain on a slow disk
-#define HASHES_MS   10000   // hashes have a low priority
+#define LOOK_MS     20      // between two polls of the store or of the new process
+#define LOAD_MS     1800000 // enough for the largest share-chain on a slow disk
+#define PENDING_MS  10000   // hashes have a low priority, and a busy machine delays them
 #define ANSWERS_MS  1000    // of that time, for fall-back pools to answer the last shares
-#define SETTLE_MS   10000
-#define READY_MS    10000 // miners wait meanwhile
-#define SOCKETS_MAX 65536
+#define SETTLE_MS   10000   // for a commit during the switch
+#define READY_MS    10000   // miners wait meanwhile
+#define SOCKETS_MAX 65536   // further miners have to reconnect
 
 static const char too_busy[] =
     "the node did not finish its pending work in time: try again when the machine or its disk has "
     "less to do";
 
 enum step {
-    STEP_HOLD, // until the commit in progress has ended
-    STEP_LOAD,
-    STEP_HASHES, // until those of arrived shares are computed, and no action of an operator is
-                 // saved
+    STEP_HOLD,    // waits until the store can be held
+    STEP_LOAD,    // waits for "loaded"
+    STEP_PENDING, // waits for hashes, for answers of fall-back pools and for operators' actions
 };
 
 struct attempt {
@@ -40,6 +43,7 @@ struct attempt {
     struct mono_time until; // limit of the step
 };
 
+// Ends the new process, and undoes all that any step may have changed in this one.
 static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
 {
     struct attempt *attempt = upgrade->attempt;
@@ -58,7 +62,8 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
     buffer_init(&errors, 1 << 20);
     error_set(&upgrade->problem, "%s", reason);
     end_attempt(upgrade, &errors);
-    // The last line that the program wrote says why it ended.
+    // A program that fails before it can send messages, for example because of its configuration or
+    // a missing library, gives the cause in its last line on standard error.
     size_t end = errors.size;
     while (end > 0 && errors.data[end - 1] == '\n')
         end--;
@@ -73,7 +78,7 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
               "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem.text));
 }
 
-// Why the new program does not send the message that this process expects.
+// The reason for the operator if the expected message has not arrived.
 static const char *reason_of(const struct net_message *message)
 {
     size_t size = strlen(UPGRADE_FAILED_PREFIX);
@@ -98,24 +103,29 @@ void upgrade_close(struct node_upgrade *upgrade)
     buffer_clear(&errors);
 }
 
-struct passing {
+struct hand_over {
     struct node_upgrade *upgrade;
     struct upgrade_connections connections;
 };
 
+// Lists the connection of a session. False if it cannot be handed over, so its miner must
+// reconnect.
 static bool pass_on(void *context, uint64_t session)
 {
-    struct passing *passing = context;
-    return passing->connections.count < SOCKETS_MAX &&
-           miners_pass_on(&passing->upgrade->mining->miners, session,
-                          &passing->connections.items[passing->connections.count]) &&
-           ++passing->connections.count > 0;
+    struct hand_over *hand_over = context;
+    struct upgrade_connections *connections = &hand_over->connections;
+    if (connections->count == SOCKETS_MAX ||
+        !miners_pass_on(&hand_over->upgrade->mining->miners, session,
+                        &connections->items[connections->count]))
+        return false;
+    connections->count++;
+    return true;
 }
 
 static void save_work(void *context, void *owner, struct codec *codec)
 {
-    const struct passing *passing = context;
-    upgrade_work_fields(codec, passing->upgrade->mining->core->sharechain, owner);
+    const struct hand_over *hand_over = context;
+    upgrade_work_fields(codec, hand_over->upgrade->mining->core->sharechain, owner);
 }
 
 static struct upstreams_shares upstream_shares(const struct node_upgrade *upgrade)
@@ -142,16 +152,16 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
     upgrade_facts_record(state, &facts);
 }
 
-static void save_all(struct passing *passing, uint64_t frozen_ns, struct buffer *out)
+static void save_all(struct hand_over *hand_over, uint64_t frozen_ns, struct buffer *out)
 {
     const struct stratum_saver saver = {
-        .context = passing, .save_owner = save_work, .is_passed_on = pass_on};
+        .context = hand_over, .save_owner = save_work, .is_passed_on = pass_on};
     struct codec state = codec_writer(CODEC_NAMED, out);
-    save_facts(passing->upgrade, frozen_ns, &state);
+    save_facts(hand_over->upgrade, frozen_ns, &state);
     struct codec stratum = upgrade_stratum_record(&state);
-    stratum_save(passing->upgrade->mining->miners.stratum, &saver, &stratum);
+    stratum_save(hand_over->upgrade->mining->miners.stratum, &saver, &stratum);
     codec_end(&stratum);
-    upgrade_connection_records(&state, &passing->connections);
+    upgrade_connection_records(&state, &hand_over->connections);
 }
 
 static bool send_state(int socket, const struct buffer *state)
@@ -164,13 +174,13 @@ static bool send_state(int socket, const struct buffer *state)
     return is_sent;
 }
 
-static bool send_connections(int socket, const struct passing *passing)
+static bool send_connections(int socket, const struct hand_over *hand_over)
 {
     bool is_sent = true;
-    for (size_t at = 0; at < passing->connections.count && is_sent;) {
+    for (size_t at = 0; at < hand_over->connections.count && is_sent;) {
         struct net_message message = {.text = UPGRADE_FILES};
-        while (message.files_count < NET_FILES_MAX && at < passing->connections.count)
-            message.files[message.files_count++] = passing->connections.items[at++].descriptor;
+        while (message.files_count < NET_FILES_MAX && at < hand_over->connections.count)
+            message.files[message.files_count++] = hand_over->connections.items[at++].descriptor;
         is_sent = net_message_send(socket, &message);
     }
     return is_sent;
@@ -179,37 +189,39 @@ static bool send_connections(int socket, const struct passing *passing)
 static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
 {
     int socket = upgrade->attempt->successor.socket;
-    struct passing passing = {.upgrade = upgrade};
+    struct hand_over hand_over = {.upgrade = upgrade};
     struct buffer state;
     buffer_init(&state, SIZE_MAX);
-    passing.connections.items =
-        memory_resize(NULL, SOCKETS_MAX, sizeof(*passing.connections.items));
-    save_all(&passing, frozen_ns, &state);
+    hand_over.connections.items =
+        memory_resize(NULL, SOCKETS_MAX, sizeof(*hand_over.connections.items));
+    save_all(&hand_over, frozen_ns, &state);
     bool is_sent =
-        !state.failed && send_state(socket, &state) && send_connections(socket, &passing);
-    free(passing.connections.items);
+        !state.failed && send_state(socket, &state) && send_connections(socket, &hand_over);
+    free(hand_over.connections.items);
     buffer_clear(&state);
     return is_sent;
 }
 
-// The switch. Nothing else happens in this process meanwhile.
-
-// The step of a compaction or migration may follow the last commit.
+// The writer thread may begin a step of a compaction or migration right after the last commit. The
+// store cannot be held during that step, so there is a second attempt.
 static bool settle_and_hold(struct store *store)
 {
     return store_settle(store, SETTLE_MS) &&
            (store_hold(store, true) || (store_settle(store, SETTLE_MS) && store_hold(store, true)));
 }
 
+// Blocks the event loop, so miners wait. Returns only if the upgrade has failed.
 static void switch_over(struct node_upgrade *upgrade)
 {
     struct node_core *core = upgrade->mining->core;
     struct net_successor *successor = &upgrade->attempt->successor;
     struct net_message message = {.files_count = 0};
     uint64_t frozen_ns = net_clock_ns();
-    swarm_flush(upgrade->mining->swarm); // the new process announces no old shares
+    // The new process does not announce the shares of this one, so they are sent now.
+    swarm_flush(upgrade->mining->swarm);
     books_save(upgrade->mining->books);
-    // Held, because sending the answers can close connections, which changes records.
+    // The store is held before the last answers are sent to miners. Sending can close a connection,
+    // which changes records, and the file must not change while the new process reads it.
     if (!settle_and_hold(core->store)) {
         fail(upgrade, too_busy);
         return;
@@ -227,7 +239,7 @@ static void switch_over(struct node_upgrade *upgrade)
         fail(upgrade, "the new program ended without a message");
         return;
     }
-    // Last, as systemd accepts messages of the main process only.
+    // This comes last, because systemd ignores this process once another is the main one.
     net_service_pass_on(successor->pid);
     upgrade->host.replaced(upgrade->host.context); // does not return
 }
@@ -249,7 +261,9 @@ static void hold_store(struct attempt *attempt)
 {
     struct node_upgrade *upgrade = attempt->upgrade;
     struct node_core *core = upgrade->mining->core;
-    if (attempt->flushed == 0) // the new process loads these puts while miners still work
+    // What is on disk now is loaded while miners are still served, which shortens the switch. Later
+    // puts are not awaited, because a busy node always has some.
+    if (attempt->flushed == 0)
         attempt->flushed = store_flush(core->store);
     if (store_durable(core->store) < attempt->flushed || !store_hold(core->store, true)) {
         look_again(attempt, LOOK_MS);
@@ -280,22 +294,24 @@ static void await_load(struct attempt *attempt)
         fail(upgrade, reason_of(&message));
         return;
     }
+    // The new process has finished reading. All is committed now, so that little is left for the
+    // switch.
     store_hold(upgrade->mining->core->store, false);
     swarm_save(upgrade->mining->swarm);
-    books_save(upgrade->mining->books); // so that little is left to save during the switch
+    books_save(upgrade->mining->books);
     store_flush(upgrade->mining->core->store);
     miners_pause(&upgrade->mining->miners, true);
-    begin_step(attempt, STEP_HASHES, HASHES_MS);
+    begin_step(attempt, STEP_PENDING, PENDING_MS);
 }
 
-static void await_hashes(struct attempt *attempt)
+static void await_pending_work(struct attempt *attempt)
 {
     struct stratum_totals totals;
     struct node_upgrade *upgrade = attempt->upgrade;
     stratum_totals(upgrade->mining->miners.stratum, net_loop_now(upgrade->mining->core->loop),
                    &totals);
     bool awaits_answers = upstream_shares(upgrade).unanswered > 0 &&
-                          !mono_is_due(mono_after(attempt->until, ANSWERS_MS - HASHES_MS),
+                          !mono_is_due(mono_after(attempt->until, ANSWERS_MS - PENDING_MS),
                                        net_loop_now(upgrade->mining->core->loop));
     if (totals.hashes_pending > 0 || awaits_answers || upgrade->host.is_busy(upgrade->host.context))
         look_again(attempt, 1);
@@ -319,8 +335,8 @@ static void on_timer(void *context, struct now now)
     case STEP_LOAD:
         await_load(attempt);
         return;
-    case STEP_HASHES:
-        await_hashes(attempt);
+    case STEP_PENDING:
+        await_pending_work(attempt);
         return;
     }
 }

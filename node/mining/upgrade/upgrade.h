@@ -1,18 +1,46 @@
 // Live upgrade: the installed version of the program takes over from the running one, with the
-// connections of its miners (docs/operating.md, Upgrade).
+// connections of its miners (docs/operating.md, Upgrade). upgrade.c is the old process, takeover.c
+// the new one, and state.h what passes between them.
 //
-//   old process                            new process
-//   starts the program that now lies       reads configuration, pool file, keys and share-chain
-//   at its path; serves on, and holds
-//   its puts in memory                  <- "loaded"
-//   writes its puts; stops for a moment
-//   "state": engine, jobs, connections  -> adds what was stored meanwhile, restores all
-//                                       <- "ready"
-//   "go"; ends                          -> serves
+//   step     old process                             new process
+//   HOLD     waits for its commits, then keeps
+//            further puts in memory; serves on
+//   LOAD     starts the installed program;           reads configuration, pool file, keys and
+//            serves on                               share-chain
+//                                        <- "loaded"
+//   PENDING  commits again; stops reading from       waits
+//            miners; finishes their shares
+//   switch   commits all and holds the store; its
+//            event loop stands still
+//                           "state", "files" ->      reads the newer records; restores jobs and
+//                                                    connections; opens its ports
+//                                         <- "ready"
+//            ends at once               "go" ->      writes to the store; serves
 //
-// Until "go", the old process can continue unchanged: the new one neither reads from
-// miners nor writes to the store. It ends if anything fails, and its message is shown to the
-// operator.
+// If a step fails before "go", the old process kills the new one, commits again, reads from its
+// miners again, and reports the reason to the operator. It does not try again by itself.
+//
+//   step     fails if
+//   HOLD     the disk does not finish the commits in 30 min, or the program cannot be started
+//   LOAD     the new process fails, ends, or needs more than 30 min
+//   PENDING  hashes or an operator's action take more than 10 s. Answers of fall-back pools are
+//            awaited for 1 s only, and are no reason to fail
+//   switch   the disk needs more than 10 s for a commit; the new process fails, or does not receive
+//            a message or become ready in 10 s; or it has ended before "go"
+//
+// A reload ends the attempt in the same way, because the new process has read the earlier
+// configuration. A stop of the node ends it without a report.
+//
+// If the new process fails, it sends "failed: " and the reason, and ends without closing anything.
+// If the old process dies before "go", the new one ends too. If the new one dies after "go", the
+// old one is gone. In both cases no node runs until it is started again from its store.
+//
+// Invariants:
+// - Until "go", the new process neither reads from miners nor writes to the store. So the old one
+//   can always continue unchanged.
+// - The store's file does not change while the new process reads it, and the share-chain keeps its
+//   root during the whole attempt.
+// - No share is being checked when the state is saved, and none is read afterwards.
 #ifndef SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 #define SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 
@@ -24,7 +52,7 @@
 
 enum upgrade_state {
     UPGRADE_NONE,
-    UPGRADE_LOADING, // the new process reads the share-chain
+    UPGRADE_LOADING, // an attempt is in progress, in any of its steps
     UPGRADE_FAILED,  // this process continues
     UPGRADE_DONE,    // this process has taken over
 };
@@ -46,7 +74,7 @@ struct upgrade_host {
 struct node_upgrade {
     struct mining *mining; // borrowed
     struct upgrade_host host;
-    // State
+
     enum upgrade_state state;          // of the last attempt
     struct error problem;              // why it failed
     char before[UPGRADE_VERSION_SIZE]; // the version that this process has replaced
@@ -55,13 +83,15 @@ struct node_upgrade {
     struct attempt *attempt;           // in progress, or NULL
 };
 
-// Why no attempt can begin now: a sentence, or NULL.
+// Returns a sentence that says why no attempt can begin now, or NULL.
 const char *upgrade_refusal(const struct node_upgrade *upgrade);
-// Begins an attempt. Its result is in node_upgrade.
+// Begins an attempt, if upgrade_refusal allows it. A failure appears in `state` and `problem`;
+// after a success this process ends.
 void upgrade_begin(struct node_upgrade *upgrade);
-// Ends an attempt: the new process has read the configuration before it changed.
+// Fails the attempt, if there is one, because the configuration has changed since the new process
+// read it.
 void upgrade_outdate(struct node_upgrade *upgrade);
-// Ends an attempt: the node stops.
+// Ends the attempt, if there is one, because the node stops.
 void upgrade_close(struct node_upgrade *upgrade);
 
 #endif

@@ -1,6 +1,7 @@
-// node/io/net/successor.h and inherited.h inside one process. The successor starts on a thread of
-// its own, because it waits for messages in the middle of node_new. The two sides take turns and
-// never run at once. Its ports need no passing: network.c lets it share those of its predecessor.
+// node/io/net/successor.h, message.h and inherited.h inside one process. The successor starts on a
+// thread of its own, because it waits for messages in the middle of node_new. The two sides take
+// turns and never run at once. Its ports need no passing: network.c lets it share those of its
+// predecessor.
 #include "node/io/net/successor.h"
 #include <assert.h>
 #include <fcntl.h>
@@ -12,7 +13,10 @@
 #include <unistd.h>
 #include "node/base/memory.h"
 #include "node/io/net/inherited.h"
+#include "node/io/net/message.h"
+#include "node/mining/upgrade/state.h"
 #include "tests/world/io/internal.h"
+#include "tests/world/shoal.h"
 
 #define LOAD_MS SECOND // until the first message of the successor arrives
 
@@ -34,7 +38,15 @@ static struct {
     int64_t loaded_ms;
     int store_lock, accounts_lock; // copies; -1 after they were taken
     struct message_queue to_old, to_new;
+    enum successor_fault fault;
 } upgrade;
+
+static enum successor_fault next_fault;
+
+void shoal_break_successor(enum successor_fault fault)
+{
+    next_fault = fault;
+}
 
 static void run_successor(void)
 {
@@ -70,9 +82,16 @@ bool net_successor_start(struct net_successor *successor, int store_lock, int ac
 {
     assert(!upgrade.is_under_way);
     memset(&upgrade, 0, sizeof(upgrade));
+    upgrade.fault = next_fault;
+    next_fault = SUCCESSOR_WORKS;
+    if (upgrade.fault == SUCCESSOR_CANNOT_START || upgrade.fault == SUCCESSOR_EXITS) {
+        upgrade.has_started = true;
+        return upgrade.fault == SUCCESSOR_EXITS;
+    }
     upgrade.is_under_way = true;
     upgrade.old_loop = the_world->turning;
-    upgrade.loaded_ms = the_world->elapsed_ms + LOAD_MS;
+    upgrade.loaded_ms =
+        upgrade.fault == SUCCESSOR_NEVER_LOADS ? INT64_MAX : the_world->elapsed_ms + LOAD_MS;
     upgrade.store_lock = copy_file(store_lock);
     upgrade.accounts_lock = copy_file(accounts_lock);
     STAILQ_INIT(&upgrade.to_old);
@@ -99,8 +118,11 @@ static bool take_message(struct message_queue *queue, struct net_message *messag
 
 void net_successor_end(struct net_successor *successor, struct buffer *errors)
 {
-    (void)errors;
+    static const char lines[] = "a warning\nno library\n";
     struct net_message message;
+    if (upgrade.fault == SUCCESSOR_EXITS)
+        write_bytes(errors, lines, strlen(lines));
+    upgrade.fault = SUCCESSOR_WORKS;
     if (successor->pid == 0)
         return;
     successor->pid = 0;
@@ -127,9 +149,13 @@ bool net_message_send(int socket, const struct net_message *message)
     (void)socket;
     if (upgrade.is_new_turn ? upgrade.is_ended : upgrade.has_started)
         return false;
+    if (upgrade.fault == SUCCESSOR_ENDS_BEFORE_GO && strcmp(message->text, UPGRADE_GO) == 0)
+        return false;
     struct queued_message *queued = memory_new(1, sizeof(*queued));
     queued->message = *message;
-    for (size_t i = 0; i < message->files_count; i++)
+    if (upgrade.fault == SUCCESSOR_GETS_NO_SOCKETS && strcmp(message->text, UPGRADE_FILES) == 0)
+        queued->message.files_count = 0;
+    for (size_t i = 0; i < queued->message.files_count; i++)
         queued->message.files[i] = copy_file(message->files[i]);
     STAILQ_INSERT_TAIL(upgrade.is_new_turn ? &upgrade.to_old : &upgrade.to_new, queued, link);
     if (!upgrade.is_new_turn)

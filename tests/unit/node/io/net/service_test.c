@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/io/net/successor.h"
+#include "node/io/net/message.h"
 
 // Opens the socket of a service manager and sets NOTIFY_SOCKET to `name`.
 static int manager_open(const char *name)
