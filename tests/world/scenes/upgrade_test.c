@@ -109,20 +109,38 @@ static void release_tasks(void *node, struct now now)
     shoal_hold_tasks(node, false);
 }
 
+// The caller frees the timer.
+static struct net_timer *hold_tasks_for(struct shoal *node, int64_t ms)
+{
+    struct net_loop *loop = host_loop(shoal_host(node));
+    struct net_timer *timer = net_timer_new(loop, release_tasks, node);
+    shoal_hold_tasks(node, true);
+    net_timer_start(timer, mono_after(net_loop_now(loop).mono, ms));
+    return timer;
+}
+
 WORLD_TEST(switch_waits_for_the_hash_of_a_share_that_has_arrived)
 {
     struct scene scene = scene_prepare_merged(world); // scrypt is computed beside the loop
     scene_start(&scene);
     const struct rig_share share = rig_find(scene.rig, SHARE_LINK);
     begin_upgrade(scene.node);
-    shoal_hold_tasks(scene.node, true);
-    struct net_loop *loop = host_loop(shoal_host(scene.node));
-    struct net_timer *timer = net_timer_new(loop, release_tasks, scene.node);
-    net_timer_start(timer, mono_after(net_loop_now(loop).mono, 8 * SECOND)); // a busy machine
+    struct net_timer *timer = hold_tasks_for(scene.node, 8 * SECOND); // a busy machine
     assert_string_equal(rig_send(scene.rig, &share), "accepted");
     net_timer_free(timer);
     assert_takes_over(scene.node);
     assert_true(node_credits(scene.node, share.id));
+}
+
+WORLD_TEST(switch_waits_for_an_action_that_is_being_saved)
+{
+    struct scene scene = scene_begin(world);
+    begin_upgrade(scene.node);
+    struct net_timer *timer = hold_tasks_for(scene.node, 5 * SECOND);
+    shoal_run(scene.node, "drain");
+    net_timer_free(timer);
+    assert_takes_over(scene.node);
+    assert_true(truth_at(shoal_ask(scene.node, "status"), "stratum.is_drained"));
 }
 
 WORLD_TEST(drained_node_stays_drained)
@@ -180,6 +198,61 @@ WORLD_TEST(new_process_that_fails_during_the_switch_changes_nothing)
     assert_continues(&scene);
 }
 
+static void assert_fails(struct scene *scene, enum successor_fault fault, const char *reason)
+{
+    shoal_break_successor(fault);
+    shoal_ask(scene->node, "upgrade");
+    world_advance(shoal_world(scene->node),
+                  fault == SUCCESSOR_NEVER_LOADS ? 31 * MINUTE : 2 * SECOND);
+    assert_string_equal(text_at(shoal_ask(scene->node, "status"), "upgrade.state"), "failed");
+    assert_contains(problem_of(scene->node), reason);
+    assert_int_equal(shoal_logged(scene->node, "took over"), 0);
+    assert_int_equal(shoal_logged(scene->node, "a warning"), 0);
+}
+
+WORLD_TEST(old_process_continues_after_a_failure_at_any_step)
+{
+    struct scene scene = scene_begin(world);
+    assert_fails(&scene, SUCCESSOR_CANNOT_START, "cannot be started");
+    assert_fails(&scene, SUCCESSOR_EXITS, "no library");
+    assert_fails(&scene, SUCCESSOR_GETS_NO_SOCKETS, "open files");
+    assert_fails(&scene, SUCCESSOR_ENDS_BEFORE_GO, "ended without a message");
+    assert_continues(&scene);
+}
+
+WORLD_TEST(new_process_has_half_an_hour_to_load)
+{
+    struct scene scene = scene_begin(world);
+    assert_fails(&scene, SUCCESSOR_NEVER_LOADS, "did not become ready in time");
+    assert_true(shoal_upgrade(scene.node));
+}
+
+WORLD_TEST(hash_that_takes_too_long_ends_the_upgrade_and_keeps_its_share)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    const struct rig_share share = rig_find(scene.rig, SHARE_LINK);
+    begin_upgrade(scene.node);
+    struct net_timer *timer = hold_tasks_for(scene.node, 12 * SECOND);
+    assert_string_equal(rig_send(scene.rig, &share), "accepted");
+    net_timer_free(timer);
+    assert_contains(problem_of(scene.node), "pending work");
+    assert_continues(&scene);
+}
+
+WORLD_TEST(new_process_starts_only_after_the_disk_has_committed)
+{
+    struct scene scene = scene_begin(world);
+    shoal_hold_disk(scene.node, true);
+    const char *grain = rig_submit(scene.rig, SHARE_GRAIN);
+    begin_upgrade(scene.node);
+    world_advance(world, MINUTE);
+    assert_true(is_loading(scene.node));
+    shoal_hold_disk(scene.node, false);
+    assert_takes_over(scene.node);
+    assert_true(node_holds(scene.node, grain));
+}
+
 WORLD_TEST(hanging_disk_prevents_the_switch)
 {
     struct scene scene = scene_begin(world);
@@ -214,4 +287,11 @@ WORLD_TEST(second_request_is_refused_and_a_stop_ends_the_upgrade)
     assert_int_equal(shoal_logged(scene.node, "took over"), 0);
     shoal_start(scene.node);
     assert_true(node_credits(scene.node, link));
+}
+
+WORLD_TEST(stopping_node_refuses_an_upgrade)
+{
+    struct scene scene = scene_begin(world);
+    shoal_terminate(scene.node);
+    assert_contains(text_at(shoal_ask(scene.node, "upgrade"), "error"), "stopping");
 }
