@@ -445,15 +445,18 @@ static void batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed(void **st
     world_free(world);
 }
 
-// The last link stays invalid, and lacks nothing. If the disk is late, the chain is busy with it.
+// The last link stays invalid, and lacks nothing. If the disk is late, the link lacks its body
+// instead, and the chain is busy with it.
 static enum verdict add_all_but_the_tip(void *context, const struct share_arrival *arrival,
                                         struct now now)
 {
     struct toy_chain *toy = context;
     if (arrival->body == NULL || toy->best_count + 1 < plain.links)
         return toy_add_share(context, arrival, now);
+    struct share_arrival alone = *arrival;
+    alone.body = NULL;
     toy->is_busy = toy->is_disk_late;
-    return VERDICT_UNKNOWN;
+    return toy->is_disk_late ? toy_add_share(context, &alone, now) : VERDICT_UNKNOWN;
 }
 
 // Returns when node 0 has added all shares, and waits for the last link.
@@ -483,12 +486,22 @@ static void link_that_stays_invalid_is_fetched_again_after_half_a_minute(void **
     world_free(world);
 }
 
-static void time_in_which_a_link_waits_for_the_disk_does_not_count(void **state)
+static void link_is_not_judged_while_it_waits_for_the_disk(void **state)
 {
     (void)state;
     struct world *world = world_with_pending_tip(true);
+    world->nodes[0].toy.is_busy = false;
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    world_free(world);
+}
+
+static void time_in_which_a_link_waits_for_the_disk_does_not_count(void **state)
+{
+    (void)state;
+    struct world *world = world_with_pending_tip(false);
     struct world_node *node = &world->nodes[0];
     unsigned requests = REQUESTS(node, PEER_GET_BODIES);
+    node->toy.is_busy = true;
     world_run(world, 45000);
     node->toy.is_busy = false;
     world_run(world, 20000);
@@ -631,13 +644,20 @@ static void chain_that_is_not_followed_is_ignored_for_a_minute(void **state)
     world_free(world);
 }
 
+static enum found each_share_altered(void *context, const struct hash256 *id, struct buffer *out)
+{
+    enum found found = toy_table(context).share_bytes(context, id, out);
+    out->data[out->size - 1] ^= 1;
+    return found;
+}
+
 static void batches_whose_links_arrive_by_gossip_are_dropped(void **state)
 {
     (void)state;
     struct world *world = world_of(2);
     struct world_node *node = &world->nodes[0];
     toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 2000, .work = 5, .salt = 3});
-    world->nodes[1].served.share_bytes = altered_share; // so that the first batch starts again
+    world->nodes[1].served.share_bytes = each_share_altered; // so that batches start again
     node->served.proof_fetched = never_done;
     connect_all(world);
     assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
@@ -715,6 +735,7 @@ int main(void)
         cmocka_unit_test(one_witness_of_three_causes_no_start_from_the_base),
         cmocka_unit_test(batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed),
         cmocka_unit_test(link_that_stays_invalid_is_fetched_again_after_half_a_minute),
+        cmocka_unit_test(link_is_not_judged_while_it_waits_for_the_disk),
         cmocka_unit_test(time_in_which_a_link_waits_for_the_disk_does_not_count),
         cmocka_unit_test(small_lead_that_fails_with_all_peers_causes_no_start_from_the_base),
         cmocka_unit_test(only_voters_cause_a_start_from_the_base),
