@@ -129,8 +129,11 @@ static void on_tick(void *context, struct now now)
 {
     struct http *http = context;
     daemon_tick(http->daemon, now.mono);
-    call_held(http);
     const struct main_lock *lock = &http->daemon->lock;
+    bool was_held = lock->is_held;
+    call_held(http);
+    if (was_held && !lock->is_held)
+        call_held(http); // those that wait for the lock
     bool is_locked = lock->is_held && !mono_is_due(lock->until, now);
     net_timer_start(http->tick, is_locked ? lock->until : mono_after(now.mono, http->tick_ms));
 }
