@@ -228,9 +228,15 @@ static void put_chain(const struct report_sources *sources, struct report_call *
 {
     (void)call;
     struct swarm_problem problem = swarm_problem(sources->swarm);
-    struct chain_page page = {.may_mint = !problem.stops_work};
+    struct feeds_view feeds;
+    feeds_view(sources->feeds, &feeds);
+    const char *drained = work_drain_reason(sources->work);
+    const char *stopped = drained != NULL ? drained : feeds.reason;
+    struct chain_page page = {.may_mint = !problem.stops_work && stopped == NULL};
     if (problem.stops_work)
         snprintf(page.problem, sizeof(page.problem), "%s. %s", problem.text, problem.advice);
+    else if (stopped != NULL)
+        snprintf(page.problem, sizeof(page.problem), "%s; the status has details", stopped);
     report_network_read(sources, &page.network);
     page.sync = make_sync(&page.network);
     if (page.network.view.port != NULL)
