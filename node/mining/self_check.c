@@ -437,7 +437,7 @@ static void take_step(struct self_check *check, struct now now)
     if (check->step == STEP_BUILT && attempt->fault != NULL)
         conclude(check, PROPOSAL_REFUSED, attempt->fault, now);
     if (check->step == STEP_BUILT && is_quiet(check, now)) {
-        proposal_send(attempt->proposal);
+        proposal_send(attempt->proposal, check->daemons->backend);
         check->step = STEP_ASKING;
     }
 }

@@ -4,6 +4,7 @@
 #include "node/api/documents/report_judged.h"
 #include "node/api/notify/notify.h"
 #include "node/coin/chain_names.h"
+#include "node/base/text/units.h"
 #include "node/mining/swarm/swarm.h"
 
 // Where the problems go.
@@ -65,6 +66,39 @@ static void find_aux_daemons(const struct report_sources *sources, const struct 
     add_problem(list, &(struct report_problem){"aux_daemon",
                                                sources->config->aux_required ? "error" : "warning",
                                                text, advice, false});
+}
+
+// A slow daemon that another one has replaced does not affect miners.
+static bool find_slow_daemon(const struct node_daemons *daemons, const struct problem_list *list)
+{
+    struct backend_view view;
+    backend_get_view(daemons->backend, &view);
+    for (size_t i = 0; i < view.daemons_count; i++) {
+        if (view.daemons[i].is_active && view.daemons[i].is_slow) {
+            add_problem(list, &(struct report_problem){.code = "daemon_slow",
+                                                       .level = "warning",
+                                                       .text = "a coin daemon is slow",
+                                                       .advice = view.daemons[i].error.text});
+            return true;
+        }
+    }
+    return false;
+}
+
+static void find_headers(const struct backend_view *view, const struct problem_list *list)
+{
+    char progress[UNITS_PROGRESS_SIZE], advice[UNITS_PROGRESS_SIZE + 128];
+    if (view->headers_wanted == 0)
+        return;
+    units_progress(100 * view->headers_fetched / view->headers_wanted, -1, progress);
+    snprintf(advice, sizeof(advice),
+             "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
+             (long long)view->headers_fetched, (long long)view->headers_wanted, progress);
+    add_problem(list, &(struct report_problem){
+                          .code = "headers",
+                          .level = "warning",
+                          .text = "the node is fetching block headers from the coin daemon",
+                          .advice = advice});
 }
 
 static void find_old_daemon(const struct backend_view *view, const struct problem_list *list)
@@ -203,8 +237,12 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     if (clock.ahead_s != 0 && !clock.is_refused)
         add_problem(&list, &wrong_clock);
     report_judged_each_problem(sources, JUDGED_WORK_REFUSED, seen, context);
+    find_headers(&daemons, &list);
+    bool is_slow = find_slow_daemon(sources->daemons, &list);
     if (has_begun)
         find_aux_daemons(sources, &list);
+    if (!is_slow)
+        find_slow_daemon(sources->aux_daemons, &list);
     if (drained != NULL)
         add_problem(&list,
                     &(struct report_problem){

@@ -73,31 +73,30 @@ void backend_leave_active(struct backend *backend)
     backend_wake(backend);
 }
 
-static bool is_good(const struct coin_daemon *daemon)
+// Whether this daemon, which has at least the rank that is sought, replaces the active one.
+static bool replaces(const struct coin_daemon *daemon, const struct coin_daemon *active,
+                     enum daemon_rank sought, struct now now)
 {
-    return daemon->state == DAEMON_READY && !daemon->is_syncing && !daemon->is_behind;
+    enum daemon_rank rank = coin_daemon_rank(active);
+    // A change cancels the template under way. With a slow daemon, none would ever arrive if the
+    // other one is slow too, or passes its probes but gives no templates.
+    if (rank == RANK_SLOW && sought == RANK_SLOW)
+        return false;
+    bool is_needed = rank > sought && !(rank == RANK_SLOW && daemon->is_template_fault);
+    return is_needed || coin_daemon_is_trusted(daemon, now);
 }
 
-// A daemon that failed is preferred again only after return_after_ms without a failure.
-static bool is_trusted(const struct coin_daemon *daemon, struct now now)
+// Returns the first daemon of the best rank, unless the active one stays in use.
+static size_t find_best(struct backend *backend, struct now now)
 {
-    const struct backend_config *config = &daemon->backend->config;
-    return daemon->failures_count == 0 ||
-           now.mono.ms - daemon->good_since.ms >= config->return_after_ms;
-}
-
-// Returns the first daemon in the best available state. The active one stays in use while a
-// preferred one is not trusted yet.
-static size_t choose_among(const struct backend *backend, bool wants_good, struct now now)
-{
-    size_t active = backend->active;
-    bool keeps_active = active != NO_DAEMON && backend->daemons[active].state == DAEMON_READY &&
-                        (!wants_good || is_good(&backend->daemons[active]));
-    for (size_t i = 0; i < backend->config.daemons_count; i++) {
-        const struct coin_daemon *daemon = &backend->daemons[i];
-        bool fits = daemon->state == DAEMON_READY && (!wants_good || is_good(daemon));
-        if (fits && (!keeps_active || i >= active || is_trusted(daemon, now)))
-            return i;
+    const struct coin_daemon *active = backend_active(backend);
+    for (enum daemon_rank sought = RANK_GOOD; sought < RANK_FAILED; sought++) {
+        for (size_t i = 0; i < backend->config.daemons_count; i++) {
+            const struct coin_daemon *daemon = &backend->daemons[i];
+            if (coin_daemon_rank(daemon) <= sought &&
+                (active == NULL || daemon == active || replaces(daemon, active, sought, now)))
+                return i;
+        }
     }
     return NO_DAEMON;
 }
@@ -117,9 +116,7 @@ static bool should_wait(const struct backend *backend, size_t chosen, struct now
 
 static void choose(struct backend *backend, struct now now)
 {
-    size_t chosen = choose_among(backend, true, now);
-    if (chosen == NO_DAEMON)
-        chosen = choose_among(backend, false, now);
+    size_t chosen = find_best(backend, now);
     if (chosen == NO_DAEMON || chosen == backend->active || should_wait(backend, chosen, now))
         return;
     backend_leave_active(backend);
@@ -242,6 +239,7 @@ static void init_parts(struct backend *backend)
     many_init(&backend->watch.many);
     call_slot_init(&backend->watch.block);
     backend->headers.retry_at = MONO_NEVER;
+    backend->headers.first = -1;
     templates->refresh_at = MONO_NEVER;
     templates->poll_at = MONO_NEVER;
     templates->longpoll_at = MONO_NEVER;

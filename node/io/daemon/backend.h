@@ -49,7 +49,7 @@ struct backend_config {
     int64_t return_after_ms;
     int64_t connect_timeout_ms;  // 3 s
     int64_t request_timeout_ms;  // small calls; 10 s
-    int64_t template_timeout_ms; // getblocktemplate, submitblock; 30 s
+    int64_t template_timeout_ms; // submitblock, getblock; 30 s; twice that for a template
     int64_t longpoll_timeout_ms; // 10 min
     // An abandoned one keeps a thread of the daemon busy for this long; 1 min
     int64_t longpoll_left_ms;
@@ -150,7 +150,7 @@ void backend_check_tip(struct backend *backend, const struct hash256 *reported);
 enum daemon_state {
     DAEMON_CHECKING, // no answer yet
     DAEMON_READY,
-    DAEMON_SYNCING, // works, but gives no template while it downloads the chain
+    DAEMON_SYNCING, // works, but is behind its own headers or gives no template yet
     DAEMON_WRONG_CHAIN,
     DAEMON_DOWN, // see error
 };
@@ -160,6 +160,7 @@ struct daemon_view {
     char url[256]; // without user and password
     enum daemon_state state;
     bool is_active; // its templates are in use
+    bool is_slow;   // `error` says so, unless it has a worse problem
     bool has_longpoll;
     int64_t height;          // of its tip; -1 unknown
     struct hash256 tip;      // zero if unknown
@@ -177,10 +178,11 @@ struct backend_view {
     bool is_checking; // a daemon has not answered yet
     bool is_failing;  // every daemon has failed: a template that is still in use may be outdated
     bool has_work;    // a template is in use and its tip is confirmed
-    int64_t template_height;  // -1 without a template
-    int64_t template_age_ms;  // since it was requested
-    int64_t confirmed_ms_ago; // since its tip was confirmed; -1: never
-    size_t submissions_count; // pairs of block and daemon without a result
+    int64_t template_height;                 // -1 without a template
+    int64_t template_age_ms;                 // since it was requested
+    int64_t confirmed_ms_ago;                // since its tip was confirmed; -1: never
+    size_t submissions_count;                // pairs of block and daemon without a result
+    int64_t headers_fetched, headers_wanted; // while a long gap is closed; else 0
 };
 // backend may be NULL: the view then has no daemons and is all zero.
 void backend_get_view(struct backend *backend, struct backend_view *view);

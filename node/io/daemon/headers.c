@@ -40,6 +40,7 @@ static void finish(struct backend *backend, enum headers_result result)
     struct headers_state *headers = &backend->headers;
     headers->phase = HEADERS_IDLE;
     headers->is_wanted = false;
+    headers->first = -1;
     headers->backoff_ms = 0;
     log_once(backend, "");
     struct hash256 tip = headers->tip;
@@ -177,7 +178,7 @@ static void request(struct backend *backend, enum headers_phase phase, size_t co
     const struct many_spec spec = {.client = &daemon->client,
                                    .has_batch = &daemon->has_batch,
                                    .count = count,
-                                   .timeout_ms = backend->config.request_timeout_ms,
+                                   .timeout_ms = coin_daemon_timeout_ms(daemon),
                                    .write = write_call,
                                    .take = receive_reply,
                                    .ended = on_ended,
@@ -228,6 +229,9 @@ static void fetch_next_chunk(struct backend *backend)
 {
     struct headers_state *headers = &backend->headers;
     int64_t left = headers->tip_height - headers->low;
+    if (headers->first < 0 || headers->first > headers->low)
+        headers->first = headers->low;
+    headers->reached = headers->low;
     if (left > 0)
         request(backend, HEADERS_HASHES, smaller(left, HEADERS_CHUNK_MAX));
     else if (hash_equal(&headers->low_id, &headers->tip))

@@ -27,6 +27,18 @@ struct call_slot {
     struct mono_time sent_at;
 };
 
+// How a daemon keeps up with its own headers.
+struct daemon_lag {
+    bool is_lagging;
+    int64_t awaited;          // height of headers that were well ahead of its tip; 0: none
+    struct now since;         // when it reported them
+    struct hash256 dated_tip; // its tip then, or the last one whose time was requested
+    int64_t dead_end;         // height of headers that the network does not build on; 0: none
+};
+
+// The best comes first.
+enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_BEHIND, RANK_FAILED };
+
 struct coin_daemon {
     struct backend *backend;
     size_t index;
@@ -47,7 +59,12 @@ struct coin_daemon {
     bool is_unasked;               // it has not reported its sync state since it started
     bool is_behind;                // another daemon has had a better tip for behind_after_ms
     struct mono_time behind_since; // MONO_NEVER if it is not behind
+    struct mono_time slow_until;
+    // It may be checking a proposal, also one that was cancelled, and answer nothing else.
+    struct mono_time proposal_until;
+    struct daemon_lag lag;
     int64_t height;
+    int64_t headers_height; // 0 if it does not report it
     struct hash256 tip;
     char chainwork[65]; // hex; empty if the daemon does not report it
     int64_t latency_ms;
@@ -61,8 +78,10 @@ struct coin_daemon {
     bool has_retried_longpoll; // after it was given up
     bool can_wait;             // it has waitforblockheight, which then replaces the long-poll
     // No new long-poll before this time: the last one was abandoned and still holds a thread of the
-    // daemon. MONO_NEVER: a long-poll held its last thread.
+    // daemon, or it may have held the last thread.
     struct mono_time longpoll_free_at;
+    int64_t
+        longpoll_pause_ms; // for the second reason; 0: a long-poll has left room for other calls
 };
 
 struct template_job; // a reply being parsed on another thread
@@ -78,6 +97,7 @@ struct templates_state {
     struct call_slot longpoll;
     struct call_slot poll;
     struct template_job *get_job; // of the last getblocktemplate; NULL if none runs
+    struct mono_time late_at;     // when the pending getblocktemplate counts as slow
     bool wants_template;
     bool wants_poll; // before poll_at
     struct mono_time wanted_at;
@@ -129,6 +149,8 @@ struct headers_state {
     uint8_t back[HEADERS_BACK_MAX][HEADER_SIZE];
     size_t back_count;
     int64_t tip_height;
+    // The progress in a long gap, which a new tip does not reset. Heights; first is -1 without one.
+    int64_t first, reached;
     int64_t low;  // height of a known header
     int64_t high; // height of an unknown header
     struct hash256 low_id;
@@ -186,6 +208,8 @@ struct coin_daemon *backend_active(struct backend *backend); // NULL if none wor
 
 // probe.c
 void probe_tick(struct coin_daemon *daemon, struct now now);
+
+// health.c
 // Marks the daemon as unusable until a later probe succeeds. Logged once for each problem.
 void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const char *error,
                       bool is_template_fault);
@@ -194,6 +218,22 @@ void coin_daemon_answered(struct coin_daemon *daemon, const struct call_slot *sl
 void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answer *answer,
                             bool is_template_fault);
 void coin_daemon_sent_template(struct coin_daemon *daemon); // a valid template arrived
+// A probe has shown the right chain, and has set the heights.
+void coin_daemon_probed(struct coin_daemon *daemon, struct now now);
+// The time in the header of a lagging daemon's tip; 0: unknown.
+void coin_daemon_dated_tip(struct coin_daemon *daemon, int64_t time_s);
+// True if the answer to this small call is only late because the daemon is busy. The caller then
+// repeats the call.
+bool coin_daemon_excuse(struct coin_daemon *daemon, const struct call_slot *slot,
+                        const struct daemon_answer *answer);
+void coin_daemon_mark_slow(struct coin_daemon *daemon, bool is_slow);
+bool coin_daemon_is_slow(const struct coin_daemon *daemon);
+void coin_daemon_describe_slow(const struct coin_daemon *daemon, struct error *error);
+int64_t coin_daemon_timeout_ms(const struct coin_daemon *daemon); // of small calls
+int64_t backend_long_timeout_ms(const struct backend *backend);   // of templates
+enum daemon_rank coin_daemon_rank(const struct coin_daemon *daemon);
+// False until return_after_ms have passed since its last failure.
+bool coin_daemon_is_trusted(const struct coin_daemon *daemon, struct now now);
 
 // version.c
 void version_request(struct coin_daemon *daemon, struct now now); // after a successful probe
@@ -204,9 +244,14 @@ void version_describe(const struct coin_daemon *daemon, struct error *warning);
 void templates_want_on(struct backend *backend, const struct hash256 *tip);
 void templates_begin_session(struct backend *backend);
 void templates_end_session(struct backend *backend);
-// The daemon had no free thread for a call. If a long-poll of this node holds one, no new long-poll
-// is sent until the daemon restarts; otherwise found blocks would also wait for a thread.
+// The daemon has not answered a call in time. If a long-poll of this node may hold its last thread,
+// long-polls pause, for longer each time; otherwise found blocks would also wait for a thread.
 void templates_blame_longpoll(struct coin_daemon *daemon);
+// The daemon has answered this call. That ends the pause if a long-poll was open meanwhile.
+void templates_acquit_longpoll(struct coin_daemon *daemon, const struct call_slot *slot);
+// True if the daemon may be creating a template for this node.
+bool templates_are_awaited(const struct coin_daemon *daemon);
+bool templates_can_longpoll(struct backend *backend);
 void templates_tick(struct backend *backend, struct now now);
 void templates_add_deadlines(const struct backend *backend, struct mono_time *next, struct now now);
 void templates_clear(struct backend *backend);

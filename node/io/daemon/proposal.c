@@ -14,6 +14,7 @@
 
 struct proposal {
     struct net_loop *loop;
+    struct coin_daemon *daemon; // once it is sent
     struct daemon_client client;
     struct daemon_call call;
     struct buffer body;
@@ -158,6 +159,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     struct proposal *proposal = context;
     struct error error;
     struct rpc_reply reply;
+    proposal->daemon->proposal_until.ms = 0;
     if (answer->body == NULL) {
         settle(proposal, PROPOSAL_INCONCLUSIVE, answer->error->text);
         return;
@@ -175,13 +177,15 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     json_free(json);
 }
 
-void proposal_send(struct proposal *proposal)
+void proposal_send(struct proposal *proposal, struct backend *backend)
 {
     struct error error = {.text = "the system lacks resources for the HTTP client"};
     const struct daemon_call_spec spec = {.body = &proposal->body,
                                           .timeout_ms = TIMEOUT_MS,
                                           .answered = on_answer,
                                           .context = proposal};
+    proposal->daemon = &backend->daemons[backend->templates.daemon];
+    proposal->daemon->proposal_until = mono_after(net_loop_now(proposal->loop).mono, TIMEOUT_MS);
     proposal->client.http = http_client_new(proposal->loop);
     if (proposal->client.http == NULL ||
         !daemon_call_start(&proposal->call, &proposal->client, &spec, &error))

@@ -1,9 +1,8 @@
 // Asks the daemon whose template is in use whether a block is valid, apart from its proof of work
 // (BIP 23, getblocktemplate in proposal mode). node/mining/self_check.c decides when.
 //
-// A proposal has an HTTP client of its own, and does not refer to the backend once it is made. So
-// it takes no connection from a template or a found block, and its failure says nothing about the
-// daemon's health.
+// A proposal has an HTTP client of its own, so it takes no connection from a template or a found
+// block. Neither its failure nor the calls that it delays count against the daemon's health.
 #ifndef SHOAL_NODE_IO_DAEMON_PROPOSAL_H
 #define SHOAL_NODE_IO_DAEMON_PROPOSAL_H
 
@@ -37,7 +36,8 @@ struct proposal *proposal_new(const struct backend *backend);
 void proposal_free(struct proposal *proposal);
 // Encodes the call, which takes milliseconds for a large block. It may run on another thread.
 void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size);
-void proposal_send(struct proposal *proposal);
+// The daemon must still be that of the template in use, and the backend must outlive the call.
+void proposal_send(struct proposal *proposal, struct backend *backend);
 enum proposal_verdict proposal_verdict(const struct proposal *proposal);
 // The reason for the verdict, in printable ASCII; empty for a valid block.
 const char *proposal_reason(const struct proposal *proposal);

@@ -3,10 +3,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/io/daemon/internal.h"
+#include "node/base/backoff.h"
 #include "node/base/memory.h"
 
 #define LONGPOLL_USELESS_MAX 3
 #define LONGPOLL_PAUSE_MS    250
+#define BLAMED_MAX_MS        (INT64_C(6) * 3600000) // longest pause of long-polls that block other calls
+// A template is renewed no sooner than this many times the time that it took, so that a slow daemon
+// still gets to its own work.
+#define REFRESH_FACTOR 3
 
 // A getblocktemplate reply that is parsed on another thread. Megabytes of JSON and transactions
 // would block the event loop and with it the miners.
@@ -14,7 +19,7 @@ struct template_job {
     // About the call.
     uint64_t session;
     uint64_t number;
-    struct mono_time asked_at;
+    struct mono_time asked_at, arrived_at;
     bool is_longpoll;
     bool is_quick; // answered without waiting
     int status;    // HTTP status
@@ -70,9 +75,10 @@ void templates_end_session(struct backend *backend)
     // one after each failure, all threads of the daemon would soon be busy and none would be left
     // for a block.
     struct coin_daemon *daemon = backend_active(backend);
-    if (templates->longpoll.call.exchange != NULL && daemon->longpoll_free_at.ms != MONO_NEVER.ms)
-        daemon->longpoll_free_at =
-            mono_after(net_loop_now(backend->loop).mono, backend->config.longpoll_left_ms);
+    struct mono_time free_at =
+        mono_after(net_loop_now(backend->loop).mono, backend->config.longpoll_left_ms);
+    if (templates->longpoll.call.exchange != NULL && daemon->longpoll_free_at.ms < free_at.ms)
+        daemon->longpoll_free_at = free_at;
     daemon_call_cancel(&templates->get.call);
     daemon_call_cancel(&templates->longpoll.call);
     daemon_call_cancel(&templates->poll.call);
@@ -95,16 +101,57 @@ static void give_up_longpoll(struct backend *backend, const char *why)
     log_no_longpoll(daemon, why);
 }
 
+static bool has_open_longpoll(const struct coin_daemon *daemon)
+{
+    const struct backend *backend = daemon->backend;
+    return backend->active == daemon->index && backend->templates.longpoll.call.exchange != NULL;
+}
+
 void templates_blame_longpoll(struct coin_daemon *daemon)
 {
     const struct backend *backend = daemon->backend;
-    const struct call_slot *longpoll = &backend->templates.longpoll;
+    struct now now = net_loop_now(backend->loop);
     // The long-poll is not the cause if the daemon has answered another call since it was sent.
-    if (backend->active != daemon->index || longpoll->call.exchange == NULL ||
-        daemon->served_at.ms > longpoll->sent_at.ms)
+    if (!has_open_longpoll(daemon) ||
+        daemon->served_at.ms > backend->templates.longpoll.sent_at.ms ||
+        !mono_is_due(daemon->longpoll_free_at, now))
         return;
-    daemon->longpoll_free_at = MONO_NEVER;
-    log_no_longpoll(daemon, "a long-poll blocks all other calls: raise rpcthreads of the daemon");
+    // A daemon that pauses after a block looks the same, so only a repetition is worth advice.
+    if (daemon->longpoll_pause_ms > 0)
+        log_no_longpoll(daemon,
+                        "a long-poll blocks all other calls: raise rpcthreads of the daemon");
+    daemon->longpoll_pause_ms =
+        backoff_next(daemon->longpoll_pause_ms, backend->config.return_after_ms, BLAMED_MAX_MS);
+    daemon->longpoll_free_at = mono_after(now.mono, daemon->longpoll_pause_ms);
+}
+
+void templates_acquit_longpoll(struct coin_daemon *daemon, const struct call_slot *slot)
+{
+    // A call that had to wait may have got the thread of a long-poll whose answer is on its way.
+    bool is_quick = daemon->answered_at.ms - slot->sent_at.ms < LONGPOLL_QUICK_MS;
+    if (!is_quick || !has_open_longpoll(daemon) ||
+        slot->sent_at.ms <= daemon->backend->templates.longpoll.sent_at.ms)
+        return;
+    daemon->longpoll_pause_ms = 0;
+    daemon->longpoll_free_at.ms = 0;
+}
+
+bool templates_are_awaited(const struct coin_daemon *daemon)
+{
+    const struct templates_state *templates = &daemon->backend->templates;
+    return daemon->backend->active == daemon->index &&
+           (daemon_call_is_pending(&templates->get.call) ||
+            (has_open_longpoll(daemon) && !tip_can_wait(daemon->backend)));
+}
+
+bool templates_can_longpoll(struct backend *backend)
+{
+    const struct coin_daemon *daemon = backend_active(backend);
+    // A slow daemon would create two templates for each block: one for the long-poll, and one for
+    // the request that follows the poll.
+    return daemon->has_longpoll &&
+           mono_is_due(daemon->longpoll_free_at, net_loop_now(backend->loop)) &&
+           (tip_can_wait(backend) || !coin_daemon_is_slow(daemon));
 }
 
 static void plan_longpoll(struct backend *backend, const struct block_template *block_template)
@@ -119,11 +166,9 @@ static void plan_longpoll(struct backend *backend, const struct block_template *
         return;
     }
     memcpy(templates->longpoll_id, block_template->longpoll_id, sizeof(templates->longpoll_id));
-    if (templates->longpoll_at.ms ==
-        MONO_NEVER.ms) { // otherwise a pause is running, which refreshes must not extend
-        templates->longpoll_at =
-            now.ms < daemon->longpoll_free_at.ms ? daemon->longpoll_free_at : now;
-    }
+    // A pause that is running must not be extended by refreshes.
+    if (templates->longpoll_at.ms == MONO_NEVER.ms)
+        templates->longpoll_at = now;
 }
 
 // From its start to the first new block, bitcoind 28 answers long-polls at once: rpc/mining.cpp
@@ -164,16 +209,18 @@ static void apply_template(struct backend *backend, struct template_job *job)
     templates->has_session_prev = true;
     templates->session_prev = fresh->prev;
     plan_longpoll(backend, fresh);
-    templates->refresh_at = mono_after(now, backend->config.refresh_ms);
+    int64_t rest_ms = REFRESH_FACTOR * (job->arrived_at.ms - job->asked_at.ms);
+    templates->refresh_at = mono_after(
+        now, rest_ms > backend->config.refresh_ms ? rest_ms : backend->config.refresh_ms);
     if (is_step_back(backend, fresh))
         return;
     bool is_new_block = templates->current == NULL || templates->current->is_provisional ||
                         !hash_equal(&templates->current->prev, &fresh->prev);
     // The same prev again confirms nothing, because a daemon without network repeats its last
     // template. Only a first template of a session or an answer to getbestblockhash confirms the
-    // tip.
+    // tip. A daemon accepts no block while it creates a template, however long that takes.
     if (is_new_block || is_first_of_session)
-        templates->confirmed_at = job->asked_at;
+        templates->confirmed_at = job->arrived_at;
     if (is_new_block)
         retry_longpoll(backend);
     block_template_release(templates->current);
@@ -317,6 +364,7 @@ static bool parse(struct backend *backend, const struct call_slot *slot,
     job->number = ++templates->answers_count;
     // The answer to a long-poll dates from its arrival, not from the request.
     job->asked_at = is_longpoll ? now : slot->sent_at;
+    job->arrived_at = now;
     job->is_longpoll = is_longpoll;
     job->is_quick = now.ms - slot->sent_at.ms < LONGPOLL_QUICK_MS;
     job->status = answer->status;
@@ -348,6 +396,8 @@ static void on_template(void *context, const struct daemon_answer *answer)
         return;
     }
     coin_daemon_answered(daemon, &backend->templates.get);
+    if (answer->duration_ms < backend->config.request_timeout_ms)
+        coin_daemon_mark_slow(daemon, false);
     if (!parse(backend, &backend->templates.get, answer))
         backend->templates.refresh_at =
             mono_after(now, POLL_ALONE_MS); // too many jobs: retry later
@@ -386,7 +436,7 @@ static void request_template(struct backend *backend, struct call_slot *slot)
         json_write_text(writer, "longpollid", backend->templates.longpoll_id);
     json_end_object(writer);
     call_slot_send(slot, daemon,
-                   is_longpoll ? config->longpoll_timeout_ms : config->template_timeout_ms,
+                   is_longpoll ? config->longpoll_timeout_ms : backend_long_timeout_ms(backend),
                    is_longpoll ? on_longpoll : on_template, true);
 }
 
@@ -399,10 +449,21 @@ static struct mono_time unsafe_at(const struct backend *backend)
                           mono_after(templates->asked_at, backend->config.template_age_max_ms));
 }
 
+// True if the daemon of the current template has headers beyond it, and none has taken its place.
+static bool is_outdated(const struct backend *backend)
+{
+    const struct templates_state *templates = &backend->templates;
+    if (templates->current == NULL || templates->daemon == NO_DAEMON ||
+        backend->active != NO_DAEMON)
+        return false;
+    const struct coin_daemon *daemon = &backend->daemons[templates->daemon];
+    return daemon->lag.is_lagging && templates->current->height < daemon->headers_height;
+}
+
 static void watch_safety(struct backend *backend, struct now now)
 {
     struct templates_state *templates = &backend->templates;
-    if (now.mono.ms < unsafe_at(backend).ms)
+    if (now.mono.ms < unsafe_at(backend).ms && !is_outdated(backend))
         return;
     struct error reason;
     const char *error =
@@ -416,27 +477,40 @@ static void watch_safety(struct backend *backend, struct now now)
               (long long)age / 1000, error[0] != '\0' ? ": " : "", error);
     block_template_release(templates->current);
     templates->current = NULL;
-    backend_refresh(backend);
+    if (!daemon_call_is_pending(&templates->get.call))
+        backend_refresh(backend);
     backend->events.work_unsafe(backend->events.context, reason.text);
+}
+
+static void watch_lateness(struct backend *backend, struct now now)
+{
+    struct templates_state *templates = &backend->templates;
+    if (!daemon_call_is_pending(&templates->get.call) || !mono_is_due(templates->late_at, now))
+        return;
+    templates->late_at = mono_after(now.mono, backend->config.request_timeout_ms);
+    if (mono_is_due(backend_active(backend)->proposal_until, now))
+        coin_daemon_mark_slow(backend_active(backend), true);
 }
 
 void templates_tick(struct backend *backend, struct now now)
 {
     struct templates_state *templates = &backend->templates;
     watch_safety(backend, now);
+    watch_lateness(backend, now);
     bool wants_template = templates->wants_template || mono_is_due(templates->refresh_at, now);
     // While the daemon creates a template it answers nothing else, so the header goes first.
     if (backend->active != NO_DAEMON && wants_template && backend->headers.phase != HEADERS_BACK &&
         !daemon_call_is_pending(&templates->get.call) && templates->get_job == NULL) {
         templates->wants_template = false;
         templates->refresh_at = MONO_NEVER; // until the answer arrives
+        templates->late_at = mono_after(now.mono, backend->config.request_timeout_ms);
         request_template(backend, &templates->get);
     }
     bool wants_poll = templates->wants_poll || mono_is_due(templates->poll_at, now);
     if (backend->active != NO_DAEMON && wants_poll &&
         !daemon_call_is_pending(&templates->poll.call))
         tip_poll(backend);
-    if (backend->active == NO_DAEMON || !backend_active(backend)->has_longpoll ||
+    if (backend->active == NO_DAEMON || !templates_can_longpoll(backend) ||
         !mono_is_due(templates->longpoll_at, now) ||
         daemon_call_is_pending(&templates->longpoll.call))
         return;
@@ -467,7 +541,10 @@ void templates_add_deadlines(const struct backend *backend, struct mono_time *ne
         deadline_add(next, templates->refresh_at, now);
         deadline_add(next, templates->poll_at, now);
         deadline_add(next, templates->longpoll_at, now);
+        deadline_add(next, backend->daemons[backend->active].longpoll_free_at, now);
     }
+    if (daemon_call_is_pending(&templates->get.call))
+        deadline_add(next, templates->late_at, now);
 }
 
 void templates_clear(struct backend *backend)

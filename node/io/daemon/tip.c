@@ -10,10 +10,7 @@
 int64_t tip_poll_interval_ms(struct backend *backend)
 {
     int64_t poll_ms = backend->config.poll_ms;
-    const struct coin_daemon *daemon = backend_active(backend);
-    struct mono_time now = net_loop_now(backend->loop).mono;
-    bool is_alone = !daemon->has_longpoll || now.ms < daemon->longpoll_free_at.ms;
-    return is_alone && poll_ms > POLL_ALONE_MS ? POLL_ALONE_MS : poll_ms;
+    return !templates_can_longpoll(backend) && poll_ms > POLL_ALONE_MS ? POLL_ALONE_MS : poll_ms;
 }
 
 // Reports a tip without a template, once.
@@ -75,7 +72,7 @@ static void on_waited(void *context, const struct daemon_answer *answer)
     struct mono_time now = net_loop_now(backend->loop).mono;
     struct hash256 tip;
     int64_t height;
-    if (answer->body == NULL && answer->status == 0) {
+    if (answer->body == NULL && (answer->status == 0 || answer->has_timed_out)) {
         templates->longpoll_at = mono_after(now, POLL_ALONE_MS);
         templates->poll_at = now; // shows whether the daemon is down
     } else if (answer->body != NULL && read_waited(daemon, answer, &tip, &height)) {
@@ -107,7 +104,9 @@ static void check_mismatch(struct backend *backend, struct mono_time now)
     struct coin_daemon *daemon = backend_active(backend);
     if (templates->mismatch_since.ms == MONO_NEVER.ms)
         templates->mismatch_since = now;
-    if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms)
+    // The template of this tip may be the one under way.
+    if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms ||
+        daemon_call_is_pending(&templates->get.call) || templates->get_job != NULL)
         return;
     error_set(&error, "the templates of %s do not build on its own tip: restart %s",
               daemon->client.shown, backend->config.params->daemon_name);
@@ -118,7 +117,8 @@ static void receive_tip(struct backend *backend, const struct hash256 *tip)
 {
     struct templates_state *templates = &backend->templates;
     struct mono_time now = net_loop_now(backend->loop).mono;
-    if (templates->current != NULL && hash_equal(tip, &templates->current->prev))
+    if (templates->current != NULL && hash_equal(tip, &templates->current->prev) &&
+        templates->poll.sent_at.ms > templates->confirmed_at.ms)
         templates->confirmed_at = templates->poll.sent_at;
     backend_active(backend)->tip = *tip;
     templates->poll_at = mono_after(now, tip_poll_interval_ms(backend));
@@ -142,6 +142,10 @@ static void on_poll(void *context, const struct daemon_answer *answer)
     char text[65] = "";
     struct rpc_reply reply;
     struct hash256 tip;
+    if (coin_daemon_excuse(daemon, &backend->templates.poll, answer)) {
+        backend->templates.wants_poll = true;
+        return;
+    }
     if (answer->body == NULL) {
         coin_daemon_unanswered(daemon, answer, false);
         return;
@@ -170,8 +174,8 @@ void tip_poll(struct backend *backend)
     templates->wants_poll = false;
     templates->poll_at = MONO_NEVER; // until it is answered
     call_slot_begin(&templates->poll, "getbestblockhash");
-    call_slot_send(&templates->poll, backend_active(backend), backend->config.request_timeout_ms,
-                   on_poll, false);
+    struct coin_daemon *daemon = backend_active(backend);
+    call_slot_send(&templates->poll, daemon, coin_daemon_timeout_ms(daemon), on_poll, false);
 }
 
 void backend_check_tip(struct backend *backend, const struct hash256 *reported)

@@ -59,13 +59,17 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     snprintf(view->url, sizeof(view->url), "%s", daemon->client.shown);
     view->state = shown_state(daemon);
     view->is_active = daemon->backend->active == daemon->index;
-    view->has_longpoll = daemon->has_longpoll && daemon->longpoll_free_at.ms != MONO_NEVER.ms;
+    view->is_slow = coin_daemon_is_slow(daemon);
+    bool is_paused = daemon->longpoll_pause_ms > 0 && !mono_is_due(daemon->longpoll_free_at, now);
+    view->has_longpoll = daemon->has_longpoll && !is_paused;
     view->height = daemon->height;
     view->tip = daemon->tip;
     view->latency_ms = daemon->latency_ms;
     view->answered_ms_ago = age_ms(daemon->answered_at, now);
     view->failures_count = daemon->failures_count;
     view->error = daemon->error;
+    if (view->is_slow && !error_is_set(&view->error))
+        coin_daemon_describe_slow(daemon, &view->error);
     version_describe(daemon, &view->warning);
 }
 
@@ -88,4 +92,9 @@ void backend_get_view(struct backend *backend, struct backend_view *view)
     view->template_age_ms = view->has_work ? age_ms(templates->asked_at, now) : -1;
     view->confirmed_ms_ago = view->has_work ? age_ms(templates->confirmed_at, now) : -1;
     view->submissions_count = submit_pending_count(backend);
+    const struct headers_state *headers = &backend->headers;
+    if (headers->first >= 0 && headers->tip_height - headers->first > HEADERS_CHUNK_MAX) {
+        view->headers_fetched = headers->reached - headers->first;
+        view->headers_wanted = headers->tip_height - headers->first;
+    }
 }

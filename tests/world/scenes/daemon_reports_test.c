@@ -52,6 +52,11 @@ WORLD_TEST(dead_auxiliary_daemon_is_reported_at_once_while_its_last_template_is_
     world_until(world, inbox_count(hook, "\"event\":\"solved\"") == 1, 2 * MINUTE);
 }
 
+static bool is_slow(struct shoal *node)
+{
+    return json_text_equals(value_at(shoal_ask(node, "status"), "banner.code"), "daemon_slow");
+}
+
 // The report begins within `within_ms`, and has no gaps while the node tries the daemon again.
 static void assert_reported(const struct scene *scene, bool is_aux, enum fault_kind fault,
                             const char *method, int64_t within_ms)
@@ -59,6 +64,8 @@ static void assert_reported(const struct scene *scene, bool is_aux, enum fault_k
     struct coin_daemon *daemon = is_aux ? scene->aux_daemon : scene->daemon;
     coin_daemon_break(daemon, fault, method);
     world_until(scene->world, has_banner(scene->node), within_ms);
+    if (fault == FAULT_HANG) // it may be creating a template, and counts as slow at first
+        world_until(scene->world, !is_slow(scene->node), 61 * SECOND);
     for (int i = 0; i < 10; i++) {
         struct json_value status = shoal_ask(scene->node, "status");
         assert_string_equal(text_at(status, "banner.code"), is_aux ? "aux_daemon" : "daemon");
@@ -78,7 +85,7 @@ WORLD_TEST(daemons_of_both_chains_are_reported_alike_for_as_long_as_they_fail)
         assert_reported(&scene, is_aux, FAULT_HANG, NULL, 16 * SECOND);
         assert_reported(&scene, is_aux, FAULT_WARMUP, NULL, 6 * SECOND);
         assert_reported(&scene, is_aux, FAULT_ERROR500, "getblocktemplate", 31 * SECOND);
-        assert_reported(&scene, is_aux, FAULT_HANG, "getblocktemplate", 61 * SECOND);
+        assert_reported(&scene, is_aux, FAULT_HANG, "getblocktemplate", 41 * SECOND);
     }
 }
 

@@ -76,11 +76,6 @@ static void template_that_a_new_block_has_overtaken_is_not_taken(void **state)
     world_clear(&world);
 }
 
-static bool has_height_13(struct world *world)
-{
-    return world->template_height == 13;
-}
-
 static bool is_away(struct world *world)
 {
     return strstr(world_daemon_view(world, 0).error.text, "connection refused") != NULL;
@@ -91,26 +86,37 @@ static bool is_refused(struct world *world)
     return world_daemon_view(world, 0).failures_count > 0;
 }
 
+static bool has_paused_longpolls(struct world *world)
+{
+    return !world_daemon_view(world, 0).has_longpoll;
+}
+
+// The long-poll is answered by a block, after the daemon has refused another call.
+static void take_the_last_thread(struct world *world)
+{
+    world_run_until(world, has_longpoll_waiting);
+    fake_daemon_settings(world->daemons[0])->status = 503;
+    world_run_until(world, has_paused_longpolls);
+    fake_daemon_settings(world->daemons[0])->status = 0;
+    fake_daemon_mine(world->daemons[0], 1, 1);
+}
+
 // Like bitcoind with rpcthreads=1, where found blocks would have to wait for the long-poll.
-static void longpoll_that_takes_the_last_thread_is_the_last(void **state)
+static void longpolls_that_take_the_last_thread_pause_longer_each_time(void **state)
 {
     (void)state;
     struct world world;
     world_init(&world, 1);
     world.config.longpoll_left_ms = 50;
     world_start(&world);
-    world_run_until(&world, has_longpoll_waiting);
-    fake_daemon_settings(world.daemons[0])->status = 503;
-    world_run_until(&world, is_refused);
-    fake_daemon_settings(world.daemons[0])->status = 0;
-    size_t begun = fake_daemon_longpolls_begun(world.daemons[0]);
-    world_run_until(&world, is_first_active);
-    fake_daemon_mine(world.daemons[0], 2, 1);
-    world_run_until(&world, has_height_13);
-    world_run_for(&world, 200);
-    assert_int_equal(fake_daemon_longpolls_begun(world.daemons[0]), begun);
-    assert_false(world_daemon_view(&world, 0).has_longpoll);
+    take_the_last_thread(&world);
+    assert_int_equal(world_log_count(&world, "raise rpcthreads of the daemon"), 0);
+    take_the_last_thread(&world);
     assert_int_equal(world_log_count(&world, "raise rpcthreads of the daemon"), 1);
+    size_t begun = fake_daemon_longpolls_begun(world.daemons[0]);
+    world_run_for(&world, world.config.return_after_ms * 3 / 2);
+    assert_int_equal(world.template_height, 13);
+    assert_int_equal(fake_daemon_longpolls_begun(world.daemons[0]), begun);
     // After a restart it may have more threads.
     world_kill(&world, 0);
     world_run_until(&world, is_away);
@@ -383,7 +389,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_block_costs_the_daemon_one_template),
         cmocka_unit_test(template_that_a_new_block_has_overtaken_is_not_taken),
-        cmocka_unit_test(longpoll_that_takes_the_last_thread_is_the_last),
+        cmocka_unit_test(longpolls_that_take_the_last_thread_pause_longer_each_time),
         cmocka_unit_test(longpoll_is_not_to_blame_for_a_daemon_that_hangs),
         cmocka_unit_test(long_poll_that_waits_from_the_next_block_on_is_used),
         cmocka_unit_test(new_tip_and_its_header_arrive_before_the_template),

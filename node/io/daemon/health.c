@@ -1,0 +1,327 @@
+// Judges a daemon by its progress, and ranks it for backend.c, which takes templates from the first
+// daemon of the best rank. probe.c, tip.c and templates.c make the calls and report here.
+//
+// States:
+//   CHECKING     no answer yet
+//   READY        its last probe has passed
+//   SYNCING      it lags behind its own headers, or refuses templates until it has synced
+//   DOWN         a call has failed
+//   WRONG_CHAIN  it reports another chain, or lacks the pool's anchor
+//
+// Transitions:
+//   any -> DOWN, WRONG_CHAIN  at the answer that shows it. Its calls for templates are cancelled.
+//   READY -> SYNCING          it is still LAG_BLOCKS below a header that it had LAG_MS ago
+//   others -> SYNCING         it is LAG_BLOCKS below its headers
+//   SYNCING -> READY          it has caught up, has reached its headers within LAG_MS, or has a
+//   block
+//                             that is younger than those headers
+//   others -> READY           at the next probe that passes
+//
+// A READY daemon can have marks, which lower its rank and cancel no call:
+//   slow     a template, or a small call beside one, has taken request_timeout_ms. Daemons answer
+//            nothing else while they create a template. A fast template or SLOW_FOR_MS ends it.
+//   behind   another daemon has had a better tip for behind_after_ms
+//   initial download, which is normal on a test chain
+//
+// Timers, with the defaults of backend.h:
+//   probe        every 10 s; after a failure in 1 s, doubling to 5 s
+//   small call   fails after 10 s, that to a slow daemon after 60 s, and none during a proposal
+//   template     fails after 60 s
+//   trust        a daemon that has failed replaces a working one after 5 min without a failure
+#include <string.h>
+#include "node/io/daemon/internal.h"
+
+#define LAG_BLOCKS 2 // one header always arrives before its block
+#define LAG_MS     60000
+// How far the time in a header is usually ahead of the clock at most.
+#define HEADER_AHEAD_S 60
+// Each return to a slow daemon can delay a block, so it is rare.
+#define SLOW_FOR_MS 3600000
+
+// Clears the problem, and logs that if the problem was logged.
+static void clear_error(struct coin_daemon *daemon)
+{
+    error_clear(&daemon->error);
+    daemon->is_template_fault = false;
+    daemon->backoff_ms = 0;
+    if (error_is_set(&daemon->logged)) {
+        error_clear(&daemon->logged);
+        log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon works again",
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_I64("height", daemon->height));
+    }
+}
+
+static void set_error(struct coin_daemon *daemon, const char *error)
+{
+    error_set(&daemon->error, "%s", error);
+    if (strcmp(daemon->logged.text, daemon->error.text) != 0) {
+        daemon->logged = daemon->error;
+        // Miners need no daemon of the auxiliary chain unless one was configured or found.
+        bool is_optional =
+            daemon->client.is_local && !daemon->is_found && daemon->backend->config.is_aux;
+        log_event(daemon->backend->env->log, is_optional ? LOG_WARN : LOG_ERROR, "backend",
+                  "coin daemon not usable", LOG_TEXT("daemon", daemon->client.shown),
+                  LOG_TEXT("problem", daemon->error.text));
+    }
+}
+
+void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const char *error,
+                      bool is_template_fault)
+{
+    struct backend *backend = daemon->backend;
+    int64_t wait_ms = backend_back_off(backend, &daemon->backoff_ms);
+    if (state == DAEMON_WRONG_CHAIN)
+        // Retrying does not help until the configuration changes
+        wait_ms = backend->config.backoff_max_ms;
+    daemon_call_cancel(&daemon->probe.call);
+    daemon->state = state;
+    daemon->failures_count++;
+    daemon->is_template_fault = is_template_fault;
+    daemon->fault_state = state;
+    if (!is_template_fault) { // it may restart with another configuration
+        daemon->version_at.ms = 0;
+        daemon->has_anchor = false;
+    }
+    daemon->is_behind = false;
+    daemon->behind_since = MONO_NEVER;
+    daemon->slow_until.ms = 0;
+    daemon->has_batch = true; // try batches again: the daemon may have been replaced
+    daemon->has_longpoll = true;
+    daemon->can_wait = true;
+    daemon->has_retried_longpoll = false;
+    daemon->probe_at = mono_after(net_loop_now(backend->loop).mono, wait_ms);
+    set_error(daemon, error);
+    if (backend->active == daemon->index)
+        backend_leave_active(backend);
+    backend_wake(backend);
+}
+
+void coin_daemon_answered(struct coin_daemon *daemon, const struct call_slot *slot)
+{
+    daemon->answered_at = net_loop_now(daemon->backend->loop).mono;
+    daemon->served_at = slot->sent_at;
+    templates_acquit_longpoll(daemon, slot);
+}
+
+void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answer *answer,
+                            bool is_template_fault)
+{
+    if (answer->is_unreachable) {
+        daemon->is_unasked = true;
+        daemon->longpoll_free_at.ms = 0; // the restart has ended the old long-poll
+        daemon->longpoll_pause_ms = 0;
+    }
+    if (answer->has_timed_out)
+        templates_blame_longpoll(daemon);
+    coin_daemon_fail(daemon, DAEMON_DOWN, answer->error->text, is_template_fault);
+}
+
+void coin_daemon_sent_template(struct coin_daemon *daemon)
+{
+    if (daemon->is_template_fault)
+        clear_error(daemon);
+    daemon->backoff_ms = 0;
+}
+
+// Compares tips by chainwork if both daemons report it, else by height.
+static bool has_better_tip(const struct coin_daemon *a, const struct coin_daemon *b)
+{
+    if (strlen(a->chainwork) == 64 && strlen(b->chainwork) == 64)
+        return strcmp(a->chainwork, b->chainwork) > 0;
+    return a->height > b->height;
+}
+
+// Returns the ready daemon with the best tip, if that tip is better than this daemon's; else NULL.
+static const struct coin_daemon *find_better(const struct coin_daemon *daemon)
+{
+    const struct backend *backend = daemon->backend;
+    const struct coin_daemon *best = daemon;
+    for (size_t i = 0; i < backend->config.daemons_count; i++) {
+        const struct coin_daemon *other = &backend->daemons[i];
+        if (other->state == DAEMON_READY && has_better_tip(other, best))
+            best = other;
+    }
+    return best == daemon ? NULL : best;
+}
+
+static void check_behind(struct coin_daemon *daemon, struct now now)
+{
+    const struct coin_daemon *better = find_better(daemon);
+    if (better == NULL) {
+        daemon->behind_since = MONO_NEVER;
+        if (daemon->is_behind) {
+            daemon->is_behind = false;
+            daemon->good_since = now.mono;
+            clear_error(daemon);
+        }
+        return;
+    }
+    if (daemon->behind_since.ms == MONO_NEVER.ms)
+        daemon->behind_since = now.mono;
+    if (daemon->is_behind ||
+        now.mono.ms - daemon->behind_since.ms < daemon->backend->config.behind_after_ms)
+        return;
+    struct error error;
+    daemon->is_behind = true;
+    daemon->failures_count++;
+    error_set(&error,
+              "its tip (height %lld) is behind the tip of %s (height %lld): check its network "
+              "connection and its log",
+              (long long)daemon->height, better->client.shown, (long long)better->height);
+    set_error(daemon, error.text);
+}
+
+bool coin_daemon_is_slow(const struct coin_daemon *daemon)
+{
+    return !mono_is_due(daemon->slow_until, net_loop_now(daemon->backend->loop));
+}
+
+void coin_daemon_describe_slow(const struct coin_daemon *daemon, struct error *error)
+{
+    const struct backend_config *config = &daemon->backend->config;
+    error_set(error,
+              "%s at %s is slow: an answer has taken more than %lld s, so new blocks reach miners "
+              "late; check its log, and the disk and memory of its machine",
+              config->params->daemon_name, daemon->client.shown,
+              (long long)config->request_timeout_ms / 1000);
+}
+
+void coin_daemon_mark_slow(struct coin_daemon *daemon, bool is_slow)
+{
+    struct backend *backend = daemon->backend;
+    bool was_slow = coin_daemon_is_slow(daemon);
+    daemon->slow_until = mono_after(net_loop_now(backend->loop).mono, is_slow ? SLOW_FOR_MS : 0);
+    if (is_slow == was_slow)
+        return;
+    daemon->has_batch = true; // a batch that was only late looks like one that is not supported
+    backend_wake(backend);
+    if (daemon->is_template_fault)
+        return; // that failure is in the log, and each further try would add two lines
+    struct error error;
+    coin_daemon_describe_slow(daemon, &error);
+    if (is_slow)
+        log_event(backend->env->log, LOG_WARN, "backend", "coin daemon is slow",
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", error.text));
+    else
+        log_event(backend->env->log, LOG_INFO, "backend", "coin daemon answers in time again",
+                  LOG_TEXT("daemon", daemon->client.shown));
+}
+
+int64_t backend_long_timeout_ms(const struct backend *backend)
+{
+    return 2 * backend->config.template_timeout_ms; // a template may wait behind another one
+}
+
+int64_t coin_daemon_timeout_ms(const struct coin_daemon *daemon)
+{
+    return coin_daemon_is_slow(daemon) ? backend_long_timeout_ms(daemon->backend)
+                                       : daemon->backend->config.request_timeout_ms;
+}
+
+bool coin_daemon_excuse(struct coin_daemon *daemon, const struct call_slot *slot,
+                        const struct daemon_answer *answer)
+{
+    struct backend *backend = daemon->backend;
+    bool is_late = answer->has_timed_out && answer->status == 0;
+    if (!is_late || slot->call.timeout_ms != backend->config.request_timeout_ms)
+        return false;
+    if (mono_is_due(daemon->proposal_until, net_loop_now(backend->loop))) {
+        if (!coin_daemon_is_slow(daemon) && !templates_are_awaited(daemon))
+            return false;
+        coin_daemon_mark_slow(daemon, true);
+        templates_blame_longpoll(daemon);
+    }
+    backend_wake(backend);
+    return true;
+}
+
+// The rule measures time and not only the distance, because on a fast test chain a daemon is
+// always some blocks behind.
+static void judge_lag(struct coin_daemon *daemon, struct now now)
+{
+    struct daemon_lag *lag = &daemon->lag;
+    if (daemon->headers_height - daemon->height < LAG_BLOCKS ||
+        daemon->headers_height == lag->dead_end) {
+        *lag = (struct daemon_lag){.dead_end = lag->dead_end};
+        return;
+    }
+    bool is_overdue = now.mono.ms - lag->since.mono.ms > LAG_MS;
+    bool has_arrived = lag->awaited - daemon->height < LAG_BLOCKS;
+    if (lag->is_lagging)
+        lag->is_lagging = !has_arrived || is_overdue;
+    else // a daemon that gives no work yet gets no time to catch up
+        lag->is_lagging = daemon->state != DAEMON_READY || (!has_arrived && is_overdue);
+    if (!has_arrived)
+        return;
+    lag->awaited = daemon->headers_height;
+    lag->since = now;
+    lag->dated_tip = daemon->tip;
+}
+
+// Headers can lead to blocks that are withheld or invalid, and Dogecoin Core keeps reporting those
+// of an invalid chain. A block that was found after they had arrived is not their ancestor, so the
+// network builds on another branch and the daemon follows it.
+void coin_daemon_dated_tip(struct coin_daemon *daemon, int64_t time_s)
+{
+    struct daemon_lag *lag = &daemon->lag;
+    lag->dated_tip = daemon->tip;
+    if (time_s <= wall_seconds(lag->since.wall) + HEADER_AHEAD_S)
+        return;
+    lag->dead_end = daemon->headers_height;
+    log_event(daemon->backend->env->log, LOG_WARN, "backend",
+              "coin daemon has headers of another branch, ignoring them",
+              LOG_TEXT("daemon", daemon->client.shown), LOG_I64("height", daemon->height),
+              LOG_I64("headers", daemon->headers_height));
+}
+
+// The heights change with every probe, but count and are logged as one failure.
+static void report_lag(struct coin_daemon *daemon, bool is_known, struct now now)
+{
+    const struct backend_config *config = &daemon->backend->config;
+    struct error error;
+    error_set(&error,
+              "%s at %s is still downloading the chain, %lld blocks behind its headers (block %lld "
+              "of %lld): wait until it has synced; if the height does not rise, check its log, "
+              "disk and network connection",
+              config->params->daemon_name, daemon->client.shown,
+              (long long)(daemon->headers_height - daemon->height), (long long)daemon->height,
+              (long long)daemon->headers_height);
+    if (!is_known)
+        coin_daemon_fail(daemon, DAEMON_SYNCING, error.text, false);
+    daemon->error = error;
+    daemon->probe_at = mono_after(now.mono, config->backoff_max_ms);
+}
+
+void coin_daemon_probed(struct coin_daemon *daemon, struct now now)
+{
+    bool was_lagging = daemon->lag.is_lagging && daemon->state == DAEMON_SYNCING;
+    judge_lag(daemon, now);
+    if (daemon->lag.is_lagging) {
+        report_lag(daemon, was_lagging, now);
+        return;
+    }
+    if (daemon->state != DAEMON_READY) {
+        daemon->state = DAEMON_READY;
+        daemon->good_since = now.mono;
+    }
+    if (!daemon->is_template_fault && !daemon->is_behind)
+        clear_error(daemon);
+    check_behind(daemon, now);
+    daemon->probe_at = mono_after(now.mono, daemon->backend->config.probe_ms);
+}
+
+enum daemon_rank coin_daemon_rank(const struct coin_daemon *daemon)
+{
+    if (daemon->state != DAEMON_READY)
+        return RANK_FAILED;
+    if (daemon->is_syncing || daemon->is_behind)
+        return RANK_BEHIND;
+    return coin_daemon_is_slow(daemon) ? RANK_SLOW : RANK_GOOD;
+}
+
+bool coin_daemon_is_trusted(const struct coin_daemon *daemon, struct now now)
+{
+    const struct backend_config *config = &daemon->backend->config;
+    return daemon->failures_count == 0 ||
+           now.mono.ms - daemon->good_since.ms >= config->return_after_ms;
+}
