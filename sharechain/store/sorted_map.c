@@ -19,9 +19,8 @@ struct sorted_node {
 
 struct sorted_map {
     struct sorted_node *head; // before all keys, on every level
-    size_t count;
-    unsigned height; // levels in use
-    uint64_t random; // state of xorshift64
+    unsigned height;          // levels in use
+    uint64_t random;          // state of xorshift64
 };
 
 static struct sorted_node *new_node(unsigned height)
@@ -49,11 +48,6 @@ void sorted_map_free(struct sorted_map *map)
         node = next;
     }
     free(map);
-}
-
-size_t sorted_map_count(const struct sorted_map *map)
-{
-    return map->count;
 }
 
 int sorted_map_compare(const void *a, size_t a_size, const void *b, size_t b_size)
@@ -124,7 +118,6 @@ void *sorted_map_set(struct sorted_map *map, const void *key, size_t key_size, v
         node->next[level] = before[level]->next[level];
         before[level]->next[level] = node;
     }
-    map->count++;
     return NULL;
 }
 
@@ -139,7 +132,6 @@ void *sorted_map_remove(struct sorted_map *map, const void *key, size_t key_size
         before[level]->next[level] = node->next[level];
     void *item = node->item;
     free(node);
-    map->count--;
     return item;
 }
 

@@ -15,7 +15,6 @@ struct sorted_node; // a position in the map, valid until its key is removed
 struct sorted_map *sorted_map_new(void);
 // Does not free the items. Accepts NULL.
 void sorted_map_free(struct sorted_map *map);
-size_t sorted_map_count(const struct sorted_map *map);
 
 // Returns NULL if the key is not in the map.
 void *sorted_map_find(const struct sorted_map *map, const void *key, size_t key_size);

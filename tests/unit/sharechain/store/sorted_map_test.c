@@ -26,6 +26,15 @@ static void *set(struct sorted_map *map, struct item *item)
     return sorted_map_set(map, item->bytes, item->size, item);
 }
 
+static size_t count_items(const struct sorted_map *map)
+{
+    size_t count = 0;
+    for (const struct sorted_node *node = sorted_map_seek(map, NULL, 0); node != NULL;
+         node = sorted_node_next(node))
+        count++;
+    return count;
+}
+
 static void key_is_found_until_it_is_removed(void **state)
 {
     (void)state;
@@ -34,14 +43,14 @@ static void key_is_found_until_it_is_removed(void **state)
     assert_null(sorted_map_find(map, "a", 1));
     assert_null(set(map, &a));
     assert_null(set(map, &b));
-    assert_int_equal(sorted_map_count(map), 2);
+    assert_int_equal(count_items(map), 2);
     assert_ptr_equal(sorted_map_find(map, "a", 1), &a);
     assert_null(sorted_map_find(map, "aa", 2));
     assert_ptr_equal(sorted_map_remove(map, "a", 1), &a);
     assert_null(sorted_map_remove(map, "a", 1));
     assert_null(sorted_map_find(map, "a", 1));
     assert_ptr_equal(sorted_map_find(map, "b", 1), &b);
-    assert_int_equal(sorted_map_count(map), 1);
+    assert_int_equal(count_items(map), 1);
     sorted_map_free(map);
 }
 
@@ -53,7 +62,7 @@ static void replaced_item_takes_its_key_with_it(void **state)
     assert_null(set(map, &old));
     assert_ptr_equal(set(map, &new), &old);
     memset(old.bytes, 0, sizeof old.bytes); // as if it were freed
-    assert_int_equal(sorted_map_count(map), 1);
+    assert_int_equal(count_items(map), 1);
     assert_ptr_equal(sorted_map_find(map, "key", 3), &new);
     sorted_map_free(map);
 }
@@ -130,7 +139,7 @@ static void many_changes_leave_what_a_plain_array_holds(void **state)
         count++;
     }
     assert_null(node);
-    assert_int_equal(sorted_map_count(map), count);
+    assert_int_equal(count_items(map), count);
     sorted_map_free(map);
     free(items);
     free(is_in);
