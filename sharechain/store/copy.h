@@ -2,9 +2,8 @@
 //
 // A copy is read in parts. Each has the next entries of the tables, then puts and removals that
 // were committed meanwhile. Applied in order to an empty store, they give the state of the last
-// commit before the last part. Reads are short, so commits and miners do not wait for them, and no
-// snapshot has to outlive a commit: without its lock file, LMDB reuses the pages of a snapshot from
-// the next commit but one on.
+// commit before the last part. A copy cannot simply read one snapshot to its end, because commits
+// would have to wait for all of it (lmdb_view.h). Its reads are short instead.
 #ifndef SHOAL_SHARECHAIN_STORE_COPY_H
 #define SHOAL_SHARECHAIN_STORE_COPY_H
 
@@ -30,9 +29,8 @@ void store_copy_end(struct store_copy *copy); // accepts NULL
 // Puts and removes the entries of a part. Returns false if it is damaged.
 bool store_copy_apply(struct store *store, const void *part, size_t size);
 
-// Reads all pages and records of a data file that no program writes, such as that of a backup.
-// False if one is damaged or cannot be read. Records of schema 1 have no checksum that would show
-// damage.
-bool store_lmdb_is_intact(int file);
+// For lmdb.c: begins a copy whose first part waits for the put with this sequence number.
+struct lmdb_view;
+struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence);
 
 #endif

@@ -1,21 +1,49 @@
+// The store in LMDB. store.h describes what its callers see; this file is the event loop's side.
+//
+// Three threads work on a store, and a backup adds a fourth:
+//
+//   event loop     owns the index of the puts in memory (this file) and the results of late reads
+//                  (lmdb_fetched.c). After the start it never waits for the disk, or for a mutex
+//                  whose holder does, except in store_settle, store_reread and store_close.
+//   writer thread  decides when to commit (lmdb_writer.c). It alone changes the file: commits,
+//                  repair and compaction (lmdb_committer.c), through LMDB (lmdb_library.c).
+//   reader thread  fetches the ranges of late reads (lmdb_reader.c).
+//   a backup       reads ranges, and a log of the commits made meanwhile (lmdb_copy.c).
+//
+// They meet in the writer's list of puts, the reader's queue of requests, and the view of the last
+// commit (lmdb_view.c). All reads of the file go through lmdb_format.c, which checks each page, and
+// lmdb_checksum.c, which checks each record. lmdb_damage.c applies both to the whole file.
+//
+// The way of a write: lmdb_add enters the put in the index and appends it to the writer's list. The
+// writer thread commits it and publishes the commit in the view. A later call on the event loop
+// takes it back from the writer, and keeps it as a recent put until 4 MB of newer ones follow.
+//
+// The way of a read: the index; then the results of late reads; then the file, if the kernel has
+// its pages; otherwise a request to the reader thread, and FOUND_LATER.
+//
+// Invariants:
+// - The index has the newest put of every key until that put is in the view. A key that the index
+//   lacks therefore has its present value in the view.
+// - When a put leaves the index, results of late reads that were fetched before its commit are
+//   dropped. They would show the value that the put has replaced.
+// - No put is added, and nothing is freed, during a walk, whose visitor borrows keys and values.
 #include "sharechain/store/store.h"
 
 #include <assert.h>
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "sharechain/store/sorted_map.h"
-#include "sharechain/store/lmdb_env.h"
+#include "sharechain/store/copy.h"
+#include "sharechain/store/lmdb_library.h"
 #include "sharechain/store/lmdb_reader.h"
 #include "sharechain/store/lmdb_writer.h"
+#include "sharechain/store/sorted_map.h"
 
-#define MAP_SIZE_FIRST  (64u << 20)
 #define DELAY_MS        30000 // 2,880 commits a day, with two flushes each
 #define RETRY_MS        1000
 #define CLOSE_SETTLE_MS 5000
-#define CLOSE_THREAD_MS 30000 // for a slow disk
-#define CLOSE_HANG_MS   500   // for one that does not respond
+#define CLOSE_THREAD_MS 30000 // how long the stop waits for a thread on a slow disk
+#define CLOSE_HANG_MS   500   // and on a disk that is known to hang
 // Entries retired per call once they are on disk: more than one call adds, so that the list
 // shrinks, and few enough that no call is slow after a long disk stall.
 #define PRUNED_PER_CALL 16
@@ -27,14 +55,12 @@
 
 struct store_lmdb {
     struct store base; // must be first: callers use struct store *
-    struct lmdb_file *file;
+    struct lmdb_committer *committer;
     struct lmdb_writer *writer;
     struct lmdb_reader *reader;
-    // The newest put of each key that may not be on disk yet, and recent ones. Reads look here
-    // before the file. It never lacks a put that is not on disk. The writer owns the entries until
-    // it returns them. Used by the event loop's thread only, so no lock.
+    // The index of the puts in memory. It borrows those that the writer has not returned yet.
     struct sorted_map *puts[STORE_TABLES_COUNT];
-    struct store_entry *recent_first, *recent_last; // on disk, oldest first
+    struct store_entry *recent_first, *recent_last; // owned here; on disk, oldest first
     uint64_t recent_bytes;
     unsigned walks; // store_each calls in progress
 };
@@ -54,7 +80,7 @@ static bool is_newest(const struct store_lmdb *lmdb, const struct store_entry *e
     return sorted_map_find(lmdb->puts[entry->table], entry->bytes, entry->key_size) == entry;
 }
 
-// From now on the entry is read from the file.
+// Frees a put that is on disk. A put that a newer one has replaced is not in the index any more.
 static void leave_to_file(struct store_lmdb *lmdb, struct store_entry *entry)
 {
     if (is_newest(lmdb, entry)) {
@@ -73,7 +99,7 @@ static struct store_entry *take_oldest_recent(struct store_lmdb *lmdb)
     return entry;
 }
 
-// Takes an entry that is on disk.
+// Takes a put that is on disk, and keeps it as a recent one if it is small and still the newest.
 static void retire(struct store_lmdb *lmdb, struct store_entry *entry)
 {
     if (store_entry_size(entry) > RECENT_BYTES_ONE || !is_newest(lmdb, entry)) {
@@ -88,7 +114,8 @@ static void retire(struct store_lmdb *lmdb, struct store_entry *entry)
         leave_to_file(lmdb, take_oldest_recent(lmdb));
 }
 
-// A walk borrows puts and fetched ranges, so both stay until its end.
+// Takes what the two threads have finished. That frees puts and fetched ranges, so it must wait
+// while a walk borrows them.
 static void prune(struct store_lmdb *lmdb)
 {
     if (lmdb->walks > 0)
@@ -111,13 +138,13 @@ static uint64_t lmdb_add(struct store *store, struct store_entry *entry)
     return lmdb_writer_add(lmdb->writer, entry);
 }
 
+// Without this, the writer thread would learn of damage only at its next commit.
 static void pass_on_damage(struct store_lmdb *lmdb)
 {
-    if (lmdb_file_has_new_damage(lmdb->file))
-        lmdb_writer_tend(lmdb->writer);
+    if (lmdb_view_has_new_damage(lmdb_committer_view(lmdb->committer)))
+        lmdb_writer_look_for_chores(lmdb->writer);
 }
 
-// Looks at the puts first: a put that has already left them was on disk before, so the file has it.
 static enum found lmdb_get(struct store *store, enum store_table table, const void *key,
                            size_t key_size, struct buffer *out)
 {
@@ -135,6 +162,7 @@ static enum found lmdb_get(struct store *store, enum store_table table, const vo
     return FOUND_YES;
 }
 
+// A walk merges two sorted sequences: the puts in memory and the records of the file.
 struct merge {
     const struct store_range *range;
     const struct sorted_node *put; // the next one; NULL: the table has no more
@@ -158,6 +186,7 @@ static bool merge_step(struct merge *merge)
     const struct store_range *range = merge->range;
     const struct store_entry *put = next_put(merge);
     struct lmdb_item item = merge->file.item;
+    // A late part of the file may have keys before the next put, so the walk cannot go on.
     if (merge->in_file == FOUND_LATER || (put == NULL && merge->in_file == FOUND_NO))
         return false;
     int order = put == NULL ? 1 : -1; // negative: the put is first
@@ -212,7 +241,7 @@ static enum store_health lmdb_health(const struct store *store)
     int trouble = lmdb_writer_trouble(const_lmdb_of(store)->writer);
     if (trouble == 0)
         return STORE_HEALTHY;
-    return lmdb_env_is_full(trouble) ? STORE_DISK_FULL : STORE_DISK_ERROR;
+    return lmdb_result_is_full(trouble) ? STORE_DISK_FULL : STORE_DISK_ERROR;
 }
 
 static void lmdb_describe_health(const struct store *store, struct error *error)
@@ -220,11 +249,11 @@ static void lmdb_describe_health(const struct store *store, struct error *error)
     const struct store_lmdb *lmdb = const_lmdb_of(store);
     int trouble = lmdb_writer_trouble(lmdb->writer);
     unsigned long long bytes = lmdb_writer_pending_bytes(lmdb->writer);
-    unsigned long long rescue_bytes = lmdb_file_rescue_bytes(lmdb->file);
-    const char *folder = lmdb_file_folder(lmdb->file);
+    unsigned long long rescue_bytes = lmdb_committer_rescue_bytes(lmdb->committer);
+    const char *folder = lmdb_committer_directory(lmdb->committer);
     if (trouble == 0)
         error_clear(error);
-    else if (rescue_bytes > 0 && lmdb_env_is_full(trouble))
+    else if (rescue_bytes > 0 && lmdb_result_is_full(trouble))
         error_set(
             error,
             "the store in %s is damaged, and its repair needs %llu MB of free space: free some "
@@ -234,16 +263,16 @@ static void lmdb_describe_health(const struct store *store, struct error *error)
         error_set(error,
                   "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
                   folder, bytes);
-    else if (lmdb_env_is_damage(trouble))
+    else if (lmdb_result_is_damage(trouble))
         error_set(error,
                   "the store in %s is damaged beyond repair: stop the node, move that directory "
                   "away and start again",
                   folder);
-    else if (lmdb_env_is_full(trouble))
+    else if (lmdb_result_is_full(trouble))
         error_set(error,
                   "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
                   "written then",
-                  folder, lmdb_env_error_text(trouble), bytes);
+                  folder, lmdb_result_text(trouble), bytes);
     else if (trouble == ETIMEDOUT)
         error_set(
             error,
@@ -254,7 +283,7 @@ static void lmdb_describe_health(const struct store *store, struct error *error)
         error_set(error,
                   "cannot write to %s (%s): check the disk and the directory's permissions; %llu "
                   "bytes wait in memory and are retried every second",
-                  folder, lmdb_env_error_text(trouble), bytes);
+                  folder, lmdb_result_text(trouble), bytes);
 }
 
 static uint64_t lmdb_pending_bytes(const struct store *store)
@@ -264,7 +293,7 @@ static uint64_t lmdb_pending_bytes(const struct store *store)
 
 static bool lmdb_is_nearly_full(const struct store *store)
 {
-    return lmdb_file_is_nearly_full(const_lmdb_of(store)->file);
+    return lmdb_committer_is_nearly_full(const_lmdb_of(store)->committer);
 }
 
 static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
@@ -274,7 +303,7 @@ static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
 
 static bool lmdb_next_notice(struct store *store, struct store_notice *notice)
 {
-    return lmdb_file_next_notice(lmdb_of(store)->file, notice);
+    return lmdb_committer_next_notice(lmdb_of(store)->committer, notice);
 }
 
 static uint64_t lmdb_flush(struct store *store)
@@ -285,11 +314,11 @@ static uint64_t lmdb_flush(struct store *store)
 static bool lmdb_settle(struct store *store, unsigned timeout_ms)
 {
     struct store_lmdb *lmdb = lmdb_of(store);
-    assert(lmdb->walks == 0); // the writer may be waiting for the walk to end
+    assert(lmdb->walks == 0); // a visitor must not stop the event loop in the middle of a walk
     return lmdb_writer_settle(lmdb->writer, timeout_ms);
 }
 
-// Leaves everything as it is if the disk does not respond: the threads still use it.
+// If a thread hangs in the disk, the memory is leaked on purpose: the thread uses it when it wakes.
 static void free_lmdb(struct store_lmdb *lmdb)
 {
     bool hangs = (lmdb->writer != NULL && lmdb_writer_trouble(lmdb->writer) == ETIMEDOUT) ||
@@ -302,7 +331,7 @@ static void free_lmdb(struct store_lmdb *lmdb)
         free(take_oldest_recent(lmdb));
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
         sorted_map_free(lmdb->puts[i]);
-    lmdb_file_close(lmdb->file);
+    lmdb_committer_close(lmdb->committer);
     free(lmdb);
 }
 
@@ -314,10 +343,12 @@ static bool lmdb_close(struct store *store, struct error *error)
     return is_settled;
 }
 
+// A held or full store does not commit its waiting puts, so its copy does not wait for them.
 static struct store_copy *lmdb_copy(struct store *store)
 {
     bool can_commit = !store->is_held && store_health(store) != STORE_DISK_FULL;
-    return store_copy_of_file(lmdb_of(store)->file, can_commit ? lmdb_flush(store) : 0);
+    return store_copy_of_view(lmdb_committer_view(lmdb_of(store)->committer),
+                              can_commit ? lmdb_flush(store) : 0);
 }
 
 static bool lmdb_hold(struct store *store, bool is_held)
@@ -327,12 +358,12 @@ static bool lmdb_hold(struct store *store, bool is_held)
 
 static bool lmdb_reread(struct store *store)
 {
-    return lmdb_file_reread(lmdb_of(store)->file);
+    return lmdb_committer_reread(lmdb_of(store)->committer);
 }
 
 int store_lmdb_lock(const struct store *store)
 {
-    return lmdb_file_lock(const_lmdb_of(store)->file);
+    return lmdb_committer_lock(const_lmdb_of(store)->committer);
 }
 
 static const struct store_kind lmdb_kind = {
@@ -358,28 +389,23 @@ static const struct store_kind lmdb_kind = {
 
 struct store *store_lmdb_open(const struct store_lmdb_options *options, struct error *error)
 {
-    const struct lmdb_file_options file_options = {
-        .path = options->path,
-        .map_size_first = options->map_size_first > 0 ? options->map_size_first : MAP_SIZE_FIRST,
-        .lock = options->lock,
-    };
-    struct lmdb_file *file = lmdb_file_open(&file_options, error);
-    if (file == NULL)
+    struct lmdb_committer *committer = lmdb_committer_open(options, error);
+    if (committer == NULL)
         return NULL;
     struct store_lmdb *lmdb = memory_new(1, sizeof *lmdb);
     lmdb->base.kind = &lmdb_kind;
-    lmdb->file = file;
+    lmdb->committer = committer;
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
         lmdb->puts[i] = sorted_map_new();
     lmdb->writer = lmdb_writer_start(&(struct lmdb_writer_options){
-        .file = file,
+        .committer = committer,
         .delay_ms = options->delay_ms > 0 ? options->delay_ms : DELAY_MS,
         .retry_ms = options->retry_ms > 0 ? options->retry_ms : RETRY_MS,
         .wake = options->wake,
         .context = options->context,
     });
     lmdb->reader = lmdb_reader_start(&(struct lmdb_reader_options){
-        .file = file,
+        .view = lmdb_committer_view(committer),
         .silent_ms = options->silent_ms > 0 ? options->silent_ms : STORE_SILENT_MS,
         .wake = options->wake,
         .context = options->context,

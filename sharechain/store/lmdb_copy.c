@@ -4,12 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "sharechain/store/lmdb_file.h"
-#include "sharechain/store/lmdb_scan.h"
-#include "sharechain/store/lmdb_snapshot.h"
-#include "sharechain/store/lmdb_thread.h"
+#include "node/base/thread.h"
+#include "sharechain/store/lmdb_view.h"
 
-// Commits between two parts. A node that catches up with its pool writes some 10 MB a second.
+// The log holds the commits between two parts. A node that catches up with its pool writes some 10
+// MB a second.
 #define LOG_BYTES_MAX (64u << 20)
 // A part ends after about this many bytes.
 #define PART_BYTES (1u << 20)
@@ -21,12 +20,12 @@
 #define WAITS_MAX 15
 
 struct store_copy {
-    struct lmdb_file *file;
+    struct lmdb_view *view;
     struct lmdb_range range; // the next one; its table is STORE_TABLES_COUNT at the end
-    struct buffer log;       // taken from the file, not yet part of the copy
+    struct buffer log;       // taken from the view, and not yet in a part
     size_t log_used;
     uint64_t awaited;    // the newest put at the beginning
-    unsigned waits_left; // for its commit; 0 once reading has begun
+    unsigned waits_left; // parts that may still wait for its commit; 0 once reading has begun
 };
 
 struct store_copy *store_copy_begin(struct store *store)
@@ -34,12 +33,12 @@ struct store_copy *store_copy_begin(struct store *store)
     return store->kind->copy == NULL ? NULL : store->kind->copy(store);
 }
 
-struct store_copy *store_copy_of_file(struct lmdb_file *file, uint64_t sequence)
+struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence)
 {
-    if (!lmdb_file_begin_log(file, LOG_BYTES_MAX))
+    if (!lmdb_view_begin_log(view, LOG_BYTES_MAX))
         return NULL;
     struct store_copy *copy = memory_new(1, sizeof *copy);
-    copy->file = file;
+    copy->view = view;
     copy->awaited = sequence;
     copy->waits_left = WAITS_MAX;
     copy->range.bytes_max = RANGE_BYTES;
@@ -51,7 +50,7 @@ void store_copy_end(struct store_copy *copy)
 {
     if (copy == NULL)
         return;
-    lmdb_file_end_log(copy->file);
+    lmdb_view_end_log(copy->view);
     buffer_clear(&copy->log);
     free(copy);
 }
@@ -61,11 +60,11 @@ static bool add_entries(struct store_copy *copy, struct buffer *out)
     struct lmdb_range *range = &copy->range;
     struct lmdb_item item = {.key_size = 0};
     buffer_init(&range->entries, SIZE_MAX);
-    bool is_read = lmdb_file_read(copy->file, range);
+    bool is_read = lmdb_view_read(copy->view, range);
     struct reader entries = reader_init(range->entries.data, range->entries.size);
     while (is_read && lmdb_range_next(&entries, &item)) {
         if (!store_is_schema_record(range->table, item.key, item.key_size))
-            lmdb_file_write_entry(range->table, false, &item, out);
+            lmdb_change_encode(range->table, false, &item, out);
     }
     if (is_read && range->has_more) { // continue from the lowest key above the last one
         memcpy(range->first, item.key, item.key_size);
@@ -102,10 +101,11 @@ static void add_logged(struct store_copy *copy, struct buffer *out)
     copy->log_used += left - log.left;
 }
 
-// The copy is complete when all that was committed up to one moment after the last read is in it.
+// The log is taken after the reads, so it has every commit that they may have seen. The copy is
+// complete when all tables are read and a log that was taken after that is used up.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out)
 {
-    if (copy->waits_left > 0 && !lmdb_file_await(copy->file, copy->awaited) &&
+    if (copy->waits_left > 0 && !lmdb_view_restart_log(copy->view, copy->awaited) &&
         --copy->waits_left > 0)
         return STORE_COPY_MORE;
     copy->waits_left = 0;
@@ -120,7 +120,7 @@ enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out
     if (is_latest) {
         buffer_reset(&copy->log);
         copy->log_used = 0;
-        if (!lmdb_file_take_log(copy->file, &copy->log))
+        if (!lmdb_view_take_log(copy->view, &copy->log))
             return STORE_COPY_SLOW;
     }
     if (copy->log.size > 0)
@@ -129,13 +129,14 @@ enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out
     return is_latest && has_all ? STORE_COPY_LAST : STORE_COPY_MORE;
 }
 
-// The file's own records are in no copy.
+// A part comes from a backup, so it may be damaged. No copy contains the schema or the seal, which
+// only the store itself may write.
 static bool can_put(enum store_table table, struct lmdb_item item)
 {
     if (table >= STORE_TABLES_COUNT || item.key_size == 0 || item.key_size > STORE_KEY_SIZE_MAX)
         return false;
     item.value_size = 0;
-    enum lmdb_record record = lmdb_record_open(table, true, &item);
+    enum lmdb_record record = lmdb_checksum_check(table, true, &item);
     return record != LMDB_RECORD_SCHEMA && record != LMDB_RECORD_SEAL;
 }
 
@@ -154,17 +155,4 @@ bool store_copy_apply(struct store *store, const void *part, size_t size)
             store_put(store, table, item.key, item.key_size, item.value, item.value_size);
     }
     return true;
-}
-
-bool store_lmdb_is_intact(int file)
-{
-    struct lmdb_snapshot snapshot = {.pages.fd = file};
-    struct lmdb_scan scan = {.rescue = NULL};
-    if (lmdb_snapshot_renew(&snapshot) != 0 || lmdb_scan_first(&snapshot, &scan) != 0)
-        return false;
-    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
-        if (scan.damaged[i] > 0)
-            return false;
-    }
-    return !scan.is_broken && snapshot.schema > 0 && snapshot.schema <= STORE_SCHEMA;
 }

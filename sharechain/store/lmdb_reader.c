@@ -3,11 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "sharechain/store/lmdb_kept.h"
+#include "sharechain/store/lmdb_fetched.h"
 #include "sharechain/store/lmdb_thread.h"
 #include "sharechain/store/sorted_map.h"
 
-// A read that finds the queue full is requested again after the next wake-up.
+// A read that finds the queue full is late without a request. Its caller repeats it after the next
+// wake-up.
 #define REQUESTS_MAX 256u
 // Each wake-up makes the callers repeat their reads, so answers in quick succession share one.
 #define WAKE_GAP_US 10000
@@ -23,20 +24,20 @@ struct request {
 
 struct lmdb_reader {
     struct lmdb_reader_options options;
-    struct lmdb_kept *kept;
+    struct lmdb_fetched *fetched;
     bool has_started;
     // A ring. The three counts only grow: collected <= answered <= requested.
     struct request *requests[REQUESTS_MAX];
     uint64_t collected;
     struct lmdb_thread thread; // its mutex protects the rest, and is never held during a read
     uint64_t answered, requested;
-    uint64_t waiting_since_us; // for the oldest request without an answer
-    uint64_t failing_until_us;
+    uint64_t waiting_since_us; // when the thread could begin the oldest open request
+    uint64_t failing_until_us; // the reader is silent until then, because a read has failed
 };
 
 static void wake(const struct lmdb_reader *reader)
 {
-    if (reader->options.wake != NULL && !reader->thread.is_stopping)
+    if (reader->options.wake != NULL && reader->thread.state == LMDB_THREAD_RUNNING)
         reader->options.wake(reader->options.context);
 }
 
@@ -48,14 +49,14 @@ static void *run(void *context)
     uint64_t woken_us = 0;
     bool has_news = false;
     pthread_mutex_lock(&reader->thread.mutex);
-    while (!reader->thread.is_stopping) {
+    while (reader->thread.state == LMDB_THREAD_RUNNING) {
         if (reader->answered == reader->requested) {
             pthread_cond_wait(&reader->thread.changed, &reader->thread.mutex);
             continue;
         }
         struct request *request = reader->requests[reader->answered % REQUESTS_MAX];
         pthread_mutex_unlock(&reader->thread.mutex);
-        request->is_read = lmdb_file_read(reader->options.file, &request->range);
+        request->is_read = lmdb_view_read(reader->options.view, &request->range);
         pthread_mutex_lock(&reader->thread.mutex);
         uint64_t now_us = thread_clock_us();
         has_news = has_news || request->is_read || now_us >= reader->failing_until_us;
@@ -108,7 +109,8 @@ static size_t write_following(const void *key, size_t key_size, uint8_t *out)
     return key_size + 1;
 }
 
-// A range that reached a maximum says nothing about the keys behind its last entry.
+// A range that stopped at a maximum says nothing about the keys behind its last entry, so its end
+// moves there. Otherwise those keys would count as absent.
 static void keep(struct lmdb_reader *reader, struct lmdb_range *range)
 {
     struct reader entries = reader_init(range->entries.data, range->entries.size);
@@ -117,7 +119,7 @@ static void keep(struct lmdb_reader *reader, struct lmdb_range *range)
         if (entries.left == 0)
             range->end_size = write_following(item.key, item.key_size, range->end);
     }
-    lmdb_kept_add(reader->kept, range);
+    lmdb_fetched_add(reader->fetched, range);
 }
 
 static void collect_until(struct lmdb_reader *reader, uint64_t count)
@@ -140,12 +142,12 @@ void lmdb_reader_collect(struct lmdb_reader *reader)
         pthread_mutex_unlock(&reader->thread.mutex);
         collect_until(reader, answered);
     }
-    lmdb_kept_trim(reader->kept);
+    lmdb_fetched_trim(reader->fetched);
 }
 
 void lmdb_reader_forget(struct lmdb_reader *reader, const struct store_entry *entry)
 {
-    lmdb_kept_forget(reader->kept, entry);
+    lmdb_fetched_forget(reader->fetched, entry);
 }
 
 void lmdb_reader_end_start(struct lmdb_reader *reader)
@@ -158,7 +160,7 @@ enum store_reading lmdb_reader_state(struct lmdb_reader *reader)
 {
     if (reader->requested == 0)
         return STORE_IDLE;
-    uint64_t since_us = lmdb_file_progress_us(reader->options.file);
+    uint64_t since_us = lmdb_view_progress_us(reader->options.view);
     pthread_mutex_lock(&reader->thread.mutex);
     uint64_t now_us = thread_clock_us();
     bool is_waiting = reader->answered < reader->requested;
@@ -198,9 +200,9 @@ static bool read_part(struct lmdb_cursor *cursor)
         rest->count_max =
             cursor->count < cursor->count_max ? cursor->count_max - cursor->count : cursor->count;
     buffer_reset(&rest->entries);
-    if (!reader->has_started) // no other work waits
-        return lmdb_file_read(reader->options.file, rest);
-    if (lmdb_file_read_at_once(reader->options.file, rest))
+    if (!reader->has_started) // during the start, waiting delays no miner
+        return lmdb_view_read(reader->options.view, rest);
+    if (lmdb_view_read_at_once(reader->options.view, rest))
         return true;
     if (cursor->is_get)
         add_neighbours(rest);
@@ -211,10 +213,12 @@ static bool read_part(struct lmdb_cursor *cursor)
 static bool begin_part(struct lmdb_cursor *cursor)
 {
     struct lmdb_range *rest = &cursor->rest;
-    cursor->kept = lmdb_kept_find(cursor->reader->kept, rest->table, rest->first, rest->first_size);
-    if (cursor->kept == NULL && !read_part(cursor))
+    cursor->fetched =
+        lmdb_fetched_find(cursor->reader->fetched, rest->table, rest->first, rest->first_size);
+    if (cursor->fetched == NULL && !read_part(cursor))
         return false;
-    const struct buffer *entries = cursor->kept != NULL ? &cursor->kept->entries : &rest->entries;
+    const struct buffer *entries =
+        cursor->fetched != NULL ? &cursor->fetched->entries : &rest->entries;
     cursor->entries = reader_init(entries->data, entries->size);
     if (rest->bytes_max < PART_BYTES_MAX)
         rest->bytes_max *= PART_GROWTH;
@@ -225,9 +229,9 @@ static bool begin_part(struct lmdb_cursor *cursor)
 static bool end_part(struct lmdb_cursor *cursor)
 {
     struct lmdb_range *rest = &cursor->rest;
-    if (cursor->kept != NULL) {
-        rest->first_size = cursor->kept->end_size;
-        memcpy(rest->first, cursor->kept->end, rest->first_size);
+    if (cursor->fetched != NULL) {
+        rest->first_size = cursor->fetched->end_size;
+        memcpy(rest->first, cursor->fetched->end, rest->first_size);
     } else if (!rest->has_more) {
         return false;
     } else if (cursor->count > 0) {
@@ -236,15 +240,18 @@ static bool end_part(struct lmdb_cursor *cursor)
     return !lmdb_cursor_ends_before(cursor, rest->first, rest->first_size);
 }
 
+// A fetched range was read for some other cursor or attempt, so it may have entries before this
+// part, behind its own end, or behind the end of the walk.
 static bool next_in_part(struct lmdb_cursor *cursor)
 {
-    const struct lmdb_range *rest = &cursor->rest, *kept = cursor->kept;
+    const struct lmdb_range *rest = &cursor->rest, *fetched = cursor->fetched;
     struct lmdb_item *item = &cursor->item;
     while (lmdb_range_next(&cursor->entries, item)) {
-        if (kept == NULL)
+        if (fetched == NULL)
             return true;
         if (sorted_map_compare(item->key, item->key_size, rest->first, rest->first_size) >= 0)
-            return sorted_map_compare(item->key, item->key_size, kept->end, kept->end_size) < 0 &&
+            return sorted_map_compare(item->key, item->key_size, fetched->end, fetched->end_size) <
+                       0 &&
                    !lmdb_cursor_ends_before(cursor, item->key, item->key_size);
     }
     return false;
@@ -272,7 +279,7 @@ static void end_behind_prefix(struct lmdb_range *range, size_t prefix_size)
 {
     while (prefix_size > 0 && range->first[prefix_size - 1] == UINT8_MAX)
         prefix_size--;
-    if (prefix_size == 0) { // longer than any key
+    if (prefix_size == 0) { // this end is longer than any key, and so above all of them
         range->end_size = sizeof range->end;
         memset(range->end, UINT8_MAX, range->end_size);
         return;
@@ -282,7 +289,8 @@ static void end_behind_prefix(struct lmdb_range *range, size_t prefix_size)
     range->end[prefix_size - 1]++;
 }
 
-// The cursor begins with an empty part, behind which more follows.
+// The cursor begins with an empty part that has more behind it, so that the first lmdb_cursor_next
+// reads like every later one.
 void lmdb_cursor_init(struct lmdb_cursor *cursor, struct lmdb_reader *reader,
                       const struct store_range *range)
 {
@@ -323,7 +331,7 @@ enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, c
 static void free_reader(struct lmdb_reader *reader)
 {
     collect_until(reader, reader->requested);
-    lmdb_kept_free(reader->kept);
+    lmdb_fetched_free(reader->fetched);
     free(reader);
 }
 
@@ -331,7 +339,7 @@ struct lmdb_reader *lmdb_reader_start(const struct lmdb_reader_options *options)
 {
     struct lmdb_reader *reader = memory_new(1, sizeof *reader);
     reader->options = *options;
-    reader->kept = lmdb_kept_new();
+    reader->fetched = lmdb_fetched_new();
     if (lmdb_thread_start(&reader->thread, run, reader))
         return reader;
     free_reader(reader);

@@ -22,7 +22,7 @@ bool lmdb_thread_start(struct lmdb_thread *thread, void *(*run)(void *), void *c
 
 void lmdb_thread_end(struct lmdb_thread *thread)
 {
-    thread->has_ended = true;
+    thread->state = LMDB_THREAD_ENDED;
     pthread_cond_broadcast(&thread->done);
     pthread_mutex_unlock(&thread->mutex);
 }
@@ -31,12 +31,12 @@ bool lmdb_thread_stop(struct lmdb_thread *thread, unsigned timeout_ms)
 {
     struct timespec until = thread_after_us(timeout_ms * UINT64_C(1000));
     pthread_mutex_lock(&thread->mutex);
-    thread->is_stopping = true;
+    thread->state = LMDB_THREAD_STOPPING;
     pthread_cond_signal(&thread->changed);
-    while (!thread->has_ended &&
+    while (thread->state != LMDB_THREAD_ENDED &&
            pthread_cond_timedwait(&thread->done, &thread->mutex, &until) != ETIMEDOUT)
         continue;
-    bool has_ended = thread->has_ended;
+    bool has_ended = thread->state == LMDB_THREAD_ENDED;
     pthread_mutex_unlock(&thread->mutex);
     if (has_ended) {
         pthread_join(thread->id, NULL);

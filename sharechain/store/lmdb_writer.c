@@ -10,7 +10,8 @@
 // its sync, the pages that LMDB copies, and the wake-up of both threads. A flush on an idle disk
 // begins at once.
 #define GATHER_MS 5
-// Puts do not wait for the delay if there are this many. Sync pauses far above this size.
+// This many puts do not wait for the delay. A node that catches up with its pool pauses while much
+// more waits for the disk, so its puts must not wait for the timer.
 #define FLUSH_BYTES   (2u << 20)
 #define FLUSH_ENTRIES 8192u
 // Maximum size of a batch. The first put of a burst need not wait for the last, and a full disk
@@ -23,23 +24,23 @@
 struct lmdb_writer {
     struct lmdb_writer_options options;
     struct lmdb_thread thread; // its mutex protects everything below
-    // One list, oldest first: entries on disk (up to durable), then from `waiting` on those to
-    // write. The `next` pointers are set under the mutex; the thread reads those of its batch
-    // without it.
+    // The puts form one list, oldest first. Those before `waiting` are on disk, and wait for the
+    // event loop to take them back. The thread reads the `next` pointers within its batch without
+    // the mutex; the event loop changes only that of the newest put.
     struct store_entry *oldest;
     struct store_entry *waiting;
     struct store_entry *newest;
     uint64_t sequence; // of the newest put
-    uint64_t durable;
+    uint64_t durable;  // puts up to this one are on disk
     uint64_t pending_bytes;
     uint64_t flushed;       // puts up to this one are written without delay
-    uint64_t delayed_bytes; // of the later ones
-    uint64_t delayed_us;    // end of their delay
+    uint64_t delayed_bytes; // the size of the puts after `flushed`
+    uint64_t delayed_us;    // when their delay ends
     uint64_t gathered_us;   // earliest start of the next batch
-    bool is_hurried;        // the event loop waits for the disk
-    bool is_held;           // no batch may start
+    bool is_hurried;        // the event loop waits in store_settle
+    bool is_held;           // no commit or chore may start
     bool may_have_chore;
-    int trouble;
+    int trouble;       // the result of the last commit
     uint64_t begun_us; // start of the commit or chore in progress; 0: none
     struct store_commit commits[STORE_COMMITS_KEPT]; // ring of commits not yet returned
     struct ring commits_ring;
@@ -56,7 +57,7 @@ static void flush(struct lmdb_writer *writer)
 {
     if (writer->flushed == writer->sequence)
         return;
-    // Otherwise the thread is busy with earlier puts, and looks again by itself.
+    // While earlier flushed puts are not on disk, the thread is busy with them and needs no signal.
     if (writer->flushed <= writer->durable)
         pthread_cond_signal(&writer->thread.changed);
     writer->flushed = writer->sequence;
@@ -73,6 +74,7 @@ static uint64_t batch_due_us(const struct lmdb_writer *writer)
     return writer->is_hurried || writer->pending_bytes >= BATCH_BYTES ? 0 : writer->gathered_us;
 }
 
+// The callback runs without the mutex, so that the woken event loop does not have to wait for it.
 static void wake(struct lmdb_writer *writer)
 {
     if (writer->options.wake == NULL)
@@ -82,14 +84,14 @@ static void wake(struct lmdb_writer *writer)
     pthread_mutex_lock(&writer->thread.mutex);
 }
 
-static void tend(struct lmdb_writer *writer)
+static void do_chore(struct lmdb_writer *writer)
 {
     writer->may_have_chore = false;
     writer->begun_us = thread_clock_us();
     pthread_mutex_unlock(&writer->thread.mutex);
-    bool has_chore = lmdb_file_has_chore(writer->options.file);
+    bool has_chore = lmdb_committer_has_chore(writer->options.committer);
     if (has_chore)
-        lmdb_file_tend(writer->options.file);
+        lmdb_committer_do_chore(writer->options.committer);
     pthread_mutex_lock(&writer->thread.mutex);
     writer->begun_us = 0;
     pthread_cond_broadcast(&writer->thread.done);
@@ -103,12 +105,12 @@ static void tend(struct lmdb_writer *writer)
 static bool wait_for_batch(struct lmdb_writer *writer)
 {
     struct lmdb_thread *thread = &writer->thread;
-    while (!thread->is_stopping) {
+    while (thread->state == LMDB_THREAD_RUNNING) {
         uint64_t due_us = batch_due_us(writer), now_us = thread_clock_us();
         if (due_us <= now_us)
             return true;
         if (writer->may_have_chore && !writer->is_held) {
-            tend(writer);
+            do_chore(writer);
         } else if (due_us == UINT64_MAX) {
             pthread_cond_wait(&thread->changed, &thread->mutex);
         } else {
@@ -129,7 +131,7 @@ static struct commit_batch take_batch(struct lmdb_writer *writer)
         batch.last = batch.last->next;
         batch.bytes += store_entry_size(batch.last);
     }
-    flush(writer); // the rest follows without delay
+    flush(writer); // puts that did not fit have waited long enough
     writer->begun_us = thread_clock_us();
     writer->gathered_us = writer->begun_us + GATHER_MS * 1000;
     return batch;
@@ -141,10 +143,11 @@ static void note_commit(struct lmdb_writer *writer, const struct commit_batch *b
         (struct store_commit){.duration_us = batch->duration_us, .bytes = batch->bytes};
 }
 
+// New puts signal the condition too, and must not shorten the pause.
 static void wait_for_retry(struct lmdb_writer *writer)
 {
     struct timespec until = thread_after_us(writer->options.retry_ms * UINT64_C(1000));
-    while (!writer->thread.is_stopping &&
+    while (writer->thread.state == LMDB_THREAD_RUNNING &&
            pthread_cond_timedwait(&writer->thread.changed, &writer->thread.mutex, &until) !=
                ETIMEDOUT)
         continue;
@@ -157,10 +160,11 @@ static void *run(void *context)
     while (wait_for_batch(writer)) {
         struct commit_batch batch = take_batch(writer);
         pthread_mutex_unlock(&writer->thread.mutex);
-        int result = lmdb_file_commit(writer->options.file, batch.first, batch.last);
+        int result = lmdb_committer_commit(writer->options.committer, batch.first, batch.last);
         pthread_mutex_lock(&writer->thread.mutex);
         batch.duration_us = thread_clock_us() - writer->begun_us;
         writer->begun_us = 0;
+        // The same failure again is no news, and does not wake the event loop every second.
         bool is_news = result == 0 || result != writer->trouble;
         writer->trouble = result;
         if (result == 0) {
@@ -226,7 +230,7 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry)
     writer->delayed_bytes += store_entry_size(entry);
     if (writer->delayed_bytes >= FLUSH_BYTES || sequence - writer->flushed >= FLUSH_ENTRIES) {
         flush(writer);
-    } else if (sequence == writer->flushed + 1) {
+    } else if (sequence == writer->flushed + 1) { // the first put after a flush starts the delay
         writer->delayed_us = thread_clock_us() + writer->options.delay_ms * UINT64_C(1000);
         if (writer->waiting == entry)
             pthread_cond_signal(&writer->thread.changed);
@@ -259,7 +263,7 @@ uint64_t lmdb_writer_flush(struct lmdb_writer *writer)
     return sequence;
 }
 
-void lmdb_writer_tend(struct lmdb_writer *writer)
+void lmdb_writer_look_for_chores(struct lmdb_writer *writer)
 {
     pthread_mutex_lock(&writer->thread.mutex);
     writer->may_have_chore = true;

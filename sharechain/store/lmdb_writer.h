@@ -1,15 +1,26 @@
-// The writer thread of an LMDB store. Puts wait for the delay, for a full batch or for a flush, and
-// are then committed together. If writing fails, the batch is kept and retried. Only the event
-// loop's thread calls these functions.
+// The writer thread of an LMDB store: it keeps the list of puts, and decides when lmdb_committer.h
+// commits them or does a chore. Only the event loop's thread calls these functions.
+//
+// The thread is in one of four states:
+//
+//   idle -> committing      the oldest waiting put is 30 s old, 2 MB or 8,192 puts wait, or the
+//                           event loop has flushed; never while the store is held
+//   idle -> chore           no commit is due, and the store is not held
+//   chore -> idle           after one step, so that a due commit comes before the next step
+//   committing -> idle      the batch is on disk
+//   committing -> pausing   the commit has failed; its puts stay first in the list
+//   pausing -> idle         after one second, at which the same puts are due again
+//
+// Nothing interrupts a commit or a chore. One that takes over 4 s is only reported as trouble.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_WRITER_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_WRITER_H
 
-#include "sharechain/store/lmdb_file.h"
+#include "sharechain/store/lmdb_committer.h"
 
 struct lmdb_writer;
 
 struct lmdb_writer_options {
-    struct lmdb_file *file; // borrowed
+    struct lmdb_committer *committer; // borrowed
     unsigned delay_ms;
     unsigned retry_ms;
     void (*wake)(void *context); // as in store_lmdb_options; may be NULL
@@ -28,21 +39,20 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry);
 // Returns the oldest entry that is on disk, for the caller to free; NULL if there is none.
 struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer);
 
-// Makes the thread look for chores. It also does so after each commit.
-void lmdb_writer_tend(struct lmdb_writer *writer);
+// Wakes the thread for a chore. By itself it looks for one only after a commit.
+void lmdb_writer_look_for_chores(struct lmdb_writer *writer);
 // See store_flush.
 uint64_t lmdb_writer_flush(struct lmdb_writer *writer);
 uint64_t lmdb_writer_durable(struct lmdb_writer *writer);
 uint64_t lmdb_writer_pending_bytes(struct lmdb_writer *writer);
-// 0 if the last batch was written, else the error: lmdb_env_error_text. ETIMEDOUT while the disk
-// does not respond.
+// Returns 0 if the last commit succeeded, else its result (lmdb_library.h). Returns ETIMEDOUT while
+// a commit or chore takes too long.
 int lmdb_writer_trouble(struct lmdb_writer *writer);
 // See store_next_commit.
 bool lmdb_writer_next_commit(struct lmdb_writer *writer, struct store_commit *commit);
 // See store_hold.
 bool lmdb_writer_hold(struct lmdb_writer *writer, bool is_held);
-// Waits until all entries are on disk, at most timeout_ms. Returns false on time-out.
-// While held, waits only for the commit in progress, and returns true.
+// See store_settle.
 bool lmdb_writer_settle(struct lmdb_writer *writer, unsigned timeout_ms);
 
 #endif

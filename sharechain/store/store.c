@@ -61,7 +61,7 @@ uint64_t store_remove(struct store *store, enum store_table table, const void *k
     return store->kind->add(store, entry);
 }
 
-// Whether to repeat a read that was late this many times in a row.
+// During the start no event loop repeats a late read, so the store does it.
 static bool is_repeated(const struct store *store, unsigned attempts)
 {
     return !store->has_started && attempts < START_ATTEMPTS;
@@ -82,7 +82,7 @@ struct store_progress {
     const struct store_range *range;
     size_t count;
     bool has_ended;
-    uint8_t last[STORE_KEY_SIZE_MAX + 1]; // the key that was visited last, and a zero
+    uint8_t last[STORE_KEY_SIZE_MAX + 1]; // the last visited key and a zero: the next possible key
     size_t last_size;
 };
 

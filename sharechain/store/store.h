@@ -1,26 +1,50 @@
-// The node's database: ordered tables of key -> value, in memory (tests, simulator) or in LMDB. All
-// functions belong to the event loop's thread.
+// The node's database: ordered tables of key -> value, in LMDB (lmdb.c, which also describes the
+// threads and files), or in memory for tests and the simulator. All functions belong to the event
+// loop's thread. The rest of the node reads and writes through record.h.
 //
-// A put is readable at once. A writer thread commits all puts gathered so far in one synced
-// transaction: after 30 s, when 2 MB wait, or on store_flush. A put is on disk when store_durable
-// reaches its sequence number. The node holds its answer to a miner's credited share until then,
-// for one second at most, because such a commit takes from under a millisecond to a second.
+// A write. A put or removal never fails or waits, and reads see it at once. Its states:
 //
-// After kill -9 the disk contains a prefix of the puts: a batch is complete or absent, and no put
-// exists without all earlier ones. If the disk is full or fails, the batch stays in memory and is
-// retried every second; store_health reports it.
+//   waiting -> being committed   after 30 s, when 2 MB wait, or on store_flush
+//   being committed -> durable   the transaction is synced; store_durable reaches its number
+//   being committed -> waiting   the commit has failed; it is repeated every second, without end
 //
-// While the node starts, reads wait for the disk. Afterwards (store_end_start) none does, because
-// a disk or network mount may hang: what neither the latest puts nor the kernel's cache contain is
-// FOUND_LATER. A reader thread fetches it and wakes the event loop, and the same read then gets
-// further.
+// A read gives FOUND_YES, FOUND_NO or FOUND_LATER. Later means unknown, never absent. While the
+// node starts, a read waits for the disk, and Later means that the disk has failed. After
+// store_end_start no read waits. A record that is neither among the latest puts nor in the kernel's
+// cache is then *late*: a thread fetches it and wakes the event loop, and the caller reads again.
 //
-// Records have checksums. A damaged record is absent. The store removes it, or moves all intact
-// records to a new file, and reports that once (store_next_notice). Until then, reads of damaged
-// pages fail.
+// No time-out gives up a put or a read; time limits change only what the store reports. Puts stay
+// in memory until they are durable, without a limit. At 256 MB the node stops the miners' work.
 //
-// Shares are keyed by ascending record numbers, so that a commit appends to the file. With hashes
-// as keys, almost every share would rewrite a page of its own.
+//   slow disk     Puts gather in memory and share larger commits. Reads are late for longer. A
+//                 miner's answer waits for the commit of its share for one second at most.
+//   hanging disk  store_health is STORE_DISK_ERROR while a commit has taken over 4 s. store_reading
+//                 is STORE_SILENT while a read has received nothing for 5 s. Both end by themselves
+//                 when the disk responds, and the commit and the read then finish.
+//   full or       store_health is STORE_DISK_FULL or STORE_DISK_ERROR until a commit succeeds. A
+//   failing disk  read that fails is Later, and makes the store silent for 5 s.
+//   damaged file  A record with a wrong checksum is absent, and the store removes it. A read of a
+//                 damaged page fails, until the store has moved all intact records to a new file.
+//                 store_next_notice reports the loss once. Only peers or a backup can restore it.
+//   crash         The file has all puts up to some number, at least store_durable, and none after
+//                 it. A stop loses the same puts if the disk does not accept them within 5 s.
+//
+// Puts reach the disk in their order, but a commit may end between any two of them. A caller that
+// changes several records therefore orders them so that a start can continue from each step.
+//
+// The store knows nothing of chains, and never rolls back. After a reorganisation, the shares and
+// links of the abandoned branch stay until pruning removes them (sharechain/prune.c), and coin
+// headers stay for good. An owner whose records are no longer true changes them by ordinary puts
+// and removals: the ledger removes the payments of an orphaned block, and puts them if it returns.
+//
+// Hand-over in a live upgrade. Two processes have the file open, and at most one of them writes:
+//
+//   1. The old process flushes and holds its store (store_hold), and passes on the lock.
+//   2. The new process opens the store with that lock, which leaves it held, and loads it.
+//   3. The old process releases its store and works on. At the switch it settles and holds again.
+//   4. The new process reads what was added (store_reread), and releases its store.
+//
+// If the new process fails before that, it has written nothing, and the old one releases its store.
 #ifndef SHOAL_SHARECHAIN_STORE_STORE_H
 #define SHOAL_SHARECHAIN_STORE_STORE_H
 
@@ -31,33 +55,31 @@
 #include "node/base/error.h"
 #include "node/base/found.h"
 
+// record.c lists the kinds of records in each table. Shares are keyed by ascending record numbers,
+// so that a commit appends to the file. With hashes as keys, almost every share would rewrite a
+// page of its own.
 enum store_table {
-    STORE_META,    // small named values; blocks of the pool (ledger_store.c) and their payments by
-                   // address (payments.h); "work_day" || ...: work per worker and day (work_days)
-    STORE_HEADERS, // be32 height || header id -> header
-    STORE_SHARES,  // be64 record number -> pow hash || share: valid shares, in the order in which
-                   // they became valid
-    STORE_BODIES,  // be64 record number of its share -> body of a valid link
-    STORE_BLOCKS,  // be64 number -> record of a found block and its state; number || 0 -> the block
-                   // itself, until daemons have answered
-    STORE_WORKERS, // 0 || script -> a payout address; 1 || ... -> the history of a worker; 2 || ...
-                   // -> its figures (miner_book)
-    STORE_SKELETONS, // be64 record number of its share -> skeleton of a valid link
-    STORE_OLD_LINKS, // skeletons below the root: be32 serial || be32 height -> skeleton, and id ->
-                     // be32 height
+    STORE_META,      // all kinds without a table of their own, each under a prefix
+    STORE_HEADERS,   // coin headers
+    STORE_SHARES,    // valid shares, in the order in which they became valid
+    STORE_BODIES,    // bodies of valid links
+    STORE_BLOCKS,    // blocks that this node has found
+    STORE_WORKERS,   // payout addresses, and the histories and figures of workers
+    STORE_SKELETONS, // skeletons of valid links
+    STORE_OLD_LINKS, // skeletons below the root
     STORE_TABLES_COUNT
 };
 
 enum store_health {
     STORE_HEALTHY,
     STORE_DISK_FULL, // out of space: puts stay in memory and are retried
-    STORE_DISK_ERROR // the same for another reason: see store_health_text
+    STORE_DISK_ERROR // writes fail for another reason, or hang: see store_health_text
 };
 
 enum store_reading {
     STORE_IDLE,    // no read waits for the disk
     STORE_WAITING, // a late read has no answer yet
-    STORE_SILENT   // the disk has not answered for STORE_SILENT_MS, or has failed a read since then
+    STORE_SILENT   // within the last STORE_SILENT_MS, the disk has not answered or has failed
 };
 #define STORE_SILENT_MS 5000
 
@@ -76,8 +98,8 @@ enum store_notice_kind {
 
 struct store_notice {
     enum store_notice_kind kind;
-    uint64_t file_bytes; // afterwards
-    char lost[288];      // by a repair, such as "shares: 3, found blocks: 1"
+    uint64_t file_bytes; // the size of the file afterwards
+    char lost[288];      // what a repair has lost, such as "shares: 3, found blocks: 1"
     bool may_lack_own;   // the loss includes tables that no peer can supply
 };
 
@@ -104,11 +126,12 @@ struct store_kind {
     uint64_t (*add)(struct store *store, struct store_entry *entry); // takes ownership
     enum found (*get)(struct store *store, enum store_table table, const void *key, size_t key_size,
                       struct buffer *out);
-    // FOUND_LATER or FOUND_YES. It may go on beyond prefix and count until the visitor stops it.
+    // Returns FOUND_LATER or FOUND_YES. It may pass the prefix and the count, at which store_each
+    // stops it.
     enum found (*each)(struct store *store, const struct store_range *range);
     uint64_t (*durable)(const struct store *store);
     bool (*close)(struct store *store, struct error *error);
-    // NULL for a store without a disk.
+    // A store without a disk leaves the rest NULL.
     void (*end_start)(struct store *store);
     enum store_reading (*reading)(const struct store *store);
     enum store_health (*health)(const struct store *store);
@@ -176,18 +199,18 @@ MUST_USE enum found store_each(struct store *store, const struct store_range *ra
 enum store_reading store_reading(const struct store *store);
 // True if waiting for late reads is of no use at present.
 bool store_is_silent(const struct store *store);
-// Ends the start: from now on no read waits for the disk. A late result is kept for the next
-// attempt, for a minute and up to 32 MB.
+// Ends the start: from now on no read waits for the disk. The result of a late read is kept for the
+// next attempt, for a minute and up to 32 MB.
 void store_end_start(struct store *store);
-// Begins to commit all puts so far, and does not wait. For data that no peer can supply again.
-// Returns the sequence number of the newest put (memory store: 0).
+// Begins to commit all puts so far, and does not wait. Call it after data that no peer can supply
+// again. Returns the sequence number of the newest put (memory store: 0).
 uint64_t store_flush(struct store *store);
 // All puts up to this sequence number are on disk (memory store: are done).
 uint64_t store_durable(const struct store *store);
 // True if waiting for this put is of use: it is not on disk yet, and the store is not held.
 bool store_will_commit(const struct store *store, uint64_t sequence);
 enum store_health store_health(const struct store *store);
-// A message for the operator: the problem and what to do. Empty when healthy.
+// Sets a message for the operator: the problem and what to do. Clears it when healthy.
 void store_health_text(const struct store *store, struct error *error);
 // Bytes put but not yet on disk.
 uint64_t store_pending_bytes(const struct store *store);
@@ -202,8 +225,8 @@ bool store_is_nearly_full(const struct store *store);
 bool store_next_commit(struct store *store, struct store_commit *commit);
 // Returns the latest notice of each kind once; false if there is none.
 bool store_next_notice(struct store *store, struct store_notice *notice);
-// Waits until all puts are on disk, at most timeout_ms. For a clean stop. Returns false on
-// time-out.
+// Waits until all puts are on disk, for a stop or a hand-over. Returns false after timeout_ms; the
+// puts then keep waiting. A held store waits only for the commit in progress, and returns true.
 bool store_settle(struct store *store, unsigned timeout_ms);
 // While held, puts stay in memory and the file does not change, so that another process can read it
 // (store_lmdb_options.lock). Returns false while a commit is in progress: try again, or wait for it
@@ -224,7 +247,7 @@ struct store_lmdb_options {
     // reads have arrived or failed. It must only wake the event loop.
     void (*wake)(void *context);
     void *context;
-    unsigned delay_ms;  // for which a put waits for others without store_flush. 0: 30 s
+    unsigned delay_ms;  // the longest wait of a put without store_flush. 0: 30 s
     unsigned retry_ms;  // between attempts to write to a full or failing disk. 0: one second
     unsigned silent_ms; // 0: STORE_SILENT_MS
     // The lock of a store that another process has opened (store_lmdb_lock); 0: none. The store is
@@ -243,5 +266,9 @@ int store_lmdb_lock(const struct store *store);
 // For a store opened with a lock: reads what the other process has written since. Returns false if
 // the disk cannot be read.
 bool store_reread(struct store *store);
+// Reads all pages and records of a data file that no program writes, such as that of a backup.
+// False if one is damaged or cannot be read. Records of schema 1 have no checksum that would show
+// damage.
+bool store_lmdb_is_intact(int file);
 
 #endif

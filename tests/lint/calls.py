@@ -61,7 +61,7 @@ RULES = [
         accepted=[
             {"node/a.c": "// sprintf(a)\nputs(\"atoi(b)\"); row->time(c); d.open(e); run_time(f);"},
             {"node/io/net/a.c": "clock_gettime(CLOCK_MONOTONIC, &t); connect(a);"},
-            {"sharechain/store/lmdb_file.c": "int a = open(b, c);"},
+            {"sharechain/store/lmdb_lock.c": "int a = open(b, c);"},
             {"sharechain/store/record.c": "store_get(a);", "tests/a.c": "store_put(a);"},
             {"node/a.c": "record_get(a); record_store_put(b);"},
         ],

@@ -13,7 +13,7 @@
 #include "node/mining/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/sharechain.h"
-#include "sharechain/store/copy.h"
+#include "sharechain/store/store.h"
 
 #define AUDIT_LINE_BEGIN "{\"number\":"
 

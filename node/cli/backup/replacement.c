@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "sharechain/store/lmdb_folder.h"
+#include "sharechain/store/lmdb_lock.h"
 
 // The journal has a line for each file: one of these characters, then the name.
 #define EXISTED '='
@@ -21,7 +21,7 @@ static const char *const folders[] = {".", BACKUP_CHAIN};
 
 struct replacement {
     const char *data;
-    struct lmdb_folder chain; // holds the lock of the store
+    struct lmdb_lock chain; // holds the lock of the store
     int accounts_lock;
     struct backup_files added, removed;
 };
@@ -128,7 +128,7 @@ static bool lock(struct replacement *replacement, struct error *error)
 {
     char path[BACKUP_PATH_SIZE];
     backup_path(replacement->data, BACKUP_CHAIN, path);
-    if (!lmdb_folder_open(&replacement->chain, path, 0, error))
+    if (!lmdb_lock_open(&replacement->chain, path, 0, error))
         return false;
     backup_path(replacement->data, ACCOUNTS_LOCK, path);
     replacement->accounts_lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
@@ -141,7 +141,7 @@ static void release(struct replacement *replacement)
 {
     if (replacement->accounts_lock >= 0)
         close(replacement->accounts_lock);
-    lmdb_folder_close(&replacement->chain);
+    lmdb_lock_close(&replacement->chain);
     backup_files_clear(&replacement->added);
     backup_files_clear(&replacement->removed);
     free(replacement);

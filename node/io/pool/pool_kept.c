@@ -14,7 +14,6 @@
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "sharechain/pool_built_in.h"
-#include "sharechain/store/copy.h"
 #include "sharechain/store/record.h"
 
 #define PATH_SIZE  (CONFIG_PATH_SIZE + 64)

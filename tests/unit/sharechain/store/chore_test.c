@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/wait.h>
-#include "sharechain/store/lmdb_file.h"
+#include "sharechain/store/lmdb_committer.h"
 #include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -94,31 +94,33 @@ static void check_closed(struct sample *sample, uint32_t first, uint32_t end)
 }
 
 // Without threads, the test decides when the steps happen.
-static struct lmdb_file *open_file(const struct sample *sample)
+static struct lmdb_committer *open_file(const struct sample *sample)
 {
     struct error error;
-    const struct lmdb_file_options options = {sample->folder.path, 1 << 20, 0};
-    return lmdb_file_open(&options, &error);
+    const struct store_lmdb_options options = {.path = sample->folder.path,
+                                               .map_size_first = 1 << 20};
+    return lmdb_committer_open(&options, &error);
 }
 
-static int commit_one(struct lmdb_file *file, enum store_table table, uint8_t key, bool is_removal)
+static int commit_one(struct lmdb_committer *file, enum store_table table, uint8_t key,
+                      bool is_removal)
 {
     struct store_entry *entry = store_entry_new(table, &key, 1, NULL, 0);
     entry->is_removal = is_removal;
-    int result = lmdb_file_commit(file, entry, entry);
+    int result = lmdb_committer_commit(file, entry, entry);
     free(entry);
     return result;
 }
 
 static void commit_notes_that_the_disk_is_nearly_full(void **state)
 {
-    struct lmdb_file *file = open_file(*state);
+    struct lmdb_committer *file = open_file(*state);
     for (uint8_t i = 0; i < 3; i++) {
         disk()->is_small = i == 1;
         assert_int_equal(commit_one(file, STORE_META, i, false), 0);
-        assert_int_equal(lmdb_file_is_nearly_full(file), i == 1);
+        assert_int_equal(lmdb_committer_is_nearly_full(file), i == 1);
     }
-    lmdb_file_close(file);
+    lmdb_committer_close(file);
 }
 
 // Does all chores in a process that ends at its nth sync. Returns false if there were fewer.
@@ -128,11 +130,11 @@ static bool crashes_at(const struct sample *sample, long nth)
     pid_t child = fork();
     if (child == 0) {
         disk()->syncs_until_crash = nth;
-        struct lmdb_file *file = open_file(sample);
+        struct lmdb_committer *file = open_file(sample);
         if (file == NULL || commit_one(file, STORE_META, 1, true) != 0)
             _exit(1);
-        while (lmdb_file_has_chore(file))
-            lmdb_file_tend(file);
+        while (lmdb_committer_has_chore(file))
+            lmdb_committer_do_chore(file);
         _exit(0);
     }
     assert_int_equal(waitpid(child, &status, 0), child);
@@ -209,9 +211,9 @@ static void first_commit_raises_the_schema_for_older_programs(void **state)
 {
     struct sample *sample = *state;
     sample_write_old(sample, 0, OLD_END, 1);
-    struct lmdb_file *file = open_file(sample);
+    struct lmdb_committer *file = open_file(sample);
     assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
-    lmdb_file_close(file);
+    lmdb_committer_close(file);
     sample_open(sample);
     assert_int_equal(schema_of(sample->store), STORE_SCHEMA);
 }
@@ -232,10 +234,10 @@ static void running_store_is_compacted_once_the_disk_has_room(void **state)
     make_mostly_free(sample);
     uint64_t before = size_of(sample, "store.mdb");
     disk()->is_small = true;
-    struct lmdb_file *file = open_file(sample);
+    struct lmdb_committer *file = open_file(sample);
     assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
-    assert_false(lmdb_file_has_chore(file));
-    lmdb_file_close(file);
+    assert_false(lmdb_committer_has_chore(file));
+    lmdb_committer_close(file);
     disk()->is_small = false;
     sample_open(sample);
     sample_put(sample->store, LARGE_END, LARGE_END + 1);
@@ -255,19 +257,19 @@ static void commits_between_the_steps_of_a_compaction_are_kept(void **state)
     struct buffer out;
     uint8_t steps = 0;
     make_mostly_free(sample);
-    struct lmdb_file *file = open_file(sample);
-    while (!lmdb_file_next_notice(file, &notice)) {
+    struct lmdb_committer *file = open_file(sample);
+    while (!lmdb_committer_next_notice(file, &notice)) {
         steps++;
         for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
             assert_int_equal(commit_one(file, table, 0, steps % 2 == 0), 0); // the lowest key
             assert_int_equal(commit_one(file, table, steps, false), 0);
         }
-        assert_true(lmdb_file_has_chore(file));
-        lmdb_file_tend(file);
+        assert_true(lmdb_committer_has_chore(file));
+        lmdb_committer_do_chore(file);
     }
     assert_true(steps >= 3);
-    assert_false(lmdb_file_has_chore(file));
-    lmdb_file_close(file);
+    assert_false(lmdb_committer_has_chore(file));
+    lmdb_committer_close(file);
     check_closed(sample, LARGE_KEPT, LARGE_END);
     sample_open(sample);
     buffer_init(&out, 0);
@@ -282,17 +284,17 @@ static void compaction_gives_way_when_the_disk_fills_up(void **state)
 {
     struct sample *sample = *state;
     make_mostly_free(sample);
-    struct lmdb_file *file = open_file(sample);
+    struct lmdb_committer *file = open_file(sample);
     assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
-    lmdb_file_tend(file);
+    lmdb_committer_do_chore(file);
     assert_true(size_of(sample, "store.new") > 0);
     disk()->is_full = true;
     assert_int_equal(commit_one(file, STORE_META, 1, false), ENOSPC);
     assert_int_equal(size_of(sample, "store.new"), 0);
     disk()->is_full = false;
     assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
-    assert_false(lmdb_file_has_chore(file));
-    lmdb_file_close(file);
+    assert_false(lmdb_committer_has_chore(file));
+    lmdb_committer_close(file);
     check_closed(sample, LARGE_KEPT, LARGE_END);
 }
 

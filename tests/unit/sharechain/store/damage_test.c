@@ -6,7 +6,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
-#include "sharechain/store/lmdb_record.h"
+#include "sharechain/store/lmdb_checksum.h"
 #include "tests/unit/sharechain/seeded.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -86,14 +86,14 @@ static void checksum_is_fixed_and_covers_table_key_and_value(void **state)
     for (size_t i = 0; i < sizeof bytes; i++)
         bytes[i] = (uint8_t)i;
     const struct lmdb_item item = {bytes, 9, bytes + 9, sizeof bytes - 9};
-    uint64_t checksum = lmdb_record_checksum(STORE_SHARES, &item);
+    uint64_t checksum = lmdb_checksum_compute(STORE_SHARES, &item);
     assert_int_equal(checksum, UINT64_C(0x944bef9a5622b875)); // files on disks depend on it
-    assert_int_not_equal(lmdb_record_checksum(STORE_BODIES, &item), checksum);
+    assert_int_not_equal(lmdb_checksum_compute(STORE_BODIES, &item), checksum);
     const struct lmdb_item shifted = {bytes, 8, bytes + 8, sizeof bytes - 8};
-    assert_int_not_equal(lmdb_record_checksum(STORE_SHARES, &shifted), checksum);
+    assert_int_not_equal(lmdb_checksum_compute(STORE_SHARES, &shifted), checksum);
     for (size_t bit = 0; bit < 8 * sizeof bytes; bit++) {
         bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-        assert_int_not_equal(lmdb_record_checksum(STORE_SHARES, &item), checksum);
+        assert_int_not_equal(lmdb_checksum_compute(STORE_SHARES, &item), checksum);
         bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
     }
 }

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <lmdb.h>
 #include <string.h>
-#include "sharechain/store/lmdb_record.h"
+#include "sharechain/store/lmdb_checksum.h"
 #include "tests/unit/sharechain/seeded.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -212,15 +212,15 @@ static void changed_byte_of_key_value_or_checksum_is_damage_without_the_seal(voi
         struct lmdb_item item = {bytes, key_size, bytes + key_size, size - key_size};
         struct buffer checksum;
         seeded_bytes(&seeded, bytes, sizeof bytes);
-        uint64_t right = lmdb_record_checksum(STORE_BLOCKS, &item);
+        uint64_t right = lmdb_checksum_compute(STORE_BLOCKS, &item);
         item.value_size += LMDB_CHECKSUM_SIZE;
-        assert_int_equal(lmdb_record_open(STORE_BLOCKS, false, &item), LMDB_RECORD_OLD);
+        assert_int_equal(lmdb_checksum_check(STORE_BLOCKS, false, &item), LMDB_RECORD_OLD);
         buffer_init_fixed(&checksum, bytes + size, LMDB_CHECKSUM_SIZE);
         write_u64(&checksum, right);
         for (size_t i = 0; i < size + LMDB_CHECKSUM_SIZE; i++) {
             uint8_t change = (uint8_t)(1 + seeded_below(&seeded, 255));
             bytes[i] ^= change;
-            assert_int_equal(lmdb_record_open(STORE_BLOCKS, false, &item), LMDB_RECORD_DAMAGED);
+            assert_int_equal(lmdb_checksum_check(STORE_BLOCKS, false, &item), LMDB_RECORD_DAMAGED);
             bytes[i] ^= change;
         }
     }

@@ -2,7 +2,7 @@
 // file it does not know which snapshot is being read. This file therefore replaces the C library
 // function that syncs the new pages, and reads everything at that moment: all pages of the commit
 // are written, and its root is not.
-#include "sharechain/store/lmdb_file.h"
+#include "sharechain/store/lmdb_committer.h"
 
 #include <stdarg.h>
 #include <setjmp.h>
@@ -22,7 +22,7 @@ struct table {
 
 struct fixture {
     struct seeded seeded;
-    struct lmdb_file *file;
+    struct lmdb_committer *file;
     struct table committed;
     size_t reads_during_commits;
 };
@@ -47,7 +47,7 @@ static void check(struct fixture *fixture)
     struct lmdb_range range = {.table = STORE_WORKERS};
     struct lmdb_item item;
     buffer_init(&range.entries, SIZE_MAX);
-    assert_true(lmdb_file_read(fixture->file, &range));
+    assert_true(lmdb_view_read(lmdb_committer_view(fixture->file), &range));
     assert_false(range.has_more);
     struct reader entries = reader_init(range.entries.data, range.entries.size);
     for (uint8_t key = 0; key < KEYS; key++) {
@@ -97,7 +97,7 @@ static void commit(struct fixture *fixture)
         last->next = make_entry(fixture, &table);
         last = last->next;
     }
-    assert_int_equal(lmdb_file_commit(fixture->file, first, last), 0);
+    assert_int_equal(lmdb_committer_commit(fixture->file, first, last), 0);
     fixture->committed = table;
     while (first != NULL) {
         struct store_entry *next = first->next;
@@ -111,8 +111,8 @@ static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
     (void)state;
     struct store_folder folder = store_folder_new();
     struct error error = {0};
-    struct lmdb_file *file =
-        lmdb_file_open(&(struct lmdb_file_options){folder.path, 128 << 10, 0}, &error);
+    struct lmdb_committer *file = lmdb_committer_open(
+        &(struct store_lmdb_options){.path = folder.path, .map_size_first = 128 << 10}, &error);
     assert_non_null(file);
     *fixture() = (struct fixture){.seeded = {7}, .file = file};
     for (size_t i = 0; i < COMMITS; i++) {
@@ -121,7 +121,7 @@ static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
     }
     assert_true(fixture()->reads_during_commits >= COMMITS * 9 / 10);
     fixture()->file = NULL;
-    lmdb_file_close(file);
+    lmdb_committer_close(file);
     store_folder_remove(&folder);
 }
 

@@ -1,6 +1,5 @@
-#include "sharechain/store/lmdb_record.h"
+#include "sharechain/store/lmdb_checksum.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define LANES      4 // independent chains of multiplications, which the processor overlaps
@@ -55,13 +54,16 @@ static uint64_t mix_bytes(uint64_t state, const uint8_t *bytes, size_t size)
     return state;
 }
 
-uint64_t lmdb_record_checksum(enum store_table table, const struct lmdb_item *item)
+uint64_t lmdb_checksum_compute(enum store_table table, const struct lmdb_item *item)
 {
     uint64_t state = mix_bytes(mix(0, (uint64_t)table + 1), item->key, item->key_size);
     return mix_bytes(state, item->value, item->value_size);
 }
 
-// True for a difference of two bits at most, or within one byte.
+// During a migration, a record with a wrong checksum is either damaged or of schema 1, and the
+// latter gets a new checksum. Damage must not become valid in that way. The next four functions
+// therefore test whether a slight change of one word, as a bad disk makes it, explains the
+// checksum. A slight change is one of two bits at most, or within one byte.
 static bool is_slight(uint64_t difference)
 {
     uint64_t higher = difference & (difference - 1);
@@ -115,12 +117,13 @@ static bool is_nearly_right(enum store_table table, const struct lmdb_item *item
     const struct bytes_view key = {item->key, item->key_size};
     const struct bytes_view value = {item->value, item->value_size};
     uint64_t state = mix(0, (uint64_t)table + 1);
-    return is_slight(checksum ^ lmdb_record_checksum(table, item)) ||
+    return is_slight(checksum ^ lmdb_checksum_compute(table, item)) ||
            nearly_mixes_to(mix_bytes(state, key.data, key.size), value, &checksum) ||
            nearly_mixes_to(state, key, &checksum);
 }
 
-// Either the key or the checksum identifies the seal, and so do the larger parts of both.
+// A damaged seal must still count as the seal, or the file would pass for one of schema 1. It does
+// if about half of the 17 bytes of its key and checksum are right.
 static bool is_seal(const struct lmdb_item *item)
 {
     const struct lmdb_item seal = LMDB_SEAL;
@@ -128,7 +131,7 @@ static bool is_seal(const struct lmdb_item *item)
         return false;
     if (item->value_size != LMDB_CHECKSUM_SIZE)
         return memcmp(item->key, seal.key, seal.key_size) == 0;
-    uint64_t checksum = lmdb_record_checksum(STORE_META, &seal);
+    uint64_t checksum = lmdb_checksum_compute(STORE_META, &seal);
     size_t same = 0;
     for (size_t i = 0; i < seal.key_size; i++)
         same += item->key[i] == seal.key[i];
@@ -137,7 +140,7 @@ static bool is_seal(const struct lmdb_item *item)
     return same >= LMDB_CHECKSUM_SIZE;
 }
 
-enum lmdb_record lmdb_record_open(enum store_table table, bool is_sealed, struct lmdb_item *item)
+enum lmdb_record lmdb_checksum_check(enum store_table table, bool is_sealed, struct lmdb_item *item)
 {
     if (store_is_schema_record(table, item->key, item->key_size))
         return LMDB_RECORD_SCHEMA;
@@ -149,32 +152,11 @@ enum lmdb_record lmdb_record_open(enum store_table table, bool is_sealed, struct
     plain.value_size -= LMDB_CHECKSUM_SIZE;
     struct reader end = reader_init(plain.value + plain.value_size, LMDB_CHECKSUM_SIZE);
     uint64_t checksum = read_u64(&end);
-    if (checksum != lmdb_record_checksum(table, &plain))
+    if (checksum != lmdb_checksum_compute(table, &plain))
         return is_sealed || is_nearly_right(table, &plain, checksum) ? LMDB_RECORD_DAMAGED
                                                                      : LMDB_RECORD_OLD;
     *item = plain;
     return LMDB_RECORD_INTACT;
-}
-
-void lmdb_batch_add(struct lmdb_batch *batch, enum store_table table, const struct lmdb_item *item,
-                    bool is_removal)
-{
-    struct store_entry *entry = store_entry_new(table, item->key, item->key_size, item->value,
-                                                is_removal ? 0 : item->value_size);
-    entry->is_removal = is_removal;
-    *(batch->first == NULL ? &batch->first : &batch->last->next) = entry;
-    batch->last = entry;
-    batch->bytes += sizeof *entry + store_entry_size(entry);
-}
-
-void lmdb_batch_clear(struct lmdb_batch *batch)
-{
-    while (batch->first != NULL) {
-        struct store_entry *next = batch->first->next;
-        free(batch->first);
-        batch->first = next;
-    }
-    *batch = (struct lmdb_batch){.first = NULL};
 }
 
 struct lmdb_item lmdb_item_of(const struct store_entry *entry)

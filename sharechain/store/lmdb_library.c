@@ -1,20 +1,20 @@
-#include "sharechain/store/lmdb_env.h"
+#include "sharechain/store/lmdb_library.h"
 
 #include <errno.h>
 #include <lmdb.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include "sharechain/store/lmdb_snapshot.h"
+#include "sharechain/store/lmdb_format.h"
 
 // A put reported as durable must survive a power failure. Each commit therefore uses LMDB's slow
-// and safe method: write the new pages, fdatasync, write the root page through a descriptor opened
+// and safe method: write the new pages, fdatasync, write the meta page through a descriptor opened
 // with O_DSYNC.
 //
 // - MDB_NOSYNC, MDB_NOMETASYNC and MDB_MAPASYNC are not used: they can lose the last commits or the
 //   whole file.
 // - MDB_WRITEMAP is not used: on a full disk, a store into a hole of the map raises SIGBUS instead
 //   of returning an error, and a stray pointer could overwrite the file.
-// - MDB_NOLOCK: lmdb_file.c keeps readers and writer apart, and the store's own lock excludes
+// - MDB_NOLOCK: lmdb_view.c keeps readers and writer apart, and the store's own lock excludes
 //   other programs. LMDB's lock file would be a map with changed pages, and a process cannot end
 //   before the disk has accepted them.
 // - MDB_NOSUBDIR: the directory also contains the lock and new store files.
@@ -32,7 +32,7 @@
 // node/dependencies.cmake has the same limit.
 #define PATCH_OF_PREVIEWS 90
 
-bool lmdb_env_check_library(struct error *error)
+bool lmdb_library_check_version(struct error *error)
 {
     int major = 0, minor = 0, patch = 0;
     (void)mdb_version(&major, &minor, &patch);
@@ -83,7 +83,7 @@ static int write_record(const struct lmdb_env *env, MDB_txn *txn, enum store_tab
     struct buffer out;
     buffer_init_fixed(&out, value.mv_data, value.mv_size);
     write_bytes(&out, item->value, item->value_size);
-    write_u64(&out, lmdb_record_checksum(table, item));
+    write_u64(&out, lmdb_checksum_compute(table, item));
     return 0;
 }
 
@@ -139,16 +139,16 @@ static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, 
         result = mdb_env_info(out->env, &info);
     out->map_size = info.me_mapsize; // LMDB raises it to what the file needs
     if (result != 0)
-        lmdb_env_close(out);
+        lmdb_library_close(out);
     return result;
 }
 
-int lmdb_env_create(struct lmdb_env *out, const char *path)
+int lmdb_library_create(struct lmdb_env *out, const char *path)
 {
     return open_file(out, path, MAP_SIZE_NEW, true);
 }
 
-int lmdb_env_open(struct lmdb_env *out, const char *path, uint64_t map_size)
+int lmdb_library_open(struct lmdb_env *out, const char *path, uint64_t map_size)
 {
     return open_file(out, path, map_size, false);
 }
@@ -173,7 +173,7 @@ static int write_entries(struct lmdb_env *env, const struct store_entry *first,
     return finish(txn, result);
 }
 
-// A failure leaves no map.
+// After a failure LMDB has no map, so the environment must be closed.
 static int map_anew(struct lmdb_env *env, uint64_t map_size)
 {
     env->touched = 0;
@@ -181,8 +181,8 @@ static int map_anew(struct lmdb_env *env, uint64_t map_size)
     return mdb_env_set_mapsize(env->env, (size_t)map_size);
 }
 
-int lmdb_env_write(struct lmdb_env *env, const struct store_entry *first,
-                   const struct store_entry *last)
+int lmdb_library_write(struct lmdb_env *env, const struct store_entry *first,
+                       const struct store_entry *last)
 {
     int result = env->touched >= TOUCHED_MAX ? map_anew(env, env->map_size) : 0;
     while (result == 0) {
@@ -192,11 +192,11 @@ int lmdb_env_write(struct lmdb_env *env, const struct store_entry *first,
         result = env->map_size > SIZE_MAX / 2 ? ENOMEM : map_anew(env, env->map_size * 2);
     }
     if (result != 0) // if writing the meta page failed, LMDB refuses all further transactions
-        lmdb_env_close(env);
+        lmdb_library_close(env);
     return result;
 }
 
-uint64_t lmdb_env_count(const struct lmdb_env *env, enum store_table table)
+uint64_t lmdb_library_count(const struct lmdb_env *env, enum store_table table)
 {
     MDB_txn *txn;
     MDB_stat stat = {0};
@@ -205,42 +205,70 @@ uint64_t lmdb_env_count(const struct lmdb_env *env, enum store_table table)
     return stat.ms_entries;
 }
 
-void lmdb_env_close(struct lmdb_env *env)
+void lmdb_library_close(struct lmdb_env *env)
 {
     if (env->env != NULL)
         mdb_env_close(env->env);
     env->env = NULL;
 }
 
-bool lmdb_env_is_full(int result)
+void lmdb_batch_add(struct lmdb_batch *batch, enum store_table table, const struct lmdb_item *item,
+                    bool is_removal)
+{
+    struct store_entry *entry = store_entry_new(table, item->key, item->key_size, item->value,
+                                                is_removal ? 0 : item->value_size);
+    entry->is_removal = is_removal;
+    *(batch->first == NULL ? &batch->first : &batch->last->next) = entry;
+    batch->last = entry;
+    batch->bytes += sizeof *entry + store_entry_size(entry);
+}
+
+int lmdb_batch_write(struct lmdb_batch *batch, struct lmdb_env *env)
+{
+    int result = batch->first == NULL ? 0 : lmdb_library_write(env, batch->first, batch->last);
+    lmdb_batch_clear(batch);
+    return result;
+}
+
+void lmdb_batch_clear(struct lmdb_batch *batch)
+{
+    while (batch->first != NULL) {
+        struct store_entry *next = batch->first->next;
+        free(batch->first);
+        batch->first = next;
+    }
+    *batch = (struct lmdb_batch){.first = NULL};
+}
+
+bool lmdb_result_is_full(int result)
 {
     return result == ENOSPC || result == EDQUOT || result == EFBIG;
 }
 
-const char *lmdb_env_error_text(int result)
+const char *lmdb_result_text(int result)
 {
     return mdb_strerror(result);
 }
 
-bool lmdb_env_is_damage(int result)
+// LMDB reports a missing table as MDB_NOTFOUND, and one with wrong flags as MDB_INCOMPATIBLE.
+bool lmdb_result_is_damage(int result)
 {
     return result == MDB_INVALID || result == MDB_CORRUPTED || result == MDB_PAGE_NOTFOUND ||
            result == MDB_NOTFOUND || result == MDB_INCOMPATIBLE;
 }
 
-void lmdb_env_describe_failure(int result, const char *path, struct error *error)
+bool lmdb_result_describe(int result, const char *path, struct error *error)
 {
-    const char *reason = lmdb_env_error_text(result);
-    if (lmdb_env_is_full(result))
-        error_set(error, "cannot create or open %s, the disk is full (%s): free some space", path,
-                  reason);
-    else if (lmdb_env_is_damage(result))
-        error_set(error,
-                  "%s is damaged or not a shoal store (%s): move it away; the node then fetches "
-                  "shares and headers from its peers",
-                  path, reason);
-    else
-        error_set(error,
-                  "cannot create or open %s (%s): check the disk and the directory's permissions",
-                  path, reason);
+    const char *reason = lmdb_result_text(result);
+    if (lmdb_result_is_full(result))
+        return error_set(error, "cannot create or open %s, the disk is full (%s): free some space",
+                         path, reason);
+    if (lmdb_result_is_damage(result))
+        return error_set(error,
+                         "%s is damaged or not a shoal store (%s): move it away; the node then "
+                         "fetches shares and headers from its peers",
+                         path, reason);
+    return error_set(
+        error, "cannot create or open %s (%s): check the disk and the directory's permissions",
+        path, reason);
 }

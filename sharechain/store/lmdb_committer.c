@@ -1,0 +1,711 @@
+// The damage that is known in the file:
+//
+//   NONE -> RECORDS   the check at the start, or a read, finds a wrong checksum
+//   any  -> PAGES     a check, a read or LMDB finds damage in LMDB's own structures
+//   RECORDS -> NONE   a sweep or compaction ends
+//   PAGES -> NONE     a rescue has replaced the file
+//
+// The chores. A sweep and a compaction are passes over all records, in steps of a megabyte, so
+// that a commit of the node waits for one step at most. One pass runs at a time.
+//
+//   sweep        removes records with a wrong checksum, and adds checksums to those of schema 1. It
+//                changes the file in place, so it needs almost no free space.
+//   compaction   copies the intact records to store.new, which then replaces the file. It begins if
+//                a third of the file is free, and also does the work of a sweep.
+//   rescue       ends any pass, and copies all records that it can find to store.new in one step.
+//
+// A chore that fails, also for lack of space, is discarded, and no chore begins for ten minutes. A
+// commit does not wait for that pause: it tries the rescue at each attempt.
+//
+// Invariants:
+// - LMDB never writes to a file with known damage in its pages. Each commit first checks the pages
+//   that LMDB will read, because damage may have arrived since the start.
+// - store.new replaces the file by a rename, and only when it is synced and has all commits. After
+//   a crash at any moment, the name store.mdb therefore refers to a complete store.
+// - The directory is synced before the first commit to a file, so that a crash cannot bring back an
+//   earlier file that lacks this commit.
+// - A call makes at most one commit to the file that the readers use, and then publishes it.
+//   lmdb_view.h explains why the readers depend on this.
+#include "sharechain/store/lmdb_committer.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "node/base/thread.h"
+#include "sharechain/store/lmdb_damage.h"
+#include "sharechain/store/lmdb_lock.h"
+#include "sharechain/store/sorted_map.h"
+
+#define DATA_NAME "store.mdb"
+#define NEW_NAME  "store.new" // while the file is created, compacted or rescued
+
+#define MAP_SIZE_FIRST (64u << 20)
+#define STEP_BYTES     (1u << 20)
+// A file is compacted if a third of it is free, and at least this much.
+#define FREE_PART      3
+#define FREE_BYTES_MIN (32u << 20)
+// The disk must have room for the new file, and this much for what the node writes meanwhile.
+#define SPARE_BYTES (64u << 20)
+#define PAUSE_US    UINT64_C(600000000)
+// Larger than any single write of LMDB. A disk that truncated such a write has no room for this.
+#define PROBE_BYTES (1 << 20)
+
+enum damage { DAMAGE_NONE, DAMAGE_RECORDS, DAMAGE_PAGES };
+
+enum pass_kind { PASS_NONE, PASS_SWEEP, PASS_COMPACTION };
+
+struct pass {
+    enum pass_kind kind;
+    // The next record. The table is STORE_TABLES_COUNT when all are done.
+    enum store_table table;
+    uint8_t key[STORE_KEY_SIZE_MAX];
+    size_t key_size;
+    struct lmdb_loss loss; // the damaged records so far
+};
+
+// The latest notice of each kind that was not passed on yet.
+struct notices {
+    bool has[STORE_NOTICE_KINDS];
+    struct store_notice latest[STORE_NOTICE_KINDS];
+};
+
+struct lmdb_committer {
+    // These do not change after the start.
+    struct lmdb_lock lock;
+    char *data_path, *new_path;
+    uint64_t map_size_first;
+    struct lmdb_view *view;
+
+    // Only the writer thread uses these.
+    struct lmdb_snapshot snapshot;
+    int published_fd;        // of the snapshot that the readers use; -1: they have none yet
+    struct lmdb_env env;     // closed while another process owns the file, and after an error
+    struct lmdb_env new_env; // open while store.new is being filled
+    enum damage damage;
+    uint64_t found[STORE_TABLES_COUNT]; // damaged records that a check has counted, until reported
+    struct pass pass;
+    uint64_t paused_until_us;
+    bool is_name_synced; // false at the start too: the process before may have replaced the file
+    bool has_committed;  // a store that is only read is neither migrated nor compacted
+    struct notices unpublished;
+
+    // The writer thread sets these for the event loop.
+    _Atomic uint64_t rescue_bytes;
+    atomic_bool is_nearly_full;
+    pthread_mutex_t notices_mutex;
+    struct notices notices;
+};
+
+// A file system that reports no size gets the benefit of the doubt: a write shows the truth.
+static bool has_room(const struct lmdb_committer *committer, uint64_t bytes)
+{
+    struct statvfs system;
+    return fstatvfs(committer->lock.directory, &system) != 0 || system.f_blocks == 0 ||
+           (uint64_t)system.f_bavail * system.f_frsize >= bytes;
+}
+
+// LMDB reports a write truncated by a full disk as EIO. To tell the two apart, write past the end
+// of the file, where no data is read. Only a write shows it: a file system may reserve blocks that
+// it does not have.
+static int find_real_reason(const char *path, int result)
+{
+    static const uint8_t zeros[PROBE_BYTES / 16];
+    int fd = result == EIO ? open(path, O_WRONLY | O_CLOEXEC) : -1;
+    if (fd < 0)
+        return result;
+    off_t size = lseek(fd, 0, SEEK_END);
+    int reason = size < 0 ? errno : 0;
+    for (off_t done = 0; done < PROBE_BYTES && reason == 0;) {
+        ssize_t written = pwrite(fd, zeros, sizeof zeros, size + done);
+        if (written > 0)
+            done += written;
+        else
+            reason = written == 0 ? ENOSPC : errno;
+    }
+    bool is_undone = size >= 0 && ftruncate(fd, size) == 0;
+    close(fd);
+    return is_undone && lmdb_result_is_full(reason) ? reason : result;
+}
+
+// A read that sets the time of access writes to the file system's journal, and can wait for the
+// disk in spite of RWF_NOWAIT. Only the owner of the file may prevent that.
+static int open_for_reads(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd >= 0)
+        (void)fcntl(fd, F_SETFL, O_NOATIME);
+    return fd;
+}
+
+// The descriptor of the previous snapshot stays open for the readers, until `publish`.
+static int open_snapshot(struct lmdb_committer *committer)
+{
+    int fd = open_for_reads(committer->data_path);
+    if (fd < 0)
+        return errno;
+    committer->snapshot =
+        (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = committer->snapshot.is_sealed};
+    return lmdb_snapshot_renew(&committer->snapshot);
+}
+
+static struct store_notice *add_notice(struct lmdb_committer *committer,
+                                       enum store_notice_kind kind)
+{
+    committer->unpublished.has[kind] = true;
+    committer->unpublished.latest[kind] =
+        (struct store_notice){.kind = kind, .file_bytes = committer->snapshot.file_size};
+    return &committer->unpublished.latest[kind];
+}
+
+static void publish_notices(struct lmdb_committer *committer)
+{
+    pthread_mutex_lock(&committer->notices_mutex);
+    for (size_t kind = 0; kind < STORE_NOTICE_KINDS; kind++) {
+        if (!committer->unpublished.has[kind])
+            continue;
+        committer->unpublished.has[kind] = false;
+        committer->notices.has[kind] = true;
+        committer->notices.latest[kind] = committer->unpublished.latest[kind];
+    }
+    pthread_mutex_unlock(&committer->notices_mutex);
+}
+
+// Shows the state of the file to the other threads. The entries are those of the node that were
+// just committed; first is NULL if there are none. Notices follow the view, so that a caller that
+// learns of a repair can read the repaired file.
+static void publish(struct lmdb_committer *committer, const struct store_entry *first,
+                    const struct store_entry *last)
+{
+    const struct lmdb_snapshot *snapshot = &committer->snapshot;
+    lmdb_view_publish(committer->view, snapshot, first, last);
+    if (committer->damage != DAMAGE_PAGES)
+        committer->rescue_bytes = 0;
+    else if (snapshot->error == 0)
+        committer->rescue_bytes = lmdb_snapshot_used_bytes(snapshot) + 1;
+    publish_notices(committer);
+    // Closing a replaced file frees its space, which can take seconds, so it comes last.
+    if (committer->published_fd >= 0 && committer->published_fd != snapshot->pages.fd)
+        close(committer->published_fd);
+    committer->published_fd = snapshot->pages.fd;
+}
+
+// Damage is reported when it has left the file, so that the next start does not report it again.
+// The count of the earlier check may be the higher one: puts may have replaced damaged records
+// before a pass reached them.
+static void report_loss(struct lmdb_committer *committer, struct lmdb_loss *loss, bool was_rescued)
+{
+    bool was_damaged = was_rescued;
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
+        if (loss->records[i] < committer->found[i])
+            loss->records[i] = committer->found[i];
+        committer->found[i] = 0;
+        was_damaged = was_damaged || loss->records[i] > 0;
+    }
+    if (was_damaged)
+        lmdb_damage_describe(loss, add_notice(committer, STORE_REPAIRED));
+}
+
+// Ends any pass, and removes store.new, whichever process has left it.
+static void discard_chore(struct lmdb_committer *committer)
+{
+    committer->pass.kind = PASS_NONE;
+    lmdb_library_close(&committer->new_env);
+    (void)unlinkat(committer->lock.directory, NEW_NAME, 0);
+}
+
+static void pause_chores(struct lmdb_committer *committer)
+{
+    discard_chore(committer);
+    committer->paused_until_us = thread_clock_us() + PAUSE_US;
+}
+
+static int create_new_file(struct lmdb_committer *committer)
+{
+    discard_chore(committer);
+    return lmdb_library_create(&committer->new_env, committer->new_path);
+}
+
+// The new file is opened before the rename, so that no failure can leave the readers with a file
+// that the commits no longer reach.
+static int adopt_new_file(struct lmdb_committer *committer)
+{
+    int directory = committer->lock.directory;
+    lmdb_library_close(&committer->new_env);
+    lmdb_library_close(&committer->env);
+    int fd = open_for_reads(committer->new_path);
+    if (fd < 0)
+        return errno;
+    if (renameat(directory, NEW_NAME, directory, DATA_NAME) != 0) {
+        int result = errno;
+        close(fd);
+        return result;
+    }
+    committer->snapshot = (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = true};
+    committer->pass.kind = PASS_NONE;
+    committer->damage = DAMAGE_NONE;
+    committer->is_name_synced = false;
+    (void)lmdb_snapshot_renew(&committer->snapshot); // the next commit repeats a failed read
+    return 0;
+}
+
+static int sync_name(struct lmdb_committer *committer)
+{
+    if (!committer->is_name_synced && fsync(committer->lock.directory) != 0)
+        return errno;
+    committer->is_name_synced = true;
+    return 0;
+}
+
+// After a hand-over, this is the first write of the new process. The process before may have left
+// a store.new, and its own number in the lock.
+static int open_env(struct lmdb_committer *committer)
+{
+    if (committer->env.env != NULL)
+        return 0;
+    if (committer->pass.kind == PASS_NONE)
+        discard_chore(committer);
+    lmdb_lock_sign(&committer->lock);
+    return lmdb_library_open(&committer->env, committer->data_path, committer->map_size_first);
+}
+
+// Makes one commit. After a failure it does not matter whether the commit reached the disk, because
+// writing the same entries again gives the same records.
+static int write_checked(struct lmdb_committer *committer, const struct store_entry *first,
+                         const struct store_entry *last)
+{
+    int result = lmdb_snapshot_renew(&committer->snapshot);
+    if (result == 0)
+        result = lmdb_snapshot_check_paths(&committer->snapshot, first, last);
+    if (result == 0)
+        result = open_env(committer);
+    if (result == 0)
+        result = sync_name(committer);
+    if (result != 0)
+        return result;
+    committer->env.has_old_schema = committer->snapshot.schema < STORE_SCHEMA;
+    result = lmdb_library_write(&committer->env, first, last);
+    if (result != 0)
+        return find_real_reason(committer->data_path, result);
+    (void)lmdb_snapshot_renew(&committer->snapshot); // the next commit repeats a failed read
+    return 0;
+}
+
+// If the rescue fails, the damaged file stays in use, and reads of its intact pages succeed.
+static int rescue(struct lmdb_committer *committer)
+{
+    struct lmdb_loss loss = {.may_include_commit = false};
+    committer->damage = DAMAGE_PAGES;
+    discard_chore(committer);
+    int result = lmdb_snapshot_renew(&committer->snapshot);
+    if (result == 0 && !has_room(committer, lmdb_snapshot_used_bytes(&committer->snapshot)))
+        result = ENOSPC;
+    if (result == 0)
+        result = create_new_file(committer);
+    if (result == 0)
+        result = lmdb_damage_rescue(&committer->snapshot, &committer->new_env, &loss);
+    if (result == 0)
+        result = adopt_new_file(committer);
+    if (result == 0)
+        report_loss(committer, &loss, true);
+    else
+        result = find_real_reason(committer->new_path, result);
+    discard_chore(committer);
+    return result;
+}
+
+// Takes over the damage that reads have found. A pass in progress may be beyond a damaged record
+// already, so such a report waits for the end of the pass, and then starts another one.
+static void take_found_damage(struct lmdb_committer *committer)
+{
+    if (lmdb_view_take_damaged_page(committer->view)) {
+        committer->damage = DAMAGE_PAGES;
+        publish(committer, NULL, NULL); // the health text then names the repair while it runs
+    }
+    if (committer->pass.kind == PASS_NONE && lmdb_view_take_damaged_record(committer->view) &&
+        committer->damage == DAMAGE_NONE)
+        committer->damage = DAMAGE_RECORDS;
+}
+
+static bool has_passed(const struct pass *pass, const struct store_entry *entry)
+{
+    if (entry->table != pass->table)
+        return entry->table < pass->table;
+    return sorted_map_compare(entry->bytes, entry->key_size, pass->key, pass->key_size) < 0;
+}
+
+// A compaction does not return to keys that it has copied, so a commit repeats their changes in the
+// new file.
+static int repeat_in_new_file(struct lmdb_committer *committer, const struct store_entry *first,
+                              const struct store_entry *last)
+{
+    struct lmdb_batch batch = {.first = NULL};
+    for (const struct store_entry *entry = first;; entry = entry->next) {
+        const struct lmdb_item item = lmdb_item_of(entry);
+        if (has_passed(&committer->pass, entry))
+            lmdb_batch_add(&batch, entry->table, &item, entry->is_removal);
+        if (entry == last)
+            return lmdb_batch_write(&batch, &committer->new_env);
+    }
+}
+
+// The new file of a compaction does not count, because it is removed when a commit needs its room.
+static bool is_nearly_full(const struct lmdb_committer *committer)
+{
+    const struct lmdb_snapshot *snapshot = &committer->snapshot;
+    if (snapshot->error != 0 || committer->pass.kind == PASS_COMPACTION)
+        return false;
+    uint64_t unused = snapshot->file_size - lmdb_snapshot_used_bytes(snapshot);
+    return unused < STORE_ROOM_MIN && !has_room(committer, STORE_ROOM_MIN - unused);
+}
+
+int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_entry *first,
+                          const struct store_entry *last)
+{
+    take_found_damage(committer);
+    int result =
+        committer->damage == DAMAGE_PAGES ? LMDB_DAMAGED : write_checked(committer, first, last);
+    if (lmdb_result_is_damage(result)) {
+        result = rescue(committer);
+        if (result == 0)
+            result = write_checked(committer, first, last);
+    }
+    // A failed commit may need the space of the new file, and a new file that lacks a commit must
+    // never replace the old one.
+    if (committer->pass.kind == PASS_COMPACTION &&
+        (result != 0 || repeat_in_new_file(committer, first, last) != 0))
+        pause_chores(committer);
+    committer->has_committed = committer->has_committed || result == 0;
+    committer->is_nearly_full = lmdb_result_is_full(result) || is_nearly_full(committer);
+    publish(committer, result == 0 ? first : NULL, last);
+    return result;
+}
+
+static bool needs_compaction(const struct lmdb_committer *committer)
+{
+    const struct lmdb_snapshot *snapshot = &committer->snapshot;
+    if (!committer->has_committed || snapshot->error != 0)
+        return false;
+    uint64_t size = snapshot->file_size, used = lmdb_snapshot_used_bytes(snapshot);
+    return size - used >= FREE_BYTES_MIN && size - used >= size / FREE_PART &&
+           has_room(committer, used + SPARE_BYTES);
+}
+
+bool lmdb_committer_has_chore(struct lmdb_committer *committer)
+{
+    take_found_damage(committer);
+    if (thread_clock_us() < committer->paused_until_us)
+        return false;
+    bool needs_migration = committer->has_committed && !committer->snapshot.is_sealed;
+    return committer->damage != DAMAGE_NONE || committer->pass.kind != PASS_NONE ||
+           needs_migration || needs_compaction(committer);
+}
+
+static int check_whole_file(struct lmdb_committer *committer)
+{
+    struct lmdb_damage damage;
+    int result = lmdb_damage_find(&committer->snapshot, &damage);
+    if (result != 0)
+        return result;
+    if (damage.is_in_pages) { // the rescue counts the lost records itself
+        committer->damage = DAMAGE_PAGES;
+        return 0;
+    }
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
+        if (damage.records[i] > committer->found[i])
+            committer->found[i] = damage.records[i];
+        if (damage.records[i] > 0)
+            committer->damage = DAMAGE_RECORDS;
+    }
+    return 0;
+}
+
+// A wrong page number can lead to intact records of another table, which a sweep must not remove.
+// Only a check of the whole file tells that from damaged records.
+static int begin_pass(struct lmdb_committer *committer)
+{
+    int result = committer->damage == DAMAGE_RECORDS ? check_whole_file(committer) : 0;
+    if (result != 0)
+        return result;
+    if (committer->damage == DAMAGE_PAGES)
+        return LMDB_DAMAGED;
+    bool is_compaction = needs_compaction(committer);
+    result = is_compaction ? create_new_file(committer) : 0;
+    if (result == 0)
+        committer->pass = (struct pass){.kind = is_compaction ? PASS_COMPACTION : PASS_SWEEP};
+    return result;
+}
+
+struct pass_step {
+    struct pass *pass;
+    bool is_sealed;
+    struct lmdb_batch batch;
+    size_t bytes;
+    bool is_full;
+};
+
+// A compaction puts all good records into the new file. A sweep removes the damaged ones, and puts
+// those of schema 1 again, which gives them a checksum.
+static bool add_to_step(void *context, struct lmdb_item *item)
+{
+    struct pass_step *step = context;
+    struct pass *pass = step->pass;
+    step->is_full = step->bytes >= STEP_BYTES;
+    if (step->is_full) {
+        memcpy(pass->key, item->key, item->key_size);
+        pass->key_size = item->key_size;
+        return false;
+    }
+    step->bytes += sizeof(struct store_entry) + item->key_size + item->value_size;
+    enum lmdb_record record = lmdb_checksum_check(pass->table, step->is_sealed, item);
+    if (record == LMDB_RECORD_DAMAGED)
+        pass->loss.records[pass->table]++;
+    if (record == LMDB_RECORD_DAMAGED && pass->kind == PASS_SWEEP)
+        lmdb_batch_add(&step->batch, pass->table, item, true);
+    if (record == LMDB_RECORD_OLD ||
+        (record == LMDB_RECORD_INTACT && pass->kind == PASS_COMPACTION))
+        lmdb_batch_add(&step->batch, pass->table, item, false);
+    return true;
+}
+
+// The seal is in the last commit of a sweep: from then on, a record without a checksum is damaged.
+static int read_step(const struct lmdb_snapshot *snapshot, struct pass_step *step)
+{
+    struct pass *pass = step->pass;
+    for (; pass->table < STORE_TABLES_COUNT; pass->table++, pass->key_size = 0) {
+        const struct lmdb_walk walk = {.tree = pass->table,
+                                       .from = {pass->key, pass->key_size},
+                                       .visitor = add_to_step,
+                                       .context = step};
+        int result = lmdb_tree_walk(snapshot, &walk);
+        if (result != 0 || step->is_full)
+            return result;
+    }
+    const struct lmdb_item seal = LMDB_SEAL;
+    if (pass->kind == PASS_SWEEP && !snapshot->is_sealed)
+        lmdb_batch_add(&step->batch, STORE_META, &seal, false);
+    return 0;
+}
+
+static int finish_pass(struct lmdb_committer *committer, bool was_sealed)
+{
+    bool is_compaction = committer->pass.kind == PASS_COMPACTION;
+    int result = is_compaction ? adopt_new_file(committer) : 0;
+    if (result != 0)
+        return result;
+    committer->pass.kind = PASS_NONE;
+    committer->damage = DAMAGE_NONE;
+    report_loss(committer, &committer->pass.loss, false);
+    if (!was_sealed)
+        add_notice(committer, STORE_MIGRATED);
+    if (is_compaction)
+        add_notice(committer, STORE_COMPACTED);
+    return 0;
+}
+
+static int continue_pass(struct lmdb_committer *committer)
+{
+    struct pass *pass = &committer->pass;
+    int result = lmdb_snapshot_renew(&committer->snapshot);
+    bool was_sealed = committer->snapshot.is_sealed;
+    if (result == 0 && committer->snapshot.is_damaged)
+        result = LMDB_DAMAGED;
+    if (result == 0 && pass->kind == PASS_NONE)
+        result = begin_pass(committer);
+    struct pass_step step = {.pass = pass, .is_sealed = committer->snapshot.is_sealed};
+    if (result == 0)
+        result = read_step(&committer->snapshot, &step);
+    if (result == 0 && step.batch.first != NULL)
+        result = pass->kind == PASS_COMPACTION
+                     ? lmdb_batch_write(&step.batch, &committer->new_env)
+                     : write_checked(committer, step.batch.first, step.batch.last);
+    lmdb_batch_clear(&step.batch);
+    if (result == 0 && pass->table == STORE_TABLES_COUNT)
+        result = finish_pass(committer, was_sealed);
+    return result;
+}
+
+static int do_chore(struct lmdb_committer *committer)
+{
+    int result = committer->damage == DAMAGE_PAGES ? LMDB_DAMAGED : continue_pass(committer);
+    if (lmdb_result_is_damage(result))
+        result = rescue(committer);
+    if (result != 0)
+        pause_chores(committer);
+    publish(committer, NULL, NULL);
+    return result;
+}
+
+// A failed chore is not reported. If the disk is at fault, the next commit fails too and says so.
+void lmdb_committer_do_chore(struct lmdb_committer *committer)
+{
+    (void)do_chore(committer);
+}
+
+// The file is made under another name, so that store.mdb appears complete or not at all.
+static int create_data(struct lmdb_committer *committer)
+{
+    int result = create_new_file(committer);
+    if (result == 0)
+        result = adopt_new_file(committer);
+    if (result == 0)
+        result = sync_name(committer);
+    discard_chore(committer);
+    return result != 0 ? result : committer->snapshot.error;
+}
+
+// A missing schema is damage, which a rescue repairs. So is schema 0 in a sealed file, because only
+// schema 2 has the seal.
+static bool is_supported(const struct lmdb_committer *committer, struct error *error)
+{
+    const struct lmdb_snapshot *snapshot = &committer->snapshot;
+    if (lmdb_snapshot_has_other_format(snapshot, committer->data_path, error))
+        return false;
+    if (!snapshot->has_schema)
+        return true;
+    if (snapshot->schema > STORE_SCHEMA)
+        return error_set(error,
+                         "%s has schema %u of a newer shoal; this version supports schemas up to "
+                         "%u: install the newer version, or use another data directory",
+                         committer->data_path, snapshot->schema, (unsigned)STORE_SCHEMA);
+    if (snapshot->schema == 0 && !snapshot->is_sealed)
+        return error_set(error,
+                         "%s has a format that this version does not support: move it away, or "
+                         "install the version that created it",
+                         committer->data_path);
+    return true;
+}
+
+// A shared file belongs to another process or to a backup, so LMDB does not open it yet.
+static bool open_data(struct lmdb_committer *committer, bool is_shared, struct error *error)
+{
+    bool exists = faccessat(committer->lock.directory, DATA_NAME, F_OK, 0) == 0;
+    int result = exists ? open_snapshot(committer) : create_data(committer);
+    if (result == 0)
+        result = check_whole_file(committer);
+    if (result == 0 && !is_supported(committer, error))
+        return false;
+    if (result == 0 && !is_shared && committer->damage != DAMAGE_PAGES)
+        result = open_env(committer);
+    if (result != 0)
+        return lmdb_result_describe(result, committer->data_path, error);
+    publish(committer, NULL, NULL);
+    return true;
+}
+
+// Damaged pages that cannot be repaired refuse the start. Damaged records do not, because reads
+// leave them out: those of a shared file or on a full disk are removed later.
+static bool repair(struct lmdb_committer *committer, bool is_shared, struct error *error)
+{
+    const char *path = committer->data_path;
+    int result = 0;
+    while (!is_shared && result == 0 && committer->damage != DAMAGE_NONE)
+        result = do_chore(committer);
+    if (committer->damage != DAMAGE_PAGES)
+        return true;
+    if (is_shared)
+        return error_set(error, "%s is damaged: restart the node, which repairs it", path);
+    if (lmdb_result_is_full(result))
+        return error_set(error,
+                         "%s is damaged, and its repair needs %" PRIu64 " MB of free space: free "
+                         "some space and start again",
+                         path, (lmdb_committer_rescue_bytes(committer) >> 20) + 1);
+    return lmdb_result_describe(result, path, error);
+}
+
+static char *join(const char *directory, const char *name)
+{
+    size_t capacity = strlen(directory) + strlen(name) + 2;
+    char *path = memory_new(capacity, 1);
+    snprintf(path, capacity, "%s/%s", directory, name);
+    return path;
+}
+
+struct lmdb_committer *lmdb_committer_open(const struct store_lmdb_options *options,
+                                           struct error *error)
+{
+    struct lmdb_committer *committer = memory_new(1, sizeof *committer);
+    bool is_shared = options->lock != 0;
+    committer->data_path = join(options->path, DATA_NAME);
+    committer->new_path = join(options->path, NEW_NAME);
+    committer->map_size_first =
+        options->map_size_first > 0 ? options->map_size_first : MAP_SIZE_FIRST;
+    committer->view = lmdb_view_new();
+    committer->snapshot.pages.fd = committer->published_fd = -1;
+    pthread_mutex_init(&committer->notices_mutex, NULL);
+    if (lmdb_library_check_version(error) &&
+        lmdb_lock_open(&committer->lock, options->path, options->lock, error) &&
+        open_data(committer, is_shared, error) && repair(committer, is_shared, error))
+        return committer;
+    lmdb_committer_close(committer);
+    return NULL;
+}
+
+void lmdb_committer_close(struct lmdb_committer *committer)
+{
+    if (!lmdb_view_close(committer->view))
+        return; // a copy still reads the file, from a disk that does not respond
+    if (committer->pass.kind == PASS_COMPACTION)
+        discard_chore(committer);
+    lmdb_library_close(&committer->env);
+    if (committer->snapshot.pages.fd >= 0)
+        close(committer->snapshot.pages.fd);
+    lmdb_lock_close(&committer->lock);
+    pthread_mutex_destroy(&committer->notices_mutex);
+    free(committer->data_path);
+    free(committer->new_path);
+    free(committer);
+}
+
+// The file is opened by its name again, because the other process may have replaced it.
+bool lmdb_committer_reread(struct lmdb_committer *committer)
+{
+    int result = open_snapshot(committer);
+    publish(committer, NULL, NULL);
+    return result == 0;
+}
+
+struct lmdb_view *lmdb_committer_view(const struct lmdb_committer *committer)
+{
+    return committer->view;
+}
+
+const char *lmdb_committer_directory(const struct lmdb_committer *committer)
+{
+    return committer->lock.path;
+}
+
+int lmdb_committer_lock(const struct lmdb_committer *committer)
+{
+    return committer->lock.fd;
+}
+
+uint64_t lmdb_committer_rescue_bytes(const struct lmdb_committer *committer)
+{
+    return committer->rescue_bytes;
+}
+
+bool lmdb_committer_is_nearly_full(const struct lmdb_committer *committer)
+{
+    return committer->is_nearly_full;
+}
+
+bool lmdb_committer_next_notice(struct lmdb_committer *committer, struct store_notice *notice)
+{
+    size_t kind = 0;
+    pthread_mutex_lock(&committer->notices_mutex);
+    while (kind < STORE_NOTICE_KINDS && !committer->notices.has[kind])
+        kind++;
+    if (kind < STORE_NOTICE_KINDS) {
+        *notice = committer->notices.latest[kind];
+        committer->notices.has[kind] = false;
+    }
+    pthread_mutex_unlock(&committer->notices_mutex);
+    return kind < STORE_NOTICE_KINDS;
+}

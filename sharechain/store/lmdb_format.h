@@ -1,0 +1,118 @@
+// Reads LMDB's file format (LMDB 0.9, data version 1, 64 bits) with checks, and without the
+// library. LMDB itself trusts page numbers, offsets and sizes, so one flipped bit can crash it or
+// make it overwrite other pages. The store therefore reads through this code, and lets LMDB change
+// only pages that this code has checked.
+//
+// The file begins with two meta pages, which commits write in turn. The newer one leads to two
+// B-trees: the free pages, and the names of the tables, each with the root of the table's own tree.
+// A commit writes its changes to free pages, so the trees of the commit before it stay whole.
+//
+// Results are 0, an errno, or LMDB_DAMAGED.
+#ifndef SHOAL_SHARECHAIN_STORE_LMDB_FORMAT_H
+#define SHOAL_SHARECHAIN_STORE_LMDB_FORMAT_H
+
+#include "sharechain/store/lmdb_checksum.h"
+
+#define LMDB_DAMAGED    (-30796) // MDB_CORRUPTED
+#define LMDB_META_PAGES 2u
+
+// Pages of one snapshot that have passed their checks. Seeks share most of their path, which is
+// then read once. A zeroed struct is empty.
+#define LMDB_CACHE_PAGES 128
+struct lmdb_cache {
+    uint64_t numbers[LMDB_CACHE_PAGES]; // 0: the slot is free
+    uint64_t used[LMDB_CACHE_PAGES];    // `uses` at the last use of the slot
+    uint64_t uses;
+    uint8_t *bytes;
+    size_t page_size;
+};
+
+// Empties the cache, for another snapshot. `clear` also frees its memory.
+void lmdb_cache_reset(struct lmdb_cache *cache);
+void lmdb_cache_clear(struct lmdb_cache *cache);
+
+struct lmdb_pages {
+    int fd;
+    size_t size;              // of one page
+    uint64_t count;           // no valid page number is this high
+    struct lmdb_cache *cache; // may be NULL; for the trees of the store's tables only
+    bool must_not_wait;       // a read fails with EAGAIN unless the kernel has its bytes at hand
+};
+
+// The trees of the store's tables have the numbers of enum store_table. LMDB's two trees follow.
+enum { LMDB_TREE_NAMES = STORE_TABLES_COUNT, LMDB_TREE_FREE, LMDB_TREES_COUNT };
+
+struct lmdb_tree {
+    bool is_known;   // false: its description is damaged
+    unsigned height; // 0: empty
+    uint64_t root;
+    uint64_t entries;
+    uint64_t pages;
+};
+
+// One commit of a file. It is plain data, which any thread can use until the next commit has ended.
+struct lmdb_snapshot {
+    struct lmdb_pages pages;
+    uint64_t file_size;
+    uint64_t last_page;
+    struct lmdb_tree trees[LMDB_TREES_COUNT];
+    int error;            // an errno: nothing can be read
+    bool is_damaged;      // LMDB must not open the file
+    uint64_t commit;      // the highest number of a commit that was seen intact in this file
+    bool may_lack_commit; // the trees may be those of an earlier commit than the last
+    bool has_schema;
+    uint32_t schema;
+    bool is_sealed; // see lmdb_checksum.h; it stays true if damage removes the seal
+};
+
+// Finds the last commit in the file snapshot->pages.fd, and reads only the few pages that this
+// needs. Returns 0 or an errno, which is also snapshot->error. Damage is no error: the snapshot
+// then describes what is left. A file that has lost its seal or a commit since the last call is
+// damaged.
+int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot);
+// Checks the pages that LMDB reads to write the entries from first to last.
+int lmdb_snapshot_check_paths(const struct lmdb_snapshot *snapshot, const struct store_entry *first,
+                              const struct store_entry *last);
+// True, with an error, if an LMDB with another file format has written the file at this path.
+bool lmdb_snapshot_has_other_format(const struct lmdb_snapshot *snapshot, const char *path,
+                                    struct error *error);
+// The part of the file that the trees occupy.
+uint64_t lmdb_snapshot_used_bytes(const struct lmdb_snapshot *snapshot);
+// The name of a table in the file.
+const char *lmdb_table_name(enum store_table table);
+
+struct lmdb_key { // borrowed; size 0: none
+    const uint8_t *bytes;
+    size_t size;
+};
+
+// Receives a record as the file has it, with its checksum. Returns false to stop.
+typedef bool lmdb_visitor(void *context, struct lmdb_item *item);
+
+struct lmdb_walk {
+    unsigned tree;
+    struct lmdb_key from;
+    struct lmdb_key end; // no page or value is read for this key and higher ones
+    lmdb_visitor *visitor;
+    void *context;
+    // NULL, or one bit for each page. The walk then marks its pages, counts a page that is marked
+    // already as damage, and continues behind damage.
+    uint8_t *marks;
+};
+
+// Visits records in key order.
+int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk *walk);
+
+// The remaining functions are for the check of a whole file (lmdb_damage.c).
+//
+// Marks pages. Returns false if one does not exist or was marked before.
+bool lmdb_pages_mark(const struct lmdb_pages *pages, uint8_t *marks, uint64_t first,
+                     uint64_t count);
+// Visits all bytes that look like a record in a page that may be damaged, or no leaf at all. Only a
+// checksum can confirm them.
+int lmdb_pages_search(const struct lmdb_pages *pages, uint64_t number, lmdb_visitor *visitor,
+                      void *context);
+// A number of 2, 4 or 8 bytes in the machine's byte order, as LMDB writes it.
+uint64_t lmdb_number_at(const uint8_t *bytes, size_t size);
+
+#endif

@@ -1,0 +1,305 @@
+#include "sharechain/store/lmdb_view.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <time.h>
+#include "node/base/memory.h"
+#include "node/base/thread.h"
+
+#define CLOSE_WAIT_S  2
+#define COMMIT_WAIT_S 2
+
+// A commit, with the pages that were read of it.
+struct published {
+    struct lmdb_snapshot snapshot;
+    struct lmdb_cache cache;
+    uint64_t sequence; // of the last put in the snapshot
+};
+
+enum log_state {
+    LOG_NONE,       // no copy is in progress
+    LOG_COMPLETE,   // the log has all commits since it was last emptied
+    LOG_OVERFLOWED, // it exceeded its size and was dropped
+};
+
+// A thread that needs several mutexes takes them in the order turn_mutex, mutex, log_mutex.
+struct lmdb_view {
+    atomic_bool has_damaged_page, has_damaged_record;
+    _Atomic uint64_t progress_us;
+
+    pthread_mutex_t turn_mutex; // held by the thread that gets `mutex` next
+    pthread_mutex_t mutex;      // held during a read that may wait; protects the next two
+    struct published for_threads;
+    pthread_cond_t has_committed;
+
+    // The event loop takes these two mutexes, so no thread holds them while it waits for the disk.
+    pthread_mutex_t loop_mutex; // protects for_loop
+    struct published for_loop;
+    pthread_mutex_t log_mutex; // protects the rest
+    enum log_state log_state;
+    struct buffer log;
+    bool is_closed;
+};
+
+struct lmdb_view *lmdb_view_new(void)
+{
+    struct lmdb_view *view = memory_new(1, sizeof *view);
+    pthread_mutex_init(&view->turn_mutex, NULL);
+    pthread_mutex_init(&view->mutex, NULL);
+    pthread_mutex_init(&view->loop_mutex, NULL);
+    pthread_mutex_init(&view->log_mutex, NULL);
+    pthread_cond_init(&view->has_committed, NULL);
+    view->for_threads.snapshot.pages.fd = -1;
+    return view;
+}
+
+static void free_view(struct lmdb_view *view)
+{
+    pthread_cond_destroy(&view->has_committed);
+    pthread_mutex_destroy(&view->log_mutex);
+    pthread_mutex_destroy(&view->loop_mutex);
+    pthread_mutex_destroy(&view->mutex);
+    pthread_mutex_destroy(&view->turn_mutex);
+    lmdb_cache_clear(&view->for_threads.cache);
+    lmdb_cache_clear(&view->for_loop.cache);
+    free(view);
+}
+
+// pthread_mutex_timedlock takes the wall clock, and so does a condition by default.
+static struct timespec after_seconds(time_t seconds)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec += seconds;
+    return until;
+}
+
+bool lmdb_view_close(struct lmdb_view *view)
+{
+    const struct timespec until = after_seconds(CLOSE_WAIT_S);
+    if (pthread_mutex_timedlock(&view->mutex, &until) != 0)
+        return false;
+    view->for_threads.snapshot.error = EBADF;
+    pthread_mutex_unlock(&view->mutex);
+    pthread_mutex_lock(&view->log_mutex);
+    view->is_closed = true;
+    bool has_copy = view->log_state != LOG_NONE;
+    pthread_mutex_unlock(&view->log_mutex);
+    if (!has_copy)
+        free_view(view);
+    return true;
+}
+
+// A mutex is not fair: a thread with many reads would take it again and again before the writer.
+static void lock_in_turn(struct lmdb_view *view)
+{
+    pthread_mutex_lock(&view->turn_mutex);
+    pthread_mutex_lock(&view->mutex);
+    pthread_mutex_unlock(&view->turn_mutex);
+}
+
+static void log_entries(struct lmdb_view *view, const struct store_entry *first,
+                        const struct store_entry *last)
+{
+    pthread_mutex_lock(&view->log_mutex);
+    for (const struct store_entry *entry = first; view->log_state == LOG_COMPLETE;
+         entry = entry->next) {
+        const struct lmdb_item item = lmdb_item_of(entry);
+        lmdb_change_encode(entry->table, entry->is_removal, &item, &view->log);
+        if (view->log.failed) {
+            view->log_state = LOG_OVERFLOWED;
+            buffer_clear(&view->log);
+        }
+        if (entry == last)
+            break;
+    }
+    pthread_mutex_unlock(&view->log_mutex);
+}
+
+static void replace(struct published *published, const struct lmdb_snapshot *snapshot,
+                    const struct store_entry *newest)
+{
+    published->snapshot = *snapshot;
+    published->snapshot.pages.cache = &published->cache;
+    lmdb_cache_reset(&published->cache);
+    if (newest != NULL)
+        published->sequence = newest->sequence;
+}
+
+// The log grows under the same mutex as the snapshot changes. A copy that has read a record of this
+// commit therefore finds the whole commit in the log.
+void lmdb_view_publish(struct lmdb_view *view, const struct lmdb_snapshot *snapshot,
+                       const struct store_entry *first, const struct store_entry *last)
+{
+    const struct store_entry *newest = first == NULL ? NULL : last;
+    pthread_mutex_lock(&view->loop_mutex);
+    replace(&view->for_loop, snapshot, newest);
+    view->for_loop.snapshot.pages.must_not_wait = true;
+    pthread_mutex_unlock(&view->loop_mutex);
+    lock_in_turn(view);
+    // A damaged page that a read has found in a replaced file must not cause a second rescue.
+    if (view->for_threads.snapshot.pages.fd != snapshot->pages.fd)
+        view->has_damaged_page = false;
+    replace(&view->for_threads, snapshot, newest);
+    if (first != NULL) {
+        log_entries(view, first, last);
+        pthread_cond_broadcast(&view->has_committed);
+    }
+    pthread_mutex_unlock(&view->mutex);
+}
+
+static void write_item(const struct lmdb_item *item, struct buffer *out)
+{
+    write_u8(out, (uint8_t)item->key_size);
+    write_u64(out, item->value_size);
+    write_bytes(out, item->key, item->key_size);
+    write_bytes(out, item->value, item->value_size);
+}
+
+bool lmdb_range_next(struct reader *entries, struct lmdb_item *item)
+{
+    if (entries->left == 0)
+        return false;
+    item->key_size = read_u8(entries);
+    item->value_size = (size_t)read_u64(entries);
+    item->key = read_view(entries, item->key_size);
+    item->value = read_view(entries, item->value_size);
+    return true;
+}
+
+void lmdb_change_encode(enum store_table table, bool is_removal, const struct lmdb_item *item,
+                        struct buffer *out)
+{
+    write_u8(out, (uint8_t)table);
+    write_u8(out, is_removal ? 1 : 0);
+    write_item(item, out);
+}
+
+struct range_read {
+    struct lmdb_view *view;
+    const struct lmdb_snapshot *snapshot;
+    struct lmdb_range *range;
+    size_t count;
+};
+
+static bool read_record(void *context, struct lmdb_item *item)
+{
+    struct range_read *read = context;
+    struct lmdb_range *range = read->range;
+    // A record from the kernel's cache does not show that the disk responds.
+    if (!read->snapshot->pages.must_not_wait)
+        read->view->progress_us = thread_clock_us();
+    enum lmdb_record record = lmdb_checksum_check(range->table, read->snapshot->is_sealed, item);
+    if (record == LMDB_RECORD_DAMAGED)
+        read->view->has_damaged_record = true;
+    if (record == LMDB_RECORD_DAMAGED || record == LMDB_RECORD_SEAL)
+        return true;
+    write_item(item, &range->entries);
+    range->has_more = ++read->count == range->count_max ||
+                      (range->bytes_max > 0 && range->entries.size >= range->bytes_max);
+    return !range->has_more;
+}
+
+static int read_range(struct lmdb_view *view, const struct published *published,
+                      struct lmdb_range *range)
+{
+    struct range_read read = {view, &published->snapshot, range, 0};
+    const struct lmdb_walk walk = {.tree = range->table,
+                                   .from = {range->first, range->first_size},
+                                   .end = {range->end, range->end_size},
+                                   .visitor = read_record,
+                                   .context = &read};
+    range->has_more = false;
+    range->sequence = published->sequence;
+    return lmdb_tree_walk(&published->snapshot, &walk);
+}
+
+bool lmdb_view_read(struct lmdb_view *view, struct lmdb_range *range)
+{
+    lock_in_turn(view);
+    int result = read_range(view, &view->for_threads, range);
+    if (result == LMDB_DAMAGED)
+        view->has_damaged_page = true;
+    pthread_mutex_unlock(&view->mutex);
+    return result == 0 && !range->entries.failed;
+}
+
+// A damaged page is not noted here: the reader thread repeats every failed read, and notes it then.
+bool lmdb_view_read_at_once(struct lmdb_view *view, struct lmdb_range *range)
+{
+    pthread_mutex_lock(&view->loop_mutex);
+    int result = read_range(view, &view->for_loop, range);
+    pthread_mutex_unlock(&view->loop_mutex);
+    return result == 0 && !range->entries.failed;
+}
+
+uint64_t lmdb_view_progress_us(const struct lmdb_view *view)
+{
+    return view->progress_us;
+}
+
+bool lmdb_view_has_new_damage(const struct lmdb_view *view)
+{
+    return view->has_damaged_page || view->has_damaged_record;
+}
+
+bool lmdb_view_take_damaged_page(struct lmdb_view *view)
+{
+    return atomic_exchange(&view->has_damaged_page, false);
+}
+
+bool lmdb_view_take_damaged_record(struct lmdb_view *view)
+{
+    return atomic_exchange(&view->has_damaged_record, false);
+}
+
+bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max)
+{
+    pthread_mutex_lock(&view->log_mutex);
+    bool is_free = view->log_state == LOG_NONE;
+    if (is_free) {
+        buffer_init(&view->log, size_max);
+        view->log_state = LOG_COMPLETE;
+    }
+    pthread_mutex_unlock(&view->log_mutex);
+    return is_free;
+}
+
+bool lmdb_view_restart_log(struct lmdb_view *view, uint64_t sequence)
+{
+    const struct timespec until = after_seconds(COMMIT_WAIT_S);
+    pthread_mutex_lock(&view->mutex);
+    while (view->for_threads.sequence < sequence &&
+           pthread_cond_timedwait(&view->has_committed, &view->mutex, &until) != ETIMEDOUT)
+        continue;
+    bool is_committed = view->for_threads.sequence >= sequence;
+    pthread_mutex_lock(&view->log_mutex);
+    buffer_clear(&view->log);
+    view->log_state = LOG_COMPLETE;
+    pthread_mutex_unlock(&view->log_mutex);
+    pthread_mutex_unlock(&view->mutex);
+    return is_committed;
+}
+
+bool lmdb_view_take_log(struct lmdb_view *view, struct buffer *out)
+{
+    pthread_mutex_lock(&view->log_mutex);
+    bool is_complete = view->log_state == LOG_COMPLETE;
+    write_bytes(out, view->log.data, view->log.size);
+    buffer_clear(&view->log);
+    pthread_mutex_unlock(&view->log_mutex);
+    return is_complete;
+}
+
+void lmdb_view_end_log(struct lmdb_view *view)
+{
+    pthread_mutex_lock(&view->log_mutex);
+    buffer_clear(&view->log);
+    view->log_state = LOG_NONE;
+    bool is_closed = view->is_closed;
+    pthread_mutex_unlock(&view->log_mutex);
+    if (is_closed)
+        free_view(view);
+}
