@@ -7,6 +7,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -22,6 +23,7 @@
 
 struct disk {
     atomic_long syncs_until_crash; // 0: never
+    atomic_long syncs_until_error; // 0: never
     atomic_bool is_small;
     atomic_bool is_full;
 };
@@ -40,6 +42,8 @@ int fdatasync(int fd)
     if (disk()->syncs_until_crash > 0 && --disk()->syncs_until_crash == 0)
         _exit(CRASHED);
     errno = ENOSPC;
+    if (disk()->syncs_until_error > 0 && --disk()->syncs_until_error == 0)
+        return -1;
     return disk()->is_full ? -1 : 0;
 }
 
@@ -330,6 +334,88 @@ static void rescue_survives_a_crash_and_names_the_space_that_it_needs(void **sta
     check_closed(sample, 0, OLD_END);
 }
 
+static struct lmdb_committer *begin_compaction(const struct sample *sample)
+{
+    struct lmdb_committer *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+    lmdb_committer_do_chore(file);
+    assert_true(size_of(sample, "store.new") > 0);
+    return file;
+}
+
+static void compaction_ends_at_a_stop_and_when_its_file_misses_a_commit(void **state)
+{
+    struct sample *sample = *state;
+    make_mostly_free(sample);
+    lmdb_committer_close(begin_compaction(sample));
+    assert_int_equal(size_of(sample, "store.new"), 0);
+    struct lmdb_committer *file = begin_compaction(sample);
+    // Only the second entry has a key that the compaction has passed.
+    struct store_entry *first = store_entry_new(STORE_OLD_LINKS, "k", 1, NULL, 0);
+    first->next = store_entry_new(STORE_META, "k", 1, NULL, 0);
+    disk()->syncs_until_error = 2;
+    assert_int_equal(lmdb_committer_commit(file, first, first->next), 0);
+    assert_int_equal(size_of(sample, "store.new"), 0);
+    assert_false(lmdb_committer_has_chore(file));
+    free(first->next);
+    free(first);
+    lmdb_committer_close(file);
+}
+
+static void flip_record(const struct sample *sample, uint32_t record)
+{
+    struct buffer file = sample_read_file(sample);
+    file.data[sample_find(&file, record)] ^= 1;
+    sample_write_file(sample, file.data, file.size);
+    buffer_clear(&file);
+}
+
+// Makes a read find the damaged records of a table.
+static void read_table(struct lmdb_committer *file, enum store_table table)
+{
+    struct lmdb_range range = {.table = table};
+    buffer_init(&range.entries, SIZE_MAX);
+    assert_true(lmdb_view_read(lmdb_committer_view(file), &range));
+    buffer_clear(&range.entries);
+}
+
+static void record_that_is_damaged_behind_a_sweep_gets_another_one(void **state)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    sample_put(sample->store, 0, OLD_END);
+    sample_close(sample);
+    struct lmdb_committer *file = open_file(sample);
+    flip_record(sample, 800 + STORE_OLD_LINKS);
+    read_table(file, STORE_OLD_LINKS);
+    assert_true(lmdb_committer_has_chore(file));
+    lmdb_committer_do_chore(file);
+    flip_record(sample, 800 + STORE_HEADERS);
+    assert_true(lmdb_committer_reread(file)); // empties the cache of pages
+    read_table(file, STORE_HEADERS);
+    while (lmdb_committer_has_chore(file))
+        lmdb_committer_do_chore(file);
+    lmdb_committer_close(file);
+    int fd = open(sample->path, O_RDONLY);
+    assert_true(store_lmdb_is_intact(fd));
+    close(fd);
+}
+
+static void small_file_is_not_compacted_although_it_is_mostly_free(void **state)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    sample_put(sample->store, 0, OLD_END);
+    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    sample_remove(sample->store, 0, OLD_END);
+    sample_close(sample);
+    struct lmdb_committer *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
+    assert_false(lmdb_committer_has_chore(file));
+    assert_true(size_of(sample, "store.mdb") > 1 << 20);
+    lmdb_committer_close(file);
+}
+
 #define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
 
 int main(void)
@@ -346,6 +432,9 @@ int main(void)
         WITH_SAMPLE(compaction_gives_way_when_the_disk_fills_up),
         WITH_SAMPLE(compaction_survives_a_crash_at_every_sync),
         WITH_SAMPLE(rescue_survives_a_crash_and_names_the_space_that_it_needs),
+        WITH_SAMPLE(compaction_ends_at_a_stop_and_when_its_file_misses_a_commit),
+        WITH_SAMPLE(record_that_is_damaged_behind_a_sweep_gets_another_one),
+        WITH_SAMPLE(small_file_is_not_compacted_although_it_is_mostly_free),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

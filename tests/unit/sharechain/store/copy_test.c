@@ -189,6 +189,8 @@ static void damaged_part_is_refused(void **state)
     assert_false(store_copy_apply(test->model, cut, sizeof cut));
     assert_false(store_copy_apply(test->model, no_table, sizeof no_table));
     assert_false(store_copy_apply(test->model, no_key, sizeof no_key));
+    static const uint8_t long_key[11 + STORE_KEY_SIZE_MAX + 1] = {0, 0, STORE_KEY_SIZE_MAX + 1};
+    assert_false(store_copy_apply(test->model, long_key, sizeof long_key));
     static const char schema[] = "\0\0\6\0\0\0\0\0\0\0\0schema";
     static const char no_seal[] = "\0\1\11\0\0\0\0\0\0\0\0checksums";
     assert_false(store_copy_apply(test->model, schema, sizeof schema - 1));

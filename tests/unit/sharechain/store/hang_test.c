@@ -17,6 +17,7 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include "sharechain/store/copy.h"
+#include "tests/support/count_entry.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS  30000
@@ -459,6 +460,46 @@ static void late_read_does_not_hide_a_newer_value(void **state)
     assert_int_equal(get(disk->store, 100), 77);
 }
 
+// The end of such a range needs a carry. The prefix here is that of the record 0x01ff alone.
+static void walk_with_a_prefix_that_ends_in_255_finds_its_records(void **state)
+{
+    struct disk *disk = *state;
+    kernel()->cached_of_8 = 8;
+    assert_true(walk(disk->store, 0x01ff, sizeof(struct key), 0) > 0);
+}
+
+static void late_reads_of_one_key_in_two_tables_are_both_fetched(void **state)
+{
+    struct disk *disk = *state;
+    size_t visits = 0;
+    const struct key key = key_of(100);
+    const struct store_range other = {.table = STORE_HEADERS,
+                                      .from = key.bytes,
+                                      .from_size = sizeof key,
+                                      .visitor = count_entry,
+                                      .context = &visits};
+    store_put(disk->store, STORE_HEADERS, key.bytes, sizeof key, "v", 1);
+    commit(disk);
+    open_store(disk, 10 * SETTLE_MS);
+    hang();
+    assert_int_equal(walk(disk->store, 100, 0, 1), LATE);
+    assert_int_equal(store_each(disk->store, &other), FOUND_LATER);
+    respond();
+    await_answers(disk);
+    assert_int_equal(store_each(disk->store, &other), FOUND_YES);
+    assert_int_equal(visits, 1);
+}
+
+static void result_of_a_late_read_is_dropped_after_a_minute_without_use(void **state)
+{
+    struct disk *disk = *state;
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_answers(disk);
+    assert_int_equal(get(disk->store, 100), 100);
+    kernel()->skipped_us += 61 * UINT64_C(1000000);
+    assert_int_equal(get(disk->store, 100), LATE);
+}
+
 static unsigned draw(uint64_t *random, unsigned count)
 {
     *random = *random * UINT64_C(6364136223846793005) + 1;
@@ -535,6 +576,9 @@ int main(void)
         WITH_DISK(seek_reads_only_its_leaf),
         WITH_DISK(late_read_does_not_hide_a_newer_value),
         WITH_DISK(any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store),
+        WITH_DISK(walk_with_a_prefix_that_ends_in_255_finds_its_records),
+        WITH_DISK(late_reads_of_one_key_in_two_tables_are_both_fetched),
+        WITH_DISK(result_of_a_late_read_is_dropped_after_a_minute_without_use),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,571 @@
+// The LMDB store in rare trouble: a commit that hangs, a repair that fails, a backup of a bad disk,
+// a system without resources. The linker passes the calls that can fail or wait through this file,
+// so that a test decides their results, and no time limit is waited for.
+#include "sharechain/store/store.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <sched.h>
+#include <semaphore.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <setjmp.h>
+#include <cmocka.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include "sharechain/store/copy.h"
+#include "sharechain/store/lmdb_committer.h"
+#include "tests/unit/sharechain/store/sample.h"
+
+#define END       120
+#define SHARE     66 // a record of STORE_SHARES, in neither the first nor the last leaf
+#define PAGE      ((size_t)sysconf(_SC_PAGESIZE))
+#define SECOND_US UINT64_C(1000000)
+
+struct system {
+    atomic_bool hangs_in_sync, hangs_in_read; // the next such call, until `released`
+    sem_t hanging, released;
+    atomic_int sync_error, rename_error, lock_error, read_error;
+    atomic_long reads_until_error; // read_error affects one read: this one, or for 0 the next
+    atomic_bool is_small, has_no_size;
+    unsigned threads_until_failure; // 0: none fails
+    _Atomic uint64_t skipped_us;
+    struct lmdb_view *read_in_sync; // a view whose shares each sync reads
+};
+
+static struct system *sys(void)
+{
+    static struct system shared;
+    return &shared;
+}
+
+// While true, the time limits of the calling thread end at once.
+static bool *is_impatient(void)
+{
+    static _Thread_local bool value;
+    return &value;
+}
+
+static int fail_with(int error)
+{
+    errno = error;
+    return -1;
+}
+
+static void hang_if(atomic_bool *flag)
+{
+    if (!atomic_exchange(flag, false))
+        return;
+    sem_post(&sys()->hanging);
+    sem_wait(&sys()->released);
+}
+
+static bool read_shares(struct lmdb_view *view)
+{
+    struct lmdb_range range = {.table = STORE_SHARES};
+    buffer_init(&range.entries, SIZE_MAX);
+    bool is_read = lmdb_view_read(view, &range);
+    buffer_clear(&range.entries);
+    return is_read;
+}
+
+// The parameters' names in the system headers are reserved.
+// NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
+int fdatasync(int fd)
+{
+    (void)fd;
+    hang_if(&sys()->hangs_in_sync);
+    if (sys()->read_in_sync != NULL)
+        (void)read_shares(sys()->read_in_sync);
+    return sys()->sync_error != 0 ? fail_with(sys()->sync_error) : 0;
+}
+
+int fsync(int fd)
+{
+    return fd < 0 ? -1 : 0;
+}
+
+ssize_t pread(int fd, void *data, size_t size, off_t offset)
+{
+    hang_if(&sys()->hangs_in_read);
+    int error = sys()->read_error;
+    if (error == 0 || (sys()->reads_until_error > 0 && --sys()->reads_until_error > 0))
+        return syscall(SYS_pread64, fd, data, size, offset);
+    sys()->read_error = 0;
+    return fail_with(error);
+}
+
+int fstatvfs(int fd, struct statvfs *system)
+{
+    (void)fd;
+    *system = (struct statvfs){.f_frsize = 4096,
+                               .f_blocks = sys()->has_no_size ? 0 : 1 << 20,
+                               .f_bavail = sys()->is_small ? 0 : 1 << 20};
+    return 0;
+}
+
+int renameat(int from_directory, const char *from, int to_directory, const char *to)
+{
+    if (sys()->rename_error != 0)
+        return fail_with(sys()->rename_error);
+    return (int)syscall(SYS_renameat2, from_directory, from, to_directory, to, 0);
+}
+
+int flock(int fd, int operation)
+{
+    if (sys()->lock_error != 0)
+        return fail_with(sys()->lock_error);
+    return (int)syscall(SYS_flock, fd, operation);
+}
+// NOLINTEND(readability-inconsistent-declaration-parameter-name)
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+uint64_t __real_thread_clock_us(void);
+uint64_t __wrap_thread_clock_us(void);
+bool __real_thread_start(pthread_t *thread, void *(*run)(void *), void *context);
+bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context);
+int __real_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
+                                  const struct timespec *until);
+int __wrap_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
+                                  const struct timespec *until);
+int __real_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until);
+int __wrap_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until);
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+uint64_t __wrap_thread_clock_us(void)
+{
+    return __real_thread_clock_us() + sys()->skipped_us;
+}
+
+bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
+{
+    if (sys()->threads_until_failure > 0 && --sys()->threads_until_failure == 0)
+        return false;
+    return __real_thread_start(thread, run, context);
+}
+
+int __wrap_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
+                                  const struct timespec *until)
+{
+    return *is_impatient() ? ETIMEDOUT : __real_pthread_cond_timedwait(condition, mutex, until);
+}
+
+int __wrap_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until)
+{
+    return *is_impatient() ? pthread_mutex_trylock(mutex)
+                           : __real_pthread_mutex_timedlock(mutex, until);
+}
+
+// The sample is closed, and has the records below END.
+static int set_up(void **state)
+{
+    *sys() = (struct system){.threads_until_failure = 0};
+    sem_init(&sys()->hanging, 0, 0);
+    sem_init(&sys()->released, 0, 0);
+    *is_impatient() = false;
+    sample_set_up(state);
+    struct sample *sample = *state;
+    sample_open(sample);
+    sample_put(sample->store, 0, END);
+    sample_close(sample);
+    return 0;
+}
+
+static void expect_health(const struct store *store, enum store_health health, const char *words)
+{
+    struct error error = {0};
+    while (store_health(store) != health)
+        sched_yield();
+    store_health_text(store, &error);
+    if (strstr(error.text, words) == NULL)
+        fail_msg("%s", error.text);
+}
+
+static void begin_hanging_commit(struct sample *sample)
+{
+    sys()->hangs_in_sync = true;
+    sample_put(sample->store, SHARE, SHARE + 1);
+    store_flush(sample->store);
+    sem_wait(&sys()->hanging);
+}
+
+// Damages the page number in the header of a leaf. The rescue then still finds all its records.
+static void break_leaf(const struct sample *sample)
+{
+    struct buffer file = sample_read_file(sample);
+    file.data[sample_find(&file, SHARE) / PAGE * PAGE + 3] ^= 1;
+    sample_write_file(sample, file.data, file.size);
+    buffer_clear(&file);
+}
+
+static bool has_new_file(const struct sample *sample)
+{
+    char path[300];
+    return access(store_folder_file(&sample->folder, "store.new", path), F_OK) == 0;
+}
+
+static struct lmdb_committer *open_committer(const struct sample *sample, int lock)
+{
+    struct error error = {0};
+    const struct store_lmdb_options options = {.path = sample->folder.path, .lock = lock};
+    struct lmdb_committer *committer = lmdb_committer_open(&options, &error);
+    assert_non_null(committer);
+    return committer;
+}
+
+static int commit_one(struct lmdb_committer *committer)
+{
+    struct store_entry *entry = store_entry_new(STORE_META, "k", 1, NULL, 0);
+    int result = lmdb_committer_commit(committer, entry, entry);
+    free(entry);
+    return result;
+}
+
+static void commit_that_hangs_is_reported_and_finishes_when_the_disk_responds(void **state)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    begin_hanging_commit(sample);
+    sys()->skipped_us += 5 * SECOND_US;
+    enum store_health health = store_health(sample->store);
+    struct error error = {0};
+    store_health_text(sample->store, &error);
+    bool is_held = store_hold(sample->store, true);
+    sem_post(&sys()->released);
+    assert_int_equal(health, STORE_DISK_ERROR);
+    assert_non_null(strstr(error.text, "does not respond"));
+    assert_false(is_held);
+    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_int_equal(store_durable(sample->store), 1);
+    assert_int_equal(store_health(sample->store), STORE_HEALTHY);
+}
+
+// These stops leak the store on purpose, so they run in a process of their own.
+static void expect_in_child(struct sample *sample, bool (*scene)(struct sample *))
+{
+    int status = 0;
+    pid_t child = fork();
+    if (child == 0)
+        _exit(scene(sample) ? 0 : 1);
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_int_equal(status, 0);
+}
+
+// The lock must stay, because the thread may still write to the file.
+static bool close_during_commit(struct sample *sample)
+{
+    sample_open(sample);
+    begin_hanging_commit(sample);
+    *is_impatient() = true;
+    return !store_close(sample->store) && !sample_try_to_open(sample, 0);
+}
+
+static void *read_part(void *copy)
+{
+    struct buffer part;
+    buffer_init(&part, SIZE_MAX);
+    (void)store_copy_next(copy, &part);
+    return NULL;
+}
+
+static bool close_during_read_of_a_copy(struct sample *sample)
+{
+    pthread_t thread;
+    struct lmdb_committer *committer = open_committer(sample, 0);
+    sys()->hangs_in_read = true;
+    pthread_create(&thread, NULL, read_part, store_copy_of_view(lmdb_committer_view(committer), 0));
+    sem_wait(&sys()->hanging);
+    *is_impatient() = true;
+    lmdb_committer_close(committer);
+    return !sample_try_to_open(sample, 0);
+}
+
+static void stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open(void **state)
+{
+    expect_in_child(*state, close_during_commit);
+    expect_in_child(*state, close_during_read_of_a_copy);
+}
+
+static void repair_says_that_it_needs_space_and_then_that_it_runs(void **state)
+{
+    struct sample *sample = *state;
+    struct error error = {0};
+    sample_open(sample);
+    break_leaf(sample);
+    sys()->is_small = true;
+    sample_put(sample->store, SHARE, SHARE + 1);
+    store_flush(sample->store);
+    expect_health(sample->store, STORE_DISK_FULL, "its repair needs 1 MB");
+    sys()->hangs_in_sync = true;
+    sys()->is_small = false;
+    sem_wait(&sys()->hanging);
+    sys()->skipped_us += 5 * SECOND_US;
+    store_health_text(sample->store, &error);
+    sem_post(&sys()->released);
+    assert_non_null(strstr(error.text, "is being repaired"));
+    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+}
+
+static void file_that_is_overwritten_while_running_is_beyond_repair(void **state)
+{
+    struct sample *sample = *state;
+    static const uint8_t zeros[65536];
+    sample_open(sample);
+    sample_write_file(sample, zeros, sizeof zeros);
+    sample_put(sample->store, 0, 1);
+    store_flush(sample->store);
+    expect_health(sample->store, STORE_DISK_ERROR, "beyond repair");
+    store_hold(sample->store, true); // so that the stop does not wait for the put
+}
+
+static void failed_rename_keeps_the_damaged_file_for_the_next_attempt(void **state)
+{
+    struct sample *sample = *state;
+    break_leaf(sample);
+    sys()->rename_error = EIO;
+    assert_false(sample_try_to_open(sample, 0));
+    assert_non_null(strstr(sample->error.text, "check the disk"));
+    assert_false(has_new_file(sample));
+    sys()->rename_error = 0;
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+}
+
+// A page that the disk fails to deliver once is not damaged. A rescue must not go on without it.
+static void failed_read_at_any_point_of_a_rescue_loses_no_record(void **state)
+{
+    struct sample *sample = *state;
+    break_leaf(sample);
+    struct buffer file = sample_read_file(sample);
+    long nth = 1;
+    for (bool has_failed = true; has_failed; nth++) {
+        sample_write_file(sample, file.data, file.size);
+        sys()->reads_until_error = nth;
+        sys()->read_error = EIO;
+        bool is_open = sample_try_to_open(sample, 0);
+        has_failed = atomic_exchange(&sys()->read_error, 0) == 0;
+        if (is_open)
+            sample_close(sample);
+        sample_open(sample);
+        assert_int_equal(sample_count(sample->store, 0, END), END);
+        sample_close(sample);
+    }
+    assert_true(nth > 50);
+    buffer_clear(&file);
+}
+
+static void interrupted_read_is_repeated(void **state)
+{
+    sys()->read_error = EINTR;
+    sample_open(*state);
+}
+
+static void failed_chore_is_repeated_after_ten_minutes(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    break_leaf(*state);
+    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_true(lmdb_committer_has_chore(committer));
+    sys()->is_small = true;
+    lmdb_committer_do_chore(committer);
+    assert_false(lmdb_committer_has_chore(committer));
+    sys()->skipped_us += 600 * SECOND_US;
+    assert_true(lmdb_committer_has_chore(committer));
+    lmdb_committer_close(committer);
+}
+
+static void commit_rescues_first_although_its_own_pages_are_intact(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    break_leaf(*state);
+    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_int_equal(commit_one(committer), 0);
+    assert_true(read_shares(lmdb_committer_view(committer)));
+    lmdb_committer_close(committer);
+}
+
+static void damage_that_is_read_during_its_rescue_causes_no_second_one(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    break_leaf(*state);
+    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_true(lmdb_committer_has_chore(committer));
+    sys()->read_in_sync = lmdb_committer_view(committer);
+    lmdb_committer_do_chore(committer);
+    sys()->read_in_sync = NULL;
+    assert_false(lmdb_committer_has_chore(committer));
+    lmdb_committer_close(committer);
+}
+
+static void file_system_that_reports_no_size_is_not_full(void **state)
+{
+    sys()->is_small = sys()->has_no_size = true;
+    break_leaf(*state);
+    sample_open(*state);
+}
+
+static void failed_commit_on_a_full_disk_counts_as_nearly_full(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    sys()->sync_error = EFBIG;
+    assert_int_equal(commit_one(committer), EFBIG);
+    assert_true(lmdb_committer_is_nearly_full(committer));
+    lmdb_committer_close(committer);
+}
+
+// Before the takeover, the file may be that of a compaction in the running process.
+static void successor_removes_a_new_file_only_at_its_first_commit(void **state)
+{
+    struct sample *sample = *state;
+    char path[300];
+    struct lmdb_committer *old = open_committer(sample, 0);
+    assert_int_equal(link(sample->path, store_folder_file(&sample->folder, "store.new", path)), 0);
+    struct lmdb_committer *successor = open_committer(sample, dup(lmdb_committer_lock(old)));
+    lmdb_committer_close(old);
+    assert_true(has_new_file(sample));
+    assert_int_equal(commit_one(successor), 0);
+    assert_false(has_new_file(sample));
+    lmdb_committer_close(successor);
+}
+
+static void reread_of_a_file_that_is_gone_fails(void **state)
+{
+    struct sample *sample = *state;
+    assert_true(sample_try_to_open(sample, STORE_READ_ONLY));
+    unlink(sample->path);
+    assert_false(store_reread(sample->store));
+}
+
+static void thread_that_cannot_start_refuses_the_store_and_frees_its_lock(void **state)
+{
+    struct sample *sample = *state;
+    for (unsigned nth = 1; nth <= 2; nth++) {
+        sys()->threads_until_failure = nth;
+        assert_false(sample_try_to_open(sample, 0));
+        assert_non_null(strstr(sample->error.text, "cannot start the threads"));
+    }
+    sample_open(sample);
+}
+
+static void lock_that_cannot_be_taken_is_named(void **state)
+{
+    struct sample *sample = *state;
+    char path[300];
+    sys()->lock_error = ENOLCK;
+    assert_false(sample_try_to_open(sample, 0));
+    assert_non_null(strstr(sample->error.text, "use a directory on a local disk"));
+    unlink(store_folder_file(&sample->folder, "store.lock", path));
+    assert_int_equal(mkdir(path, 0700), 0);
+    assert_false(sample_try_to_open(sample, 0));
+    assert_int_equal(rmdir(path), 0);
+    assert_non_null(strstr(sample->error.text, "must be able to write to the directory"));
+}
+
+// Reads parts until one has content or ends the copy. Counts the empty ones before it.
+static enum store_copy_part next_part(struct store_copy *copy, unsigned *empty_parts)
+{
+    struct buffer part;
+    enum store_copy_part result;
+    buffer_init(&part, SIZE_MAX);
+    *empty_parts = 0;
+    while ((result = store_copy_next(copy, &part)) == STORE_COPY_MORE && part.size == 0)
+        ++*empty_parts;
+    buffer_clear(&part);
+    return result;
+}
+
+static unsigned count_empty_parts(struct store *store)
+{
+    unsigned count;
+    struct store_copy *copy = store_copy_begin(store);
+    *is_impatient() = true;
+    assert_int_not_equal(next_part(copy, &count), STORE_COPY_FAILED);
+    *is_impatient() = false;
+    store_copy_end(copy);
+    return count;
+}
+
+static void copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed(void **state)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    begin_hanging_commit(sample);
+    unsigned when_hanging = count_empty_parts(sample->store);
+    sys()->sync_error = ENOSPC;
+    sem_post(&sys()->released);
+    expect_health(sample->store, STORE_DISK_FULL, "is full");
+    unsigned when_full = count_empty_parts(sample->store);
+    sys()->sync_error = 0;
+    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    store_hold(sample->store, true);
+    sample_put(sample->store, 0, 1);
+    assert_in_range(when_hanging, 14, 15);
+    assert_in_range(when_full, 0, 1);
+    assert_in_range(count_empty_parts(sample->store), 0, 1);
+}
+
+static void copy_fails_if_a_read_does_or_the_store_is_closed(void **state)
+{
+    struct sample *sample = *state;
+    unsigned empty_parts;
+    sample_open(sample);
+    struct store_copy *copy = store_copy_begin(sample->store);
+    sys()->read_error = EIO;
+    assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_FAILED);
+    store_copy_end(copy);
+    copy = store_copy_begin(sample->store);
+    sample_close(sample);
+    sample_open(sample); // its file gets the same descriptor
+    assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_FAILED);
+    store_copy_end(copy);
+}
+
+static void copy_that_misses_commits_between_two_parts_is_given_up(void **state)
+{
+    struct sample *sample = *state;
+    static const uint8_t value[1 << 20];
+    unsigned empty_parts;
+    sample_open(sample);
+    for (uint8_t key = 1; key <= 3; key++)
+        store_put(sample->store, STORE_META, &key, 1, value, sizeof value);
+    struct store_copy *copy = store_copy_begin(sample->store);
+    assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_MORE);
+    for (unsigned i = 0; i < 65; i++)
+        store_put(sample->store, STORE_BLOCKS, "k", 1, value, sizeof value);
+    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_SLOW);
+    store_copy_end(copy);
+}
+
+#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        WITH_SAMPLE(commit_that_hangs_is_reported_and_finishes_when_the_disk_responds),
+        WITH_SAMPLE(stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open),
+        WITH_SAMPLE(repair_says_that_it_needs_space_and_then_that_it_runs),
+        WITH_SAMPLE(file_that_is_overwritten_while_running_is_beyond_repair),
+        WITH_SAMPLE(failed_rename_keeps_the_damaged_file_for_the_next_attempt),
+        WITH_SAMPLE(failed_read_at_any_point_of_a_rescue_loses_no_record),
+        WITH_SAMPLE(interrupted_read_is_repeated),
+        WITH_SAMPLE(failed_chore_is_repeated_after_ten_minutes),
+        WITH_SAMPLE(commit_rescues_first_although_its_own_pages_are_intact),
+        WITH_SAMPLE(damage_that_is_read_during_its_rescue_causes_no_second_one),
+        WITH_SAMPLE(file_system_that_reports_no_size_is_not_full),
+        WITH_SAMPLE(failed_commit_on_a_full_disk_counts_as_nearly_full),
+        WITH_SAMPLE(successor_removes_a_new_file_only_at_its_first_commit),
+        WITH_SAMPLE(reread_of_a_file_that_is_gone_fails),
+        WITH_SAMPLE(thread_that_cannot_start_refuses_the_store_and_frees_its_lock),
+        WITH_SAMPLE(lock_that_cannot_be_taken_is_named),
+        WITH_SAMPLE(copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed),
+        WITH_SAMPLE(copy_fails_if_a_read_does_or_the_store_is_closed),
+        WITH_SAMPLE(copy_that_misses_commits_between_two_parts_is_given_up),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
