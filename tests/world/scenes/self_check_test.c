@@ -56,7 +56,12 @@ static bool has_work(struct shoal *node)
     return !json_is_present(value_at(shoal_ask(node, "status"), "stratum.pause_reason"));
 }
 
-// The node's own miner gets jobs with one satoshi too many, and sends a share.
+static const char *state_of(struct shoal *node)
+{
+    return text_at(shoal_ask(node, "status"), "self_check.state");
+}
+
+// The scene's miner gets jobs with one satoshi too many, and sends a share.
 static void overpay(struct scene *scene, struct coin_daemon *daemon)
 {
     coin_daemon_break(daemon, FAULT_OVERPAY, NULL);
@@ -273,6 +278,62 @@ WORLD_TEST(refused_share_alone_stops_nothing_and_raises_one_alarm_a_day)
         assert_int_equal(shoal_logged(scene.node, REFUSED), alarms);
     }
     assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
+}
+
+WORLD_TEST(refusal_of_a_share_ends_with_a_like_share_or_after_an_hour)
+{
+    struct scene scene = begin(world);
+    answer_next(scene.daemon, 1, "bad-cb-length");
+    offer_solo(world, rig_start_with(scene.node, "ben", RIG_V1, "solo"));
+    offer(world, scene.rig);
+    assert_int_equal(shoal_logged(scene.node, VALID), 2);
+    assert_string_equal(state_of(scene.node), "refused");
+    world_advance(world, 10 * SECOND);
+    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_V1, "solo"));
+    assert_string_equal(state_of(scene.node), "valid");
+
+    world_advance(world, DAY);
+    answer_next(scene.daemon, 1, "bad-cb-length");
+    offer(world, rig_start(scene.node, "dora"));
+    world_advance(world, HOUR - MINUTE);
+    assert_string_equal(state_of(scene.node), "refused");
+    world_advance(world, MINUTE);
+    assert_string_equal(state_of(scene.node), "valid");
+}
+
+WORLD_TEST(share_of_a_miner_that_has_left_is_not_checked)
+{
+    struct scene scene = scene_prepare_merged(world);
+    start(&scene);
+    offer(world, scene.rig);
+    world_advance(world, HOUR + MINUTE);
+    struct rig *rig = rig_start(scene.node, "ben");
+    struct client_task task = rig_take(rig, 8);
+    struct scan_hits hits;
+    shoal_hold_tasks(scene.node, true); // scrypt runs in the background
+    rig_hash(rig, &task, &hits);
+    assert_true(hits.count > 0);
+    world_advance(world, SECOND);
+    rig_disconnect(rig);
+    world_advance(world, SECOND);
+    shoal_hold_tasks(scene.node, false);
+    world_advance(world, MINUTE);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 1);
+}
+
+WORLD_TEST(check_waits_for_a_template_and_skips_the_empty_block_before_it)
+{
+    struct scene scene = begin(world);
+    world_advance(world, 20 * SECOND);
+    coin_daemon_break(scene.daemon, FAULT_SLOW, "getblocktemplate");
+    world_advance(world, 6 * SECOND); // the node has asked for its next template
+    offer(world, scene.rig);
+    coin_daemon_mine(scene.daemon, 1);
+    world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 6 * SECOND);
+    offer(world, scene.rig);
+    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
 }
 
 // Dogecoin Core would pass this proposal, and refuse the found block.
