@@ -105,11 +105,11 @@ static bool fail(struct pool_error *error, const char *key, const char *format, 
     va_list args;
     va_start(args, format);
     snprintf(error->key, sizeof(error->key), "%s", key);
-    vsnprintf(error->text, sizeof(error->text), format, args);
+    error_set_list(&error->cause, format, args);
     va_end(args);
     for (char *c = error->key; *c != '\0'; c++)
         *c = *c < ' ' || *c > '~' ? '?' : *c;
-    for (char *c = error->text; *c != '\0'; c++)
+    for (char *c = error->cause.text; *c != '\0'; c++)
         *c = *c < ' ' || *c > '~' ? '?' : *c;
     return false;
 }
@@ -567,10 +567,10 @@ static bool parse_lines(struct text_span rest, struct pool *pool, uint32_t *seen
         error->line++;
         if (line.size == 0 || parse_line(line, pool, seen, error))
             continue;
-        size_t size = strlen(error->text);
+
         char note[PLAIN_TEXT_NOTE_SIZE];
         plain_text_note(line, note);
-        snprintf(error->text + size, sizeof(error->text) - size, "%s", note);
+        error_append(&error->cause, "%s", note);
         return false;
     }
     error->line = 0;

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/base/hash.h"
 #include "node/coin/chain_params.h"
 #include "node/coin/header.h"
@@ -43,7 +44,7 @@ struct pool {
 struct pool_error {
     unsigned line;
     char key[32];
-    char text[240]; // what is wrong, with the value, and what is valid
+    struct error cause; // what is wrong, with the value, and what is valid
 };
 
 // Parses a pool file in any text encoding of node/base/plain_text.h. Returns false and sets *error

@@ -5,7 +5,7 @@
 static bool fail(struct pool_error *error, const char *key, const char *text)
 {
     snprintf(error->key, sizeof(error->key), "%s", key);
-    snprintf(error->text, sizeof(error->text), "%s", text);
+    error_set(&error->cause, "%s", text);
     return false;
 }
 

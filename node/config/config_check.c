@@ -8,11 +8,6 @@
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
 
-static bool fail(struct error *wrong, const char *text)
-{
-    return error_set(wrong, "%s", text);
-}
-
 bool config_parse_count(const char *text, uint64_t max, uint64_t *value)
 {
     *value = 0;
@@ -69,15 +64,15 @@ void config_complete_address(char address[CONFIG_TEXT_SIZE])
 bool config_check_address(const char *value, struct error *wrong)
 {
     if (strncmp(value, "unix:", 5) == 0)
-        return value[5] != '\0' || fail(wrong, "has no path after unix:");
+        return value[5] != '\0' || error_set(wrong, "has no path after unix:");
     const char *colon = strrchr(value, ':');
     uint64_t port;
     if (colon == NULL || colon == value)
-        return fail(wrong, "is not an address with a port");
+        return error_set(wrong, "is not an address with a port");
     if (!config_parse_count(colon + 1, 65535, &port))
-        return fail(wrong, "has no valid port (0 to 65535)");
+        return error_set(wrong, "has no valid port (0 to 65535)");
     return is_ip(value, (size_t)(colon - value)) ||
-           fail(wrong, "has no valid IP address before the port");
+           error_set(wrong, "has no valid IP address before the port");
 }
 
 bool config_check_url(const char *value, struct error *wrong)
@@ -86,7 +81,7 @@ bool config_check_url(const char *value, struct error *wrong)
     bool is_https = strncmp(value, "https://", 8) == 0;
     const char *host = value + (is_https ? 8 : 7);
     if ((!is_http && !is_https) || *host == '\0')
-        return fail(wrong, "is not an http:// or https:// URL");
+        return error_set(wrong, "is not an http:// or https:// URL");
     const char *end = host + strcspn(host, "/?#");
     const char *at = memrchr(host, '@', (size_t)(end - host));
     host = at == NULL ? host : at + 1;
@@ -96,13 +91,14 @@ bool config_check_url(const char *value, struct error *wrong)
     char port[6] = "";
     uint64_t number;
     if (host == (has_port ? colon : end))
-        return fail(wrong, "has no host");
+        return error_set(wrong, "has no host");
     if (has_port && end - colon - 1 < (ptrdiff_t)sizeof(port))
         memcpy(port, colon + 1, (size_t)(end - colon - 1));
     if (has_port && (!config_parse_count(port, 65535, &number) || number == 0))
-        return fail(wrong, strchr(end, '@') == NULL
-                               ? "has no valid port (1 to 65535)"
-                               : "has /, ? or # in its password: write %2F, %3F or %23 instead");
+        return error_set(wrong, "%s",
+                         strchr(end, '@') == NULL
+                             ? "has no valid port (1 to 65535)"
+                             : "has /, ? or # in its password: write %2F, %3F or %23 instead");
     return true;
 }
 
@@ -115,12 +111,12 @@ bool config_check_origin(const char *value, struct error *wrong)
     size_t size =
         strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.:[]");
     if (host[size] == '/')
-        return fail(wrong,
-                    "has a slash after the host: write only http://HOST or http://HOST:PORT");
+        return error_set(wrong, "%s",
+                         "has a slash after the host: write only http://HOST or http://HOST:PORT");
     if (host[size] != '\0')
-        return fail(wrong, "has a character that is not allowed in a host name");
+        return error_set(wrong, "has a character that is not allowed in a host name");
     if (port != NULL && strcmp(port, is_https ? ":443" : ":80") == 0)
-        return fail(wrong, "has the default port, which browsers leave out: remove it");
+        return error_set(wrong, "has the default port, which browsers leave out: remove it");
     return true;
 }
 
@@ -128,10 +124,10 @@ bool config_check_socket(const char *value, struct error *wrong)
 {
     const char *colon = strrchr(value, ':');
     if (strncmp(value, "unix:", 5) == 0)
-        return fail(wrong, "is a Unix socket, which other nodes cannot reach");
+        return error_set(wrong, "is a Unix socket, which other nodes cannot reach");
     if (!config_check_address(value, wrong))
         return false;
-    return strtoul(colon + 1, NULL, 10) != 0 || fail(wrong, "has no valid port (1 to 65535)");
+    return strtoul(colon + 1, NULL, 10) != 0 || error_set(wrong, "has no valid port (1 to 65535)");
 }
 
 bool config_check_public(const char *value, struct error *wrong)
@@ -150,11 +146,10 @@ bool config_check_receiver(const char *value, struct error *wrong)
 bool config_check_pool(const char *value, struct error *wrong)
 {
     struct pool_url pool;
-    const char *text;
-    return pool_url_parse(value, &pool, &text) || fail(wrong, text);
+    return pool_url_parse(value, &pool, wrong);
 }
 
-bool seed_name_parse(const char *text, struct seed_name *seed, const char **wrong)
+bool seed_name_parse(const char *text, struct seed_name *seed, struct error *wrong)
 {
     const char *slash = strrchr(text, '/');
     size_t size = slash == NULL ? strlen(text) : (size_t)(slash - text);
@@ -162,33 +157,31 @@ bool seed_name_parse(const char *text, struct seed_name *seed, const char **wron
     if (!host_port_parse((struct text_span){text, size}, seed->host, &seed->port, wrong))
         return false;
     seed->has_key = slash != NULL;
-    *wrong = "has no key of 64 hex digits after the slash";
-    return slash == NULL || hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key));
+    return slash == NULL ||
+           hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key)) ||
+           error_set(wrong, "has no key of 64 hex digits after the slash");
 }
 
 bool config_check_seed(const char *value, struct error *wrong)
 {
     struct seed_name seed;
-    const char *text;
-    return seed_name_parse(value, &seed, &text) || fail(wrong, text);
+    return seed_name_parse(value, &seed, wrong);
 }
 
 bool config_check_host(const char *value, struct error *wrong)
 {
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
-    const char *text;
-    if (!host_port_parse(text_span_of(value), host, &port, &text))
-        return fail(wrong, text);
-    return strchr(host, ':') == NULL || fail(wrong, "is an IPv6 address");
+    if (!host_port_parse(text_span_of(value), host, &port, wrong))
+        return false;
+    return strchr(host, ':') == NULL || error_set(wrong, "is an IPv6 address");
 }
 
 bool config_check_contact(const char *value, struct error *wrong)
 {
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
-    const char *text;
-    return host_port_parse_partly(value, host, &port, &text) || fail(wrong, text);
+    return host_port_parse_partly(value, host, &port, wrong);
 }
 
 bool config_parse_secret(const char *text, uint8_t secret[CONFIG_SECRET_SIZE])

@@ -48,7 +48,7 @@ struct seed_name {
     uint8_t key[32]; // zeros without one
 };
 // False with the reason.
-bool seed_name_parse(const char *text, struct seed_name *seed, const char **wrong);
+bool seed_name_parse(const char *text, struct seed_name *seed, struct error *wrong);
 
 #define CONFIG_SECRET_SIZE 32
 // 64 hex digits, not all 0.

@@ -37,39 +37,37 @@ static bool parse_host(const char *name, size_t size, char host[CONFIG_HOST_SIZE
 }
 
 bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
-                     const char **wrong)
+                     struct error *wrong)
 {
     const char *colon = memrchr(text.at, ':', text.size);
-    *wrong = NO_PORT;
     if (colon == NULL || !parse_port(colon + 1, text.at + text.size, port))
-        return false;
-    *wrong = "has no valid host before the port";
-    return parse_host(text.at, (size_t)(colon - text.at), host);
+        return error_set(wrong, NO_PORT);
+    return parse_host(text.at, (size_t)(colon - text.at), host) ||
+           error_set(wrong, "has no valid host before the port");
 }
 
 bool host_port_parse_partly(const char *text, char host[CONFIG_HOST_SIZE], uint16_t *port,
-                            const char **wrong)
+                            struct error *wrong)
 {
     const char *end = text + strlen(text), *colon = strrchr(text, ':');
     host[0] = '\0';
     *port = 0;
-    *wrong = "is a URL: write only its host and port";
     if (strchr(text, '/') != NULL)
-        return false;
-    *wrong = NO_PORT;
+        return error_set(wrong, "is a URL: write only its host and port");
+
     if (text + strspn(text, DIGITS) == end)
-        return text == end || parse_port(text, end, port);
+        return text == end || parse_port(text, end, port) || error_set(wrong, NO_PORT);
     if (colon != NULL && strchr(colon, ']') == NULL) {
         if (!parse_port(colon + 1, end, port))
-            return false;
+            return error_set(wrong, NO_PORT);
         end = colon;
     }
     if (end == text)
         return true;
-    *wrong = "has no valid host (an IPv6 address needs brackets)";
     if (!parse_host(text, (size_t)(end - text), host) ||
         (text[0] != '[' && host[strspn(host, NAME_CHARACTERS)] != '\0'))
-        return false;
-    *wrong = "is an address to listen on, which no client can connect to";
-    return strcmp(host, "0.0.0.0") != 0 && strcmp(host, "::") != 0;
+        return error_set(wrong, "has no valid host (an IPv6 address needs brackets)");
+    if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0)
+        return error_set(wrong, "is an address to listen on, which no client can connect to");
+    return true;
 }

@@ -3,15 +3,16 @@
 #ifndef SHOAL_NODE_CONFIG_HOST_PORT_H
 #define SHOAL_NODE_CONFIG_HOST_PORT_H
 
+#include "node/base/error.h"
 #include "node/base/plain_text.h"
 
 #define CONFIG_HOST_SIZE 256
 
 // An IPv6 address is in brackets, which `host` does not contain. False with the reason.
 bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
-                     const char **wrong);
+                     struct error *wrong);
 // The same for HOST, HOST:PORT, :PORT and "". A missing host is "", a missing port 0.
 bool host_port_parse_partly(const char *text, char host[CONFIG_HOST_SIZE], uint16_t *port,
-                            const char **wrong);
+                            struct error *wrong);
 
 #endif

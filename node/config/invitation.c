@@ -17,7 +17,7 @@ static bool is_address(struct text_span text)
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]";
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
-    const char *wrong;
+    struct error wrong;
     for (size_t i = 0; i < text.size; i++) {
         if (memchr(allowed, text.at[i], sizeof(allowed) - 1) == NULL)
             return false;

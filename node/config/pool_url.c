@@ -25,24 +25,27 @@ static const struct {
 };
 
 // Returns what follows the scheme; NULL with the reason.
-static const char *read_scheme(const char *text, struct pool_url *pool, const char **wrong)
+static const char *read_scheme(const char *text, struct pool_url *pool, struct error *wrong)
 {
     const char *slashes = strstr(text, "://");
     if (slashes == NULL)
         return text;
     size_t size = (size_t)(slashes - text);
-    *wrong = "begins with an unknown scheme";
+
     for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
         if (strlen(schemes[i].name) != size || strncasecmp(schemes[i].name, text, size) != 0)
             continue;
         pool->is_encrypted = schemes[i].is_encrypted;
-        *wrong = schemes[i].wrong;
-        return *wrong == NULL ? slashes + 3 : NULL;
+        if (schemes[i].wrong == NULL)
+            return slashes + 3;
+        error_set(wrong, "%s", schemes[i].wrong);
+        return NULL;
     }
+    error_set(wrong, "begins with an unknown scheme");
     return NULL;
 }
 
-bool pool_url_parse(const char *text, struct pool_url *pool, const char **wrong)
+bool pool_url_parse(const char *text, struct pool_url *pool, struct error *wrong)
 {
     memset(pool, 0, sizeof(*pool));
     pool->is_own_pool = strcasecmp(text, "pool") == 0;
@@ -53,14 +56,11 @@ bool pool_url_parse(const char *text, struct pool_url *pool, const char **wrong)
         return false;
     size_t size = strcspn(host, "/#");
     const char *path = host + size;
-    *wrong = "has a user name: set upstream-user instead";
     if (memchr(host, '@', size) != NULL)
-        return false;
-    *wrong = "has a path after the port";
+        return error_set(wrong, "has a user name: set upstream-user instead");
     if (path[0] == '/' && path[1] != '\0' && path[1] != '#')
-        return false;
-    *wrong = "has a space: separate several pools with commas";
+        return error_set(wrong, "has a path after the port");
     if (strcspn(host, " \t") < size)
-        return false;
+        return error_set(wrong, "has a space: separate several pools with commas");
     return host_port_parse((struct text_span){host, size}, pool->host, &pool->port, wrong);
 }

@@ -7,6 +7,7 @@
 #ifndef SHOAL_NODE_CONFIG_POOL_URL_H
 #define SHOAL_NODE_CONFIG_POOL_URL_H
 
+#include "node/base/error.h"
 #include "node/config/host_port.h"
 
 struct pool_url {
@@ -19,6 +20,6 @@ struct pool_url {
 #define POOL_URL_RANGE "an address such as stratum+tcp://solo.example.org:3333, or pool"
 
 // False with the reason, which does not repeat the text: "has no valid port".
-bool pool_url_parse(const char *text, struct pool_url *pool, const char **wrong);
+bool pool_url_parse(const char *text, struct pool_url *pool, struct error *wrong);
 
 #endif

@@ -33,7 +33,7 @@ static void add_host(struct host_names *names, const char *text)
 {
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
-    const char *wrong;
+    struct error wrong;
     if (host_port_parse_partly(text, host, &port, &wrong) && host[0] != '\0')
         snprintf(names->items[names->count++], CONFIG_HOST_SIZE, "%s", host);
 }

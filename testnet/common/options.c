@@ -11,7 +11,7 @@
 struct parse {
     const struct option_set *set;
     uint8_t *out;
-    char *error; // has room for OPTIONS_ERROR_SIZE
+    struct error *error;
 };
 
 static const struct option *find_option(const struct option_set *set, const char *name, size_t size)
@@ -92,26 +92,23 @@ static bool complain(const struct parse *parse, const struct option *option, con
     switch (option->kind) {
     case OPTION_COUNT:
     case OPTION_NUMBER:
-        snprintf(parse->error, OPTIONS_ERROR_SIZE, "--%s %s: must be a number from %llu to %llu%s",
-                 option->name, value, (unsigned long long)option->min,
-                 (unsigned long long)option->max,
-                 option->kind == OPTION_COUNT ? ", suffixes k, M, G, T allowed" : "");
+        error_set(parse->error, "--%s %s: must be a number from %llu to %llu%s", option->name,
+                  value, (unsigned long long)option->min, (unsigned long long)option->max,
+                  option->kind == OPTION_COUNT ? ", suffixes k, M, G, T allowed" : "");
         break;
     case OPTION_CHOICE:
-        snprintf(parse->error, OPTIONS_ERROR_SIZE, "--%s %s: must be one of %s", option->name,
-                 value, option->choices);
+        error_set(parse->error, "--%s %s: must be one of %s", option->name, value, option->choices);
         break;
     case OPTION_LIST:
-        snprintf(parse->error, OPTIONS_ERROR_SIZE, "--%s %s: repeated too often, at most %d times",
-                 option->name, value, OPTION_LIST_MAX);
+        error_set(parse->error, "--%s %s: repeated too often, at most %d times", option->name,
+                  value, OPTION_LIST_MAX);
         break;
     case OPTION_FLAG:
-        snprintf(parse->error, OPTIONS_ERROR_SIZE, "--%s=%s: takes no value, use --%s alone",
-                 option->name, value, option->name);
+        error_set(parse->error, "--%s=%s: takes no value, use --%s alone", option->name, value,
+                  option->name);
         break;
     case OPTION_TEXT:
-        snprintf(parse->error, OPTIONS_ERROR_SIZE, "--%s %s: must be %s", option->name, value,
-                 option->value_name);
+        error_set(parse->error, "--%s %s: must be %s", option->name, value, option->value_name);
         break;
     }
     return false;
@@ -160,8 +157,8 @@ static bool store_value(const struct parse *parse, const struct option *option, 
 
 static bool refuse(const struct parse *parse, const char *argument, const char *what)
 {
-    snprintf(parse->error, OPTIONS_ERROR_SIZE, "%s: %s; `%s --help` lists all options", argument,
-             what, parse->set->program);
+    error_set(parse->error, "%s: %s; `%s --help` lists all options", argument, what,
+              parse->set->program);
     return false;
 }
 
@@ -196,7 +193,7 @@ static bool parse_argument(const struct parse *parse, int argc, char *const *arg
 }
 
 enum options_result options_parse(const struct option_set *set, int argc, char *const *argv,
-                                  void *out, char error[OPTIONS_ERROR_SIZE])
+                                  void *out, struct error *error)
 {
     struct parse parse = {.set = set, .out = out, .error = error};
     for (size_t i = 0; i < set->count; i++) {

@@ -9,9 +9,9 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 
-#define OPTION_LIST_MAX    64
-#define OPTIONS_ERROR_SIZE 512
+#define OPTION_LIST_MAX 64
 
 enum option_kind {
     OPTION_FLAG,   // bool; takes no value
@@ -51,7 +51,7 @@ enum options_result { OPTIONS_OK, OPTIONS_HELP, OPTIONS_BAD };
 
 // Fills the zeroed struct at `out` from defaults and argv. OPTIONS_BAD: `error` contains a message.
 enum options_result options_parse(const struct option_set *set, int argc, char *const *argv,
-                                  void *out, char error[OPTIONS_ERROR_SIZE]);
+                                  void *out, struct error *error);
 // Writes the text of --help.
 void options_write_help(const struct option_set *set, struct buffer *out);
 // Prints the help or the error after another result than OPTIONS_OK. Returns the exit status.

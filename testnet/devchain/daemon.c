@@ -39,7 +39,7 @@ static bool load_block(void *context, const uint8_t *bytes, size_t size)
     return entry != NULL; // it is kept although it did not connect, as in the earlier run
 }
 
-static bool load(struct daemon *daemon, char error[STORE_ERROR_SIZE])
+static bool load(struct daemon *daemon, struct error *error)
 {
     struct store_report report;
     struct store_options options = {.directory = daemon->options.directory,
@@ -61,7 +61,7 @@ static bool load(struct daemon *daemon, char error[STORE_ERROR_SIZE])
 }
 
 struct daemon *daemon_new(const struct env *env, const struct daemon_options *options,
-                          struct now now, char error[STORE_ERROR_SIZE])
+                          struct now now, struct error *error)
 {
     struct daemon *daemon = memory_new(1, sizeof *daemon);
     daemon->options = *options;

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"
+#include "node/base/error.h"
 #include "node/base/time.h"
 #include "testnet/devchain/chain.h"
 #include "testnet/devchain/fault.h"
@@ -70,7 +71,7 @@ struct daemon {
 // Returns NULL with a message in `error` if the stored chain is not usable. env is borrowed and
 // must outlive the daemon.
 struct daemon *daemon_new(const struct env *env, const struct daemon_options *options,
-                          struct now now, char error[STORE_ERROR_SIZE]);
+                          struct now now, struct error *error);
 void daemon_free(struct daemon *daemon);
 
 // Submits a block, updates the mempool if the tip changes, and logs the result.

@@ -94,12 +94,12 @@ static int run_server(struct net_loop *loop, struct daemon *daemon,
 static int run(struct net_loop *loop, const struct devchain_settings *settings,
                const struct env *env, const sigset_t *signals)
 {
-    char error[STORE_ERROR_SIZE];
+    struct error error;
     char cookie[128];
     const char *password = settings->password[0] != '\0' ? settings->password : NULL;
-    struct daemon *daemon = daemon_new(env, &settings->daemon, net_loop_now(loop), error);
+    struct daemon *daemon = daemon_new(env, &settings->daemon, net_loop_now(loop), &error);
     if (daemon == NULL) {
-        fprintf(stderr, "devchain: %s\n", error);
+        fprintf(stderr, "devchain: %s\n", error.text);
         return EXIT_FAILURE;
     }
     daemon->fault.kind = settings->fault;
@@ -117,10 +117,10 @@ static int run(struct net_loop *loop, const struct devchain_settings *settings,
 int main(int argc, char **argv)
 {
     struct devchain_settings settings;
-    char error[OPTIONS_ERROR_SIZE];
-    enum options_result result = settings_read(argc, argv, &settings, error);
+    struct error error;
+    enum options_result result = settings_read(argc, argv, &settings, &error);
     if (result != OPTIONS_OK)
-        return options_end(&settings_options, result, error);
+        return options_end(&settings_options, result, error.text);
     if (settings.is_print_anchor) {
         struct buffer block;
         char hex[2 * HEADER_SIZE + 1];

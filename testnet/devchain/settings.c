@@ -101,14 +101,14 @@ static const struct chain_params aux_params = {
 };
 
 // Writes the error and returns false, so that a check can return the result.
-static bool fail(char error[OPTIONS_ERROR_SIZE], const char *text)
+static bool fail(struct error *error, const char *text)
 {
-    snprintf(error, OPTIONS_ERROR_SIZE, "%s", text);
+    error_set(error, "%s", text);
     return false;
 }
 
 static bool read_bits(const struct devchain_options *typed, struct devchain_settings *settings,
-                      char error[OPTIONS_ERROR_SIZE])
+                      struct error *error)
 {
     uint8_t bytes[4];
     if (typed->bits == NULL) {
@@ -133,15 +133,15 @@ static bool read_bits(const struct devchain_options *typed, struct devchain_sett
     if (is_hex && target_bits_are_canonical(bits) && target_expand(bits, &target) &&
         u256_compare(&target, &easiest) <= 0)
         return true;
-    snprintf(
-        error, OPTIONS_ERROR_SIZE,
+    error_set(
+        error,
         "--bits %s: must be 8 hex digits of a canonical compact target, not easier than 207fffff",
         typed->bits);
     return false;
 }
 
 static bool read_login(const struct devchain_options *typed, struct devchain_settings *settings,
-                       char error[OPTIONS_ERROR_SIZE])
+                       struct error *error)
 {
     bool has_user = typed->user != NULL;
     bool has_password = typed->password != NULL;
@@ -175,7 +175,7 @@ static bool read_login(const struct devchain_options *typed, struct devchain_set
 }
 
 static bool check(const struct devchain_options *typed, struct devchain_settings *settings,
-                  char error[OPTIONS_ERROR_SIZE])
+                  struct error *error)
 {
     *settings =
         (struct devchain_settings){.bind = typed->bind,
@@ -206,7 +206,7 @@ static bool check(const struct devchain_options *typed, struct devchain_settings
 }
 
 enum options_result settings_read(int argc, char *const *argv, struct devchain_settings *settings,
-                                  char error[OPTIONS_ERROR_SIZE])
+                                  struct error *error)
 {
     struct devchain_options typed = {.port = NOT_GIVEN};
     enum options_result result = options_parse(&settings_options, argc, argv, &typed, error);

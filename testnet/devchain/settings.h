@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/base/log.h"
 #include "testnet/common/options.h"
 #include "testnet/devchain/daemon.h"
@@ -27,6 +28,6 @@ extern const struct option_set settings_options;
 
 // OPTIONS_BAD: `error` contains the option, its value and what is valid. Texts are views of argv.
 enum options_result settings_read(int argc, char *const *argv, struct devchain_settings *settings,
-                                  char error[OPTIONS_ERROR_SIZE]);
+                                  struct error *error);
 
 #endif

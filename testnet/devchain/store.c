@@ -29,21 +29,20 @@ struct loading {
     const char *path;
     const struct store_options *options;
     struct store_report *report;
-    char *error; // STORE_ERROR_SIZE
+    struct error *error;
 };
 
 enum record_state { RECORD_READ, RECORD_END, RECORD_TORN, RECORD_BAD };
 
 static bool fail(const struct loading *loading, const char *what)
 {
-    snprintf(loading->error, STORE_ERROR_SIZE, "%s: %s", loading->path, what);
+    error_set(loading->error, "%.600s: %s", loading->path, what);
     return false;
 }
 
 static bool fail_errno(const struct loading *loading, const char *action)
 {
-    snprintf(loading->error, STORE_ERROR_SIZE, "%s: cannot %s: %s", loading->path, action,
-             strerror(errno));
+    error_set(loading->error, "%.600s: cannot %s: %s", loading->path, action, strerror(errno));
     return false;
 }
 
@@ -132,8 +131,8 @@ static bool load_records(struct block_file *store, const struct loading *loading
         if (record == RECORD_READ)
             free(bytes);
         if (!is_good) {
-            snprintf(
-                loading->error, STORE_ERROR_SIZE,
+            error_set(
+                loading->error,
                 "%s: damaged at byte %lld, before its end; move the file away to start a new chain",
                 loading->path, (long long)store->size);
             return false;
@@ -179,7 +178,7 @@ static bool load(struct block_file *store, const struct loading *loading)
 }
 
 struct block_file *block_file_open(const struct store_options *options, struct store_report *report,
-                                   char error[STORE_ERROR_SIZE])
+                                   struct error *error)
 {
     char path[STORE_PATH_SIZE];
     struct loading loading = {path, options, report, error};

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/error.h"
 #include "node/coin/header.h"
 
 struct block_file;
@@ -29,12 +30,11 @@ struct store_options {
     void *context;
 };
 
-#define STORE_PATH_SIZE  4096
-#define STORE_ERROR_SIZE (STORE_PATH_SIZE + 512)
+#define STORE_PATH_SIZE 4096
 // Opens or creates the file, locks it and reads all blocks. NULL on failure with a message in
 // `error`. The options are borrowed until this returns.
 struct block_file *block_file_open(const struct store_options *options, struct store_report *report,
-                                   char error[STORE_ERROR_SIZE]);
+                                   struct error *error);
 void block_file_close(struct block_file *store);
 // False (errno set) if the block could not be written; the file is then unchanged.
 bool block_file_append(struct block_file *store, const uint8_t *bytes, size_t size);

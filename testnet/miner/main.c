@@ -85,10 +85,10 @@ static void run(struct miner *miner, const sigset_t *signals)
 int main(int argc, char **argv)
 {
     struct miner_settings settings;
-    char error[OPTIONS_ERROR_SIZE];
-    enum options_result result = settings_read(argc, argv, &settings, error);
+    struct error error;
+    enum options_result result = settings_read(argc, argv, &settings, &error);
     if (result != OPTIONS_OK)
-        return options_end(&settings_options, result, error);
+        return options_end(&settings_options, result, error.text);
     if (!allow_files(settings.connections))
         return STATUS_USAGE;
     // Blocked before threads are started, and read from a descriptor.

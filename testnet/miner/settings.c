@@ -74,67 +74,67 @@ const struct option_set settings_options = {
     .count = sizeof options / sizeof options[0],
 };
 
-static bool read_urls(struct miner_settings *settings, char error[OPTIONS_ERROR_SIZE])
+static bool read_urls(struct miner_settings *settings, struct error *error)
 {
     if (settings->urls.count == 0) {
-        snprintf(error, OPTIONS_ERROR_SIZE,
-                 "--url is missing: use --url HOST:PORT with the address of the pool");
+        error_set(error, "--url is missing: use --url HOST:PORT with the address of the pool");
         return false;
     }
     if (settings->urls.count > POOLS_MAX) {
-        snprintf(error, OPTIONS_ERROR_SIZE, "--url %s: repeated too often, at most %d times",
-                 settings->urls.items[POOLS_MAX], POOLS_MAX);
+        error_set(error, "--url %s: repeated too often, at most %d times",
+                  settings->urls.items[POOLS_MAX], POOLS_MAX);
         return false;
     }
     for (size_t i = 0; i < settings->urls.count; i++) {
         const char *what = pools_add(&settings->pools, settings->urls.items[i], settings->is_v2);
         if (what == NULL)
             continue;
-        snprintf(error, OPTIONS_ERROR_SIZE, "--url %s: %s", settings->urls.items[i], what);
+        error_set(error, "--url %s: %s", settings->urls.items[i], what);
         return false;
     }
     return true;
 }
 
 // Options of Stratum V2.
-static bool check_channels(const struct miner_settings *settings, char error[OPTIONS_ERROR_SIZE])
+static bool check_channels(const struct miner_settings *settings, struct error *error)
 {
     bool has_v2 = false;
     for (size_t i = 0; i < settings->pools.count; i++)
         has_v2 = has_v2 || settings->pools.list[i].is_v2;
     if (!has_v2 && (settings->channels > 1 || settings->is_extended)) {
-        snprintf(error, OPTIONS_ERROR_SIZE, "%s: needs Stratum V2: add --v2",
-                 settings->is_extended ? "--extended" : "--channels");
+        error_set(error, "%s: needs Stratum V2: add --v2",
+                  settings->is_extended ? "--extended" : "--channels");
         return false;
     }
     if (settings->channels * settings->connections > DEVICES_MAX) {
-        snprintf(error, OPTIONS_ERROR_SIZE,
-                 "--channels %" PRIu64 ": limited to %d channels on all connections together",
-                 settings->channels, DEVICES_MAX);
+        error_set(error,
+                  "--channels %" PRIu64 ": limited to %d channels on all connections together",
+                  settings->channels, DEVICES_MAX);
         return false;
     }
     return true;
 }
 
-static bool check_users(const struct miner_settings *settings, char error[OPTIONS_ERROR_SIZE])
+static bool check_users(const struct miner_settings *settings, struct error *error)
 {
     if (settings->users.count == 0) {
-        snprintf(error, OPTIONS_ERROR_SIZE,
-                 "--user is missing: use --user ADDRESS or ADDRESS.WORKER with the payout address");
+        error_set(
+            error,
+            "--user is missing: use --user ADDRESS or ADDRESS.WORKER with the payout address");
         return false;
     }
     for (size_t i = 0; i < settings->users.count; i++) {
         if (strlen(settings->users.items[i]) <= SETTINGS_USER_MAX)
             continue;
-        snprintf(error, OPTIONS_ERROR_SIZE, "--user %.40s...: limited to %d characters",
-                 settings->users.items[i], SETTINGS_USER_MAX);
+        error_set(error, "--user %.40s...: limited to %d characters", settings->users.items[i],
+                  SETTINGS_USER_MAX);
         return false;
     }
     return true;
 }
 
 enum options_result settings_read(int argc, char *const *argv, struct miner_settings *settings,
-                                  char error[OPTIONS_ERROR_SIZE])
+                                  struct error *error)
 {
     *settings = (struct miner_settings){0};
     enum options_result result = options_parse(&settings_options, argc, argv, settings, error);

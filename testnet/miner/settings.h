@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 #include "node/coin/pow/pow.h"
 #include "testnet/common/options.h"
 #include "testnet/miner/job.h"
@@ -47,7 +48,7 @@ extern const struct option_set settings_options;
 
 // OPTIONS_BAD: `error` contains the option, its value and what is valid. Texts are views of argv.
 enum options_result settings_read(int argc, char *const *argv, struct miner_settings *settings,
-                                  char error[OPTIONS_ERROR_SIZE]);
+                                  struct error *error);
 // The user of a device: a connection, or a channel of Stratum V2. %n is replaced by its number
 // (from 1).
 void settings_user(const struct miner_settings *settings, size_t device,

@@ -53,10 +53,10 @@ int main(int argc, char **argv)
         .directory = argv[2],
     };
     struct now begin = {.wall = {(int64_t)options.genesis_time * 1000}};
-    char error[STORE_ERROR_SIZE];
-    struct daemon *daemon = daemon_new(&env, &options, begin, error);
+    struct error error;
+    struct daemon *daemon = daemon_new(&env, &options, begin, &error);
     if (daemon == NULL) {
-        fprintf(stderr, "dated_coin: %s\n", error);
+        fprintf(stderr, "dated_coin: %s\n", error.text);
         return EXIT_FAILURE;
     }
     bool is_done = grow(daemon, strtoull(argv[5], NULL, 10), (uint32_t)strtoul(argv[6], NULL, 10));

@@ -134,7 +134,7 @@ static void write_pool(struct growth *growth)
     struct pool_error error;
     header_at(growth, 0, growth->pool.anchor_header);
     if (!pool_finish(&growth->pool, &error))
-        process_fail("pool: %s", error.text);
+        process_fail("pool: %s", error.cause.text);
     buffer_init(&text, POOL_TEXT_SIZE);
     pool_write_text(&growth->pool, &text);
     path_of(growth->folder, "pool", path);
@@ -155,7 +155,7 @@ void grown_pool_read(const char *folder, struct pool *pool)
     size_t size = fread(text, 1, sizeof text, file);
     fclose(file);
     if (!pool_parse(text, size, pool, &error))
-        process_fail("%s: %s", path, error.text);
+        process_fail("%s: %s", path, error.cause.text);
 }
 
 static void job_init(struct growth *growth, struct job *job)

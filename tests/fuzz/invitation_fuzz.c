@@ -20,7 +20,7 @@ static void check_pool(const struct invitation *invitation)
     uint8_t bytes[INVITATION_FIELD_MAX];
     struct buffer again;
     if (!pool_canonical_read(invitation->pool, invitation->pool_size, &pool, &error)) {
-        assert(error.text[0] != '\0');
+        assert(error.cause.text[0] != '\0');
         return;
     }
     buffer_init_fixed(&again, bytes, sizeof(bytes));
@@ -32,7 +32,7 @@ static void check_text(struct text_span text)
 {
     struct invitation invitation, again;
     struct seed_name seed;
-    const char *wrong;
+    struct error wrong;
     char written[INVITATION_TEXT_SIZE];
     struct error error = {0};
     if (invitation_text_read(text, &invitation, &error) != INVITATION_OK) {

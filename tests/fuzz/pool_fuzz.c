@@ -13,7 +13,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct pool again;
     struct pool_error error;
     if (!pool_parse((const char *)data, size, &pool, &error)) {
-        assert(strlen(error.text) > 0);
+        assert(strlen(error.cause.text) > 0);
         return 0;
     }
     struct buffer text;

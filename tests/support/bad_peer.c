@@ -248,9 +248,9 @@ static enum bad_way read_way(const char *text)
 static struct typed read_options(int argc, char **argv)
 {
     struct typed typed = {0};
-    char error[OPTIONS_ERROR_SIZE];
+    struct error error;
     struct buffer help;
-    switch (options_parse(&option_set, argc, argv, &typed, error)) {
+    switch (options_parse(&option_set, argc, argv, &typed, &error)) {
     case OPTIONS_OK:
         return typed;
     case OPTIONS_HELP:
@@ -262,7 +262,7 @@ static struct typed read_options(int argc, char **argv)
     case OPTIONS_BAD:
         break;
     }
-    fprintf(stderr, "bad_peer: %s\n", error);
+    fprintf(stderr, "bad_peer: %s\n", error.text);
     exit(STATUS_USAGE);
 }
 

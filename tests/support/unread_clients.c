@@ -185,9 +185,9 @@ static void scatter(struct crowd *crowd)
 int main(int argc, char **argv)
 {
     struct typed typed = {0};
-    char error[OPTIONS_ERROR_SIZE];
-    if (options_parse(&option_set, argc, argv, &typed, error) != OPTIONS_OK) {
-        fprintf(stderr, "unread_clients: %s\n", error);
+    struct error error;
+    if (options_parse(&option_set, argc, argv, &typed, &error) != OPTIONS_OK) {
+        fprintf(stderr, "unread_clients: %s\n", error.text);
         return STATUS_USAGE;
     }
     struct rlimit limit;

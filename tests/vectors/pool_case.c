@@ -13,7 +13,7 @@ static void check_text_reads_back(const struct vector_case *c, const struct pool
     buffer_init(&text, LIMIT_POOL_FILE_SIZE);
     pool_write_text(pool, &text);
     if (!pool_parse((const char *)text.data, text.size, &again, &error))
-        vector_malformed(c, "text as written", error.text);
+        vector_malformed(c, "text as written", error.cause.text);
     else if (!hash_equal(&again.id, &pool->id))
         vector_malformed(c, "text as written", "it reads back as another pool");
     buffer_clear(&text);

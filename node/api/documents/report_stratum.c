@@ -131,7 +131,7 @@ const struct schema report_stratum_schema = SCHEMA(stratum_row, stratum_columns)
 
 static void find_address(const struct report_sources *sources, struct stratum_row *row)
 {
-    const char *wrong;
+    struct error wrong;
     (void)host_port_parse_partly(sources->config->stratum_address, row->host, &row->port, &wrong);
     for (size_t i = 0; row->port == 0 && i < sources->miners->listeners_count; i++)
         row->port = net_listener_port(sources->miners->listeners[i]);

@@ -10,7 +10,7 @@
 static void write_host(const char *url, char host[REPORT_HOST_SIZE])
 {
     struct pool_url pool;
-    const char *wrong;
+    struct error wrong;
     if (!pool_url_parse(url, &pool, &wrong) || pool.is_own_pool)
         snprintf(host, REPORT_HOST_SIZE, "another node of this pool");
     else if (strchr(pool.host, ':') != NULL)

@@ -124,7 +124,8 @@ static void on_answered(void *context, const struct outbox_answer *answer)
 static void find_dashboard(const struct config *config, char out[RECEIVER_PART_SIZE])
 {
     char host[CONFIG_HOST_SIZE];
-    const char *wrong, *scheme = config->http_tls_cert[0] != '\0' ? "https" : "http";
+    struct error wrong;
+    const char *scheme = config->http_tls_cert[0] != '\0' ? "https" : "http";
     uint16_t port = 0;
     struct ip ip;
     if (!host_port_parse(text_span_of(config->http_listen), host, &port, &wrong) ||

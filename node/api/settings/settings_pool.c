@@ -77,7 +77,7 @@ static bool read_pool(struct settings_change *change, struct pool_wish *wish)
                              "Choose a public pool, paste an invitation, or upload a pool file.");
     return api_problem_set(&change->problem, 400, "pool",
                            "This is not a valid pool file: line %u: %s%s%s", wrong.line, wrong.key,
-                           wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+                           wrong.key[0] == '\0' ? "" : ": ", wrong.cause.text);
 }
 
 static bool read_seeds(struct settings_change *change, struct pool_wish *wish)

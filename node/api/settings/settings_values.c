@@ -47,7 +47,7 @@ static bool edit_list(struct settings_change *change, const char *member, const 
 static bool has_pool(const struct config_list *urls, const struct pool_url *pool)
 {
     struct pool_url other;
-    const char *wrong;
+    struct error wrong;
     for (size_t i = 0; i < urls->count; i++) {
         if (pool_url_parse(urls->items[i], &other, &wrong) && other.port == pool->port &&
             other.is_encrypted == pool->is_encrypted && strcasecmp(other.host, pool->host) == 0)
@@ -61,7 +61,7 @@ static bool has_new_pool(const struct settings_change *change)
 {
     const struct config_list *urls = &change->setup.upstream_url;
     struct pool_url pool;
-    const char *wrong;
+    struct error wrong;
     for (size_t i = 0; i < urls->count; i++) {
         if (pool_url_parse(urls->items[i], &pool, &wrong) && !pool.is_own_pool &&
             !has_pool(&change->before.upstream_url, &pool))

@@ -293,7 +293,7 @@ static bool write_document(struct backup *backup, struct buffer *out)
     struct pool_error wrong;
     const struct buffer *file = &backup->source.pool;
     if (!pool_parse((const char *)file->data, file->size, &pool, &wrong))
-        return error_set(&backup->error, "the pool file is damaged: %s", wrong.text);
+        return error_set(&backup->error, "the pool file is damaged: %s", wrong.cause.text);
     backup_files_write(backup->folder, &pool, &backup->files, out);
     return backup_sync(backup->folder, ".", &backup->error) &&
            backup_write(backup->folder, BACKUP_DOCUMENT, out, &backup->error);

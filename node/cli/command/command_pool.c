@@ -133,7 +133,7 @@ static bool set_keys(const struct command_line *line, struct pool *pool)
         const char *value = command_line_value(line, key.name);
         if (value == NULL || pool_set(pool, key.name, value, &error))
             continue;
-        command_fail(EXIT_MISUSED, "%s: %s", error.key, error.text);
+        command_fail(EXIT_MISUSED, "%s: %s", error.key, error.cause.text);
         return false;
     }
     return true;
@@ -239,7 +239,7 @@ static int refuse(const struct command_line *line, const struct pool_error *wron
     if (is_missing && strcmp(wrong->key, "anchor_header") == 0 && !command_line_has(line, "daemon"))
         return command_fail(EXIT_MISUSED, "anchor_header: missing; --daemon URL reads it from a "
                                           "running coin daemon");
-    return command_fail(EXIT_MISUSED, "%s: %s", wrong->key, wrong->text);
+    return command_fail(EXIT_MISUSED, "%s: %s", wrong->key, wrong->cause.text);
 }
 
 // What miners earn besides the pool's own coin cannot be changed later, and needs their addresses.
@@ -318,11 +318,11 @@ static int set_successor(const struct command_line *line, struct pool *pool)
     pool->genesis_time = current_time();
     pool->anchor_prev_time = 0;
     if (aux_chain != NULL && !pool_set(pool, "aux_chain", aux_chain, &wrong))
-        return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
+        return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.cause.text);
     if (!read_anchor(line, pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
     if (!pool_finish(pool, &wrong))
-        return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
+        return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.cause.text);
     return EXIT_OK;
 }
 

@@ -299,7 +299,7 @@ static bool read_uploaded(struct setup_job *job, struct pool *pool)
     if (pool_parse((const char *)file->data, file->size, pool, &wrong))
         return true;
     error_set(&text, "This is not a valid pool file: line %u: %s%s%s", wrong.line, wrong.key,
-              wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+              wrong.key[0] == '\0' ? "" : ": ", wrong.cause.text);
     return fail(job, "file", text.text);
 }
 
@@ -321,7 +321,7 @@ static bool create_pool(struct setup_job *job, struct trial_daemon *found, struc
     pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
     if (!pool_daemon_anchor(&daemon, pool, &error))
         return fail(job, "daemon", error.text);
-    return pool_finish(pool, &wrong) || fail(job, "pool", wrong.text);
+    return pool_finish(pool, &wrong) || fail(job, "pool", wrong.cause.text);
 }
 
 // Reads *pool if one is configured.

@@ -4,32 +4,63 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
+#include "node/config/invitation.h"
 #include "node/config/text_file.h"
 #include "node/base/limits.h"
+#include "node/base/plain_text.h"
 
 static bool fail(struct error *error, const char *what, const char *path)
 {
     return error_set(error, "%s \"%.300s\": %s", what, path, strerror(errno));
 }
 
+static bool has_invitation(const struct buffer *file)
+{
+    static const char beginning[] = INVITATION_PREFIX "1";
+    struct buffer text;
+    bool is_found = false;
+    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
+    plain_text_decode(file->data, file->size, &text);
+    for (struct text_span rest = {(const char *)text.data, text.size};
+         rest.size > 0 && !is_found;) {
+        struct text_span line = plain_text_trim(plain_text_line(&rest));
+        is_found = line.size >= strlen(beginning) &&
+                   strncasecmp(line.at, beginning, strlen(beginning)) == 0;
+    }
+    buffer_clear(&text);
+    return is_found;
+}
+
+static bool parse(const char *path, const struct buffer *text, struct pool *pool,
+                  struct error *error)
+{
+    struct pool_error wrong;
+    char line[32] = "";
+    if (pool_parse((const char *)text->data, text->size, pool, &wrong))
+        return true;
+    // Its seeds and secret would be lost: the configuration cannot read a pipe a second time.
+    if (has_invitation(text))
+        return error_set(
+            error,
+            "%.300s: an invitation cannot be read from a pipe or a pool file; save it in "
+            "a file of its own, or set it as the value",
+            path);
+    if (wrong.line > 0)
+        snprintf(line, sizeof(line), ":%u", wrong.line);
+    return error_set(error, "%.240s%s: %s%s%s", path, line, wrong.key,
+                     wrong.key[0] == '\0' ? "" : ": ", wrong.cause.text);
+}
+
 bool pool_file_read(const char *path, struct pool *pool, struct error *error)
 {
     struct buffer text;
-    struct pool_error wrong;
     struct error reason;
     buffer_init(&text, LIMIT_POOL_FILE_SIZE + 8192);
-    bool is_good = text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &reason);
-    if (!is_good)
-        error_set(error, "cannot read \"%.300s\": %s", path, reason.text);
-    if (is_good && !pool_parse((const char *)text.data, text.size, pool, &wrong)) {
-        char line[32] = "";
-        if (wrong.line > 0)
-            snprintf(line, sizeof(line), ":%u", wrong.line);
-        error_set(error, "%.240s%s: %s%s%s", path, line, wrong.key,
-                  wrong.key[0] == '\0' ? "" : ": ", wrong.text);
-        is_good = false;
-    }
+    bool is_good = text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &reason)
+                       ? parse(path, &text, pool, error)
+                       : error_set(error, "cannot read \"%.300s\": %s", path, reason.text);
     buffer_clear(&text);
     return is_good;
 }

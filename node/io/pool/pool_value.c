@@ -28,7 +28,7 @@ bool pool_value_of_invitation(const struct invitation *invitation, struct pool *
     if (pool_canonical_read(invitation->pool, invitation->pool_size, pool, &wrong))
         return true;
     return error_set(error, "the pool of the invitation is not valid: %s%s%s", wrong.key,
-                     wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+                     wrong.key[0] == '\0' ? "" : ": ", wrong.cause.text);
 }
 
 bool pool_value_read(const char *value, struct pool *pool, struct error *error)
@@ -42,13 +42,6 @@ bool pool_value_read(const char *value, struct pool *pool, struct error *error)
         break;
     case INVITATION_ABSENT:
         is_read = read_file_or_name(value, pool, error);
-        // Its seeds and secret would be lost: the configuration cannot read the pipe, too.
-        if (!is_read && is_file(value) &&
-            strcasestr(error->text, "'" INVITATION_PREFIX "1") != NULL)
-            error_set(error,
-                      "%.300s: an invitation cannot be read from a pipe or a pool file; save it in "
-                      "a file of its own, or set it as the value",
-                      value);
         break;
     case INVITATION_REFUSED:
         if (is_file(value))

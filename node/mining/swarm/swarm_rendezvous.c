@@ -21,7 +21,7 @@ bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool
 static void add_host(struct swarm *swarm, const char *text)
 {
     struct swarm_bootstrap *host = &swarm->bootstrap[swarm->bootstrap_count++];
-    const char *wrong;
+    struct error wrong;
     host->swarm = swarm;
     host_port_parse(text_span_of(text), host->name, &host->port, &wrong); // it was checked
 }

@@ -12,14 +12,14 @@
 bool swarm_seeds_init(struct swarm *swarm, struct error *error)
 {
     const struct config_list *list = &swarm->core->config->seed;
-    const char *wrong;
+    struct error wrong;
     swarm->seeds_text[0] = '\0';
     for (size_t i = 0; i < list->count; i++) {
         const char *item = list->items[i];
         struct swarm_seed *seed = &swarm->seeds[i];
         *seed = (struct swarm_seed){.swarm = swarm, .logged = SEED_UNKNOWN};
         if (!seed_name_parse(item, &seed->name, &wrong))
-            return error_set(error, "seed: \"%.120s\" %s", item, wrong);
+            return error_set(error, "seed: \"%.120s\" %s", item, wrong.text);
         int size = (int)strcspn(item, "/");
         size_t used = strlen(swarm->seeds_text);
         snprintf(seed->text, sizeof(seed->text), "%.*s", size, item);

@@ -189,7 +189,7 @@ static void ask(struct seed_run *run)
                                              .key_reported = on_key_reported,
                                              .knock_answered = on_knock_answered};
     struct error ignored;
-    const char *wrong;
+    struct error wrong;
     struct now now = net_loop_now(run->loop);
     run->ipv4 = net_udp_open(run->loop, "0.0.0.0:0", on_datagram, run, &ignored);
     run->ipv6 = net_udp_open(run->loop, "[::]:0", on_datagram, run, &ignored);

@@ -86,7 +86,7 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
     static const struct client_stream_events events = {
         .connected = on_connected, .received = on_received, .closed = on_closed};
     struct pool_url url;
-    const char *wrong;
+    struct error wrong;
     pool->run = run;
     buffer_init(&pool->received, RECEIVED_MAX);
     if (!pool_url_parse(text, &url, &wrong) || url.is_own_pool)

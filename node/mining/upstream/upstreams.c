@@ -16,7 +16,7 @@ static void read_config(struct upstreams *upstreams)
     upstreams->has_own_pool = false;
     for (size_t i = 0; i < config->upstream_url.count; i++) {
         struct pool_state *pool = &upstreams->pools[upstreams->pools_count];
-        const char *wrong;
+        struct error wrong;
         if (!pool_url_parse(config->upstream_url.items[i], &pool->url, &wrong))
             continue; // impossible: the configuration has been checked
         snprintf(pool->text, sizeof(pool->text), "%s", config->upstream_url.items[i]);

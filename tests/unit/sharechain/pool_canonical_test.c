@@ -64,7 +64,7 @@ static void wrong_value_is_refused_with_its_key(void **state)
         bytes[cases[i].at] = cases[i].value;
         assert_false(pool_canonical_read(bytes, size, &pool, &error));
         assert_string_equal(error.key, cases[i].key);
-        assert_non_null(strstr(error.text, cases[i].text));
+        assert_non_null(strstr(error.cause.text, cases[i].text));
     }
 }
 

@@ -29,7 +29,7 @@ static void assert_refused(const char *text, unsigned line, const char *key)
     assert_false(parse(text, &pool, &error));
     assert_int_equal(error.line, line);
     assert_string_equal(error.key, key);
-    assert_true(strlen(error.text) > 0);
+    assert_true(strlen(error.cause.text) > 0);
 }
 
 static struct pool parsed(const char *text)
@@ -217,9 +217,9 @@ static void message_says_what_to_write_and_names_odd_characters(void **state)
     struct pool pool;
     struct pool_error error;
     assert_false(parse(REQUIRED "Link-Spacing = 30\n", &pool, &error));
-    assert_string_equal(error.text, "unknown key 'Link-Spacing'; use link_spacing");
+    assert_string_equal(error.cause.text, "unknown key 'Link-Spacing'; use link_spacing");
     assert_false(parse(REQUIRED "min_payout = 50\u00a0000 # é\n", &pool, &error));
-    assert_non_null(strstr(error.text, "; it contains U+00A0, a no-break space"));
+    assert_non_null(strstr(error.cause.text, "; it contains U+00A0, a no-break space"));
     assert_int_equal(error.line, 7);
 }
 
@@ -393,7 +393,7 @@ static void messages_show_foreign_bytes_as_question_marks(void **state)
         seeded_bytes(&seeded, garbage, sizeof(garbage));
         memcpy(garbage, "name = ", seeded_below(&seeded, 8));
         assert_false(pool_parse(garbage, sizeof(garbage), &pool, &error));
-        for (const char *c = error.text; *c != '\0'; c++)
+        for (const char *c = error.cause.text; *c != '\0'; c++)
             assert_true(*c >= ' ' && *c <= '~');
     }
 }

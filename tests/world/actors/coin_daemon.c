@@ -140,14 +140,14 @@ static struct daemon_options options_for(const char *chain)
 static struct coin_daemon *make(struct world *world, const char *name,
                                 const struct daemon_options *options)
 {
-    char error[STORE_ERROR_SIZE];
+    struct error error;
     struct host *host = world_host(world, name);
     struct coin_daemon *daemon = memory_new(1, sizeof *daemon);
     daemon->world = world;
     daemon->loop = host_loop(host);
     daemon->host = host;
     daemon->port = COIN_DAEMON_PORT;
-    daemon->core = daemon_new(world_env(world), options, net_loop_now(daemon->loop), error);
+    daemon->core = daemon_new(world_env(world), options, net_loop_now(daemon->loop), &error);
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);
     return daemon;
@@ -214,7 +214,7 @@ struct pool coin_daemon_pool(const struct coin_daemon *daemon)
     pool.genesis_time = (uint32_t)wall_seconds(wall_of(daemon)) - pool.link_spacing;
     memcpy(pool.anchor_header, chain_genesis(daemon->core->chain)->block.bytes, HEADER_SIZE);
     if (!pool_set(&pool, "name", "world", &error) || !pool_finish(&pool, &error))
-        fail_msg("%s: %s", error.key, error.text);
+        fail_msg("%s: %s", error.key, error.cause.text);
     return pool;
 }
 

@@ -152,7 +152,7 @@ static void seed_is_taken_apart(void **state)
 {
     (void)state;
     struct seed_name seed;
-    const char *wrong;
+    struct error wrong;
     assert_true(seed_name_parse("[2001:db8::6]:8402", &seed, &wrong));
     assert_string_equal(seed.host, "2001:db8::6");
     assert_int_equal(seed.port, 8402);
@@ -310,7 +310,7 @@ static void address_for_miners_may_lack_host_or_port(void **state)
         {"<b>:1", "no valid host"},           {"0.0.0.0:3333", "to listen on"}};
     char host[CONFIG_HOST_SIZE];
     uint16_t port;
-    const char *wrong;
+    struct error wrong;
     (void)state;
     for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
         assert_true(host_port_parse_partly(good[i].text, host, &port, &wrong));
@@ -319,7 +319,7 @@ static void address_for_miners_may_lack_host_or_port(void **state)
     }
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
         assert_false(host_port_parse_partly(bad[i][0], host, &port, &wrong));
-        assert_non_null(strstr(wrong, bad[i][1]));
+        assert_non_null(strstr(wrong.text, bad[i][1]));
     }
 }
 

@@ -28,9 +28,9 @@ static void published_addresses_are_accepted(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(valid) / sizeof(valid[0]); i++) {
         struct pool_url pool;
-        const char *wrong;
+        struct error wrong;
         if (!pool_url_parse(valid[i].text, &pool, &wrong))
-            fail_msg("%s: %s", valid[i].text, wrong);
+            fail_msg("%s: %s", valid[i].text, wrong.text);
         assert_string_equal(pool.host, valid[i].host);
         assert_int_equal(pool.port, valid[i].port);
         assert_int_equal(pool.is_encrypted, valid[i].is_encrypted);
@@ -41,7 +41,7 @@ static void word_stands_for_the_own_pool(void **state)
 {
     (void)state;
     struct pool_url pool;
-    const char *wrong;
+    struct error wrong;
     assert_true(pool_url_parse("Pool", &pool, &wrong));
     assert_true(pool.is_own_pool);
     assert_true(pool_url_parse("pool:3333", &pool, &wrong)); // a host name
@@ -71,11 +71,11 @@ static void other_addresses_are_explained(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
         struct pool_url pool;
-        const char *wrong = "";
+        struct error wrong;
         if (pool_url_parse(invalid[i].text, &pool, &wrong))
             fail_msg("\"%s\" was accepted", invalid[i].text);
-        if (strstr(wrong, invalid[i].wrong) == NULL)
-            fail_msg("\"%s\": %s", invalid[i].text, wrong);
+        if (strstr(wrong.text, invalid[i].wrong) == NULL)
+            fail_msg("\"%s\": %s", invalid[i].text, wrong.text);
     }
 }
 

@@ -49,8 +49,8 @@ static const struct option_set set = {.program = "tool",
                                       .options = options,
                                       .count = sizeof options / sizeof options[0]};
 
-static enum options_result parse(struct filled *filled, char error[OPTIONS_ERROR_SIZE],
-                                 const char *a, const char *b, const char *c)
+static enum options_result parse(struct filled *filled, struct error *error, const char *a,
+                                 const char *b, const char *c)
 {
     // What is filled in points into the arguments.
     static char copies[4][64];
@@ -62,7 +62,7 @@ static enum options_result parse(struct filled *filled, char error[OPTIONS_ERROR
     for (int i = 0; i < 3 && given[i] != NULL; i++)
         strncpy(copies[argc++], given[i], sizeof copies[0] - 1);
     *filled = (struct filled){0};
-    error[0] = '\0';
+    error_clear(error);
     return options_parse(&set, argc, argv, filled, error);
 }
 
@@ -70,8 +70,8 @@ static void defaults_are_filled_in(void **state)
 {
     (void)state;
     struct filled filled;
-    char error[OPTIONS_ERROR_SIZE];
-    assert_int_equal(parse(&filled, error, NULL, NULL, NULL), OPTIONS_OK);
+    struct error error;
+    assert_int_equal(parse(&filled, &error, NULL, NULL, NULL), OPTIONS_OK);
     assert_false(filled.loud);
     assert_null(filled.name);
     assert_int_equal(filled.rate, 1500);
@@ -93,47 +93,49 @@ static void counts_take_suffixes_and_fractions_of_them(void **state)
         "k",         "1kk",     "0x10", " 5",    "1e6", "99999999999999999999",
         "20000000T", "1.2345k", ".k",   "1..5k", "nan"};
     struct filled filled;
-    char error[OPTIONS_ERROR_SIZE];
+    struct error error;
     for (size_t i = 0; i < sizeof good / sizeof good[0]; i++) {
-        assert_int_equal(parse(&filled, error, "--rate", good[i].text, NULL), OPTIONS_OK);
+        assert_int_equal(parse(&filled, &error, "--rate", good[i].text, NULL), OPTIONS_OK);
         assert_int_equal(filled.rate, good[i].value);
     }
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
-        assert_int_equal(parse(&filled, error, "--rate", bad[i], NULL), OPTIONS_BAD);
+        assert_int_equal(parse(&filled, &error, "--rate", bad[i], NULL), OPTIONS_BAD);
 }
 
 static void errors_name_option_value_and_what_would_be_right(void **state)
 {
     (void)state;
     struct filled filled;
-    char error[OPTIONS_ERROR_SIZE];
-    parse(&filled, error, "--rate", "fast", NULL);
-    assert_string_equal(error, "--rate fast: must be a number from 1 to 5000000000, suffixes k, M, "
-                               "G, T allowed");
-    parse(&filled, error, "--colour=blue", NULL, NULL);
-    assert_string_equal(error, "--colour blue: must be one of red|green");
-    parse(&filled, error, "--share", "1.5", NULL);
-    assert_string_equal(error, "--share 1.5: must be a number from 0 to 1");
-    parse(&filled, error, "--loud=yes", NULL, NULL);
-    assert_string_equal(error, "--loud=yes: takes no value, use --loud alone");
-    parse(&filled, error, "--name", NULL, NULL);
-    assert_string_equal(error, "--name: value missing, use --name TEXT; `tool --help` "
-                               "lists all options");
-    parse(&filled, error, "--nme", "x", NULL);
-    assert_string_equal(error, "--nme: unknown option; `tool --help` lists all options");
-    parse(&filled, error, "file", NULL, NULL);
-    assert_string_equal(error, "file: not an option, use --name value; `tool --help` lists all "
-                               "options");
+    struct error error;
+    parse(&filled, &error, "--rate", "fast", NULL);
+    assert_string_equal(error.text,
+                        "--rate fast: must be a number from 1 to 5000000000, suffixes k, M, "
+                        "G, T allowed");
+    parse(&filled, &error, "--colour=blue", NULL, NULL);
+    assert_string_equal(error.text, "--colour blue: must be one of red|green");
+    parse(&filled, &error, "--share", "1.5", NULL);
+    assert_string_equal(error.text, "--share 1.5: must be a number from 0 to 1");
+    parse(&filled, &error, "--loud=yes", NULL, NULL);
+    assert_string_equal(error.text, "--loud=yes: takes no value, use --loud alone");
+    parse(&filled, &error, "--name", NULL, NULL);
+    assert_string_equal(error.text, "--name: value missing, use --name TEXT; `tool --help` "
+                                    "lists all options");
+    parse(&filled, &error, "--nme", "x", NULL);
+    assert_string_equal(error.text, "--nme: unknown option; `tool --help` lists all options");
+    parse(&filled, &error, "file", NULL, NULL);
+    assert_string_equal(error.text,
+                        "file: not an option, use --name value; `tool --help` lists all "
+                        "options");
 }
 
 static void choice_must_be_a_whole_word(void **state)
 {
     (void)state;
     struct filled filled;
-    char error[OPTIONS_ERROR_SIZE];
-    assert_int_equal(parse(&filled, error, "--colour", "re", NULL), OPTIONS_BAD);
-    assert_int_equal(parse(&filled, error, "--colour", "red|green", NULL), OPTIONS_BAD);
-    assert_int_equal(parse(&filled, error, "--colour", "green", NULL), OPTIONS_OK);
+    struct error error;
+    assert_int_equal(parse(&filled, &error, "--colour", "re", NULL), OPTIONS_BAD);
+    assert_int_equal(parse(&filled, &error, "--colour", "red|green", NULL), OPTIONS_BAD);
+    assert_int_equal(parse(&filled, &error, "--colour", "green", NULL), OPTIONS_OK);
     assert_string_equal(filled.colour, "green");
 }
 
@@ -141,18 +143,18 @@ static void lists_keep_their_order_up_to_their_limit(void **state)
 {
     (void)state;
     struct filled filled = {0};
-    char error[OPTIONS_ERROR_SIZE];
+    struct error error;
     char program[] = "tool";
     char item[] = "--url=a";
     char *argv[OPTION_LIST_MAX + 2];
     argv[0] = program;
     for (size_t i = 1; i < OPTION_LIST_MAX + 2; i++)
         argv[i] = item;
-    assert_int_equal(options_parse(&set, OPTION_LIST_MAX + 1, argv, &filled, error), OPTIONS_OK);
+    assert_int_equal(options_parse(&set, OPTION_LIST_MAX + 1, argv, &filled, &error), OPTIONS_OK);
     assert_int_equal(filled.urls.count, OPTION_LIST_MAX);
     filled = (struct filled){0};
-    assert_int_equal(options_parse(&set, OPTION_LIST_MAX + 2, argv, &filled, error), OPTIONS_BAD);
-    assert_int_equal(parse(&filled, error, "--url=a", "--url", "b"), OPTIONS_OK);
+    assert_int_equal(options_parse(&set, OPTION_LIST_MAX + 2, argv, &filled, &error), OPTIONS_BAD);
+    assert_int_equal(parse(&filled, &error, "--url=a", "--url", "b"), OPTIONS_OK);
     assert_string_equal(filled.urls.items[0], "a");
     assert_string_equal(filled.urls.items[1], "b");
 }

@@ -23,9 +23,9 @@ struct fixture {
 
 static void open_daemon(struct fixture *f)
 {
-    char error[STORE_ERROR_SIZE] = "";
-    f->daemon = daemon_new(&f->env, &f->options, f->now, error);
-    assert_string_equal(error, "");
+    struct error error = {0};
+    f->daemon = daemon_new(&f->env, &f->options, f->now, &error);
+    assert_string_equal(error.text, "");
     assert_non_null(f->daemon);
 }
 
@@ -182,13 +182,13 @@ static void stored_chain_of_other_options_is_refused(void **state)
 {
     (void)state;
     struct fixture f;
-    char error[STORE_ERROR_SIZE];
+    struct error error;
     set_up(&f, true);
     generate(&f);
     daemon_free(f.daemon);
     f.options.bits = 0x1e0fffff;
-    assert_null(daemon_new(&f.env, &f.options, f.now, error));
-    assert_non_null(strstr(error, "another genesis block"));
+    assert_null(daemon_new(&f.env, &f.options, f.now, &error));
+    assert_non_null(strstr(error.text, "another genesis block"));
     f.options.bits = TEST_BITS;
     open_daemon(&f);
     tear_down(&f);

@@ -24,14 +24,14 @@ static struct wall_time log_time(void *context)
 
 static void set_up(struct rpc_fixture *f, const struct daemon_options *options)
 {
-    char error[STORE_ERROR_SIZE];
+    struct error error;
     *f = (struct rpc_fixture){0};
     test_chain_open(&f->test);
     f->env = f->test.env;
     f->env.log = log_new(LOG_WARN, LOG_FORM_TEXT, keep_line, log_time, f);
     f->now = (struct now){.mono = {5000}, .wall = f->test.now};
     f->arrived = f->now;
-    f->daemon = daemon_new(&f->env, options, f->now, error);
+    f->daemon = daemon_new(&f->env, options, f->now, &error);
     assert_non_null(f->daemon);
     buffer_init(&f->reply.body, RPC_REPLY_MAX);
 }
@@ -50,8 +50,8 @@ void rpc_set_up_aux(struct rpc_fixture *f)
 {
     char *words[] = {"devchain", "--aux", "--no-auth", "--bits", "207fffff"};
     struct devchain_settings settings;
-    char error[OPTIONS_ERROR_SIZE];
-    assert_int_equal(settings_read(5, words, &settings, error), OPTIONS_OK);
+    struct error error;
+    assert_int_equal(settings_read(5, words, &settings, &error), OPTIONS_OK);
     settings.daemon.genesis_time = TEST_GENESIS_TIME;
     set_up(f, &settings.daemon);
 }

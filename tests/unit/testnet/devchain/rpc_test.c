@@ -255,12 +255,12 @@ static void mining_by_request_keeps_within_its_time(void **state)
     struct rpc_fixture f;
     rpc_set_up(&f);
     daemon_free(f.daemon);
-    char error[STORE_ERROR_SIZE];
+    struct error error;
     struct daemon_options options = {.params = chain_params_by_name("devchain-scrypt"),
                                      .bits = 0x1e0fffff,
                                      .genesis_time = TEST_GENESIS_TIME,
                                      .spacing = 5};
-    f.daemon = daemon_new(&f.env, &options, f.now, error);
+    f.daemon = daemon_new(&f.env, &options, f.now, &error);
     assert_int_equal(rpc_error(&f, "generate", "[1]"), -8);
     rpc_assert_text(json_get(rpc_result(&f, "getblockchaininfo", "[]"), "chain"),
                     "devchain-scrypt");

@@ -9,11 +9,11 @@
 
 // Splits a command line at spaces; the settings point into `line`.
 static enum options_result read_line(char *line, struct devchain_settings *settings,
-                                     char error[512])
+                                     struct error *error)
 {
     char *argv[32];
     int argc = 0;
-    error[0] = '\0';
+    error_clear(error);
     for (char *at = line; at != NULL && argc < 32; argc++) {
         argv[argc] = at;
         at = strchr(at, ' ');
@@ -27,33 +27,33 @@ static void good_command_lines_are_understood(void **state)
 {
     (void)state;
     struct devchain_settings settings;
-    char error[512];
+    struct error error;
     char a[] = "devchain --no-auth";
-    assert_int_equal(read_line(a, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(a, &settings, &error), OPTIONS_OK);
     assert_string_equal(settings.daemon.params->name, "devchain");
     assert_int_equal(settings.port, 18643);
     assert_true(settings.is_open);
     assert_string_equal(settings.cookie_path, "");
     char b[] = "devchain --scrypt --bits 1e0fffff --data /x --transactions 0 --port 0";
-    assert_int_equal(read_line(b, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(b, &settings, &error), OPTIONS_OK);
     assert_string_equal(settings.daemon.params->name, "devchain-scrypt");
     assert_int_equal(settings.daemon.bits, 0x1e0fffff);
     assert_int_equal(settings.port, 0);
     assert_string_equal(settings.cookie_path, "/x/.cookie");
     assert_false(settings.is_open);
     char c[] = "devchain --user me --password a:b --data /x --fault hang --bind 0.0.0.0";
-    assert_int_equal(read_line(c, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(c, &settings, &error), OPTIONS_OK);
     assert_string_equal(settings.password, "me:a:b");
     assert_string_equal(settings.cookie_path, "");
     assert_int_equal(settings.fault, FAULT_HANG);
     char f[] = "devchain --aux --no-auth";
-    assert_int_equal(read_line(f, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(f, &settings, &error), OPTIONS_OK);
     assert_string_equal(settings.daemon.params->name, "devchain-aux");
     assert_int_equal(settings.port, 20643);
     char d[] = "devchain --print-anchor";
-    assert_int_equal(read_line(d, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(d, &settings, &error), OPTIONS_OK);
     char e[] = "devchain --help";
-    assert_int_equal(read_line(e, &settings, error), OPTIONS_HELP);
+    assert_int_equal(read_line(e, &settings, &error), OPTIONS_HELP);
 }
 
 // The target that hashrate and spacing ask for takes that many hashes on average.
@@ -68,11 +68,12 @@ static void hashrate_and_spacing_make_the_bits(void **state)
                  {"devchain --no-auth --hashrate 5T --spacing 600", 3e15},
                  {"devchain --no-auth --hashrate 1 --spacing 0.001", 2}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        char line[100], error[512];
+        char line[100];
+        struct error error;
         struct devchain_settings settings;
         struct u256 target;
         snprintf(line, sizeof line, "%s", cases[i].line);
-        assert_int_equal(read_line(line, &settings, error), OPTIONS_OK);
+        assert_int_equal(read_line(line, &settings, &error), OPTIONS_OK);
         assert_true(target_bits_are_canonical(settings.daemon.bits));
         assert_true(target_expand(settings.daemon.bits, &target));
         struct u256 work = target_work(&target);
@@ -107,12 +108,13 @@ static void errors_say_what_would_be_right(void **state)
         {"devchain --no-auth --log-level loud", "--log-level loud: must be one of error|warn"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        char line[100], error[512];
+        char line[100];
+        struct error error;
         struct devchain_settings settings;
         snprintf(line, sizeof line, "%s", cases[i].line);
-        assert_int_equal(read_line(line, &settings, error), OPTIONS_BAD);
-        if (strstr(error, cases[i].error) == NULL)
-            fail_msg("%s: %s", cases[i].line, error);
+        assert_int_equal(read_line(line, &settings, &error), OPTIONS_BAD);
+        if (strstr(error.text, cases[i].error) == NULL)
+            fail_msg("%s: %s", cases[i].line, error.text);
     }
 }
 

@@ -16,7 +16,7 @@ struct fixture {
     char path[96];
     uint8_t genesis[HEADER_SIZE];
     struct store_report report;
-    char error[STORE_ERROR_SIZE];
+    struct error error;
     uint8_t read[4096];
     size_t read_size;
     size_t blocks;
@@ -50,7 +50,7 @@ static struct block_file *open_again(struct fixture *f)
     f->read_size = 0;
     f->blocks = 0;
     const struct store_options options = {f->directory, f->genesis, collect, f};
-    return block_file_open(&options, &f->report, f->error);
+    return block_file_open(&options, &f->report, &f->error);
 }
 
 static long file_size(const struct fixture *f)
@@ -170,8 +170,8 @@ static void damage_before_the_end_is_refused_and_left_alone(void **state)
     long size = file_size(&f);
     change_byte(&f, HEAD_SIZE + 8 + 3 + 8 + 1); // in "second"
     assert_null(open_again(&f));
-    assert_non_null(strstr(f.error, f.path));
-    assert_non_null(strstr(f.error, "damaged at byte 106"));
+    assert_non_null(strstr(f.error.text, f.path));
+    assert_non_null(strstr(f.error.text, "damaged at byte 106"));
     assert_int_equal(file_size(&f), size);
     tear_down(&f);
 }
@@ -184,7 +184,7 @@ static void block_that_the_chain_refuses_is_damage(void **state)
     write_three(&f);
     f.refuse_at = 2;
     assert_null(open_again(&f));
-    assert_non_null(strstr(f.error, "damaged"));
+    assert_non_null(strstr(f.error.text, "damaged"));
     tear_down(&f);
 }
 
@@ -197,11 +197,11 @@ static void other_files_are_not_touched(void **state)
     long size = file_size(&f);
     f.genesis[5] = 1;
     assert_null(open_again(&f));
-    assert_non_null(strstr(f.error, "another genesis block"));
+    assert_non_null(strstr(f.error.text, "another genesis block"));
     assert_int_equal(file_size(&f), size);
     change_byte(&f, 3);
     assert_null(open_again(&f));
-    assert_non_null(strstr(f.error, "not a block file of devchain"));
+    assert_non_null(strstr(f.error.text, "not a block file of devchain"));
     FILE *file = fopen(f.path, "wb");
     fputs("notes", file);
     fclose(file);
@@ -218,7 +218,7 @@ static void second_daemon_on_the_same_directory_is_refused(void **state)
     struct block_file *store = open_again(&f);
     assert_non_null(store);
     assert_null(open_again(&f));
-    assert_non_null(strstr(f.error, "another devchain uses it"));
+    assert_non_null(strstr(f.error.text, "another devchain uses it"));
     block_file_close(store);
     store = open_again(&f);
     assert_non_null(store);
@@ -232,15 +232,15 @@ static void directory_that_cannot_be_made_is_named(void **state)
     struct fixture f;
     set_up(&f);
     const struct store_options options = {"/proc/nowhere", f.genesis, collect, &f};
-    struct block_file *store = block_file_open(&options, &f.report, f.error);
+    struct block_file *store = block_file_open(&options, &f.report, &f.error);
     assert_null(store);
-    assert_non_null(strstr(f.error, "/proc/nowhere"));
+    assert_non_null(strstr(f.error.text, "/proc/nowhere"));
     char endless[STORE_PATH_SIZE + 10];
     memset(endless, 'x', sizeof endless);
     endless[sizeof endless - 1] = '\0';
     const struct store_options too_long = {endless, f.genesis, collect, &f};
-    assert_null(block_file_open(&too_long, &f.report, f.error));
-    assert_non_null(strstr(f.error, "too long"));
+    assert_null(block_file_open(&too_long, &f.report, &f.error));
+    assert_non_null(strstr(f.error.text, "too long"));
     tear_down(&f);
 }
 

@@ -7,11 +7,12 @@
 #include <cmocka.h>
 
 // Splits a command line at spaces; the settings point into `line`.
-static enum options_result read_line(char *line, struct miner_settings *settings, char error[512])
+static enum options_result read_line(char *line, struct miner_settings *settings,
+                                     struct error *error)
 {
     char *argv[32];
     int argc = 0;
-    error[0] = '\0';
+    error_clear(error);
     for (char *at = line; at != NULL && argc < 32; argc++) {
         argv[argc] = at;
         at = strchr(at, ' ');
@@ -25,9 +26,10 @@ static void good_command_lines_are_understood(void **state)
 {
     (void)state;
     struct miner_settings settings;
-    char error[512], user[SETTINGS_USER_SIZE];
+    char user[SETTINGS_USER_SIZE];
+    struct error error;
     char a[] = "miner --url h:1 --user u";
-    assert_int_equal(read_line(a, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(a, &settings, &error), OPTIONS_OK);
     assert_int_equal(settings.pow, POW_SHA256D);
     assert_int_equal(settings.threads, 1);
     assert_int_equal(settings.connections, 1);
@@ -37,7 +39,7 @@ static void good_command_lines_are_understood(void **state)
     char b[] =
         "miner --scrypt --url h:1 --url g:2 --user a.%n --user b --connections 5 --hashrate 2M "
         "--no-version-rolling --json --shares 7 --seconds 1.5";
-    assert_int_equal(read_line(b, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(b, &settings, &error), OPTIONS_OK);
     assert_int_equal(settings.pow, POW_SCRYPT);
     assert_int_equal(settings.pools.count, 2);
     assert_int_equal(settings.hashrate, 2000000);
@@ -51,11 +53,11 @@ static void good_command_lines_are_understood(void **state)
     settings_user(&settings, 4, user);
     assert_string_equal(user, "a.5");
     char c[] = "miner --v2 --channels 20 --extended --url h:1 --user u";
-    assert_int_equal(read_line(c, &settings, error), OPTIONS_OK);
+    assert_int_equal(read_line(c, &settings, &error), OPTIONS_OK);
     assert_true(settings.pools.list[0].is_v2 && settings.is_extended);
     assert_int_equal(settings.channels, 20);
     char d[] = "miner --help";
-    assert_int_equal(read_line(d, &settings, error), OPTIONS_HELP);
+    assert_int_equal(read_line(d, &settings, &error), OPTIONS_HELP);
 }
 
 static void errors_say_what_would_be_right(void **state)
@@ -81,12 +83,13 @@ static void errors_say_what_would_be_right(void **state)
         {"miner --user u --url h:1 --speed 3", "--speed: unknown option"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        char line[100], error[512];
+        char line[100];
+        struct error error;
         struct miner_settings settings;
         snprintf(line, sizeof line, "%s", cases[i].line);
-        assert_int_equal(read_line(line, &settings, error), OPTIONS_BAD);
-        if (strstr(error, cases[i].error) == NULL)
-            fail_msg("%s: %s", cases[i].line, error);
+        assert_int_equal(read_line(line, &settings, &error), OPTIONS_BAD);
+        if (strstr(error.text, cases[i].error) == NULL)
+            fail_msg("%s: %s", cases[i].line, error.text);
     }
 }
 

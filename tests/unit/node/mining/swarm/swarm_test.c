@@ -277,7 +277,7 @@ static void seed_line_names_the_best_address_that_is_known(void **state)
     snprintf(expected, sizeof(expected), "127.0.0.2:%u/", port);
     assert_ptr_equal(strstr(text, expected), text);
     struct seed_name seed;
-    const char *wrong;
+    struct error wrong;
     assert_true(seed_name_parse(text, &seed, &wrong)); // can be used as a seed
     struct swarm_view view;
     swarm_view(test->fixture.node.mining.swarm, &view);
