@@ -153,12 +153,16 @@ static bool show_if_stale(struct json_value job, const char *label, struct show_
 }
 
 // The block of the auxiliary chain that the same work can find.
-static void show_aux_job(struct json_value aux, struct show_out *out)
+static void show_aux_job(struct json_value document, struct show_out *out)
 {
+    struct json_value aux = json_get(json_get(document, "job"), "aux");
+    struct json_value check = json_get(json_get(document, "aux_self_check"), "state");
     struct show_out aux_out = show_for_aux(out);
     if (!json_is_object(aux) || show_if_stale(aux, out->aux_name, out))
         return;
-    if (json_is_present(json_get(aux, "height")))
+    if (json_text_equals(check, "stopped"))
+        show_line(out, out->aux_name, "not mined: its daemon refuses the blocks of this node");
+    else if (json_is_present(json_get(aux, "height")))
         show_line(out, out->aux_name, "block %" PRId64 ", %s", show_get_number(aux, "height"),
                   show_get_amount(aux, "value_sats", &aux_out).value);
     else
@@ -197,7 +201,7 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
                       show_get_number(job, "height"), show_get_amount(job, "value_sats", out).value,
                       show_get_count(job, "grains", "grain").value);
         show_line(out, "", "%s", show_get_text(job, "explanation").value);
-        show_aux_job(json_get(job, "aux"), out);
+        show_aux_job(document, out);
     } else {
         show_line(out, "mining", "no work yet");
     }

@@ -170,7 +170,9 @@ WORLD_TEST(stopped_auxiliary_work_says_what_miners_still_earn)
     struct json_value message = only_message(hook, PROBLEM);
     assert_string_equal(text_at(message, "code"), "aux_work_refused");
     assert_contains(text_at(message, "text"), "Miners earn the pool's own coin only.");
-    assert_int_equal(shoal_try(scene.node, "status --check").status, 1);
+    struct command_output status = shoal_try(scene.node, "status --check");
+    assert_int_equal(status.status, 1);
+    assert_contains(status.out, "not mined: its daemon refuses");
 }
 
 WORLD_TEST(refusal_of_one_of_two_daemons_names_it_and_blames_no_miner)
