@@ -18,6 +18,7 @@
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
+#include "node/view/view.h"
 #include "sharechain/pool_built_in.h"
 #include "sharechain/store/copy.h"
 
@@ -38,6 +39,7 @@ struct node {
     struct books books;
     struct mining mining;
     struct node_upgrade upgrade;
+    struct view *view;
 
     struct access *access; // accounts and the audit log
     struct notify *notify;
@@ -182,6 +184,7 @@ static void make_mining(struct node *node)
                                        .accounts_lock = accounts_lock,
                                        .is_busy = is_saving_action,
                                        .replaced = options->replaced == NULL ? NULL : on_replaced}};
+    node->view = view_new(&node->mining, &node->upgrade);
 }
 
 static bool load_chain(struct node *node, struct error *error)
@@ -229,6 +232,7 @@ static bool open_documents(struct node *node, struct error *error)
         return false;
     access_serve(node->access, core->loop);
     node->sources = report_sources_of(&node->mining, &node->upgrade);
+    node->sources.view = node->view;
     node->sources.access = node->access;
     node->sources.routes = web_route_get;
     node->queue = report_queue_new(core->loop, core->store);
@@ -375,6 +379,7 @@ void node_free(struct node *node)
     net_loop_each_turn(node->options.loop, NULL, NULL);
     upgrade_close(&node->upgrade);
     close_api(node);
+    view_free(node->view);
     if (node->core.sharechain != NULL) {
         mining_close(&node->mining);
         books_close(&node->books);

@@ -37,6 +37,7 @@ void idle_node_open(struct idle_node *node)
     assert(is_open);
     node->stratum = node->mining.miners.stratum;
     node->upgrade.mining = &node->mining;
+    node->view = view_new(&node->mining, &node->upgrade);
     node->operate = (struct node_operate){
         .config = node->config,
         .core = &node->core,
@@ -56,6 +57,7 @@ void idle_node_open(struct idle_node *node)
 void idle_node_close(struct idle_node *node)
 {
     node->meter = NULL;
+    view_free(node->view);
     mining_close(&node->mining);
     books_close(&node->books);
     sharechain_free(node->sharechain);
@@ -69,6 +71,7 @@ struct report_sources *idle_node_sources(struct idle_node *node)
     node->core.store = node->store;
     node->core.sharechain = node->sharechain;
     node->sources = report_sources_of(&node->mining, &node->upgrade);
+    node->sources.view = node->view;
     node->sources.access = node->access;
     node->operate.access = node->access;
     node->dashboard.access = node->access;

@@ -23,6 +23,7 @@ struct idle_node {
     struct books books;
     struct mining mining;
     struct node_upgrade upgrade;
+    struct view *view;
     struct access *access; // NULL unless a test sets it
     struct meter *meter;   // the same; it gets the events
     struct report_sources sources;

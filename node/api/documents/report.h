@@ -15,11 +15,13 @@
 #include "node/base/ip.h"
 #include "node/base/sink.h"
 #include "node/base/time.h"
+#include "node/view/view.h"
 
 // What the documents show. All is borrowed.
 struct report_sources {
     const struct config *config;
     const struct pool *pool;
+    const struct view *view;
     struct net_loop *loop;
     const struct node_core *core;
 
@@ -53,7 +55,7 @@ struct report_sources {
 };
 
 struct mining;
-// All but `access`, `notify` and `routes`. Needs open books.
+// All but `view`, `access`, `notify` and `routes`. Needs open books.
 struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade);
 
 // Size limit of a document.

@@ -1,0 +1,22 @@
+// The view answers questions about a running node in plain structs, one header for each subject.
+// Documents, metrics and notifications ask it, so they never disagree, and none of them knows the
+// parts of mining. It decides and computes; it changes nothing, and keeps no state of its own.
+//
+// Pointers in an answer are borrowed from the node, and valid until the loop's callback returns.
+#ifndef SHOAL_NODE_VIEW_VIEW_H
+#define SHOAL_NODE_VIEW_VIEW_H
+
+#include "node/base/time.h"
+
+struct view;
+struct mining;
+struct node_upgrade;
+
+// Both are borrowed. Questions need open books.
+struct view *view_new(struct mining *mining, const struct node_upgrade *upgrade);
+void view_free(struct view *view);
+
+// The time of this turn of the loop.
+struct now view_now(const struct view *view);
+
+#endif
