@@ -19,7 +19,8 @@ shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgCo
 shoal_layer(books shoal_io shoal_stratum)
 shoal_layer(mining shoal_books shoal_dht)
 shoal_layer(view shoal_mining)
-shoal_layer(api shoal_view shoal_web PkgConfig::CRYPTO)
+shoal_layer(notify shoal_view)
+shoal_layer(api shoal_notify shoal_web PkgConfig::CRYPTO)
 shoal_library(shoal_node SOURCES node.c LINKS shoal_api)
 shoal_layer(cli shoal_node)
 

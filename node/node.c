@@ -8,7 +8,7 @@
 #include "node/api/documents/report_notify.h"
 #include "node/api/documents/report_queue.h"
 #include "node/api/metrics/meter.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_routes.h"

@@ -1,5 +1,5 @@
 // Syntax of the receivers of notifications: what an operator writes as `notify`, in the file or in
-// the dashboard. Used by the table of keys and by node/api/notify. Does not resolve or connect.
+// the dashboard. Used by the table of keys and by node/notify. Does not resolve or connect.
 //
 // - https://ntfy.sh/TOPIC, or ntfy://[USER:PASSWORD@]HOST/TOPIC for other servers of ntfy
 // - telegram://TOKEN/CHAT, or telegram://TOKEN/CHAT/TOPIC

@@ -48,13 +48,13 @@ enum record_kind {
     RECORD_EARLIER_FIND,    // books/payments/ledger_merge.c
     RECORD_EARLIER_BLOCK,   // the same
     RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
-    RECORD_NOTIFY_SECRET,   // api/notify/notify.c
+    RECORD_NOTIFY_SECRET,   // notify/notify.c
     RECORD_NOTIFY_STATE,    // the same
     RECORD_NOTIFY_FAILURES, // the same
     RECORD_NOTIFY_RECEIVER, // the same
-    RECORD_NOTIFY_ROSTER,   // api/notify/roster.c
-    RECORD_NOTIFY_OUTBOX,   // api/notify/outbox.c
-    RECORD_NOTIFY_HISTORY,  // api/notify/history.c
+    RECORD_NOTIFY_ROSTER,   // notify/roster.c
+    RECORD_NOTIFY_OUTBOX,   // notify/outbox.c
+    RECORD_NOTIFY_HISTORY,  // notify/history.c
     RECORD_KINDS_COUNT
 };
 

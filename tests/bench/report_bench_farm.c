@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "node/coin/address.h"
 #include "node/api/metrics/meter.h"
-#include "node/api/notify/watch_workers.h"
+#include "node/notify/watch_workers.h"
 #include "node/api/documents/report_table.h"
 #include "node/api/documents/report_notify.h"
 #include "tests/support/idle_node.h"

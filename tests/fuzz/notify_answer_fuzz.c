@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/notify/answer.h"
+#include "node/notify/answer.h"
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
 

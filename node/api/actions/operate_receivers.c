@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/api/actions/access_action.h"
 #include "node/api/actions/operate_actions.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 
 enum { RECEIVER_URL, RECEIVER_AUDIENCE };
 static const struct api_parameter receiver_parameters[] = {

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 #include "node/api/actions/operate_actions.h"
 #include "node/mining/upgrade/upgrade.h"
 

@@ -2,7 +2,7 @@
 // address with its workers, expected payouts and past payouts.
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 #include "node/api/documents/report_parts.h"
 
 struct miner_list {

@@ -1,7 +1,7 @@
 // The document "notified": the history of notifications, of the node or of one payout address.
 #include "node/api/documents/report_parts.h"
-#include "node/api/notify/history.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/history.h"
+#include "node/notify/notify.h"
 
 struct notified_row {
     struct history_entry entry;

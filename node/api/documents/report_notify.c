@@ -6,7 +6,7 @@
 #include "node/base/memory.h"
 #include "node/base/sorted.h"
 #include "node/coin/address_typed.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 #include "node/api/documents/report_judged.h"
 #include "node/mining/devices/devices.h"
 
@@ -176,7 +176,7 @@ static void see_problem(void *context, const struct report_problem *found)
     if (strcmp(found->code, "paused") == 0 &&
         visit->sources->self_checks[COIN_OWN].state == SELF_CHECK_STOPPED)
         problem.urgency = NOTIFY_UNDECIDED;
-    // node/api/notify reports each failing receiver itself, and only to the others.
+    // node/notify reports each failing receiver itself, and only to the others.
     if (!found->is_intended && strcmp(found->code, NOTIFY_FAILURE_CODE) != 0)
         visit->seen(visit->visitor, &problem);
 }

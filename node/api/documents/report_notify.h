@@ -2,7 +2,7 @@
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_NOTIFY_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_NOTIFY_H
 
-#include "node/api/notify/source.h"
+#include "node/notify/source.h"
 
 struct report_sources;
 

@@ -6,7 +6,7 @@
 #include "node/mining/devices/devices.h"
 #include "node/api/documents/report_parts.h"
 #include "node/api/documents/report_notify.h"
-#include "node/api/notify/margin.h"
+#include "node/notify/margin.h"
 #include "node/base/memory.h"
 
 struct notify_market report_market(const struct report_sources *sources)

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/api/documents/report_judged.h"
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 #include "node/coin/chain_names.h"
 #include "node/base/text/units.h"
 #include "node/mining/swarm/swarm.h"

@@ -1,7 +1,7 @@
 // notify-test: sends a test message to each receiver of notifications and prints its answer.
 #include <stdio.h>
 #include <string.h>
-#include "node/api/notify/notify.h"
+#include "node/notify/notify.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"

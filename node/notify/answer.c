@@ -1,0 +1,157 @@
+#include "node/notify/answer.h"
+#include <stdio.h>
+#include <string.h>
+#include <sysexits.h>
+#include "node/base/json.h"
+#include "node/base/plain_text.h"
+
+#define SECRET_SIZE_MIN 8
+#define TOKENS_MAX      2000
+#define REASON_SIZE     2048
+
+void answer_append(struct outbox_answer *answer, const char *text)
+{
+    size_t size = strlen(answer->text), left = strlen(text);
+    while (left > 0 && size + UTF8_SIZE_MAX < sizeof(answer->text)) {
+        uint32_t code = 0;
+        size_t step = utf8_read(text, left, &code);
+        if (step > 0 && utf8_is_blank(code))
+            answer->text[size++] = ' ';
+        else if (step > 0 && !utf8_is_hidden(code))
+            size += utf8_write(code, answer->text + size);
+        text += step > 0 ? step : 1;
+        left -= step > 0 ? step : 1;
+    }
+    answer->text[size] = '\0';
+}
+
+void answer_hide_url(struct outbox_answer *answer, const char *url)
+{
+    const char *part = strstr(url, "://") + 3;
+    for (part += strcspn(part, "/"); *part++ != '\0';) {
+        size_t size = strcspn(part, "/?&=");
+        char *found = answer->text;
+        while (size >= SECRET_SIZE_MIN &&
+               (found = memmem(found, strlen(found), part, size)) != NULL) {
+            memset(found, '*', size);
+            found += size;
+        }
+        part += size;
+    }
+}
+
+// The reason by the receiver: `description` of Telegram, `message` of Discord, `error` of ntfy. No
+// other part of an answer is shown: the URL may lead into a local network.
+static void append_reason(struct outbox_answer *answer, struct json_value root)
+{
+    static const char *const names[] = {"description", "message", "error"};
+    char reason[REASON_SIZE];
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (json_to_text(json_get(root, names[i]), reason, sizeof(reason)) && reason[0] != '\0') {
+            answer_append(answer, ": ");
+            answer_append(answer, reason);
+            return;
+        }
+    }
+}
+
+// Discord and Telegram name the seconds until the next request in the body, too.
+static void read_wait(struct outbox_answer *answer, struct json_value root)
+{
+    double seconds = 0;
+    if (!json_to_double(json_get(root, "retry_after"), &seconds))
+        json_to_double(json_get(json_get(root, "parameters"), "retry_after"), &seconds);
+    if (seconds < 1e6 && (double)answer->wait_ms < 1000 * seconds)
+        answer->wait_ms = (int64_t)(1000 * seconds) + 1;
+}
+
+// A web server or proxy before the webhook answers 400 with a page or a line of text.
+static bool is_of_webhook(const struct buffer *body)
+{
+    return body->size == 0 || body->data[0] == '{';
+}
+
+static enum outbox_result result_of(enum receiver_kind kind, const struct http_answer *http)
+{
+    int status = http->status;
+    if (status >= 200 && status < 300)
+        return OUTBOX_DELIVERED;
+    // A firewall can forbid one text, and ntfy the topic of one owner.
+    if (status == 403 || (status == 400 && !is_of_webhook(http->body)))
+        return OUTBOX_DISPUTED;
+    if (status == 400 || status == 413 || status == 422)
+        return kind == RECEIVER_WEBHOOK ? OUTBOX_REFUSED : OUTBOX_DISPUTED;
+    if (status == 404 && kind == RECEIVER_DISCORD)
+        return OUTBOX_GONE; // Discord restricts clients that use a deleted webhook again
+    return status == 429 ? OUTBOX_DEFERRED : OUTBOX_FAILED;
+}
+
+static void read_refusal(enum receiver_kind kind, const struct buffer *body,
+                         struct outbox_answer *answer)
+{
+    struct json *json =
+        body->size == 0 ? NULL : json_parse((const char *)body->data, body->size, TOKENS_MAX);
+    if (json == NULL)
+        return;
+    struct json_value root = json_root(json);
+    struct json_value moved = json_get(json_get(root, "parameters"), "migrate_to_chat_id");
+    append_reason(answer, root);
+    if (answer->result == OUTBOX_DEFERRED)
+        read_wait(answer, root);
+    if (kind == RECEIVER_TELEGRAM && json_to_i64(moved, &answer->moved_to))
+        answer->result = OUTBOX_DEFERRED;
+    json_free(json);
+}
+
+struct outbox_answer answer_of_http(enum receiver_kind kind, const struct http_answer *http)
+{
+    struct outbox_answer answer = {.result = OUTBOX_FAILED};
+    if (http->result != HTTP_OK) {
+        // The detail of a refused certificate has the remedy.
+        answer_append(&answer, http->result == HTTP_TLS_FAILED ? http->detail
+                                                               : http_result_text(http->result));
+        return answer;
+    }
+    enum outbox_result result = result_of(kind, http);
+    // The services answer in JSON. A wrong host or the sign-in page of a proxy does not.
+    bool is_page = kind != RECEIVER_WEBHOOK && http->body->size > 0 && http->body->data[0] == '<';
+    if (result == OUTBOX_DELIVERED && is_page) {
+        snprintf(answer.text, sizeof(answer.text), "HTTP %d, but from a website and not from %s",
+                 http->status, receiver_kind_text(kind));
+        return answer;
+    }
+    answer.result = result;
+    if (result == OUTBOX_DELIVERED) {
+        snprintf(answer.text, sizeof(answer.text), "accepted (HTTP %d)", http->status);
+        return answer;
+    }
+    answer.wait_ms = http->retry_after_s < 1000000 ? http->retry_after_s * 1000 : 0;
+    snprintf(answer.text, sizeof(answer.text), "HTTP %d", http->status);
+    read_refusal(kind, http->body, &answer);
+    return answer;
+}
+
+// 5xx is permanent (RFC 5321, 4.2.1). Before the text, it cannot concern the message.
+struct outbox_answer answer_of_mail(const struct mail_answer *mail)
+{
+    struct outbox_answer answer = {.result = OUTBOX_FAILED};
+    if (mail->is_accepted) {
+        answer.result = OUTBOX_DELIVERED;
+        answer_append(&answer, "accepted: ");
+    } else if (mail->status >= 500 && mail->is_after_text) {
+        answer.result = OUTBOX_DISPUTED;
+    }
+    answer_append(&answer, mail->text);
+    return answer;
+}
+
+struct outbox_answer answer_of_program(int status, const char *text)
+{
+    struct outbox_answer answer = {.result = status == EX_DATAERR ? OUTBOX_REFUSED : OUTBOX_FAILED};
+    if (status == 0)
+        answer =
+            (struct outbox_answer){.result = OUTBOX_DELIVERED, .text = "accepted (exit status 0)"};
+    else
+        answer_append(&answer, text);
+    return answer;
+}

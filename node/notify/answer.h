@@ -1,0 +1,25 @@
+// What the answer of a receiver means, and its text for people. No I/O.
+//
+// Telegram, Discord and ntfy answer 400 to a wrong message and to a wrong chat, channel or topic.
+// Mail servers refuse accounts and exhausted quotas after the text, too. Such a refusal is disputed
+// (outbox.h). Only a webhook or a program states that the message is at fault, as
+// docs/notifications.md defines.
+#ifndef SHOAL_NODE_NOTIFY_ANSWER_H
+#define SHOAL_NODE_NOTIFY_ANSWER_H
+
+#include "node/notify/outbox.h"
+#include "node/config/receiver.h"
+#include "node/io/http/http_client.h"
+#include "node/io/http/mail.h"
+
+struct outbox_answer answer_of_http(enum receiver_kind kind, const struct http_answer *http);
+struct outbox_answer answer_of_mail(const struct mail_answer *mail);
+// Of program_run.
+struct outbox_answer answer_of_program(int status, const char *text);
+// Appends foreign text, without what a terminal or a browser would interpret or hide.
+void answer_append(struct outbox_answer *answer, const char *text);
+// Overwrites the longer parts of the URL's path and query: web servers quote an unknown route, and
+// the text goes to the log and to other receivers.
+void answer_hide_url(struct outbox_answer *answer, const char *url);
+
+#endif

@@ -1,0 +1,28 @@
+// Events whose messages for single payout addresses are still to be written. A message costs about
+// 10 us and an event can concern thousands of addresses, so the caller takes a part in each turn.
+//
+// The backlog is empty or pending: backlog_add fills it, and backlog_take empties it, the oldest
+// event first. It exists only in memory. While it is pending, notify.c therefore begins no new
+// look, starts no delivery from its timer, and does not save which events it has reported. After a
+// crash, the watches find those events again.
+//
+// Invariant: each event in it has at least one fact left, and its facts are sorted by address, so
+// that an owner gets one message for each event.
+#ifndef SHOAL_NODE_NOTIFY_BACKLOG_H
+#define SHOAL_NODE_NOTIFY_BACKLOG_H
+
+#include "node/notify/event.h"
+
+// Begins zeroed, and holds no memory while it is empty.
+struct notify_backlog {
+    struct backlog_event *first; // NULL: it is empty
+};
+
+// Copies the kind, the time and the facts that have a payout address, if there are any.
+void backlog_add(struct notify_backlog *backlog, const struct notify_event *event);
+// Removes the facts of up to this many addresses, those of the oldest event first. Each call of
+// `happened` gets all facts that one event has about one address.
+void backlog_take(struct notify_backlog *backlog, size_t addresses_max, notify_happened *happened,
+                  void *context);
+
+#endif

@@ -1,0 +1,42 @@
+// A message while its kind writes it: the facts of one audience, and the phrases that the kinds of
+// kinds.c share. Names of workers come from miners, so control characters and invisible ones are
+// removed; each receiver escapes the rest (format.h).
+#ifndef SHOAL_NODE_NOTIFY_DRAFT_H
+#define SHOAL_NODE_NOTIFY_DRAFT_H
+
+#include "node/notify/message.h"
+#include "node/base/text/units.h"
+
+#define DRAFT_NAME_SIZE (NOTIFY_NAME_SIZE + 32)
+
+struct draft {
+    const struct notify_event *event;
+    const struct notify_source *source;
+    const struct notify_fact **facts; // sorted by height, then by name
+    size_t count;
+    struct notify_message *message;
+};
+
+__attribute__((format(printf, 2, 3))) void draft_title(const struct draft *draft,
+                                                       const char *format, ...);
+// Appends to the text.
+__attribute__((format(printf, 2, 3))) void draft_text(const struct draft *draft, const char *format,
+                                                      ...);
+// Appends "rig1, rig2 and 48 more. ", with a figure behind each name unless `figure` is NULL.
+void draft_names(const struct draft *draft,
+                 void (*figure)(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE]));
+// Sets the title "rig1 OF_ONE", or the title "3 workers OF_MANY" and their names as text.
+void draft_head(const struct draft *draft, const char *of_one, const char *of_many);
+
+// Copies a name without characters that would change how the rest is displayed.
+void draft_clean_name(const char *name, char out[NOTIFY_NAME_SIZE]);
+// The name of a worker; without one, its address names it.
+void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,
+                       char out[DRAFT_NAME_SIZE]);
+void draft_short_address(const struct draft *draft, const struct script *payout, char out[32]);
+// The same for the address that a payment went to, on the chain of its coin.
+void draft_paid_address(const struct draft *draft, const struct notify_fact *fact, char out[32]);
+// The sum of all facts.
+uint64_t draft_sats(const struct draft *draft);
+
+#endif

@@ -1,0 +1,45 @@
+// What happened: the results of the watches, from which message.c makes messages.
+#ifndef SHOAL_NODE_NOTIFY_EVENT_H
+#define SHOAL_NODE_NOTIFY_EVENT_H
+
+#include "node/base/ip.h"
+#include "node/base/time.h"
+#include "node/coin/script.h"
+
+#define NOTIFY_NAME_SIZE 64
+
+// One worker, payment, block or address of an event. Fields that do not apply are 0.
+struct notify_fact {
+    struct script payout;
+    char name[NOTIFY_NAME_SIZE]; // of a worker, or of the miner of a block
+    struct ip device;            // of a worker, as last seen
+    struct wall_time since;      // when the worker stopped, or the problem began
+    struct wall_time until;      // when that ended; 0: not yet
+    bool is_after_outage;        // it has not returned since the node served no miners
+    // Hashrates; difficulties; income and cost of a day. `value` alone: a part of shares.
+    double value, usual;
+    uint64_t sats;
+    int64_t height;
+    uint64_t links_left; // of the old share-chain
+    bool is_solo;        // a block that pays its miner alone
+    char coin[12];
+    struct script aux_script; // what a payment of the auxiliary chain went to
+    bool is_repeated;         // that payment was listed for another miner; totals leave it out
+    // Of a summary
+    uint64_t workers, mining, payments;
+    uint64_t aux_sats; // in aux_coin
+    char aux_coin[12];
+};
+
+struct notify_event {
+    const char *kind; // its name in the table of kinds.c
+    struct wall_time at;
+    const struct notify_fact *facts;
+    size_t count;
+    const char *code;   // of a problem
+    const char *text;   // of a problem: sentences
+    const char *advice; // the same
+};
+typedef void notify_happened(void *context, const struct notify_event *event);
+
+#endif

@@ -1,0 +1,27 @@
+// A message in the form of each receiver, with its limits of length and its escapes. No I/O.
+//
+// webhook    JSON, described in docs/notifications.md
+// ntfy       JSON to the root of the server
+// Telegram   sendMessage of the Bot API, as plain text; words that would become links are code
+// Discord    execute webhook; Markdown is escaped, mentions are off
+// e-mail     a message of RFC 5322 in UTF-8
+#ifndef SHOAL_NODE_NOTIFY_FORMAT_H
+#define SHOAL_NODE_NOTIFY_FORMAT_H
+
+#include "node/base/bytes.h"
+#include "node/config/receiver.h"
+#include "node/notify/message.h"
+
+struct format_options {
+    const struct receiver *receiver;
+    const char *topic; // of ntfy
+    const char *click; // of ntfy: address of the dashboard without its last slash; NULL or "": none
+    const char *pool;  // name of the pool
+    uint64_t number;   // of the message: a repeated one has the same
+    struct now now;    // a late message says so
+};
+
+void format_message(const struct format_options *options, const struct notify_message *message,
+                    struct buffer *out);
+
+#endif

@@ -1,0 +1,415 @@
+// The table is at the end. Texts are short, for the screen of a phone: the title says what
+// happened, the text since when and what to do.
+#include "node/notify/kinds.h"
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/notify/draft.h"
+#include "node/base/memory.h"
+
+// A worker whose power costs more than it earns is profitable again from this margin on.
+#define PROFIT_FACTOR 1.1
+
+static const char *plural(size_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+static void duration_since(const struct draft *draft, struct wall_time since,
+                           char out[UNITS_TEXT_SIZE])
+{
+    units_duration((draft->event->at.ms - since.ms) / 1000, out);
+}
+
+// Of an interruption that is over.
+static void duration_of(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE])
+{
+    units_duration((fact->until.ms - fact->since.ms) / 1000, out);
+}
+
+static void examine_presence(const struct examined_worker *worker, struct worker_trouble *trouble)
+{
+    trouble->is_present = worker->is_away;
+    trouble->is_over = worker->has_returned;
+    trouble->since = worker->stopped_at;
+}
+
+static void write_away(const struct draft *draft)
+{
+    char duration[UNITS_TEXT_SIZE];
+    bool is_one = draft->count == 1;
+    duration_since(draft, draft->message->since, duration);
+    draft_head(draft, "has stopped mining", "have stopped mining");
+    if (draft->facts[0]->is_after_outage)
+        draft_text(draft,
+                   "No work since this node was interrupted, for %s. Check whether %s still on %s "
+                   "backup pool.",
+                   duration, is_one ? "it is" : "they are", is_one ? "its" : "their");
+    else if (is_one)
+        draft_text(draft, "No work for %s. Check its power and network.", duration);
+    else
+        draft_text(draft,
+                   "No work for %s. Check what they share: power, a switch or the internet "
+                   "connection.",
+                   duration);
+}
+
+static void write_back(const struct draft *draft)
+{
+    char duration[UNITS_TEXT_SIZE];
+    duration_of(draft->facts[0], duration);
+    draft_head(draft, "is mining again", "are mining again");
+    draft_text(draft, "The interruption lasted %s%s.", draft->count == 1 ? "" : "about ", duration);
+}
+
+static void examine_hashrate(const struct examined_worker *worker, struct worker_trouble *trouble)
+{
+    const struct notify_worker *figures = worker->figures;
+    trouble->is_present = figures->is_mining && figures->is_low;
+    trouble->is_over = figures->is_mining && figures->is_checked && !figures->is_low;
+    trouble->value = figures->hashrate;
+    if (!trouble->is_reported)
+        trouble->usual = figures->usual;
+    // A lower hashrate becomes the usual one after a day: that is no recovery.
+    trouble->ends_silently = trouble->value <= trouble->usual * 2 / 3;
+}
+
+static void part_of_usual(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE])
+{
+    snprintf(out, UNITS_TEXT_SIZE, "%.0f %%", 100 * fact->value / fact->usual);
+}
+
+static void write_low(const struct draft *draft)
+{
+    char name[DRAFT_NAME_SIZE], rate[UNITS_TEXT_SIZE], usual[UNITS_TEXT_SIZE];
+    const struct notify_fact *first = draft->facts[0];
+    draft_worker_name(draft, first, name);
+    units_hashrate(first->value, rate);
+    units_hashrate(first->usual, usual);
+    if (draft->count == 1) {
+        draft_title(draft, "%s mines at %.0f %% of its usual hashrate", name,
+                    100 * first->value / first->usual);
+        draft_text(draft, "%s instead of %s. ", rate, usual);
+    } else {
+        draft_title(draft, "%zu workers mine below half of their usual hashrate", draft->count);
+        draft_names(draft, part_of_usual);
+    }
+    draft_text(draft, "Check temperature, fans and hashboards.");
+}
+
+static void write_usual(const struct draft *draft)
+{
+    char rate[UNITS_TEXT_SIZE];
+    double hashrate = 0;
+    for (size_t i = 0; i < draft->count; i++)
+        hashrate += draft->facts[i]->value;
+    units_hashrate(hashrate, rate);
+    draft_head(draft, "is back at its usual hashrate", "are back at their usual hashrate");
+    draft_text(draft, "%s at %s.", draft->count == 1 ? "It mines" : "Together they mine", rate);
+}
+
+static void examine_rejects(const struct examined_worker *worker, struct worker_trouble *trouble)
+{
+    const struct notify_worker *figures = worker->figures;
+    trouble->is_present = figures->is_mining && figures->has_rejects;
+    trouble->is_over = figures->is_mining && !figures->has_rejects;
+    trouble->value = figures->rejected_part;
+}
+
+static void part_rejected(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE])
+{
+    snprintf(out, UNITS_TEXT_SIZE, "%.0f %%", 100 * fact->value);
+}
+
+static void write_rejects(const struct draft *draft)
+{
+    char name[DRAFT_NAME_SIZE];
+    draft_worker_name(draft, draft->facts[0], name);
+    if (draft->count == 1) {
+        draft_title(draft, "%s: %.0f %% of its shares are rejected", name,
+                    100 * draft->facts[0]->value);
+    } else {
+        draft_title(draft, "Many rejected shares from %zu workers", draft->count);
+        draft_names(draft, part_rejected);
+    }
+    draft_text(draft, "Up to 2 %% is normal. Check network and overclocking.");
+}
+
+// A machine that was paused for its cost reports nothing, so its last efficiency decides the end.
+static void examine_margin(const struct examined_worker *worker, struct worker_trouble *trouble)
+{
+    const struct margin *margin = &worker->margin;
+    trouble->is_present = worker->is_measured && margin->income < margin->cost;
+    trouble->is_over = margin->income > PROFIT_FACTOR * margin->cost;
+    trouble->value = margin->income;
+    trouble->usual = margin->cost;
+}
+
+// Two decimals, and more for the cents of a small device.
+static int decimals_of(double amount)
+{
+    return amount < 0.1 ? 4 : 2;
+}
+
+static void write_margin(const struct draft *draft)
+{
+    double income = 0, cost = 0;
+    for (size_t i = 0; i < draft->count; i++) {
+        income += draft->facts[i]->value;
+        cost += draft->facts[i]->usual;
+    }
+    draft_text(draft,
+               "Power costs %.*f a day, the average income is %.*f, by the configured prices.",
+               decimals_of(cost), cost, decimals_of(cost), income);
+}
+
+static void write_unprofitable(const struct draft *draft)
+{
+    draft_head(draft, "costs more than it earns", "cost more than they earn");
+    write_margin(draft);
+    draft_text(draft, " The node switches nothing off.");
+}
+
+static void write_profitable(const struct draft *draft)
+{
+    draft_head(draft, "is profitable again", "are profitable again");
+    write_margin(draft);
+}
+
+// Size of the first sentence without its full stop; a point inside a number ends none.
+static size_t first_sentence(const char *text)
+{
+    const char *end = strstr(text, ". ");
+    size_t size = end == NULL ? strlen(text) : (size_t)(end - text);
+    return size > 0 && text[size - 1] == '.' ? size - 1 : size;
+}
+
+static void write_problem(const struct draft *draft)
+{
+    const struct notify_event *event = draft->event;
+    size_t size = first_sentence(event->text);
+    const char *more = event->text + size + strspn(event->text + size, ". ");
+    snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
+    draft_title(draft, "%.*s", (int)size, event->text);
+    draft_text(draft, "%s%s%s", more, more[0] == '\0' ? "" : " ", event->advice);
+    if (draft->message->text[0] == '\0')
+        draft_text(draft, "See the dashboard or \"shoal status\".");
+}
+
+static void write_solved(const struct draft *draft)
+{
+    char duration[UNITS_TEXT_SIZE];
+    const struct notify_event *event = draft->event;
+    duration_of(&event->facts[0], duration);
+    snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
+    draft_title(draft, "Solved: %.*s", (int)first_sentence(event->text), event->text);
+    // This problem ends by its age, which must not read as if the block had been accepted.
+    if (strstr(event->code, "block_rejected") != NULL)
+        draft_text(draft, "The node no longer shows this problem. A rejected block pays nothing.");
+    else
+        draft_text(draft, "The problem lasted %s.", duration);
+}
+
+// Without zeros at the end: "0.063".
+static void write_coins(uint64_t sats, const char *coin, char out[UNITS_TEXT_SIZE + 12])
+{
+    char text[UNITS_TEXT_SIZE];
+    units_coins(sats, text);
+    size_t size = strlen(text);
+    while (size > 0 && text[size - 1] == '0')
+        size--;
+    if (size > 0 && text[size - 1] == '.')
+        size--;
+    snprintf(out, UNITS_TEXT_SIZE + 12, "%.*s %s", (int)size, text, coin);
+}
+
+static void write_block(const struct draft *draft)
+{
+    char name[DRAFT_NAME_SIZE], amount[UNITS_TEXT_SIZE + 12];
+    const struct notify_fact *last = draft->facts[draft->count - 1];
+    draft_worker_name(draft, last, name);
+    write_coins(draft_sats(draft), last->coin, amount);
+    if (draft->count == 1 && last->is_solo) {
+        bool is_for_owner = draft->message->address[0] != '\0';
+        draft_title(draft, "Block found");
+        draft_text(draft,
+                   "%s found block %" PRId64
+                   ". Its %s %s alone. They count once other blocks follow.",
+                   name, last->height, amount, is_for_owner ? "are yours" : "go to this miner");
+    } else if (draft->count == 1) {
+        draft_title(draft, "Block found");
+        draft_text(draft,
+                   "%s found block %" PRId64 ", worth %s. It counts once other blocks follow.",
+                   name, last->height, amount);
+    } else {
+        draft_title(draft, "%zu blocks found", draft->count);
+        draft_text(draft, "Together they are worth %s. They count once other blocks follow.",
+                   amount);
+    }
+}
+
+static const struct script *paid_script(const struct notify_fact *fact)
+{
+    return fact->aux_script.size > 0 ? &fact->aux_script : &fact->payout;
+}
+
+static int compare_scripts(const void *a, const void *b)
+{
+    return script_compare(*(const struct script *const *)a, *(const struct script *const *)b);
+}
+
+static size_t count_payees(const struct draft *draft)
+{
+    const struct script **paid = memory_new(draft->count, sizeof(const struct script *));
+    size_t payees = 0;
+    for (size_t i = 0; i < draft->count; i++)
+        paid[i] = paid_script(draft->facts[i]);
+    qsort(paid, draft->count, sizeof(const struct script *), compare_scripts);
+    for (size_t i = 0; i < draft->count; i++)
+        payees += i == 0 || !script_equal(paid[i - 1], paid[i]) ? 1 : 0;
+    free(paid);
+    return payees;
+}
+
+static void write_payment(const struct draft *draft)
+{
+    char amount[UNITS_TEXT_SIZE + 12], address[32];
+    const struct notify_fact *last = draft->facts[draft->count - 1];
+    size_t payees = count_payees(draft);
+    draft_paid_address(draft, last, address);
+    write_coins(draft_sats(draft), last->coin, amount);
+    draft_title(draft, "Payment received: %s", amount);
+    if (payees == 1)
+        draft_text(draft, "To %s, ", address);
+    else
+        draft_text(draft, "To %zu addresses, ", payees);
+    if (draft->facts[0]->height == last->height)
+        draft_text(draft, "from block %" PRId64 ". ", last->height);
+    else
+        draft_text(draft, "from blocks %" PRId64 " to %" PRId64 ". ", draft->facts[0]->height,
+                   last->height);
+    draft_text(draft, "It can be spent once the block is mature.");
+}
+
+static void write_best_share(const struct draft *draft)
+{
+    char best[UNITS_TEXT_SIZE], block[UNITS_TEXT_SIZE], address[32], duration[UNITS_TEXT_SIZE];
+    const struct notify_fact *first = draft->facts[0];
+    for (size_t i = 1; i < draft->count; i++)
+        first = draft->facts[i]->value > first->value ? draft->facts[i] : first;
+    units_count(first->value, best);
+    units_count(first->usual, block);
+    draft_short_address(draft, &first->payout, address);
+    duration_since(draft, first->since, duration);
+    draft_title(draft, "New best share: %s", best);
+    draft_text(draft, "The last record of %s stood for %s.", address, duration);
+    if (first->usual > first->value)
+        draft_text(draft, " A block needs %s.", block);
+}
+
+static void write_summary(const struct draft *draft)
+{
+    char rate[UNITS_TEXT_SIZE];
+    uint64_t workers = 0, mining = 0, payments = 0;
+    double hashrate = 0;
+    for (size_t i = 0; i < draft->count; i++) {
+        const struct notify_fact *fact = draft->facts[i];
+        workers += fact->workers;
+        mining += fact->mining;
+        payments += fact->payments;
+        hashrate += fact->value;
+    }
+    units_hashrate(hashrate, rate);
+    draft_title(draft, "%" PRIu64 " of %" PRIu64 " worker%s mining", mining, workers,
+                plural((size_t)workers));
+    draft_text(draft, "Last 24 hours: %s, ", rate);
+    if (payments == 0) {
+        draft_text(draft, "no payment.");
+        return;
+    }
+    // "0.063 BTC", or both coins of a merged pool.
+    uint64_t aux_sats = 0, sats = draft_sats(draft);
+    const struct notify_fact *first = draft->facts[0];
+    char amount[UNITS_TEXT_SIZE + 12];
+    for (size_t i = 0; i < draft->count; i++)
+        aux_sats += draft->facts[i]->aux_sats;
+    write_coins(sats, first->coin, amount);
+    if (sats > 0)
+        draft_text(draft, "%s%s", amount, aux_sats > 0 ? " and " : "");
+    write_coins(aux_sats, first->aux_coin, amount);
+    if (aux_sats > 0)
+        draft_text(draft, "%s", amount);
+    draft_text(draft, " in %" PRIu64 " payment%s.", payments, plural((size_t)payments));
+}
+
+static void write_chain_replaced(const struct draft *draft)
+{
+    draft_title(draft, "Share-chain replaced");
+    draft_text(draft,
+               "The node has replaced its chain by that of its peers, which has more work. "
+               "This follows a long outage or a separation from the pool. Work that only the "
+               "old chain credits is not paid; past payments stay.");
+}
+
+static void write_deep_fork(const struct draft *draft)
+{
+    draft_title(draft, "Deep fork of the share-chain");
+    draft_text(draft,
+               "The node has left %" PRIu64 " links for a branch with more work. Work that only "
+               "these links credit is not paid. Check the node's connection to its peers.",
+               draft->facts[0]->links_left);
+}
+
+static void write_test(const struct draft *draft)
+{
+    draft_title(draft, "Test message");
+    draft_text(draft, "Notifications of this node arrive here.");
+}
+
+static const struct notify_kind kinds[] = {
+    {"worker_away", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_away, .examine = examine_presence,
+     .end = "worker_back"},
+    {"worker_back", NOTIFY_GOOD, NOTIFY_OF_WORKERS, .write = write_back},
+    {"worker_low", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_low, .examine = examine_hashrate,
+     .end = "worker_usual", .ends_when_away = true},
+    {"worker_usual", NOTIFY_GOOD, NOTIFY_OF_WORKERS, .write = write_usual},
+    {"worker_rejects", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_rejects,
+     .examine = examine_rejects, .ends_when_away = true},
+    {"worker_unprofitable", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_unprofitable,
+     .is_about_power = true, .examine = examine_margin, .end = "worker_profitable",
+     .outlasts_worker = true},
+    {"worker_profitable", NOTIFY_GOOD, NOTIFY_OF_WORKERS, .write = write_profitable,
+     .is_about_power = true},
+    {"problem", NOTIFY_BAD, NOTIFY_OF_NODE, .write = write_problem},
+    {"solved", NOTIFY_GOOD, NOTIFY_OF_NODE, .write = write_solved},
+    {"chain_replaced", NOTIFY_BAD, NOTIFY_OF_NODE, .write = write_chain_replaced},
+    {"deep_fork", NOTIFY_BAD, NOTIFY_OF_NODE, .write = write_deep_fork},
+    {"block", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_block},
+    {"payment", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_payment},
+    {"best_share", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_best_share},
+    {"summary", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_summary},
+    {"test", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_test},
+};
+
+const char *notify_level_text(enum notify_level level)
+{
+    static const char *const texts[] = {
+        [NOTIFY_BAD] = "problem", [NOTIFY_GOOD] = "good", [NOTIFY_INFO] = "info"};
+    return texts[level];
+}
+
+const struct notify_kind *notify_kind_row(size_t i)
+{
+    return i < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[i] : NULL;
+}
+
+const struct notify_kind *notify_kind_find(const char *name)
+{
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        if (strcmp(kind->name, name) == 0)
+            return kind;
+    }
+    return NULL;
+}

@@ -1,0 +1,60 @@
+// The kinds of notifications. One row of the table in kinds.c describes a kind: its name, its text
+// and, for a trouble of workers, when it begins and ends. Events, webhooks, the log and the store
+// all use the name, so the order of the rows is free. docs/contributing.md has the recipe.
+#ifndef SHOAL_NODE_NOTIFY_KINDS_H
+#define SHOAL_NODE_NOTIFY_KINDS_H
+
+#include "node/notify/margin.h"
+#include "node/notify/source.h"
+
+#define NOTIFY_KIND_SIZE 32 // of a name
+
+struct draft;
+
+enum notify_level { NOTIFY_BAD, NOTIFY_GOOD, NOTIFY_INFO };
+const char *notify_level_text(enum notify_level level); // "problem"
+
+// What a message carries for programs, besides its text.
+enum notify_subject {
+    NOTIFY_OF_NODE,    // nothing
+    NOTIFY_OF_WORKERS, // their names
+    NOTIFY_OF_COINS,   // amount and height
+};
+
+struct examined_worker {
+    const struct notify_worker *figures;
+    bool is_away;                // without work for long enough while the node served miners
+    bool has_returned;           // it has sent a share since
+    struct wall_time stopped_at; // also after its return
+    struct margin margin;        // by its last known efficiency
+    bool is_measured;            // that efficiency is current
+};
+
+// One kind of trouble at one worker. It keeps its values from one examination to the next.
+struct worker_trouble {
+    bool is_reported;         // set by the caller
+    bool is_present, is_over; // neither: unknown for now
+    bool ends_silently;
+    struct wall_time since; // when it began, if that is earlier than its discovery; else 0
+    double value, usual;    // for the text (notify_fact)
+};
+
+struct notify_kind {
+    const char *name; // public and stored: it never changes
+    enum notify_level level;
+    enum notify_subject subject;
+    void (*write)(const struct draft *draft);
+    bool is_about_power; // shown only to those that may see the document "power"
+    // The rest describes a trouble of workers, which watch_workers.c finds, groups and reports.
+    void (*examine)(const struct examined_worker *worker, struct worker_trouble *trouble);
+    const char *end;      // the kind that reports its end; NULL: none
+    bool ends_when_away;  // silently
+    bool outlasts_worker; // its end is found also after the node has forgotten the worker
+};
+
+// Row i, or NULL past the end.
+const struct notify_kind *notify_kind_row(size_t i);
+// NULL if unknown.
+const struct notify_kind *notify_kind_find(const char *name);
+
+#endif

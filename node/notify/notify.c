@@ -1,0 +1,521 @@
+#include "node/notify/notify.h"
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/hex.h"
+#include "node/notify/backlog.h"
+#include "node/notify/delivery.h"
+#include "node/notify/history.h"
+#include "node/notify/watch_node.h"
+#include "node/notify/watches.h"
+#include "node/base/memory.h"
+#include "node/books/payments/ledger_block.h"
+
+#define STATE_SIZE_MAX (8u << 20)
+#define TICK_MS        1000
+#define LOOK_MS_MAX    30000
+#define LOOKS_PER_AWAY 20
+#define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
+#define STEP_ADDRESSES 256  // whose messages are written in one turn of the loop
+// A look follows a daemon's verdict after this time, in which other daemons answer and miners move.
+#define VERDICT_MS 2000
+#define TOPIC_SIZE 65
+
+struct notify {
+    struct notify_options options;
+    struct delivery_means means;
+    struct net_timer *timer;
+    struct roster *roster;
+    struct watches *watches;
+    struct notify_history *history;
+    // The look that has filled it is saved when it is empty, so that a crash loses no message.
+    struct notify_backlog backlog;
+    uint64_t number_before;     // of the outbox, when that look began
+    struct watch_node failures; // of receivers; the code of each is the receiver's id
+    struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
+    size_t to_count;
+    uint64_t dropped; // by receivers that are removed
+    int64_t away_ms;
+    struct mono_time look_at;
+    uint8_t secret[32]; // of the owners' topics
+};
+
+static struct now now_of(const struct notify *notify)
+{
+    return book_clock_now(notify->options.source.clock, net_loop_now(notify->options.loop));
+}
+
+// False if the store cannot be read. A new secret would end the subscriptions of all owners.
+static bool open_secret(struct notify *notify)
+{
+    struct buffer saved;
+    buffer_init_fixed(&saved, notify->secret, sizeof(notify->secret));
+    struct store *store = notify->options.store;
+    enum found found = record_get(store, RECORD_NOTIFY_SECRET, RECORD_NO_KEY, &saved);
+    if (found == FOUND_LATER)
+        return false;
+    if (found == FOUND_YES && saved.size == sizeof(notify->secret))
+        return true;
+    env_random_bytes(notify->options.env, notify->secret, sizeof(notify->secret));
+    record_put(store, RECORD_NOTIFY_SECRET, RECORD_NO_KEY,
+               (struct bytes_view){notify->secret, sizeof(notify->secret)});
+    store_flush(store); // the topics of miners derive from it
+    return true;
+}
+
+// Nothing but this node can compute the topic of an address, and the topic does not reveal it.
+static void topic_of(const struct notify *notify, const struct script *payout, char out[TOPIC_SIZE])
+{
+    uint8_t hash[16];
+    char hex[2 * sizeof(hash) + 1];
+    crypto_generichash(hash, sizeof(hash), payout->bytes, payout->size, notify->secret,
+                       sizeof(notify->secret));
+    hex_encode(hash, sizeof(hash), hex);
+    snprintf(out, TOPIC_SIZE, "shoal-%s", hex);
+}
+
+bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600])
+{
+    char topic[TOPIC_SIZE];
+    for (size_t i = 0; i < notify->to_count; i++) {
+        const struct receiver *receiver = &notify->to[i]->receiver;
+        if (!delivery_is_for_owners(notify->to[i]))
+            continue;
+        topic_of(notify, payout, topic);
+        if (receiver->public_url[0] != '\0')
+            snprintf(out, 600, "%s/%s", receiver->public_url, topic);
+        else
+            snprintf(out, 600, "%s%s", receiver->url, topic);
+        return true;
+    }
+    return false;
+}
+
+// The event has the facts about one address.
+static void add_for_owner(void *context, const struct notify_event *event)
+{
+    const struct notify *notify = context;
+    const struct script *payout = &event->facts[0].payout;
+    struct notify_message message;
+    char topic[TOPIC_SIZE];
+    if (!message_make(event, &notify->options.source, payout, &message))
+        return;
+    history_add(notify->history, payout, &message);
+    topic_of(notify, payout, topic);
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (delivery_is_for_owners(notify->to[i]))
+            delivery_add(notify->to[i], topic, &message);
+    }
+}
+
+static void add_for_program(void *context, const struct script *payout,
+                            const struct notify_message *message)
+{
+    (void)payout;
+    delivery_add(context, "", message);
+}
+
+static void offer(const struct notify *notify, struct notify_delivery *to,
+                  const struct notify_event *event)
+{
+    struct notify_message message;
+    const struct script *payout = to->payout.size > 0 ? &to->payout : NULL;
+    if (to->receiver.kind == RECEIVER_PROGRAM)
+        message_make_for_program(event, &notify->options.source, add_for_program, to);
+    else if (!delivery_is_for_owners(to) &&
+             message_make(event, &notify->options.source, payout, &message))
+        delivery_add(to, "", &message);
+}
+
+static void on_event(void *context, const struct notify_event *event)
+{
+    struct notify *notify = context;
+    struct notify_message message;
+    log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
+              LOG_TEXT("about", event->kind), LOG_U64("count", event->count));
+    if (message_make(event, &notify->options.source, NULL, &message))
+        history_add(notify->history, NULL, &message);
+    backlog_add(&notify->backlog, event);
+    for (size_t i = 0; i < notify->to_count; i++)
+        offer(notify, notify->to[i], event);
+}
+
+// This names a receiver, so it reaches neither owners nor the history. Receivers that fail
+// themselves are left out: without internet, each would wait with a message about all others.
+static void on_failure(void *context, const struct notify_event *event)
+{
+    const struct notify *notify = context;
+    struct notify_event told = *event;
+    told.code = NOTIFY_FAILURE_CODE;
+    for (size_t i = 0; i < notify->to_count; i++) {
+        struct notify_delivery *to = notify->to[i];
+        if (!delivery_is_failing(to) && strcmp(to->id, event->code) != 0)
+            offer(notify, to, &told);
+    }
+}
+
+static void each_failure(void *context, notify_problem_seen *seen, void *visitor)
+{
+    const struct notify *notify = context;
+    struct notify_failure failure;
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (!delivery_is_failing(notify->to[i]))
+            continue;
+        delivery_explain(notify->to[i], &failure);
+        seen(visitor, &(struct notify_problem){notify->to[i]->id, failure.text, failure.advice,
+                                               NOTIFY_LASTING});
+    }
+}
+
+static void report_now(struct notify *notify, const char *kind, struct notify_fact fact)
+{
+    const struct notify_event event = {
+        .kind = kind, .at = now_of(notify).wall, .facts = &fact, .count = 1};
+    on_event(notify, &event);
+}
+
+// Blocks and payments are read from the books instead (watch_money.c), so that a restart neither
+// loses nor repeats one.
+void notify_apply(struct notify *notify, const struct event *event)
+{
+    if (event->kind == EVENT_SELF_CHECK ||
+        (event->kind == EVENT_BLOCK && block_is_refused(event->block)))
+        notify->look_at = mono_min(notify->look_at, mono_after(now_of(notify).mono, VERDICT_MS));
+    if (event->kind == EVENT_CHAIN_REPLACED)
+        report_now(notify, "chain_replaced", (struct notify_fact){.links_left = event->links_left});
+    if (event->kind == EVENT_DEEP_FORK)
+        report_now(notify, "deep_fork", (struct notify_fact){.links_left = event->links_left});
+}
+
+const struct notify_history *notify_history(const struct notify *notify)
+{
+    return notify->history;
+}
+
+static void save_state(struct notify *notify)
+{
+    struct buffer out;
+    buffer_init(&out, STATE_SIZE_MAX);
+    if (watches_save(notify->watches, &out))
+        record_put(notify->options.store, RECORD_NOTIFY_STATE, RECORD_NO_KEY,
+                   (struct bytes_view){out.data, out.size});
+    buffer_reset(&out);
+    if (watch_node_has_changed(&notify->failures)) {
+        struct codec codec = codec_writer(CODEC_PACKED, &out);
+        watch_node_save(&notify->failures, &codec);
+        record_put(notify->options.store, RECORD_NOTIFY_FAILURES, RECORD_NO_KEY,
+                   (struct bytes_view){out.data, out.size});
+    }
+    buffer_clear(&out);
+}
+
+// False if the store cannot be read.
+static bool load_state(struct notify *notify)
+{
+    struct store *store = notify->options.store;
+    struct buffer saved;
+    buffer_init(&saved, STATE_SIZE_MAX);
+    enum found state = record_get(store, RECORD_NOTIFY_STATE, RECORD_NO_KEY, &saved);
+    if (state == FOUND_YES)
+        watches_load(notify->watches, saved.data, saved.size, now_of(notify));
+    buffer_reset(&saved);
+    enum found failures = record_get(store, RECORD_NOTIFY_FAILURES, RECORD_NO_KEY, &saved);
+    if (failures == FOUND_YES) {
+        struct codec codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
+        watch_node_load(&notify->failures, &codec, now_of(notify));
+    }
+    buffer_clear(&saved);
+    return state != FOUND_LATER && failures != FOUND_LATER;
+}
+
+static void update_roster(struct notify *notify)
+{
+    struct roster_member members[NOTIFY_RECEIVERS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (notify->to[i]->sender != NULL)
+            members[count++] = notify->to[i]->member;
+    }
+    struct roster_change change = roster_update(notify->roster, members, count, now_of(notify));
+    notify->dropped += change.dropped;
+    if (change.orphaned > 0)
+        log_event(notify->options.env->log, LOG_WARN, "notify",
+                  "notifications of a removed receiver wait for its replacement",
+                  LOG_TEXT("action", "add one of the same kind and payout address within a week"));
+    if (change.dropped > 0)
+        log_event(notify->options.env->log, LOG_WARN, "notify",
+                  "removed receiver has no replacement, dropping its notifications",
+                  LOG_U64("count", change.dropped));
+}
+
+// Writes the messages of so many addresses, and saves the look after the last one.
+static void finish_look(struct notify *notify, size_t addresses_max, struct now now)
+{
+    backlog_take(&notify->backlog, addresses_max, add_for_owner, notify);
+    if (notify->backlog.first != NULL)
+        return;
+    save_state(notify);
+    if (outbox_last_number(notify->means.outbox) == notify->number_before)
+        return;
+    // New messages, together with what was reported.
+    notify->means.saved = store_flush(notify->options.store);
+    notify->means.saved_at = now.mono;
+}
+
+static void look(struct notify *notify, struct now now)
+{
+    const struct notify_source failures = {.context = notify, .each_problem = each_failure};
+    notify->number_before = outbox_last_number(notify->means.outbox);
+    watches_look(notify->watches, &notify->options.source, notify->away_ms, now);
+    watch_node_look(&notify->failures, &failures, notify->away_ms / 10, now);
+    finish_look(notify, STEP_ADDRESSES, now);
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct notify *notify = context;
+    int64_t look_ms = notify->away_ms / LOOKS_PER_AWAY;
+    if (notify->backlog.first != NULL) {
+        finish_look(notify, STEP_ADDRESSES, now);
+    } else if (mono_is_due(notify->look_at, now)) {
+        notify->look_at = mono_after(now.mono, look_ms < LOOK_MS_MAX ? look_ms : LOOK_MS_MAX);
+        update_roster(notify);
+        look(notify, now_of(notify));
+    }
+    if (notify->backlog.first != NULL) {
+        net_timer_start(notify->timer, mono_after(now.mono, 1));
+        return;
+    }
+    for (size_t i = 0; i < notify->to_count; i++)
+        delivery_send(notify->to[i], now);
+    net_timer_start(notify->timer, mono_after(now.mono, look_ms < TICK_MS ? look_ms : TICK_MS));
+}
+
+static struct notify_delivery *find(const struct notify *notify, const char *id)
+{
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (strcmp(notify->to[i]->id, id) == 0)
+            return notify->to[i];
+    }
+    return NULL;
+}
+
+bool notify_check(const struct notify *notify, const char *text, struct error *problem)
+{
+    if (notify->to_count < CONFIG_NOTIFY_MAX)
+        return delivery_check(&notify->options.source, text, problem);
+    return error_set(problem, "There are already %zu receivers; remove one.", notify->to_count);
+}
+
+static struct notify_delivery *add(struct notify *notify, const char *text, bool is_configured)
+{
+    char id[NOTIFY_ID_SIZE];
+    delivery_id_of(text, id);
+    struct notify_delivery *to = find(notify, id);
+    if (to != NULL || notify->to_count == NOTIFY_RECEIVERS_MAX)
+        return to; // the same text twice
+    to = delivery_new(&notify->means, text);
+    to->is_configured = is_configured;
+    notify->to[notify->to_count++] = to;
+    return to;
+}
+
+static void remove_to(struct notify *notify, size_t i)
+{
+    notify->dropped += notify->to[i]->queue.dropped;
+    delivery_free(notify->to[i], 0);
+    notify->to_count--;
+    memmove(&notify->to[i], &notify->to[i + 1],
+            (notify->to_count - i) * sizeof(struct notify_delivery *));
+}
+
+// The record of an added receiver has its id as the key, and its text as the value.
+static struct bytes_view view_of(const char *text)
+{
+    return (struct bytes_view){(const uint8_t *)text, strlen(text)};
+}
+
+bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE])
+{
+    struct error problem;
+    struct notify_delivery *to =
+        notify_check(notify, text, &problem) ? add(notify, text, false) : NULL;
+    if (to == NULL)
+        return false;
+    memcpy(id, to->id, NOTIFY_ID_SIZE);
+    if (!to->is_configured)
+        record_put(notify->options.store, RECORD_NOTIFY_RECEIVER, view_of(to->id), view_of(text));
+    update_roster(notify);
+    store_flush(notify->options.store);
+    return true;
+}
+
+bool notify_can_remove(const struct notify *notify, const char *id)
+{
+    const struct notify_delivery *to = find(notify, id);
+    return to != NULL && !to->is_configured;
+}
+
+void notify_remove(struct notify *notify, const char *id)
+{
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (notify->to[i] != find(notify, id))
+            continue;
+        record_remove(notify->options.store, RECORD_NOTIFY_RECEIVER, view_of(notify->to[i]->id));
+        remove_to(notify, i);
+        update_roster(notify);
+        store_flush(notify->options.store);
+        break;
+    }
+}
+
+bool notify_has(const struct notify *notify, const char *id)
+{
+    return find(notify, id) != NULL;
+}
+
+int64_t notify_test(struct notify *notify, const char *id)
+{
+    struct notify_delivery *to = find(notify, id);
+    struct now now = now_of(notify);
+    const struct notify_fact fact = {.sats = 0};
+    struct notify_event event = {.kind = "test", .at = now.wall, .facts = &fact, .count = 1};
+    struct notify_message message;
+    if (to == NULL)
+        return -1;
+    int64_t answers = to->answers;
+    if (message_make(&event, &notify->options.source, NULL, &message))
+        delivery_test(to, &message, now);
+    return answers;
+}
+
+static bool is_in_config(const struct notify_delivery *to, const struct config *config)
+{
+    if (to->receiver.kind == RECEIVER_PROGRAM)
+        return strcmp(to->receiver.url, config->notify_program) == 0;
+    for (size_t i = 0; i < config->notify.count; i++) {
+        if (strcmp(config->notify.items[i], to->text) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void add_program(struct notify *notify, const char *path)
+{
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (notify->to[i]->receiver.kind == RECEIVER_PROGRAM)
+            return;
+    }
+    if (path[0] != '\0' && notify->to_count < NOTIFY_RECEIVERS_MAX)
+        notify->to[notify->to_count++] = delivery_new_program(&notify->means, path);
+}
+
+void notify_configure(struct notify *notify, const struct config *config)
+{
+    notify->away_ms = (int64_t)(config->notify_away_minutes * 60000);
+    notify->means.config = config;
+    for (size_t i = notify->to_count; i > 0; i--) {
+        if (notify->to[i - 1]->is_configured && !is_in_config(notify->to[i - 1], config))
+            remove_to(notify, i - 1);
+    }
+    add_program(notify, config->notify_program);
+    for (size_t i = 0; i < config->notify.count; i++)
+        add(notify, config->notify.items[i], true);
+    update_roster(notify);
+    net_timer_start(notify->timer, now_of(notify).mono);
+}
+
+struct notify_totals notify_totals(const struct notify *notify)
+{
+    struct notify_totals totals = {.dropped = notify->dropped};
+    for (size_t i = 0; i < notify->to_count; i++) {
+        totals.failing += delivery_is_failing(notify->to[i]) ? 1 : 0;
+        totals.waiting += notify->to[i]->queue.waiting;
+        totals.dropped += notify->to[i]->queue.dropped;
+    }
+    return totals;
+}
+
+bool notify_find_failure(const struct notify *notify, size_t i, struct notify_failure *failure)
+{
+    for (size_t j = 0; j < notify->to_count; j++) {
+        if (delivery_is_failing(notify->to[j]) && i-- == 0) {
+            delivery_explain(notify->to[j], failure);
+            return true;
+        }
+    }
+    return false;
+}
+
+void notify_put_receivers(const struct notify *notify, struct sink *sink)
+{
+    for (size_t i = 0; i < notify->to_count; i++)
+        delivery_put(notify->to[i], sink);
+}
+
+static bool load_receiver(void *context, struct bytes_view key, struct bytes_view value)
+{
+    char text[CONFIG_TEXT_SIZE];
+    (void)key;
+    if (value.size >= sizeof(text))
+        return true;
+    memcpy(text, value.data, value.size);
+    text[value.size] = '\0';
+    (void)add(context, text, false);
+    explicit_bzero(text, sizeof(text));
+    return true;
+}
+
+// False if the store cannot be read.
+static bool load(struct notify *notify)
+{
+    struct store *store = notify->options.store;
+    const struct record_walk receivers = {
+        .kind = RECORD_NOTIFY_RECEIVER, .visitor = load_receiver, .context = notify};
+    notify->means.outbox = outbox_new(store);
+    if (notify->means.outbox == NULL)
+        return false;
+    notify->roster = roster_new(store, notify->means.outbox, notify->options.source.clock);
+    notify->history = history_new(store);
+    return notify->roster != NULL && notify->history != NULL && open_secret(notify) &&
+           load_state(notify) && record_each(store, &receivers) != FOUND_LATER;
+}
+
+struct notify *notify_new(const struct notify_options *options, struct error *error)
+{
+    struct notify *notify = memory_new(1, sizeof(*notify));
+    notify->options = *options;
+    notify->means.options = &notify->options;
+    notify->means.client = http_client_new(options->loop);
+    notify->timer = net_timer_new(options->loop, on_timer, notify);
+    notify->watches = watches_new(options->env, on_event, notify, now_of(notify));
+    notify->failures = (struct watch_node){.happened = on_failure, .context = notify};
+    if (notify->means.client != NULL && load(notify))
+        return notify;
+    error_set(error, "%s",
+              notify->means.client == NULL ? "notifications cannot start: libcurl fails"
+                                           : "the records of notifications" RECORD_UNREADABLE);
+    notify_free(notify);
+    return NULL;
+}
+
+void notify_free(struct notify *notify)
+{
+    if (notify == NULL)
+        return;
+    if (notify->backlog.first != NULL)
+        finish_look(notify, SIZE_MAX, now_of(notify));
+    for (size_t i = 0; i < notify->to_count; i++)
+        sender_cancel(notify->to[i]->sender);
+    for (size_t i = 0; i < notify->to_count; i++)
+        delivery_free(notify->to[i], STOP_WAIT_MS);
+    net_timer_free(notify->timer);
+    http_client_free(notify->means.client);
+    roster_free(notify->roster);
+    outbox_free(notify->means.outbox);
+    watches_free(notify->watches);
+    history_free(notify->history);
+    explicit_bzero(notify->secret, sizeof(notify->secret));
+    free(notify);
+}

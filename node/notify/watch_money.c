@@ -1,0 +1,313 @@
+#include "node/notify/watch_money.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+
+#define DAY_S        86400
+#define SUMMARY_HOUR 8 // local time
+// A miner beats its best share often in its first days; a later record is rare.
+#define RECORD_MS (INT64_C(3) * DAY_S * 1000)
+// Blocks in quick succession, as on a test chain, are one event.
+#define PAUSE_MS (INT64_C(10) * 60 * 1000)
+
+// One payout address.
+struct payee_day {
+    struct hash256 key;
+    struct script payout;
+    double best_difficulty;
+    struct wall_time best_at;
+    // Since the last summary, by coin
+    uint64_t sats[COINS_COUNT], payments;
+    uint64_t look; // number of the last look that found the address
+};
+
+struct facts {
+    struct notify_fact *items;
+    size_t count, capacity;
+};
+
+// Up to where the blocks of a coin are reported.
+struct coin_progress {
+    bool has_begun;
+    int64_t paid_height;
+    uint64_t block_number;
+    struct mono_time payments_from, blocks_from;
+};
+
+struct watch_money {
+    notify_happened *happened;
+    void *context;
+    struct map *payees; // SHA-256 of the script -> struct payee_day
+    uint64_t look;
+    struct coin_progress progress[COINS_COUNT];
+    char coins[COINS_COUNT][12]; // names, known from the first payment on
+    int64_t summary_day;         // local day of the last summary
+    bool has_changed;
+};
+
+struct money_check {
+    struct watch_money *watch;
+    struct facts facts;
+    struct now now;
+};
+
+struct watch_money *watch_money_new(const struct env *env, notify_happened *happened, void *context)
+{
+    struct watch_money *watch = memory_new(1, sizeof(*watch));
+    watch->happened = happened;
+    watch->context = context;
+    watch->payees = map_new(env);
+    return watch;
+}
+
+void watch_money_free(struct watch_money *watch)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *payee;
+    if (watch == NULL)
+        return;
+    while (map_next(watch->payees, &cursor, &key, &payee))
+        free(payee);
+    map_free(watch->payees);
+    free(watch);
+}
+
+static struct payee_day *payee_of(struct watch_money *watch, const struct script *payout)
+{
+    struct hash256 key = worker_key(payout, "");
+    struct payee_day *payee = map_find(watch->payees, &key);
+    if (payee != NULL)
+        return payee;
+    payee = memory_new(1, sizeof(*payee));
+    payee->key = key;
+    payee->payout = *payout;
+    map_set(watch->payees, &payee->key, payee);
+    return payee;
+}
+
+static struct notify_fact *add_fact(struct facts *facts, const struct script *payout)
+{
+    facts->items = memory_grow(facts->items, facts->count, &facts->capacity, sizeof(*facts->items));
+    struct notify_fact *fact = &facts->items[facts->count++];
+    *fact = (struct notify_fact){.payout = *payout};
+    return fact;
+}
+
+// Reports the facts, if any, and frees them.
+static void notify(struct money_check *look, const char *kind)
+{
+    struct notify_event event = {
+        .kind = kind, .at = look->now.wall, .facts = look->facts.items, .count = look->facts.count};
+    if (event.count > 0)
+        look->watch->happened(look->watch->context, &event);
+    free(look->facts.items);
+    look->facts = (struct facts){.items = NULL};
+}
+
+static void see_payment(void *visitor, const struct notify_payment *payment)
+{
+    struct money_check *look = visitor;
+    struct notify_fact *fact = add_fact(&look->facts, payment->payout);
+    fact->sats = payment->sats;
+    fact->height = payment->height;
+    fact->is_solo = payment->is_solo;
+    fact->is_repeated = payment->is_repeated;
+    if (payment->aux_script != NULL)
+        fact->aux_script = *payment->aux_script;
+    snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
+    snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
+}
+
+static void look_for_payments(struct money_check *look, const struct notify_source *source,
+                              enum coin coin)
+{
+    struct coin_progress *progress = &look->watch->progress[coin];
+    if (!mono_is_due(progress->payments_from, look->now))
+        return;
+    int64_t height =
+        source->each_payment(source->context, coin, progress->paid_height, see_payment, look);
+    if (height >= 0 && height != progress->paid_height) {
+        progress->paid_height = height;
+        look->watch->has_changed = true;
+    }
+    if (look->facts.count > 0)
+        progress->payments_from = mono_after(look->now.mono, PAUSE_MS);
+    for (size_t i = 0; i < look->facts.count; i++) {
+        const struct notify_fact *fact = &look->facts.items[i];
+        if (fact->is_repeated) // the summary adds up all miners
+            continue;
+        struct payee_day *payee = payee_of(look->watch, &fact->payout);
+        payee->sats[coin] += fact->sats;
+        payee->payments++;
+        memcpy(look->watch->coins[coin], fact->coin, sizeof(fact->coin));
+    }
+    notify(look, "payment");
+}
+
+static void look_for_blocks(struct money_check *look, const struct notify_source *source,
+                            enum coin coin)
+{
+    struct coin_progress *progress = &look->watch->progress[coin];
+    if (!mono_is_due(progress->blocks_from, look->now))
+        return;
+    uint64_t number =
+        source->each_block(source->context, coin, progress->block_number, see_payment, look);
+    if (number != progress->block_number)
+        look->watch->has_changed = true;
+    progress->block_number = number;
+    if (look->facts.count > 0)
+        progress->blocks_from = mono_after(look->now.mono, PAUSE_MS);
+    notify(look, "block");
+}
+
+static void see_best(void *visitor, const struct notify_miner *miner)
+{
+    struct money_check *look = visitor;
+    struct payee_day *payee = payee_of(look->watch, miner->payout);
+    payee->look = look->watch->look;
+    if (miner->best_difficulty <= payee->best_difficulty)
+        return;
+    bool is_record =
+        payee->best_difficulty > 0 && miner->best_at.ms - payee->best_at.ms >= RECORD_MS;
+    struct notify_fact *fact = is_record ? add_fact(&look->facts, miner->payout) : NULL;
+    if (fact != NULL) {
+        fact->value = miner->best_difficulty;
+        fact->since = payee->best_at;
+    }
+    payee->best_difficulty = miner->best_difficulty;
+    payee->best_at = miner->best_at;
+}
+
+static void see_day(void *visitor, const struct notify_miner *miner)
+{
+    struct money_check *look = visitor;
+    struct payee_day *payee = payee_of(look->watch, miner->payout);
+    if (miner->workers == 0 && payee->payments == 0)
+        return;
+    struct notify_fact *fact = add_fact(&look->facts, miner->payout);
+    fact->workers = miner->workers;
+    fact->mining = miner->mining;
+    fact->value = miner->hashrate_day;
+    fact->payments = payee->payments;
+    fact->sats = payee->sats[COIN_OWN];
+    fact->aux_sats = payee->sats[COIN_AUX];
+    memcpy(fact->coin, look->watch->coins[COIN_OWN], sizeof(fact->coin));
+    memcpy(fact->aux_coin, look->watch->coins[COIN_AUX], sizeof(fact->aux_coin));
+    payee->sats[COIN_OWN] = payee->sats[COIN_AUX] = payee->payments = 0;
+}
+
+static void look_for_summary(struct money_check *look, const struct notify_source *source,
+                             int64_t zone_s)
+{
+    struct watch_money *watch = look->watch;
+    int64_t day = (wall_seconds(look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
+    // A clock that was set back over the hour of the summary must not repeat it.
+    if (!book_clock_is_confirmed(source->clock) || day == watch->summary_day ||
+        day + 1 == watch->summary_day)
+        return;
+    bool is_news = watch->summary_day != 0 && day > watch->summary_day;
+    watch->summary_day = day;
+    watch->has_changed = true;
+    if (!is_news)
+        return;
+    source->each_miner(source->context, see_day, look);
+    notify(look, "summary");
+}
+
+void watch_money_look(struct watch_money *watch, const struct notify_source *source, int64_t zone_s,
+                      struct now now)
+{
+    struct money_check look = {.watch = watch, .now = now};
+    watch->look++;
+    for (int i = 0; i < COINS_COUNT; i++) {
+        if (!watch->progress[i].has_begun) {
+            // History is no news.
+            enum coin coin = (enum coin)i;
+            struct coin_progress *progress = &watch->progress[i];
+            progress->paid_height =
+                source->each_payment(source->context, coin, INT64_MAX, see_payment, &look);
+            progress->block_number =
+                source->each_block(source->context, coin, UINT64_MAX, see_payment, &look);
+            progress->has_begun = progress->paid_height >= 0;
+            watch->has_changed = watch->has_changed || progress->has_begun;
+            continue;
+        }
+        look_for_blocks(&look, source, (enum coin)i);
+        look_for_payments(&look, source, (enum coin)i);
+    }
+    source->each_miner(source->context, see_best, &look);
+    double difficulty = source->block_difficulty(source->context);
+    for (size_t i = 0; i < look.facts.count; i++)
+        look.facts.items[i].usual = difficulty;
+    notify(&look, "best_share");
+    look_for_summary(&look, source, zone_s);
+    // Remove addresses that the node has forgotten: strangers can invent any number.
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    while (map_next(watch->payees, &cursor, &key, &at)) {
+        const struct payee_day *payee = at;
+        if (payee->look != watch->look)
+            free(map_remove(watch->payees, &payee->key));
+    }
+}
+
+bool watch_money_has_changed(struct watch_money *watch)
+{
+    bool has_changed = watch->has_changed;
+    watch->has_changed = false;
+    return has_changed;
+}
+
+static void progress_fields(struct codec *codec, struct watch_money *watch)
+{
+    for (int i = 0; i < COINS_COUNT; i++) {
+        struct coin_progress *progress = &watch->progress[i];
+        codec_bool(codec, "has_begun", &progress->has_begun);
+        codec_i64(codec, "paid_height", &progress->paid_height);
+        codec_u64(codec, "block_number", &progress->block_number);
+        codec_text16(codec, "coin", watch->coins[i], sizeof(watch->coins[i]));
+    }
+    codec_i64(codec, "summary_day", &watch->summary_day);
+}
+
+// False at the end of the list, which is an empty script.
+static bool payee_fields(struct codec *codec, struct payee_day *payee)
+{
+    codec_script_or_none(codec, "payout", &payee->payout);
+    if (payee->payout.size == 0)
+        return false;
+    codec_u64(codec, "sats", &payee->sats[COIN_OWN]);
+    codec_u64(codec, "aux_sats", &payee->sats[COIN_AUX]);
+    codec_u64(codec, "payments", &payee->payments);
+    return codec_is_ok(codec);
+}
+
+void watch_money_save(struct watch_money *watch, struct codec *codec)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    progress_fields(codec, watch);
+    while (map_next(watch->payees, &cursor, &key, &at)) {
+        struct payee_day *payee = at;
+        if (payee->payments > 0)
+            payee_fields(codec, payee);
+    }
+    payee_fields(codec, &(struct payee_day){.payments = 0});
+}
+
+void watch_money_load(struct watch_money *watch, struct codec *codec)
+{
+    struct payee_day saved = {.payments = 0};
+    progress_fields(codec, watch);
+    while (payee_fields(codec, &saved)) {
+        struct payee_day *payee = payee_of(watch, &saved.payout);
+        saved.key = payee->key;
+        *payee = saved;
+    }
+}

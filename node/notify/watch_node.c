@@ -1,0 +1,176 @@
+#include "node/notify/watch_node.h"
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+struct problems_check {
+    struct watch_node *watch;
+    struct now now;
+    bool is_seen[WATCH_PROBLEMS_MAX];
+};
+
+static void set_there(struct watched_problem *problem, bool is_there, struct now now)
+{
+    if (problem->is_there == is_there)
+        return;
+    problem->is_there = is_there;
+    problem->since = now.mono;
+    problem->ended_at = now.wall;
+}
+
+static void see(void *visitor, const struct notify_problem *seen)
+{
+    struct problems_check *look = visitor;
+    struct watch_node *watch = look->watch;
+    size_t i = 0;
+    while (i < watch->count && strcmp(watch->problems[i].code, seen->code) != 0)
+        i++;
+    if (i == WATCH_PROBLEMS_MAX)
+        return;
+    if (seen->urgency == NOTIFY_UNDECIDED) {
+        look->is_seen[i] = true;
+        return;
+    }
+    struct watched_problem *problem = &watch->problems[i];
+    if (i == watch->count) {
+        *problem = (struct watched_problem){.began_at = look->now.wall};
+        snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
+        watch->count++;
+    }
+    // A later text may be more precise. Once one is sent it stays, because the reader matches the
+    // message about the end with the first one by its title.
+    if (!problem->is_notified) {
+        snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
+        snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
+    }
+    problem->is_urgent = seen->urgency == NOTIFY_URGENT;
+    set_there(problem, true, look->now);
+    look->is_seen[i] = true;
+}
+
+static void append(char out[2 * WATCH_TEXT_SIZE], const char *text)
+{
+    size_t size = strlen(out);
+    snprintf(out + size, 2 * WATCH_TEXT_SIZE - size, "%s%s", size == 0 ? "" : " ", text);
+}
+
+// News: a problem that is there and was not reported, or the reverse.
+static bool is_news(const struct watched_problem *problem, bool is_there)
+{
+    return problem->is_there == is_there && problem->is_notified != is_there;
+}
+
+static bool has_lasted(const struct watched_problem *problem, int64_t wait_ms, struct now now)
+{
+    return now.mono.ms - problem->since.ms >= wait_ms;
+}
+
+// Whether the news of a problem that is not urgent has lasted for `wait_ms`.
+static bool is_due(const struct watch_node *watch, bool is_there, int64_t wait_ms, struct now now)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watched_problem *problem = &watch->problems[i];
+        if (!problem->is_urgent && is_news(problem, is_there) && has_lasted(problem, wait_ms, now))
+            return true;
+    }
+    return false;
+}
+
+// Reports the news in one message: that of `only`, or with NULL of all problems that are not
+// urgent. Later problems are often effects of the first one, so only that one gives advice.
+static void notify(struct watch_node *watch, const struct watched_problem *only, bool is_there,
+                   struct now now)
+{
+    char text[2 * WATCH_TEXT_SIZE] = "";
+    const struct watched_problem *first = NULL;
+    for (size_t i = 0; i < watch->count; i++) {
+        struct watched_problem *problem = &watch->problems[i];
+        if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
+            continue;
+        append(text, problem->text);
+        first = first == NULL ? problem : first;
+        problem->is_notified = is_there;
+    }
+    watch->has_changed = true;
+    assert(first != NULL); // the caller has found one
+    struct notify_fact fact = {.since = first->began_at, .until = first->ended_at};
+    struct notify_event event = {
+        .kind = is_there ? "problem" : "solved",
+        .at = now.wall,
+        .facts = &fact,
+        .count = 1,
+        .code = first->code,
+        .text = text,
+        .advice = first->advice,
+    };
+    watch->happened(watch->context, &event);
+}
+
+// The end waits as that of any problem does, so that one that comes and goes causes one message.
+static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now now)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watched_problem *problem = &watch->problems[i];
+        if (problem->is_urgent && is_news(problem, problem->is_there) &&
+            (problem->is_there || has_lasted(problem, wait_ms, now)))
+            notify(watch, problem, problem->is_there, now);
+    }
+}
+
+void watch_node_look(struct watch_node *watch, const struct notify_source *source, int64_t wait_ms,
+                     struct now now)
+{
+    struct problems_check look = {.watch = watch, .now = now};
+    source->each_problem(source->context, see, &look);
+    for (size_t i = 0; i < watch->count; i++) {
+        if (!look.is_seen[i])
+            set_there(&watch->problems[i], false, now);
+    }
+    notify_urgent(watch, wait_ms, now);
+    if (is_due(watch, true, wait_ms, now))
+        notify(watch, NULL, true, now);
+    if (is_due(watch, false, wait_ms, now))
+        notify(watch, NULL, false, now);
+    size_t kept = 0;
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->problems[i].is_there || watch->problems[i].is_notified)
+            watch->problems[kept++] = watch->problems[i];
+    }
+    watch->count = kept;
+}
+
+bool watch_node_has_changed(struct watch_node *watch)
+{
+    bool has_changed = watch->has_changed;
+    watch->has_changed = false;
+    return has_changed;
+}
+
+// False at the end of the list, which is written for a problem that was not reported.
+static bool problem_fields(struct codec *codec, struct watched_problem *problem)
+{
+    codec_bool(codec, "is_reported", &problem->is_notified);
+    if (!problem->is_notified)
+        return false;
+    codec_text16(codec, "code", problem->code, sizeof(problem->code));
+    codec_text16(codec, "text", problem->text, sizeof(problem->text));
+    codec_text16(codec, "advice", problem->advice, sizeof(problem->advice));
+    codec_wall(codec, "began_at", &problem->began_at);
+    return codec_is_ok(codec);
+}
+
+void watch_node_save(struct watch_node *watch, struct codec *codec)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->problems[i].is_notified)
+            problem_fields(codec, &watch->problems[i]);
+    }
+    problem_fields(codec, &(struct watched_problem){.is_notified = false});
+}
+
+void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now)
+{
+    struct watched_problem problem = {.is_there = true, .since = now.mono};
+    while (problem_fields(codec, &problem) && watch->count < WATCH_PROBLEMS_MAX)
+        watch->problems[watch->count++] = problem;
+}

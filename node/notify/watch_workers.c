@@ -1,0 +1,560 @@
+#include "node/notify/watch_workers.h"
+#include <assert.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/notify/kinds.h"
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+
+// After an outage of the node, miners return from their backup pools one by one: they have this
+// multiple of the limit.
+#define RETURN_FACTOR 3
+#define SAVED_MAX     20000
+#define TROUBLES_MAX  16
+// A machine that is paused for the summer still gets the end of its trouble.
+#define ABSENT_MS_MAX (INT64_C(400) * 86400 * 1000)
+// A smaller change of the efficiency is not worth a write to the store.
+#define EFFICIENCY_STEP 0.02
+
+// FOUND and ENDED last for a while, to collect workers with the same trouble into one event.
+enum stage { QUIET, FOUND, REPORTED, ENDED };
+
+struct watched_trouble {
+    struct worker_trouble finding;
+    enum stage stage;
+    struct mono_time since; // of the stage
+    struct wall_time began_at, ended_at;
+};
+
+struct watched {
+    struct hash256 key;
+    struct script payout;
+    char name[NOTIFY_NAME_SIZE];
+    struct wall_time stopped_at;
+    bool is_after_outage;
+    struct ip device; // the last known one
+    struct efficiency_meter meter;
+    struct efficiency efficiency, saved_efficiency; // the last known one
+    uint64_t look;                                  // number of the last look that found the worker
+    struct watched_trouble troubles[];              // one for each of watch_workers.kinds
+};
+
+struct watch_workers {
+    notify_happened *happened;
+    void *context;
+    const struct notify_kind *kinds[TROUBLES_MAX]; // those that examine workers
+    size_t kinds_count;
+    struct map *watched; // only workers with a trouble or a device
+    struct market_average market;
+    uint64_t look;
+    struct wall_time began_at; // what happened before is no news
+    struct mono_time serving_since;
+    bool is_serving;
+    bool has_changed;
+};
+
+// Arguments of a look.
+struct workers_check {
+    struct watch_workers *watch;
+    int64_t away_ms;
+    struct now now;
+    const struct book_clock *clock;
+};
+
+struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
+                                        void *context, struct now now)
+{
+    struct watch_workers *watch = memory_new(1, sizeof(*watch));
+    watch->happened = happened;
+    watch->context = context;
+    watch->began_at = now.wall;
+    watch->watched = map_new(env);
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        if (kind->examine == NULL)
+            continue;
+        assert(watch->kinds_count < TROUBLES_MAX);
+        watch->kinds[watch->kinds_count++] = kind;
+    }
+    return watch;
+}
+
+void watch_workers_free(struct watch_workers *watch)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *watched;
+    if (watch == NULL)
+        return;
+    while (map_next(watch->watched, &cursor, &key, &watched))
+        free(watched);
+    map_free(watch->watched);
+    free(watch);
+}
+
+static struct watched *add(struct watch_workers *watch, const struct script *payout,
+                           const char *name)
+{
+    struct watched *watched =
+        memory_new(1, sizeof(*watched) + watch->kinds_count * sizeof(watched->troubles[0]));
+    watched->key = worker_key(payout, name);
+    watched->payout = *payout;
+    snprintf(watched->name, sizeof(watched->name), "%s", name);
+    free(map_set(watch->watched, &watched->key, watched));
+    return watched;
+}
+
+// Time without work counts from the end of an outage of the node on.
+static bool is_away(const struct workers_check *look, const struct notify_worker *worker)
+{
+    const struct watch_workers *watch = look->watch;
+    int64_t away_ms = look->now.wall.ms - worker->stopped_at.ms;
+    int64_t served_ms = look->now.mono.ms - watch->serving_since.ms;
+    bool is_after_outage = away_ms >= served_ms;
+    int64_t limit_ms = is_after_outage ? RETURN_FACTOR * look->away_ms : look->away_ms;
+    int64_t counted_ms = is_after_outage ? served_ms : away_ms;
+    // The second half of the limit collects others.
+    return !worker->is_mining && worker->stopped_at.ms >= watch->began_at.ms &&
+           counted_ms >= limit_ms - look->away_ms / 2;
+}
+
+static bool is_reported(const struct watched_trouble *trouble)
+{
+    return trouble->stage == REPORTED || trouble->stage == ENDED;
+}
+
+static void advance(struct watched_trouble *trouble, struct now now)
+{
+    enum stage if_reported = trouble->finding.is_over ? ENDED : REPORTED;
+    enum stage if_not = trouble->finding.is_present ? FOUND : QUIET;
+    enum stage next = is_reported(trouble) ? if_reported : if_not;
+    if (next == trouble->stage)
+        return;
+    trouble->stage = next;
+    trouble->since = now.mono;
+    if (next == FOUND)
+        trouble->began_at = trouble->finding.since.ms != 0 ? trouble->finding.since : now.wall;
+    trouble->ended_at = next == ENDED ? now.wall : (struct wall_time){0};
+}
+
+static bool has_trouble(const struct watch_workers *watch, const struct examined_worker *worker)
+{
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        struct worker_trouble finding = {.is_reported = false};
+        watch->kinds[i]->examine(worker, &finding);
+        if (finding.is_present)
+            return true;
+    }
+    return false;
+}
+
+static bool has_reported(const struct watch_workers *watch, const struct watched *watched)
+{
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        if (is_reported(&watched->troubles[i]))
+            return true;
+    }
+    return false;
+}
+
+static bool is_far(double value, double saved)
+{
+    return fabs(value - saved) > EFFICIENCY_STEP * saved;
+}
+
+// Returns whether the efficiency is current.
+static bool follow_device(const struct workers_check *look, struct watched *watched,
+                          const struct notify_worker *figures)
+{
+    struct watch_workers *watch = look->watch;
+    const struct efficiency *known = &watched->efficiency, *saved = &watched->saved_efficiency;
+    if (figures->device.family != IP_NONE && !ip_equal(&figures->device, &watched->device)) {
+        watched->device = figures->device;
+        watch->has_changed = true;
+    }
+    if (!efficiency_meter_add(&watched->meter, figures, look->now.mono, &watched->efficiency))
+        return false;
+    if (has_reported(watch, watched) &&
+        (is_far(known->hashrate, saved->hashrate) || is_far(known->watts, saved->watts)))
+        watch->has_changed = true;
+    return true;
+}
+
+static void examine(const struct workers_check *look, struct watched *watched,
+                    struct examined_worker *worker)
+{
+    const struct watch_workers *watch = look->watch;
+    worker->stopped_at = watched->stopped_at;
+    worker->margin = margin_of(&watched->efficiency, &watch->market, 2 * look->away_ms);
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        struct watched_trouble *trouble = &watched->troubles[i];
+        trouble->finding.is_reported = is_reported(trouble);
+        watch->kinds[i]->examine(worker, &trouble->finding);
+        advance(trouble, look->now);
+    }
+}
+
+static void see(void *visitor, const struct notify_worker *figures)
+{
+    const struct workers_check *look = visitor;
+    struct watch_workers *watch = look->watch;
+    struct examined_worker worker = {.figures = figures, .is_away = is_away(look, figures)};
+    bool is_wanted = figures->device.family != IP_NONE || has_trouble(watch, &worker);
+    if (!is_wanted && map_count(watch->watched) == 0)
+        return; // the usual case
+    struct hash256 key = worker_key(figures->payout, figures->name);
+    struct watched *watched = map_find(watch->watched, &key);
+    if (watched == NULL && is_wanted)
+        watched = add(watch, figures->payout, figures->name);
+    if (watched == NULL)
+        return;
+    watched->look = watch->look;
+    if (!figures->is_mining) {
+        watched->stopped_at = figures->stopped_at;
+        watched->is_after_outage = look->now.wall.ms - figures->stopped_at.ms >=
+                                   look->now.mono.ms - watch->serving_since.ms;
+    }
+    // A connection alone is no work.
+    worker.has_returned = figures->is_mining && figures->share_at.ms > watched->stopped_at.ms;
+    worker.is_measured = follow_device(look, watched, figures);
+    examine(look, watched, &worker);
+}
+
+static bool outlasts_worker(const struct workers_check *look, const struct watched *watched)
+{
+    for (size_t i = 0; i < look->watch->kinds_count; i++) {
+        const struct watched_trouble *trouble = &watched->troubles[i];
+        if (look->watch->kinds[i]->outlasts_worker && is_reported(trouble) &&
+            book_clock_reached(look->clock, look->now).ms - trouble->began_at.ms < ABSENT_MS_MAX)
+            return true;
+    }
+    return false;
+}
+
+// Those that the node no longer lists.
+static void see_forgotten(const struct workers_check *look)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    while (map_next(look->watch->watched, &cursor, &key, &at)) {
+        struct watched *watched = at;
+        if (watched->look == look->watch->look)
+            continue;
+        // By a clock that is ahead, all absent workers are inactive. Their troubles still get an
+        // end.
+        if (!book_clock_is_confirmed(look->clock) && has_reported(look->watch, watched))
+            watched->look = look->watch->look;
+        if (!outlasts_worker(look, watched))
+            continue;
+        watched->look = look->watch->look;
+        const struct notify_worker absent = {.payout = &watched->payout, .name = watched->name};
+        examine(look, watched, &(struct examined_worker){.figures = &absent});
+    }
+}
+
+static struct notify_fact fact_of(const struct watched *watched,
+                                  const struct watched_trouble *trouble)
+{
+    struct notify_fact fact = {.payout = watched->payout,
+                               .device = watched->device,
+                               .since = trouble->began_at,
+                               .until = trouble->ended_at,
+                               .is_after_outage = watched->is_after_outage,
+                               .value = trouble->finding.value,
+                               .usual = trouble->finding.usual};
+    memcpy(fact.name, watched->name, sizeof(fact.name));
+    return fact;
+}
+
+// Whether any worker has been in this stage since `before`.
+static bool is_group_due(const struct watch_workers *watch, size_t trouble, enum stage stage,
+                         struct mono_time before)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    while (map_next(watch->watched, &cursor, &key, &at)) {
+        const struct watched *watched = at;
+        if (watched->troubles[trouble].stage == stage &&
+            watched->troubles[trouble].since.ms <= before.ms)
+            return true;
+    }
+    return false;
+}
+
+// No news about a machine that is off.
+static void end_troubles_of_absent(const struct watch_workers *watch, struct watched *watched)
+{
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        if (watch->kinds[i]->ends_when_away)
+            watched->troubles[i].stage = QUIET;
+    }
+}
+
+// Reports all workers in this stage of trouble i, if the first of them has waited long enough.
+static void report_group(const struct workers_check *look, size_t i, enum stage stage,
+                         int64_t wait_ms)
+{
+    struct watch_workers *watch = look->watch;
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    if (!is_group_due(watch, i, stage, mono_after(look->now.mono, -wait_ms)))
+        return;
+    const struct notify_kind *kind = watch->kinds[i];
+    struct notify_fact *facts = memory_new(map_count(watch->watched), sizeof(*facts));
+    struct notify_event event = {
+        .kind = stage == FOUND ? kind->name : kind->end, .at = look->now.wall, .facts = facts};
+    while (map_next(watch->watched, &cursor, &key, &at)) {
+        struct watched *watched = at;
+        struct watched_trouble *trouble = &watched->troubles[i];
+        if (trouble->stage != stage)
+            continue;
+        if (stage == FOUND || !trouble->finding.ends_silently)
+            facts[event.count++] = fact_of(watched, trouble);
+        trouble->stage = stage == FOUND ? REPORTED : QUIET;
+        trouble->since = look->now.mono;
+        if (stage == FOUND && strcmp(kind->name, "worker_away") == 0)
+            end_troubles_of_absent(watch, watched);
+    }
+    if (event.count > 0 && event.kind != NULL)
+        watch->happened(watch->context, &event);
+    watch->has_changed = true;
+    free(facts);
+}
+
+// Removes workers without trouble or device, and those that the node has forgotten.
+static void drop_quiet(struct watch_workers *watch)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    while (map_next(watch->watched, &cursor, &key, &at)) {
+        struct watched *watched = at;
+        bool is_quiet = watched->device.family == IP_NONE;
+        for (size_t i = 0; i < watch->kinds_count; i++)
+            is_quiet = is_quiet && watched->troubles[i].stage == QUIET;
+        if (is_quiet || watched->look != watch->look)
+            free(map_remove(watch->watched, &watched->key));
+    }
+}
+
+void watch_workers_look(struct watch_workers *watch, const struct notify_source *source,
+                        int64_t away_ms, struct now now)
+{
+    struct workers_check look = {watch, away_ms, now, source->clock};
+    bool was_serving = watch->is_serving;
+    watch->is_serving = source->is_serving(source->context);
+    if (!watch->is_serving)
+        return;
+    if (!was_serving)
+        watch->serving_since = now.mono;
+    if (book_clock_is_confirmed(source->clock) && watch->began_at.ms > now.wall.ms) {
+        watch->began_at = now.wall; // the clock was ahead at the first start
+        watch->has_changed = true;
+    }
+    watch->look++;
+    struct notify_market market = source->market(source->context);
+    market_average_add(&watch->market, &market, now.mono);
+    source->each_worker(source->context, see, &look);
+    see_forgotten(&look);
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        report_group(&look, i, FOUND, away_ms / 2);
+        report_group(&look, i, ENDED, away_ms / 5);
+    }
+    drop_quiet(watch);
+}
+
+bool watch_workers_has_changed(struct watch_workers *watch)
+{
+    bool has_changed = watch->has_changed;
+    watch->has_changed = false;
+    return has_changed;
+}
+
+// A worker in the store, with the troubles that were reported. One without any ends the list.
+struct saved_worker {
+    size_t count;
+    struct saved_trouble {
+        char kind[NOTIFY_KIND_SIZE];
+        double usual;
+    } troubles[TROUBLES_MAX];
+    struct script payout;
+    char name[NOTIFY_NAME_SIZE];
+    struct wall_time stopped_at;
+};
+
+static void add_saved_trouble(struct saved_worker *saved, const char *kind, double usual)
+{
+    struct saved_trouble *trouble = &saved->troubles[saved->count++];
+    snprintf(trouble->kind, sizeof(trouble->kind), "%s", kind);
+    trouble->usual = usual;
+}
+
+static void identity_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_script(codec, "payout", &saved->payout);
+    codec_text(codec, "name", saved->name, sizeof(saved->name));
+    codec_wall(codec, "stopped_at", &saved->stopped_at);
+}
+
+// False at the end of the list.
+static bool worker_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_count(codec, "troubles", &saved->count, TROUBLES_MAX);
+    if (saved->count == 0)
+        return false;
+    for (size_t i = 0; i < saved->count; i++) {
+        codec_text(codec, "kind", saved->troubles[i].kind, sizeof(saved->troubles[i].kind));
+        codec_double(codec, "usual", &saved->troubles[i].usual);
+    }
+    identity_fields(codec, saved);
+    return codec_is_ok(codec);
+}
+
+// The same for reading version 2.
+static bool read_worker_with_bits(struct codec *codec, struct saved_worker *saved)
+{
+    static const char *const kinds[] = {"worker_away", "worker_low", "worker_rejects",
+                                        "worker_unprofitable"};
+    uint8_t bits = 0;
+    double usual = 0;
+    codec_u8(codec, "troubles", &bits);
+    if (bits == 0)
+        return false;
+    identity_fields(codec, saved);
+    codec_double(codec, "usual", &usual);
+    saved->count = 0;
+    for (unsigned i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        if ((bits & 1u << i) != 0)
+            add_saved_trouble(saved, kinds[i], usual);
+    }
+    return codec_is_ok(codec);
+}
+
+// The second list, which earlier releases lack: devices, and the beginnings of troubles.
+struct saved_details {
+    bool is_there; // false ends the list
+    struct saved_worker worker;
+    struct ip device;
+    struct efficiency efficiency;
+    struct wall_time began_at[TROUBLES_MAX]; // of worker.troubles
+};
+
+static bool details_fields(struct codec *codec, struct saved_details *saved)
+{
+    struct saved_worker *worker = &saved->worker;
+    codec_bool(codec, "is_there", &saved->is_there);
+    if (!saved->is_there)
+        return false;
+    identity_fields(codec, worker);
+    saved->device.family = codec_enum(codec, "family", saved->device.family, IP_V6 + 1);
+    codec_bytes(codec, "device", saved->device.bytes, sizeof(saved->device.bytes));
+    codec_double(codec, "hashrate", &saved->efficiency.hashrate);
+    codec_double(codec, "watts", &saved->efficiency.watts);
+    codec_double(codec, "aux_part", &saved->efficiency.aux_part);
+    codec_count(codec, "troubles", &worker->count, TROUBLES_MAX);
+    for (size_t i = 0; i < worker->count; i++) {
+        codec_text(codec, "kind", worker->troubles[i].kind, sizeof(worker->troubles[i].kind));
+        codec_wall(codec, "began_at", &saved->began_at[i]);
+    }
+    return codec_is_ok(codec);
+}
+
+static struct saved_details details_of(const struct watch_workers *watch,
+                                       const struct watched *watched)
+{
+    struct saved_details saved = {
+        .worker = {.payout = watched->payout, .stopped_at = watched->stopped_at},
+        .device = watched->device,
+        .efficiency = watched->efficiency};
+    memcpy(saved.worker.name, watched->name, sizeof(saved.worker.name));
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        const struct watched_trouble *trouble = &watched->troubles[i];
+        if (!is_reported(trouble))
+            continue;
+        saved.began_at[saved.worker.count] = trouble->began_at;
+        add_saved_trouble(&saved.worker, watch->kinds[i]->name, trouble->finding.usual);
+    }
+    saved.is_there = saved.worker.count > 0 || saved.device.family != IP_NONE;
+    return saved;
+}
+
+void watch_workers_save(struct watch_workers *watch, struct codec *codec)
+{
+    size_t cursor = 0, count = 0;
+    struct hash256 key;
+    void *at;
+    codec_wall(codec, "began_at", &watch->began_at);
+    while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
+        struct saved_details saved = details_of(watch, at);
+        if (saved.worker.count > 0 && worker_fields(codec, &saved.worker))
+            count++;
+    }
+    worker_fields(codec, &(struct saved_worker){.count = 0});
+    for (cursor = count = 0; count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at);) {
+        struct watched *watched = at;
+        struct saved_details saved = details_of(watch, watched);
+        watched->saved_efficiency = watched->efficiency;
+        if (saved.is_there && details_fields(codec, &saved))
+            count++;
+    }
+    details_fields(codec, &(struct saved_details){.is_there = false});
+}
+
+// NULL for a kind that this version lacks.
+static struct watched_trouble *find_trouble(const struct watch_workers *watch,
+                                            struct watched *watched, const char *kind)
+{
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        if (strcmp(kind, watch->kinds[i]->name) == 0)
+            return &watched->troubles[i];
+    }
+    return NULL;
+}
+
+static void restore(struct watch_workers *watch, const struct saved_worker *saved, struct now now)
+{
+    struct watched *watched = add(watch, &saved->payout, saved->name);
+    watched->stopped_at = saved->stopped_at;
+    for (size_t i = 0; i < saved->count; i++) {
+        struct watched_trouble *trouble = find_trouble(watch, watched, saved->troubles[i].kind);
+        if (trouble != NULL)
+            *trouble = (struct watched_trouble){.finding.usual = saved->troubles[i].usual,
+                                                .stage = REPORTED,
+                                                .since = now.mono,
+                                                .began_at = saved->stopped_at};
+    }
+}
+
+static void restore_details(struct watch_workers *watch, const struct saved_details *saved)
+{
+    const struct saved_worker *worker = &saved->worker;
+    struct hash256 key = worker_key(&worker->payout, worker->name);
+    struct watched *watched = map_find(watch->watched, &key);
+    if (watched == NULL)
+        watched = add(watch, &worker->payout, worker->name);
+    watched->device = saved->device;
+    watched->efficiency = watched->saved_efficiency = saved->efficiency;
+    for (size_t i = 0; i < worker->count; i++) {
+        struct watched_trouble *trouble = find_trouble(watch, watched, worker->troubles[i].kind);
+        if (trouble != NULL)
+            trouble->began_at = saved->began_at[i];
+    }
+}
+
+void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
+                        struct now now)
+{
+    struct saved_worker saved = {.count = 0};
+    codec_wall(codec, "began_at", &watch->began_at);
+    while (has_bits ? read_worker_with_bits(codec, &saved) : worker_fields(codec, &saved))
+        restore(watch, &saved, now);
+    struct saved_details details = {.is_there = false};
+    while (codec_has_more(codec) && details_fields(codec, &details))
+        restore_details(watch, &details);
+}

@@ -1,0 +1,29 @@
+// Examines each worker for the troubles of kinds.c, and groups the workers: 50 machines behind one
+// switch are one event. A worker that returns within the limit causes none, and neither does a node
+// that served no miners for a while. What was reported survives a restart.
+//
+// No I/O: notify.c calls it regularly and saves its state.
+#ifndef SHOAL_NODE_NOTIFY_WATCH_WORKERS_H
+#define SHOAL_NODE_NOTIFY_WATCH_WORKERS_H
+
+#include "node/base/codec.h"
+#include "node/base/env.h"
+#include "node/notify/event.h"
+#include "node/notify/source.h"
+
+struct watch_workers;
+
+struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
+                                        void *context, struct now now);
+void watch_workers_free(struct watch_workers *watch);
+// away_ms: a worker is reported when it has not mined for this time.
+void watch_workers_look(struct watch_workers *watch, const struct notify_source *source,
+                        int64_t away_ms, struct now now);
+// True once after each change of what was reported.
+bool watch_workers_has_changed(struct watch_workers *watch);
+void watch_workers_save(struct watch_workers *watch, struct codec *codec);
+// has_bits: the record is of version 2, which has a bit for each trouble instead of its name.
+void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
+                        struct now now);
+
+#endif

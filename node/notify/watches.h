@@ -1,0 +1,26 @@
+// The three watches together: of the node, of its workers and of money. They report each event
+// once; their saved state keeps it so over a restart. No I/O: notify.c calls them and stores the
+// record.
+#ifndef SHOAL_NODE_NOTIFY_WATCHES_H
+#define SHOAL_NODE_NOTIFY_WATCHES_H
+
+#include "node/notify/event.h"
+#include "node/notify/source.h"
+#include "node/base/bytes.h"
+#include "node/base/env.h"
+
+struct watches;
+
+// What happened before `now` is no news.
+struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
+                            struct now now);
+void watches_free(struct watches *watches); // NULL is allowed
+// away_ms: a worker is reported when it has not mined for this time; other limits follow from it.
+void watches_look(struct watches *watches, const struct notify_source *source, int64_t away_ms,
+                  struct now now);
+// Writes the record. False if nothing has changed since the last call, or if it does not fit.
+bool watches_save(struct watches *watches, struct buffer *out);
+// Ignores a record of an unknown version.
+void watches_load(struct watches *watches, const void *record, size_t size, struct now now);
+
+#endif

@@ -1,0 +1,270 @@
+// Messages wait for their receivers: in order, with growing pauses, over a restart.
+#include "node/notify/outbox.h"
+#include "tests/unit/node/notify/small_farm.h"
+
+struct fixture {
+    struct store *store;
+    struct outbox *outbox;
+    struct outbox_queue queue, other;
+    struct now now;
+};
+
+static int set_up(void **state)
+{
+    struct fixture *fixture = calloc(1, sizeof(*fixture));
+    fixture->store = store_memory_new();
+    fixture->outbox = outbox_new(fixture->store);
+    fixture->queue = (struct outbox_queue){.id = {{1}}, .waiting_max = 3, .pause_ms = 1000};
+    fixture->other = (struct outbox_queue){.id = {{2}}, .waiting_max = 3};
+    fixture->now = (struct now){{1000}, {INT64_C(1700000000000)}};
+    *state = fixture;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct fixture *fixture = *state;
+    outbox_free(fixture->outbox);
+    store_close(fixture->store);
+    free(fixture);
+    return 0;
+}
+
+static void add_kind(struct fixture *fixture, struct outbox_queue *queue, const char *kind,
+                     const char *title)
+{
+    struct notify_message message = {
+        .kind = notify_kind_find(kind), .at = fixture->now.wall, .sats = 5};
+    snprintf(message.title, sizeof(message.title), "%s", title);
+    snprintf(message.workers, sizeof(message.workers), "a\nb\n");
+    outbox_add(fixture->outbox, queue, "topic", &message);
+}
+
+static void add(struct fixture *fixture, struct outbox_queue *queue, const char *title)
+{
+    add_kind(fixture, queue, "payment", title);
+}
+
+static void pass(struct fixture *fixture, int64_t ms)
+{
+    fixture->now.mono.ms += ms;
+    fixture->now.wall.ms += ms;
+}
+
+static void expect(struct fixture *fixture, struct outbox_queue *queue, const char *title,
+                   enum outbox_result result, int64_t wait_ms)
+{
+    const struct waiting_message *waiting = outbox_take(fixture->outbox, queue, fixture->now);
+    if (title == NULL) {
+        assert_null(waiting);
+        return;
+    }
+    assert_non_null(waiting);
+    assert_string_equal(waiting->message.title, title);
+    assert_null(outbox_take(fixture->outbox, queue, fixture->now)); // one at a time
+    struct outbox_answer answer = {.result = result, .at = fixture->now.wall, .wait_ms = wait_ms};
+    outbox_answered(fixture->outbox, queue, &answer, fixture->now);
+}
+
+static void messages_are_sent_in_order_with_a_pause(void **state)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "one");
+    add(fixture, &fixture->queue, "two");
+    add(fixture, &fixture->other, "other");
+    expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->other, "other", OUTBOX_DELIVERED, 0);
+    pass(fixture, 1000);
+    expect(fixture, &fixture->queue, "two", OUTBOX_REFUSED, 0);
+    pass(fixture, HOUR_MS);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    assert_int_equal(fixture->queue.waiting, 0);
+}
+
+static void failed_message_is_repeated_at_growing_intervals(void **state)
+{
+    struct fixture *fixture = *state;
+    int64_t pauses_s[] = {5, 10, 20, 40, 80, 160, 320, 640, 1280, 1800, 1800};
+    add(fixture, &fixture->queue, "one");
+    for (size_t i = 0; i < sizeof(pauses_s) / sizeof(pauses_s[0]); i++) {
+        expect(fixture, &fixture->queue, "one", OUTBOX_FAILED, 0);
+        pass(fixture, pauses_s[i] * 1000 - 1);
+        expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
+        pass(fixture, 1);
+    }
+    expect(fixture, &fixture->queue, "one", OUTBOX_FAILED, 7000); // status 429
+    pass(fixture, 6999);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
+    pass(fixture, 1);
+    expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
+}
+
+static void second_message_ends_the_pause_of_a_disputed_one(void **state)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->other, "one");
+    expect(fixture, &fixture->other, "one", OUTBOX_DISPUTED, 0);
+    expect(fixture, &fixture->other, NULL, OUTBOX_DISPUTED, 0);
+    add(fixture, &fixture->other, "two");
+    expect(fixture, &fixture->other, "one", OUTBOX_DISPUTED, 0);
+    expect(fixture, &fixture->other, "two", OUTBOX_DELIVERED, 0);
+}
+
+static void restart_keeps_what_was_not_delivered(void **state)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "one");
+    add(fixture, &fixture->queue, "two");
+    add(fixture, &fixture->other, "other");
+    expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
+    outbox_free(fixture->outbox);
+    fixture->outbox = outbox_new(fixture->store);
+    struct outbox_queue queue = {.id = {{1}}, .waiting_max = 3};
+    outbox_open_queue(fixture->outbox, &queue);
+    assert_int_equal(queue.waiting, 1);
+    const struct waiting_message *waiting = outbox_take(fixture->outbox, &queue, fixture->now);
+    assert_string_equal(waiting->message.title, "two");
+    assert_string_equal(waiting->message.workers, "a\nb\n");
+    assert_string_equal(waiting->topic, "topic");
+    assert_string_equal(waiting->message.kind->name, "payment");
+    assert_int_equal(waiting->message.sats, 5);
+    outbox_keep(fixture->outbox, &queue.id, 1); // the other receiver was removed
+    outbox_open_queue(fixture->outbox, &fixture->other);
+    assert_int_equal(fixture->other.waiting, 0);
+    assert_int_not_equal(outbox_oldest_number(fixture->outbox, queue.id), 0);
+}
+
+static void restart_keeps_the_longest_message(void **state)
+{
+    struct fixture *fixture = *state;
+    struct notify_message message = {.kind = notify_kind_find("worker_away"),
+                                     .at = fixture->now.wall};
+    memset(message.title, 'a', sizeof(message.title) - 1);
+    memset(message.text, 'b', sizeof(message.text) - 1);
+    memset(message.workers, 'c', sizeof(message.workers) - 1);
+    outbox_add(fixture->outbox, &fixture->queue, "", &message);
+    outbox_free(fixture->outbox);
+    fixture->outbox = outbox_new(fixture->store);
+    const struct waiting_message *waiting =
+        outbox_take(fixture->outbox, &fixture->queue, fixture->now);
+    assert_non_null(waiting);
+    assert_string_equal(waiting->message.text, message.text);
+    assert_string_equal(waiting->message.workers, message.workers);
+}
+
+static void full_queue_drops_the_oldest_but_not_the_one_being_sent(void **state)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "1");
+    add(fixture, &fixture->queue, "2");
+    add(fixture, &fixture->queue, "3");
+    const struct waiting_message *first =
+        outbox_take(fixture->outbox, &fixture->queue, fixture->now);
+    add(fixture, &fixture->queue, "4");
+    assert_string_equal(first->message.title, "1");
+    assert_int_equal(fixture->queue.waiting, 3);
+    struct outbox_answer answer = {.result = OUTBOX_DELIVERED};
+    outbox_answered(fixture->outbox, &fixture->queue, &answer, fixture->now);
+    pass(fixture, 1000);
+    expect(fixture, &fixture->queue, "3", OUTBOX_DELIVERED, 0);
+    pass(fixture, 1000);
+    expect(fixture, &fixture->queue, "4", OUTBOX_DELIVERED, 0);
+}
+
+static void payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit(void **state)
+{
+    struct fixture *fixture = *state;
+    fixture->queue.waiting_max = OUTBOX_TOPICS_MAX;
+    add(fixture, &fixture->queue, "first");
+    for (size_t i = 1; i < (size_t)3 * 4096; i++)
+        add(fixture, &fixture->queue, "next");
+    assert_int_equal(fixture->queue.dropped, 0);
+    expect(fixture, &fixture->queue, "first", OUTBOX_DELIVERED, 0);
+}
+
+// Waits for the longest pause first.
+static void expect_later(struct fixture *fixture, const char *title, enum outbox_result result)
+{
+    pass(fixture, HOUR_MS);
+    expect(fixture, &fixture->queue, title, result, 0);
+}
+
+static void troubles_go_first_and_keep_their_order_and_summaries_make_room(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const kinds[] = {"best_share",  "payment", "worker_away", "summary",
+                                        "worker_back", "problem", "test"};
+    static const char *const sent[] = {"test",    "worker_away", "worker_back",
+                                       "problem", "payment",     "summary"};
+    fixture->queue.waiting_max = 6;
+    for (size_t i = 0; i < 7; i++)
+        add_kind(fixture, &fixture->queue, kinds[i], kinds[i]);
+    assert_int_equal(fixture->queue.dropped, 1);
+    for (size_t i = 0; i < 6; i++)
+        expect_later(fixture, sent[i], OUTBOX_DELIVERED);
+    assert_int_equal(fixture->queue.waiting, 0);
+}
+
+static void answer_belongs_to_the_message_that_was_sent(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct outbox_answer answer = {.result = OUTBOX_DELIVERED};
+    add_kind(fixture, &fixture->queue, "summary", "summary");
+    assert_non_null(outbox_take(fixture->outbox, &fixture->queue, fixture->now));
+    add_kind(fixture, &fixture->queue, "problem", "problem");
+    outbox_answered(fixture->outbox, &fixture->queue, &answer, fixture->now);
+    expect_later(fixture, "problem", OUTBOX_DELIVERED);
+}
+
+static void receiver_that_refuses_everything_loses_nothing(void **state)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "1");
+    add(fixture, &fixture->queue, "2");
+    add(fixture, &fixture->queue, "3");
+    for (const char *title = "121312"; *title != '\0'; title++)
+        expect_later(fixture, (char[]){*title, '\0'}, OUTBOX_DISPUTED);
+    for (const char *title = "123"; *title != '\0'; title++)
+        expect_later(fixture, (char[]){*title, '\0'}, OUTBOX_DELIVERED);
+    assert_int_equal(fixture->queue.dropped, 0);
+}
+
+static void messages_that_are_refused_beside_an_accepted_one_are_dropped(void **state)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "bad");
+    add(fixture, &fixture->queue, "worse");
+    add(fixture, &fixture->queue, "good");
+    expect_later(fixture, "bad", OUTBOX_DISPUTED);
+    expect_later(fixture, "worse", OUTBOX_DISPUTED);
+    expect_later(fixture, "bad", OUTBOX_DISPUTED);
+    expect_later(fixture, "good", OUTBOX_DELIVERED);
+    expect_later(fixture, "bad", OUTBOX_DISPUTED);
+    assert_int_equal(fixture->queue.dropped, 1);
+    expect_later(fixture, "worse", OUTBOX_DISPUTED);
+    add_kind(fixture, &fixture->queue, "test", "test");
+    expect_later(fixture, "test", OUTBOX_DELIVERED);
+    expect_later(fixture, "worse", OUTBOX_DISPUTED);
+    assert_int_equal(fixture->queue.waiting, 0);
+}
+
+#define OUTBOX_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        OUTBOX_TEST(messages_are_sent_in_order_with_a_pause),
+        OUTBOX_TEST(failed_message_is_repeated_at_growing_intervals),
+        OUTBOX_TEST(troubles_go_first_and_keep_their_order_and_summaries_make_room),
+        OUTBOX_TEST(answer_belongs_to_the_message_that_was_sent),
+        OUTBOX_TEST(receiver_that_refuses_everything_loses_nothing),
+        OUTBOX_TEST(messages_that_are_refused_beside_an_accepted_one_are_dropped),
+        OUTBOX_TEST(second_message_ends_the_pause_of_a_disputed_one),
+        OUTBOX_TEST(restart_keeps_what_was_not_delivered),
+        OUTBOX_TEST(restart_keeps_the_longest_message),
+        OUTBOX_TEST(full_queue_drops_the_oldest_but_not_the_one_being_sent),
+        OUTBOX_TEST(payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

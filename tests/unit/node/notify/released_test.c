@@ -1,0 +1,152 @@
+// The records that release 7abf79fc wrote stay readable. They have numbers for kinds.
+#include "node/notify/outbox.h"
+#include "node/notify/watches.h"
+#include "node/base/hex.h"
+#include "tests/unit/node/notify/small_farm.h"
+
+#define KIND_AT 16 // after version, receiver and topic
+
+static const char message_key[] = "6e6f746966792d6f75740000018bcfe56800";
+static const char message_record[] =
+    "0101020304050607080500746f706963050068e5cf8b01000005005469746c650500546578742e04006263317104"
+    "006469736b0400610a620a020000000000000005000000000000004d00000000000000";
+// An hour after farm_open: rig000 is away, rig001 slow, rig002 has rejects and rig003 costs more
+// than it earns. The disk has a problem, and block 9 has paid 700 satoshis. All was reported.
+static const char watches_record[] =
+    "020104006469736b160050726f626c656d2077697468206469736b20312e352e0a005265706169722069742e1071"
+    "eacf8b01000000010900000000000000000000000000000003004254430100000000000000000000000000000000"
+    "0000db4c0000000000001600140100000000000000000000000000000000000000bc020000000000000000000000"
+    "0000000100000000000000000068e5cf8b0100000116001401000000000000000000000000000000000000000672"
+    "6967303030e0fbe9cf8b010000000000000000594008160014010000000000000000000000000000000000000006"
+    "72696730303300000000000000000000000000005940041600140100000000000000000000000000000000000000"
+    "06726967303032000000000000000000000000000059400216001401000000000000000000000000000000000000"
+    "00067269673030310000000000000000000000000000594000";
+
+static void from_hex(const char *hex, uint8_t *out, size_t size)
+{
+    assert_true(hex_decode(hex, 2 * size, out, size));
+}
+
+static struct waiting_message load_message(uint8_t kind)
+{
+    uint8_t key[sizeof(message_key) / 2], record[sizeof(message_record) / 2];
+    from_hex(message_key, key, sizeof(key));
+    from_hex(message_record, record, sizeof(record));
+    assert_int_equal(record[KIND_AT], 5);
+    record[KIND_AT] = kind;
+    struct store *store = store_memory_new();
+    store_put(store, STORE_META, key, sizeof(key), record, sizeof(record));
+    struct outbox *outbox = outbox_new(store);
+    struct outbox_queue queue = {.id = {{1, 2, 3, 4, 5, 6, 7, 8}}};
+    outbox_open_queue(outbox, &queue);
+    assert_int_equal(queue.waiting, 1);
+    struct waiting_message waiting = *outbox_take(outbox, &queue, (struct now){.mono = {1}});
+    outbox_free(outbox);
+    store_close(store);
+    return waiting;
+}
+
+static void waiting_message_is_read_whole(void **state)
+{
+    (void)state;
+    const struct waiting_message waiting = load_message(5);
+    const struct notify_message *message = &waiting.message;
+    assert_int_equal(waiting.number, 1700000000000);
+    assert_string_equal(waiting.topic, "topic");
+    assert_string_equal(message->kind->name, "worker_unprofitable");
+    assert_int_equal(message->at.ms, 1700000000000);
+    assert_string_equal(message->title, "Title");
+    assert_string_equal(message->text, "Text.");
+    assert_string_equal(message->address, "bc1q");
+    assert_string_equal(message->code, "disk");
+    assert_string_equal(message->workers, "a\nb\n");
+    assert_int_equal(message->workers_count, 2);
+    assert_int_equal(message->sats, 5);
+    assert_int_equal(message->height, 77);
+}
+
+static void numbers_of_kinds_keep_their_meaning(void **state)
+{
+    (void)state;
+    struct buffer names;
+    buffer_init(&names, 1000);
+    for (uint8_t i = 0; i < 15; i++)
+        write_format(&names, "%s ", load_message(i).message.kind->name);
+    write_u8(&names, 0);
+    assert_string_equal((const char *)names.data,
+                        "worker_away worker_back worker_low worker_usual worker_rejects "
+                        "worker_unprofitable problem solved block payment best_share summary test "
+                        "chain_replaced deep_fork ");
+    buffer_clear(&names);
+}
+
+static void pass(struct farm *farm, struct watches *watches, int64_t ms)
+{
+    const struct notify_source source = farm_source(farm);
+    for (; ms > 0; ms -= MINUTE_MS) {
+        farm_pass(farm, MINUTE_MS);
+        watches_look(watches, &source, AWAY_MS, farm->now);
+    }
+}
+
+// Replaces the watches by new ones that have read their record.
+static void restart(struct farm *farm, struct watches **watches)
+{
+    struct buffer record;
+    buffer_init(&record, 10000);
+    assert_true(watches_save(*watches, &record));
+    watches_free(*watches);
+    *watches = watches_new(&farm->env, farm_happened, farm, farm->now);
+    watches_load(*watches, record.data, record.size, farm->now);
+    buffer_clear(&record);
+}
+
+static void what_was_reported_is_not_repeated_and_its_end_is_news(void **state)
+{
+    (void)state;
+    static struct farm farm;
+    uint8_t record[sizeof(watches_record) / 2];
+    from_hex(watches_record, record, sizeof(record));
+    farm_open(&farm, 4);
+    farm_pass(&farm, HOUR_MS);
+    farm_stop(&farm, 0);
+    farm.workers[1].is_low = farm.workers[1].is_slow = true;
+    farm.workers[2].has_rejects = true;
+    farm.workers[3].watts = 2;
+    farm.income = 1;
+    farm.problems[0] = "disk";
+    farm.payments[farm.payments_count++] = (struct notify_payment){
+        .payout = &farm.workers[0].payout, .coin = "BTC", .height = 9, .sats = 700};
+    struct watches *watches = watches_new(&farm.env, farm_happened, &farm, farm.now);
+    watches_load(watches, record, sizeof(record), farm.now);
+    pass(&farm, watches, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+
+    farm.problems[0] = NULL;
+    pass(&farm, watches, 10 * MINUTE_MS);
+    farm_expect(&farm, "solved", 1);
+    restart(&farm, &watches);
+    farm.workers[0].is_mining = true;
+    pass(&farm, watches, 10 * MINUTE_MS);
+    farm_expect(&farm, "worker_back", 1);
+    farm.workers[1].is_low = farm.workers[1].is_slow = false;
+    pass(&farm, watches, 10 * MINUTE_MS);
+    farm_expect(&farm, "worker_usual", 1);
+    assert_true(farm.events[0].first.usual == 100);
+    pass(&farm, watches, 12 * HOUR_MS);
+    farm_expect(&farm, "summary", 1);
+    assert_int_equal(farm.events[0].first.sats, 700);
+    watches_free(watches);
+    maker_env_clear(&farm.env);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(waiting_message_is_read_whole),
+        cmocka_unit_test(numbers_of_kinds_keep_their_meaning),
+        cmocka_unit_test(what_was_reported_is_not_repeated_and_its_end_is_news),
+    };
+    setenv("TZ", "UTC", 1); // the hour of the summary
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
