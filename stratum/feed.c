@@ -1,6 +1,14 @@
 // Feeds: the sources of jobs. The node's own work is one, and so is each connection to another
 // pool. A miner takes its jobs from one feed and can change to another on the same connection. Each
 // share goes to the feed of its job, wherever the miner is by then.
+//
+// A feed of another pool is WAITING from stratum_feed_open on, WORKING from its first work on, and
+// CLOSED after stratum_feed_close. Its era counts the clean works; jobs of earlier eras go stale.
+//
+// Invariants:
+// - Each miner is on exactly one feed, and a closed feed has no miners.
+// - No two miners of a feed can build the same coinbase, or they would repeat each other's hashes.
+// - Jobs keep their feed in memory, but a closed feed reports no share to its former owner.
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "stratum/engine.h"
@@ -94,7 +102,7 @@ bool feed_prepare(struct channel *channel)
     struct stratum_feed *feed = channel->feed;
     size_t room = room_of(feed);
     if (!channel->has_space && !has_space_for(feed, channel)) {
-        move(channel, channel->session->engine->own); // the owner chooses another feed for it
+        move(channel, channel->session->engine->own); // The owner chooses another feed for it.
         return false;
     }
     if (!extranonce_adapt(channel, room))
@@ -131,7 +139,7 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
         feed->era_begun = stratum->now.mono;
     }
     // Miners send either the rolled version bits or the bits that differ from the job's version
-    // (ESP-Miner). Both are the same if the job has none of these bits set.
+    // (ESP-Miner). Both are the same if the job sets none of the bits that they may roll.
     struct stratum_work rollable = *source;
     rollable.version &= ~stratum->config.version_mask | source->version_fixed;
     struct workbase *work = workbase_new(&rollable, feed->era, stratum->now.mono);
@@ -155,13 +163,6 @@ void stratum_hold(struct stratum *stratum, const char *reason, struct now now)
     stratum->pause_reason = reason;
     stratum->is_holding = !stratum->is_draining;
     set_work(stratum, stratum->own, NULL);
-    engine_leave(stratum);
-}
-
-void stratum_feed_stop(struct stratum *stratum, struct stratum_feed *feed, struct now now)
-{
-    engine_enter(stratum, now);
-    set_work(stratum, feed, NULL);
     engine_leave(stratum);
 }
 
@@ -235,7 +236,7 @@ void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, stru
 {
     engine_enter(stratum, now);
     feed->events.miner_left = NULL;
-    feed->events.share_found = ignore_share; // stale blocks are reported, too
+    feed->events.share_found = ignore_share; // The engine reports stale blocks, too.
     stratum_feed_move(stratum, feed, NULL, SIZE_MAX, now);
     set_work(stratum, feed, NULL);
     feed->era += FEED_ERAS_STALE;

@@ -137,8 +137,3 @@ uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early)
     return is_early || kind->before_max == 0 ? kind->coinbase_max
                                              : kind->before_max + AFTER_EXTRANONCE;
 }
-
-const struct miner_kind *miner_kind_row(uint32_t i)
-{
-    return i < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[i] : NULL;
-}

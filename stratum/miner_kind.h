@@ -62,8 +62,6 @@ const struct miner_kind *miner_kind_find_extended(const char *user_agent, uint16
 // Bytes of the largest coinbase that the firmware accepts with the extranonce in this place; 0: no
 // known limit. `message_max` is not considered.
 uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early);
-// Row i, or NULL after the last one.
-const struct miner_kind *miner_kind_row(uint32_t i);
 // True if a pattern of a row or of the operator's list matches this user agent.
 bool miner_kind_matches(enum miner_match match, const char *pattern, const char *user_agent);
 

@@ -368,8 +368,6 @@ struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events)
 // Moves its miners to the node's own feed, and makes its jobs stale. Call it when the feed expects
 // no more shares, or just before stratum_free.
 void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now);
-// The feed has no work for now. Its miners keep their last job.
-void stratum_feed_stop(struct stratum *stratum, struct stratum_feed *feed, struct now now);
 // False if this miner would repeat the hashes of one that the feed already has.
 bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
                             uint64_t session);

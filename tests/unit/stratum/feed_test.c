@@ -132,14 +132,13 @@ static void miners_wait_connected_while_there_is_no_work(void **state)
     assert_string_equal(rig_totals(rig).pause_reason, "still syncing");
     rig_miner_read(&late);
     assert_true(rig_feed_mine(&late, &pool, RIG_FEED_DIFFICULTY));
-    stratum_feed_stop(rig->stratum, pool.feed, rig->now);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
     assert_true(rig_totals(rig).is_paused);
 
     stratum_pause(rig->stratum, "no pool either", rig->now);
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_PAUSED);
     uint64_t session;
     assert_int_equal(rig_try_connect(rig, "192.0.2.9", &session), STRATUM_REFUSED_PAUSED);
-    stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
 }
 
@@ -168,6 +167,65 @@ static void miner_is_told_which_version_bits_the_pool_allows(void **state)
     text = rig_miner_read(&miner);
     assert_non_null(strstr(text, "\"mining.set_version_mask\",\"params\":[\"1fffe000\"]"));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
+static void hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job(void **state)
+{
+    // The first miner sends all bits of its mask, the others those that differ from the job.
+    static const struct {
+        uint32_t hashed, sent;
+        const char *error;
+    } cases[] = {{0x20002000, 0x00002000, RIG_BAD_VERSION},
+                 {0x20002000, 0x10002000, RIG_BAD_VERSION},
+                 {0x30002000, 0x00002000, "null"}};
+    (void)state;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
+    pool.version_fixed = pool.version_bits = 0x10000000;
+    struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
+    rig_send(rig, miner.session,
+             "{\"id\":5,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
+             "{\"version-rolling.mask\":\"1fffe000\"}]}");
+    rig_take(rig, miner.session);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
+    assert_non_null(strstr(rig_miner_read(&miner), "set_version_mask\",\"params\":[\"0fffe000\"]"));
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct header header;
+        miner.job.version = cases[i].hashed;
+        struct rig_solution solution = rig_miner_mine(&miner, RIG_FEED_DIFFICULTY);
+        solution.has_version_bits = true;
+        solution.version_bits = cases[i].sent;
+        rig_miner_expect(&miner, &solution, cases[i].error);
+        assert_int_equal(pool.shares_count, i + 1);
+        header_decode(pool.share.header, &header);
+        assert_int_equal(header.version, cases[i].hashed);
+    }
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
+// The owner of a closed feed is gone, but a miner can still send a share of its jobs.
+static void closed_feed_reports_no_share(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
+    struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
+    pool.network_target = u256_max();
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
+    rig_miner_read(&miner);
+    rig_feed_assign(&miner, &pool); // It is there already, and must keep its job.
+    assert_string_equal(rig_take(rig, miner.session), "");
+    struct rig_solution solution = rig_miner_mine(&miner, RIG_FEED_DIFFICULTY);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_take(rig, miner.session);
+    rig_miner_expect(&miner, &solution, RIG_STALE);
+    assert_int_equal(pool.shares_count, 0);
     rig_free(rig);
 }
 
@@ -495,6 +553,8 @@ int main(void)
         cmocka_unit_test(flood_of_shares_that_the_pool_wants_is_welcome),
         cmocka_unit_test(miners_wait_connected_while_there_is_no_work),
         cmocka_unit_test(miner_is_told_which_version_bits_the_pool_allows),
+        cmocka_unit_test(hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job),
+        cmocka_unit_test(closed_feed_reports_no_share),
         cmocka_unit_test(pool_with_short_extranonce_changes_that_of_the_miner),
         cmocka_unit_test(miners_of_a_short_extranonce_never_search_the_same_space),
         cmocka_unit_test(only_miner_connects_again_once_for_a_short_extranonce),

@@ -158,8 +158,10 @@ static void user_agents_of_the_field_are_told_apart(void **state)
 static void every_row_of_the_kinds_can_be_reached(void **state)
 {
     (void)state;
-    for (uint32_t i = 0; miner_kind_row(i) != NULL; i++) {
-        const struct miner_kind *row = miner_kind_row(i);
+    // The table begins with this project's miner, and ends with the row for unknown ones.
+    const struct miner_kind *last = miner_kind_find("", false);
+    for (const struct miner_kind *row = miner_kind_find("shoal-miner/", false); row <= last;
+         row++) {
         assert_ptr_equal(row->is_v2 ? miner_kind_find_extended(row->pattern, row->extranonce_asked)
                                     : miner_kind_find(row->pattern, false),
                          row);

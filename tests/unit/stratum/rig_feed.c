@@ -48,8 +48,9 @@ void rig_feed_open(struct rig_feed *pool, struct rig *rig, size_t extranonce_siz
 void rig_feed_work(struct rig_feed *pool, uint8_t prev, bool is_clean)
 {
     struct stratum_work work = {.feed = pool->feed,
-                                .version = 0x20000000,
+                                .version = 0x20000000 | pool->version_bits,
                                 .bits = 0x1d00ffff,
+                                .network_target = pool->network_target,
                                 .time = (uint32_t)(pool->rig->now.wall.ms / 1000),
                                 .min_time = (uint32_t)(pool->rig->now.wall.ms / 1000),
                                 .branch = {.count = 2},

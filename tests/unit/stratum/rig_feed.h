@@ -13,8 +13,10 @@ struct rig_feed {
     uint8_t before[200];
     uint8_t after[100];
     size_t extranonce_size;
+    uint32_t version_bits; // that its work sets
     uint32_t version_fixed;
     double difficulty;
+    struct u256 network_target; // zero: no share is a block
     size_t shares_count;
     struct stratum_share share; // do not use the pointers in it
     size_t released_count;
