@@ -115,9 +115,7 @@ void upstream_receive(struct upstream *upstream, const void *bytes, size_t size,
 void upstream_tick(struct upstream *upstream, struct now now);
 struct mono_time upstream_next_deadline(const struct upstream *upstream);
 
-// The current job; NULL before the first and after the end.
-const struct upstream_job *upstream_job(const struct upstream *upstream);
-// Also sends a share of a job that a clean one has replaced: the pool decides whether it is stale.
+// Sends a share, even if a clean job has replaced its own: the pool decides whether it is stale.
 // False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
 // follows, unless the connection ends first.
 bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now);

@@ -106,7 +106,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         upstream_tick(upstream, now);
     }
     assert(pool.answers <= submitted);
-    assert(!pool.has_ended || upstream_job(upstream) == NULL);
+    assert(!pool.has_ended || upstream_next_deadline(upstream).ms == MONO_NEVER.ms);
     upstream_free(upstream);
     return 0;
 }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/base/bytes.h"
 #include "node/base/hex.h"
 
 #define ANSWER_MS    30000
@@ -266,10 +267,8 @@ static void job_before_the_login_is_kept_until_then(void **state)
     receive(rig, DIFFICULTY("512") "\n" NOTIFY("1", "true"));
     receive(rig, CONFIGURED "\n" SUBSCRIBED);
     assert_int_equal(rig->jobs, 0);
-    assert_null(upstream_job(rig->upstream));
     receive(rig, AUTHORIZED);
     assert_int_equal(rig->jobs, 1);
-    assert_int_equal(upstream_job(rig->upstream)->id, rig->job.id);
     clear_sent(rig);
     assert_true(submit(rig));
     assert_sent(rig, "[\"bc1qme.rig\",\"1\",\"0102030405060708\",");
@@ -296,7 +295,7 @@ static void first_job_waits_for_the_version_mask(void **state)
     struct rig *rig = *state;
     receive(rig, SUBSCRIBED "\n" AUTHORIZED "\n" DIFFICULTY("512") "\n" NOTIFY("1", "true"));
     pass(rig, UPSTREAM_SETTLE_MS - 1);
-    assert_null(upstream_job(rig->upstream));
+    assert_int_equal(rig->jobs, 0);
     receive(rig, CONFIGURED);
     assert_int_equal(rig->jobs, 1);
     assert_int_equal(rig->job.version_mask, 0x1fffe000);
@@ -324,7 +323,7 @@ static void new_difficulty_is_valid_from_the_next_job_on(void **state)
     receive(rig, NOTIFY("1", "true"));
     receive(rig, DIFFICULTY("5000"));
     assert_int_equal(rig->jobs, 1);
-    assert_true(upstream_job(rig->upstream)->difficulty == 1000);
+    assert_true(rig->job.difficulty == 1000);
     receive(rig, NOTIFY("2", "false"));
     assert_true(rig->job.difficulty == 5000);
 }
@@ -335,7 +334,7 @@ static void new_extranonce_is_valid_from_the_next_job_on(void **state)
     log_in(rig);
     receive(rig, NOTIFY("1", "true"));
     receive(rig, "{\"id\":null,\"method\":\"mining.set_extranonce\",\"params\":[\"aabb\",4]}");
-    assert_int_equal(upstream_job(rig->upstream)->extranonce1_size, 4);
+    assert_int_equal(rig->jobs, 1);
     assert_true(submit(rig));
     assert_sent(rig, "\"1\",\"0102030405060708\",");
     receive(rig, NOTIFY("2", "true"));
@@ -345,13 +344,157 @@ static void new_extranonce_is_valid_from_the_next_job_on(void **state)
     assert_sent(rig, "\"2\",\"01020304\",");
 }
 
+// The line must end a new connection, which has logged in or not, with this reason.
+static void assert_invalid(const char *line, bool is_logged_in, const char *reason)
+{
+    void *state;
+    set_up(&state);
+    struct rig *rig = state;
+    if (is_logged_in)
+        log_in(rig);
+    receive(rig, line);
+    receive(rig, NOTIFY("1", "true"));
+    if (rig->ends != 1 || rig->end != UPSTREAM_INVALID || strstr(rig->reason, reason) == NULL)
+        fail_msg("%.200s: expected \"%s\", got \"%s\"", line, reason, rig->reason);
+    assert_int_equal(rig->jobs, 0);
+    tear_down(&state);
+}
+
+// The text `before`, so many copies of `piece`, and `after`. The caller frees it.
+static char *repeat(const char *before, const char *piece, size_t count, const char *after)
+{
+    struct buffer text;
+    buffer_init(&text, strlen(before) + count * strlen(piece) + strlen(after) + 1);
+    write_text(&text, before);
+    for (size_t i = 0; i < count; i++)
+        write_text(&text, piece);
+    write_text(&text, after);
+    write_u8(&text, 0);
+    return (char *)text.data;
+}
+
+#define HASH "\"00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff\""
+
+static void assert_invalid_job(size_t position, const char *value, const char *reason)
+{
+    const char *params[] = {"\"1\"",        HASH,           "\"01\"",       "\"02\"", "[]",
+                            "\"20000000\"", "\"1c2ac4af\"", "\"504e86b9\"", "true"};
+    char *line;
+    params[position] = value;
+    assert_true(asprintf(&line, NOTICE("mining.notify", "%s,%s,%s,%s,%s,%s,%s,%s,%s"), params[0],
+                         params[1], params[2], params[3], params[4], params[5], params[6],
+                         params[7], params[8]) > 0);
+    assert_invalid(line, true, reason);
+    free(line);
+}
+
 static void invalid_job_ends_the_connection(void **state)
 {
+    static const struct {
+        size_t position;
+        const char *value, *reason;
+    } cases[] = {
+        {0, "\"\"", "invalid id"},
+        {0, "[]", "invalid id"},
+        {1, "\"00\"", "previous hash"},
+        {2, "10", "coinbase"},
+        {3, "10", "coinbase"},
+        {2, "\"012\"", "coinbase"},
+        {3, "\"012\"", "coinbase"},
+        {2, "\"xy\"", "coinbase"},
+        {3, "\"xy\"", "coinbase"},
+        {4, "null", "merkle branch"},
+        {4, "[\"00\"]", "merkle branch"},
+        {5, "\"20\"", "version"},
+        {6, "null", "target"},
+        {7, "\"later\"", "time"},
+        {8, "[]", "flag"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_invalid_job(cases[i].position, cases[i].value, cases[i].reason);
+    assert_invalid(NOTICE("mining.notify", "\"1\""), true, "previous hash");
+}
+
+static void sizes_of_the_pool_are_limited(void **state)
+{
+    (void)state;
+    char *coinbase = repeat("\"", "00", UPSTREAM_COINBASE_MAX + 1, "\"");
+    char *branch = repeat("[", HASH ",", MERKLE_BRANCH_MAX, HASH "]");
+    char *line = repeat("", " ", (size_t)5 * UPSTREAM_COINBASE_MAX, "");
+    char *extranonce =
+        repeat("{\"id\":2,\"result\":[[],\"", "00", UPSTREAM_EXTRANONCE_MAX + 1, "\",4]}");
+    assert_invalid_job(2, coinbase, "coinbase");
+    assert_invalid_job(3, coinbase, "coinbase");
+    assert_invalid_job(4, branch, "merkle branch");
+    assert_invalid(line, true, "too long");
+    assert_invalid(extranonce, false, "extranonce");
+    free(coinbase);
+    free(branch);
+    free(line);
+    free(extranonce);
+}
+
+static void invalid_terms_end_the_connection(void **state)
+{
+    (void)state;
+    assert_invalid("{\"id\":2,\"error\":\"Full\"}", false, "refuses the connection: Full");
+    assert_invalid("[]", false, "does not use Stratum");
+    assert_invalid(DIFFICULTY("0"), true, "difficulty");
+    assert_invalid(DIFFICULTY("1e19"), true, "difficulty");
+    assert_invalid(DIFFICULTY("null"), true, "difficulty");
+    assert_invalid(NOTICE("mining.set_extranonce", "\"aab\",4"), true, "extranonce");
+    assert_invalid(NOTICE("mining.set_extranonce", "\"aa\",33"), true, "extranonce");
+    assert_invalid(NOTICE("mining.set_extranonce", "\"aa\""), true, "extranonce");
+    assert_invalid(NOTICE("mining.set_extranonce", "10,4"), true, "extranonce");
+    assert_invalid(MASK(""), true, "version mask");
+    assert_invalid(MASK("0x1f"), true, "version mask");
+    assert_invalid(MASK("11fffe000"), true, "version mask");
+}
+
+static void answers_that_nothing_waits_for_are_ignored(void **state)
+{
     struct rig *rig = *state;
+    receive(rig, AUTHORIZED "\n" CONFIGURED "\n" DIFFICULTY("1") "\n" NOTIFY("1", "true"));
+    assert_int_equal(rig->jobs, 0);
     log_in(rig);
-    receive(rig, "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"1\",\"00\"]}");
-    assert_int_equal(rig->end, UPSTREAM_INVALID);
-    assert_non_null(strstr(rig->reason, "previous hash"));
+    assert_true(submit(rig) && submit(rig));
+    clear_sent(rig);
+    receive(rig, "\n\r\n" SUBSCRIBED "\n" AUTHORIZED "\n" NOTICE("mining.other", ""));
+    receive(rig, "{\"id\":\"x\",\"result\":true}\n{\"id\":102,\"result\":true}\n{\"method\":1}");
+    receive(rig, "{\"id\":101,\"result\":true}\n{\"id\":101,\"result\":true}");
+    assert_string_equal(rig->sent, "");
+    assert_true(rig->jobs == 1 && rig->answers == 1 && rig->ends == 0);
+}
+
+static void mask_is_ignored_after_the_pool_has_refused_version_rolling(void **state)
+{
+    struct rig *rig = *state;
+    receive(rig, "{\"id\":1,\"result\":{\"version-rolling\":false}}\n" MASK("1fffe000"));
+    receive(rig, SUBSCRIBED "\n" AUTHORIZED "\n" DIFFICULTY("1") "\n" NOTIFY("1", "true"));
+    assert_true(rig->jobs == 1 && rig->job.version_mask == 0);
+}
+
+static void text_of_the_pool_is_cut_and_printable(void **state)
+{
+    struct rig *rig = *state;
+    char *line =
+        repeat("{\"method\":\"client.show_message\",\"params\":[\"\xc3\xa4", "a", 500, "\"]}");
+    receive(rig, line);
+    free(line);
+    assert_int_equal(strlen(rig->message), UPSTREAM_REASON_SIZE - 1);
+    assert_memory_equal(rig->message, "??a", 3);
+}
+
+static void flood_of_requests_ends_the_connection(void **state)
+{
+    struct rig *rig = *state;
+    char *lines = repeat("", "{\"id\":8,\"method\":\"mining.ping\"}\n", 2000, "");
+    clear_sent(rig);
+    receive(rig, lines);
+    free(lines);
+    assert_int_equal(rig->end, UPSTREAM_MEMORY);
+    assert_string_equal(rig->sent, "");
 }
 
 static void pool_without_a_first_job_is_given_up(void **state)
@@ -374,7 +517,6 @@ static void pool_without_new_jobs_is_given_up(void **state)
     assert_int_equal(rig->end, UPSTREAM_OPEN);
     pass(rig, 1);
     assert_int_equal(rig->end, UPSTREAM_NO_JOB);
-    assert_null(upstream_job(rig->upstream));
     assert_false(submit(rig));
 }
 
@@ -488,6 +630,7 @@ static void request_to_connect_again_is_read_in_each_form(void **state)
         {NOTICE("client.reconnect", "\"\",\"\",-1"), " 0 0"},
         {NOTICE("client.reconnect", "\"\",65536"), ""},
         {NOTICE("client.reconnect", "\"\",\"http\""), ""},
+        {NOTICE("client.reconnect", "\"\",[]"), ""},
     };
     struct rig *rig = *state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -507,6 +650,8 @@ static void requests_of_the_pool_are_answered(void **state)
     assert_sent(rig, "{\"id\":\"a7\",\"result\":\"pong\",\"error\":null}\n");
     receive(rig, "{\"id\":8,\"method\":\"client.get_version\",\"params\":[]}");
     assert_sent(rig, "{\"id\":8,\"result\":\"shoal/1\",\"error\":null}\n");
+    receive(rig, "{\"id\":9,\"method\":\"client.other\"}");
+    assert_sent(rig, "{\"id\":9,\"result\":null,\"error\":null}\n");
     receive(rig, "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"Hi\"]}");
     assert_string_equal(rig->message, "Hi");
 }
@@ -530,6 +675,12 @@ int main(void)
         TEST(later_terms_apply_to_the_current_job),
         TEST(new_extranonce_is_valid_from_the_next_job_on),
         TEST(invalid_job_ends_the_connection),
+        TEST(sizes_of_the_pool_are_limited),
+        TEST(invalid_terms_end_the_connection),
+        TEST(answers_that_nothing_waits_for_are_ignored),
+        TEST(mask_is_ignored_after_the_pool_has_refused_version_rolling),
+        TEST(text_of_the_pool_is_cut_and_printable),
+        TEST(flood_of_requests_ends_the_connection),
         TEST(pool_without_a_first_job_is_given_up),
         TEST(pool_without_new_jobs_is_given_up),
         TEST(share_is_submitted_and_answered),
