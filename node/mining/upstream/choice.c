@@ -47,6 +47,7 @@ void choice_worked(struct pool_choice *choice, size_t pool, struct now now)
         state->healthy_since = now.mono;
 }
 
+// A pool that fails soon after miners have returned to it must work for longer the next time.
 static void leave(struct pool_choice *choice, size_t pool, int64_t wait_ms, struct now now)
 {
     struct choice_pool *state = &choice->pools[pool];
@@ -108,7 +109,7 @@ static struct mono_time return_at(const struct pool_choice *choice, size_t pool)
 bool choice_tick(struct pool_choice *choice, struct now now)
 {
     for (size_t i = 0; i < choice->current; i++) {
-        // There are no tests while the node has work of its own.
+        // No tests run while the node has work of its own, so the last one may be old.
         if (mono_is_due(mono_after(choice->pools[i].worked_at, CHOICE_KNOWN_MS), now))
             choice->pools[i].healthy_since = MONO_NEVER;
         if (mono_is_due(return_at(choice, i), now)) {

@@ -4,6 +4,17 @@
 // A pool that fails is left at once for the best one that has not failed lately. The way back is
 // slow: a better pool must work for five minutes, and twice as long after each return that did not
 // last. That keeps miners from changing all the time between two pools.
+//
+// States of a pool, which follow from the times in struct choice_pool:
+//
+//   any       -> HEALTHY    choice_worked
+//   any       -> FAILED     choice_failed; it is not used before retry_at, but may be tested
+//   any       -> SUSPENDED  choice_suspend; it is neither used nor tested before suspended_until
+//   FAILED, SUSPENDED -> UNKNOWN  that time has passed; as at the start, it may be used
+//   HEALTHY   -> UNKNOWN    it is better than the current one, and has had no test for two minutes
+//
+// Invariant: the current pool is failed or suspended only if all were when it was chosen. It is
+// then the one that can be tried first.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_CHOICE_H
 #define SHOAL_NODE_MINING_UPSTREAM_CHOICE_H
 
@@ -23,7 +34,7 @@
 #define CHOICE_KNOWN_MS       120000  // without a test, it is unknown whether a pool works
 #define CHOICE_LASTING_MS     3600000 // a return that lasts so long counts as a success
 #define CHOICE_SWITCH_MS      60000   // between a change and the next return
-#define CHOICE_SUSPEND_MS     600000 // doubles up to the maximum if the pool is soon suspended again
+#define CHOICE_SUSPEND_MS     600000  // doubles up to the maximum with each one soon after
 #define CHOICE_SUSPEND_MAX_MS 4800000
 
 struct choice_pool {

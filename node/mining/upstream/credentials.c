@@ -80,6 +80,6 @@ void credentials_write(const struct credentials *patterns, const struct credenti
            login->user, sizeof(login->user));
     expand(has_password ? patterns->password : UPSTREAM_OPTIONS, miner, login->password,
            sizeof(login->password));
-    if (login->password[0] == '\0') // some pools refuse an empty one
+    if (login->password[0] == '\0') // Some pools refuse an empty password.
         snprintf(login->password, sizeof(login->password), "x");
 }

@@ -1,6 +1,6 @@
 #include "node/mining/upstream/fallback.h"
 
-#define RELAPSE_MS   3600000 // a return that lasts less has failed
+#define RELAPSE_MS   3600000 // A return that lasts less is a relapse.
 #define RELAPSES_MAX 4
 #define GROUPS       8
 #define GROUP_LEAST  8

@@ -1,6 +1,12 @@
 // Decides when miners work for another pool: some time after the node's own work has ended, until
 // the node has had work again for a while. Returns that soon fail make the next wait longer, so
 // that an unstable daemon does not move the miners every few minutes. No I/O; feeds.c moves them.
+//
+//   has_work  is_away  miners              next
+//   true      false    have own work       fallback_set_work
+//   false     false    keep their last job away after `after_ms`, unless the work returns
+//   false     true     are at a pool       fallback_set_work
+//   true      true     are still there     back after `back_ms`, or at once if no pool serves them
 #ifndef SHOAL_NODE_MINING_UPSTREAM_FALLBACK_H
 #define SHOAL_NODE_MINING_UPSTREAM_FALLBACK_H
 
@@ -10,12 +16,12 @@
 #include "node/base/time.h"
 
 struct fallback {
-    int64_t after_ms; // without own work
-    int64_t back_ms;  // with own work; doubled for each relapse
-    bool has_work;    // the node's own
-    bool is_away;     // miners work for another pool
-    unsigned relapses;
-    struct mono_time since; // of has_work
+    int64_t after_ms;       // without own work, before miners leave
+    int64_t back_ms;        // with own work, before they return; doubled for each relapse
+    bool has_work;          // the node's own
+    bool is_away;           // miners work for another pool
+    unsigned relapses;      // returns in a row that did not last
+    struct mono_time since; // when has_work changed
     struct mono_time returned_at;
 };
 

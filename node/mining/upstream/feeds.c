@@ -1,10 +1,25 @@
+// fallback.h decides whether miners belong at a fall-back pool. This file moves them, and knows
+// what they get there:
+//
+//   POOLS -> SOLO     no pool has provided work for a minute, and the node has solo work
+//   POOLS -> NOTHING  the same without solo work: miners are disconnected and refused
+//   SOLO <-> NOTHING  solo work ends or begins
+//   SOLO, NOTHING -> POOLS
+//                     a pool works again, the pools are changed, own work returns, or a drain
+//
+// Invariants:
+// - In SOLO and NOTHING, one login without miners keeps testing the pools. Otherwise the node would
+//   never learn that one works again.
+// - Miners move in groups, so that neither a pool nor this node gets all of them at once.
 #include "node/mining/upstream/feeds.h"
 #include <stdlib.h>
 #include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/mining/upstream/fallback.h"
 
-#define WAITING_MS 1000 // between two looks at miners that wait for a pool
+#define WAITING_MS 1000 // No event tells that miners have waited too long, so a timer looks.
+
+enum feeds_supply { SUPPLY_POOLS, SUPPLY_SOLO, SUPPLY_NOTHING };
 
 struct feeds {
     struct upstreams_options options;
@@ -12,8 +27,7 @@ struct feeds {
     struct fallback fallback;
     struct net_timer *timer;
     const char *reason; // why there is no own work; NULL if there is, or if the node is drained
-    bool has_given_up;  // no pool works either: miners were disconnected, or mine solo
-    bool is_solo;       // the own feed has solo work in place of the pools
+    enum feeds_supply supply;
     feeds_try_solo *try_solo;
     void *solo_context;
     struct mono_time move_at; // the next group of miners changes no earlier
@@ -30,10 +44,10 @@ static void wake(void *context)
     net_timer_start(feeds->timer, now_of(feeds).mono);
 }
 
-static void set_given_up(struct feeds *feeds, bool has_given_up)
+static void set_supply(struct feeds *feeds, enum feeds_supply supply)
 {
-    feeds->has_given_up = has_given_up;
-    upstreams_set_probing(feeds->upstreams, has_given_up);
+    feeds->supply = supply;
+    upstreams_set_probing(feeds->upstreams, supply != SUPPLY_POOLS);
 }
 
 // Disconnects miners without work, so that they fail over. A pool may refuse their user name; if no
@@ -45,9 +59,10 @@ static void give_up_idle(struct feeds *feeds, bool is_serving)
         return;
     }
     feeds->try_solo(feeds->solo_context);
-    set_given_up(feeds, true);
-    if (!feeds->is_solo)
-        stratum_pause(feeds->options.stratum, feeds->reason, now_of(feeds));
+    if (feeds->supply == SUPPLY_SOLO)
+        return;
+    set_supply(feeds, SUPPLY_NOTHING);
+    stratum_pause(feeds->options.stratum, feeds->reason, now_of(feeds));
 }
 
 static void decide(struct feeds *feeds, bool is_serving, struct now now)
@@ -61,9 +76,8 @@ static void decide(struct feeds *feeds, bool is_serving, struct now now)
     else if (was_away && !feeds->fallback.is_away)
         log_plain(log, LOG_INFO, "upstream",
                   "own work available, miners return from the fall-back pool");
-    if (feeds->has_given_up && is_serving) {
-        set_given_up(feeds, false);
-        feeds->is_solo = false;
+    if (feeds->supply != SUPPLY_POOLS && is_serving) {
+        set_supply(feeds, SUPPLY_POOLS);
         stratum_hold(feeds->options.stratum, feeds->reason, now);
     }
 }
@@ -74,12 +88,12 @@ static bool move_group(struct feeds *feeds, bool is_serving, struct now now)
     struct stratum_totals totals;
     stratum_totals(feeds->options.stratum, now, &totals);
     size_t most = fallback_group(totals.sessions);
-    // Without work from its pool, a miner does not wait for the others.
+    // While the others stay away, a miner whose pool provides no work returns at once.
     if (feeds->fallback.has_work)
         return upstreams_return_miners(feeds->upstreams, most, feeds->fallback.is_away) == most;
-    if (feeds->is_solo)
+    if (feeds->supply == SUPPLY_SOLO)
         return upstreams_return_miners(feeds->upstreams, most, false) == most;
-    if (!feeds->fallback.is_away || feeds->has_given_up)
+    if (!feeds->fallback.is_away || feeds->supply == SUPPLY_NOTHING)
         return false;
     bool has_more = upstreams_take_miners(feeds->upstreams, most);
     give_up_idle(feeds, is_serving);
@@ -110,7 +124,8 @@ void feeds_work_stopped(struct feeds *feeds, const char *reason)
     struct now now = now_of(feeds);
     bool is_new = feeds->reason == NULL;
     feeds->reason = reason;
-    feeds->is_solo = false;
+    if (feeds->supply == SUPPLY_SOLO)
+        set_supply(feeds, SUPPLY_NOTHING);
     fallback_set_work(&feeds->fallback, false, now.mono);
     if (feeds_has_no_pool(feeds))
         stratum_pause(feeds->options.stratum, reason, now);
@@ -122,16 +137,12 @@ void feeds_work_stopped(struct feeds *feeds, const char *reason)
 
 void feeds_count_lost_time(struct feeds *feeds, int64_t ms)
 {
-    if (feeds->fallback.has_work)
-        return;
     feeds->fallback.since.ms -= ms;
     wake(feeds);
 }
 
 void feeds_expect_none(struct feeds *feeds)
 {
-    if (feeds->fallback.is_away)
-        return;
     fallback_expect_none(&feeds->fallback, now_of(feeds).mono);
     wake(feeds);
 }
@@ -141,8 +152,7 @@ void feeds_work_served(struct feeds *feeds)
     if (feeds->fallback.has_work)
         return;
     feeds->reason = NULL;
-    feeds->is_solo = false;
-    set_given_up(feeds, false);
+    set_supply(feeds, SUPPLY_POOLS);
     fallback_set_work(&feeds->fallback, true, now_of(feeds).mono);
     wake(feeds);
 }
@@ -155,7 +165,7 @@ void feeds_on_last_failure(struct feeds *feeds, feeds_try_solo *try_solo, void *
 
 bool feeds_has_no_pool(const struct feeds *feeds)
 {
-    return feeds->has_given_up || !upstreams_is_configured(feeds->upstreams);
+    return feeds->supply != SUPPLY_POOLS || !upstreams_is_configured(feeds->upstreams);
 }
 
 void feeds_solo_served(struct feeds *feeds, const char *reason)
@@ -165,16 +175,15 @@ void feeds_solo_served(struct feeds *feeds, const char *reason)
         return;
     }
     feeds->reason = reason;
-    feeds->is_solo = true;
+    set_supply(feeds, SUPPLY_SOLO);
     wake(feeds);
 }
 
 void feeds_drained(struct feeds *feeds)
 {
     feeds->reason = NULL;
-    feeds->is_solo = false;
-    set_given_up(feeds, false);
-    feeds->fallback.has_work = true; // nothing to wait for
+    set_supply(feeds, SUPPLY_POOLS);
+    feeds->fallback.has_work = true; // The operator wants no fall-back, so no wait begins.
     feeds->fallback.is_away = false;
 }
 
@@ -219,11 +228,12 @@ void feeds_free(struct feeds *feeds)
 void feeds_configure(struct feeds *feeds, const struct config *config)
 {
     set_times(feeds, config);
-    if (upstreams_configure(feeds->upstreams, config))
-        set_given_up(feeds, false);
+    // New pools get their chance. If none is left, solo work goes on.
+    if (upstreams_configure(feeds->upstreams, config) && upstreams_is_configured(feeds->upstreams))
+        set_supply(feeds, SUPPLY_POOLS);
     if (!upstreams_is_configured(feeds->upstreams))
         feeds->fallback.is_away = false;
-    if (feeds->reason != NULL && !feeds->is_solo)
+    if (feeds->reason != NULL && feeds->supply != SUPPLY_SOLO)
         feeds_work_stopped(feeds, feeds->reason);
     wake(feeds);
 }
@@ -249,7 +259,7 @@ void feeds_view(const struct feeds *feeds, struct feeds_view *view)
                                 .back_ms =
                                     back.ms == MONO_NEVER.ms ? -1 : back.ms - now_of(feeds).mono.ms,
                                 .is_waiting = is_configured && feeds->reason != NULL &&
-                                              !pools.is_serving && !feeds->has_given_up};
+                                              !pools.is_serving && feeds->supply == SUPPLY_POOLS};
     for (size_t i = 0; i < pools.pools_count && pools.is_serving; i++) {
         if (pools.pools[i].is_current)
             view->pool = pools.pools[i].url;

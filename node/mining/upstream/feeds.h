@@ -22,7 +22,7 @@ void feeds_configure(struct feeds *feeds, const struct config *config);
 
 // The node has no work of its own. Replaces stratum_pause if a fall-back pool is configured.
 void feeds_work_stopped(struct feeds *feeds, const char *reason);
-// Its last work was of no use for this time already.
+// Call it after feeds_work_stopped if the last work was of no use for this time already.
 void feeds_count_lost_time(struct feeds *feeds, int64_t ms);
 // Its own work will not return soon, or has been missing for long: miners need not wait for it.
 void feeds_expect_none(struct feeds *feeds);

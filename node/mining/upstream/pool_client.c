@@ -1,3 +1,11 @@
+// States of a client:
+//
+//   OPEN   -> ENDING  the socket or the engine has failed; the first reason is kept
+//   ENDING -> ENDED   the owner has been told, as soon as no call of the engine or owner is running
+//   any    -> CLOSED  by the owner, which gets no further event
+//
+// Invariant: the client is not freed while `is_busy`. The owner may close it from an event, and the
+// engine that raised the event still uses its memory then.
 #include "node/mining/upstream/pool_client.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +22,9 @@
 // the pool's own source of templates has probably failed.
 #define JOB_MS     600000
 #define TEXT_SIZE  512
-#define SECRET_MIN 3 // a shorter password, such as "x", is part of ordinary words
+#define SECRET_MIN 3 // A shorter password, such as "x", is part of ordinary words.
+
+enum pool_client_state { CLIENT_OPEN, CLIENT_ENDING, CLIENT_ENDED, CLIENT_CLOSED };
 
 struct pool_client {
     struct pool_client_events events;
@@ -30,10 +40,9 @@ struct pool_client {
     bool is_password_secret;
     char refused_host[UPSTREAM_REASON_SIZE]; // to which the pool asked to connect; "": none
     uint32_t number;
+    enum pool_client_state state;
     bool is_busy;          // an event of the engine may be running
-    bool is_closed;        // by the owner
-    enum upstream_end end; // not reported yet, unless the client has ended
-    bool has_ended;
+    enum upstream_end end; // valid from ENDING on, like the reason
     char reason[TEXT_SIZE];
 };
 
@@ -59,8 +68,9 @@ static void copy_public(const struct pool_client *client, const char *text, char
 
 static void set_end(struct pool_client *client, enum upstream_end end, const char *reason)
 {
-    if (client->end != UPSTREAM_OPEN)
+    if (client->state != CLIENT_OPEN)
         return;
+    client->state = CLIENT_ENDING;
     client->end = end;
     copy_public(client, reason, client->reason);
     size_t size = strlen(client->reason);
@@ -71,17 +81,18 @@ static void set_end(struct pool_client *client, enum upstream_end end, const cha
                  client->refused_host);
 }
 
-// After each call of the engine that is not made by the owner: does what its events could not do.
+// Ends each handler of the socket or timer. The engine has returned, so the client may now be
+// freed.
 static void leave(struct pool_client *client)
 {
     client->is_busy = false;
-    if (client->is_closed) {
+    if (client->state == CLIENT_CLOSED) {
         free_client(client);
-    } else if (client->end != UPSTREAM_OPEN && !client->has_ended) {
-        client->has_ended = true;
+    } else if (client->state == CLIENT_ENDING) {
+        client->state = CLIENT_ENDED;
         net_timer_stop(client->timer);
         client->events.ended(client->context, client->end, client->reason);
-    } else if (client->upstream != NULL && !client->has_ended) {
+    } else if (client->state == CLIENT_OPEN) {
         net_timer_start(client->timer, upstream_next_deadline(client->upstream));
     }
 }
@@ -95,7 +106,7 @@ static void on_send(void *context, const void *bytes, size_t size)
 static void on_job(void *context, const struct upstream_job *job)
 {
     struct pool_client *client = context;
-    if (!client->is_closed)
+    if (client->state != CLIENT_CLOSED)
         client->events.job(client->context, job);
 }
 
@@ -108,7 +119,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
         copy_public(client, answer->rejection, text);
         public.rejection = text;
     }
-    if (!client->is_closed)
+    if (client->state != CLIENT_CLOSED)
         client->events.answered(client->context, &public);
 }
 
@@ -136,7 +147,7 @@ static bool is_same_host(const char *named, const char *own)
 static void on_reconnect(void *context, const struct upstream_reconnect *request)
 {
     struct pool_client *client = context;
-    if (client->is_closed)
+    if (client->state == CLIENT_CLOSED)
         return;
     if (request->host[0] == '\0' || is_same_host(request->host, client->host)) {
         client->events.reconnect(client->context, request->port, request->wait_ms);
@@ -183,8 +194,7 @@ static void on_received(void *context, const uint8_t *data, size_t size)
 {
     struct pool_client *client = context;
     client->is_busy = true;
-    if (client->upstream != NULL)
-        upstream_receive(client->upstream, data, size, net_loop_now(client->loop));
+    upstream_receive(client->upstream, data, size, net_loop_now(client->loop));
     leave(client);
 }
 
@@ -203,8 +213,7 @@ static void on_timer(void *context, struct now now)
 {
     struct pool_client *client = context;
     client->is_busy = true;
-    if (client->upstream != NULL)
-        upstream_tick(client->upstream, now);
+    upstream_tick(client->upstream, now);
     leave(client);
 }
 
@@ -238,24 +247,18 @@ void pool_client_close(struct pool_client *client)
 {
     if (client == NULL)
         return;
-    client->is_closed = true;
+    client->state = CLIENT_CLOSED;
     if (!client->is_busy)
         free_client(client);
 }
 
-// After a call of the engine by the owner. The timer also reports an end that the call has caused.
-static void watch(struct pool_client *client)
-{
-    bool is_open = client->end == UPSTREAM_OPEN;
-    net_timer_start(client->timer, is_open ? upstream_next_deadline(client->upstream)
-                                           : net_loop_now(client->loop).mono);
-}
-
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share)
 {
-    if (client->upstream == NULL)
-        return false;
-    bool is_sent = upstream_submit(client->upstream, share, net_loop_now(client->loop));
-    watch(client);
+    struct now now = net_loop_now(client->loop);
+    bool is_sent = upstream_submit(client->upstream, share, now);
+    // The owner expects no event inside this call, so the timer reports an end that it has caused.
+    net_timer_start(client->timer, client->state == CLIENT_OPEN
+                                       ? upstream_next_deadline(client->upstream)
+                                       : now.mono);
     return is_sent;
 }

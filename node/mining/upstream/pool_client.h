@@ -1,5 +1,5 @@
 // One connection to a pool: a socket (net/client_stream) with the Stratum client
-// (stratum/upstream). Used by connections.c, which decides where to connect and when.
+// (stratum/upstream). Used by upstreams.c, which decides where to connect and when.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 
@@ -8,7 +8,7 @@
 #include "node/io/net/loop.h"
 #include "stratum/upstream.h"
 
-// Asked of each pool: all 24 bits of BIP 323, which a miner of Stratum V2 may roll.
+// Each pool is asked for all 24 bits of BIP 323, because a miner of Stratum V2 may roll them.
 #define POOL_CLIENT_VERSION_MASK 0x1fffffe0u
 
 struct pool_client;
@@ -38,7 +38,7 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
                                      const struct pool_client_events *events, void *context);
 void pool_client_close(struct pool_client *client); // accepts NULL
 
-// As in stratum/upstream.h.
+// As upstream_submit. Call it only after the first job.
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);
 
 #endif
