@@ -264,7 +264,8 @@ static void authorize(struct foreign_session *session, uint64_t id,
 {
     struct foreign_pool *pool = session->pool;
     const struct foreign_settings *settings = &pool->settings;
-    if (settings->fault == FOREIGN_REFUSES) {
+    if (settings->fault == FOREIGN_REFUSES ||
+        (settings->refused_user != NULL && strcmp(login->texts[0], settings->refused_user) == 0)) {
         send_error(session, id, "24,\"Unknown user\"");
         return;
     }
@@ -385,6 +386,12 @@ void foreign_pool_send_reconnect(struct foreign_pool *pool, const char *params)
 {
     for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next)
         send_notice(each, "client.reconnect", params);
+}
+
+void foreign_pool_send_message(struct foreign_pool *pool, const char *text)
+{
+    for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next)
+        send_notice(each, "client.show_message", world_text(pool->world, "[\"%s\"]", text));
 }
 
 void foreign_pool_change_extranonce(struct foreign_pool *pool)

@@ -34,9 +34,10 @@ struct foreign_settings {
     // The bits of a share replace those of the job within the mask, as BIP 310 says. Otherwise they
     // are ORed into the job's version, as ckpool and DATUM do.
     bool replaces_version;
-    struct hash256 rejected; // the hash of a share that it rejects although it is valid
-    bool ignores_configure;  // does not answer mining.configure
-    const char *password;    // that it demands; NULL: any
+    struct hash256 rejected;  // the hash of a share that it rejects although it is valid
+    bool ignores_configure;   // does not answer mining.configure
+    const char *refused_user; // a user name that it refuses; NULL: none
+    const char *password;     // that it demands; NULL: any
     // The parameters of a client.reconnect that follows each login, in place of the job, except on
     // the side port; NULL: none.
     const char *reconnect;
@@ -63,6 +64,8 @@ void foreign_pool_start(struct foreign_pool *pool);
 void foreign_pool_send_job(struct foreign_pool *pool, bool is_new_block);
 // Sends client.reconnect with these parameters, such as "[]". The connections stay open.
 void foreign_pool_send_reconnect(struct foreign_pool *pool, const char *params);
+// Sends client.show_message.
+void foreign_pool_send_message(struct foreign_pool *pool, const char *text);
 // Gives each connection a new extranonce1 and the settings' extranonce2_size, and a clean job.
 void foreign_pool_change_extranonce(struct foreign_pool *pool);
 // Sends the settings' version mask to the connections that have asked for one.

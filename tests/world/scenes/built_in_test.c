@@ -175,6 +175,31 @@ WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
     world_until(world, rig_works_on(rig, foreign_pool_tip(foreign)), 3 * MINUTE);
 }
 
+WORLD_TEST(lone_node_follows_changes_of_its_fall_back_pools)
+{
+    struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
+    struct scene scene = prepare(world, "regtest");
+    shoal_configure(scene.node, "upstream-url = foreign:1");
+    shoal_start(scene.node);
+    scene.rig = rig_new(scene.node, &(struct rig_options){.name = "ana.rig"});
+    assert_true(rig_connect(scene.rig));
+    world_until(world, rig_has_job(scene.rig), 2 * MINUTE);
+    shoal_configure(scene.node, "upstream-url =");
+    shoal_run(scene.node, "reload");
+    world_advance(world, SECOND);
+    assert_mines_solo(&scene);
+
+    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(foreign));
+    shoal_run(scene.node, "reload");
+    world_until(world, rig_works_on(scene.rig, foreign_pool_tip(foreign)), MINUTE);
+
+    // When solo work ends, too, miners must reach their own backup pool.
+    foreign_pool_stop(foreign);
+    world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 2 * MINUTE);
+    coin_daemon_stop(scene.daemon);
+    world_until(world, !rig_is_connected(scene.rig), 70 * SECOND);
+}
+
 WORLD_TEST(lone_node_mines_solo_while_its_fall_back_pool_is_down)
 {
     struct foreign_pool *foreign = foreign_pool_new(world, "foreign");

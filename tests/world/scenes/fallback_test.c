@@ -106,6 +106,38 @@ WORLD_TEST(miners_return_at_once_when_the_fall_back_pool_fails)
     assert_mines_for_its_node(&scene, scene.rig);
 }
 
+WORLD_TEST(only_the_miner_without_a_pool_returns_early)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    start_without_work(&scene);
+    struct rig *refused = rig_new(scene.node, &(struct rig_options){.name = "ben.rig"});
+    foreign_pool_settings(other)->refused_user = rig_user(refused);
+    assert_true(rig_connect(refused));
+    assert_mines_for(world, scene.rig, other);
+    coin_daemon_start(scene.daemon);
+    world_until(world, rig_works_on(refused, coin_daemon_tip(scene.daemon).id), 40 * SECOND);
+    assert_mines_for(world, scene.rig, other);
+}
+
+WORLD_TEST(miners_are_disconnected_when_their_only_pool_is_removed)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    start_without_work(&scene);
+    assert_mines_for(world, scene.rig, other);
+    shoal_configure(scene.node, "upstream-url =");
+    shoal_run(scene.node, "reload");
+    world_until(world, !rig_is_connected(scene.rig), SECOND);
+
+    // The fall-back has ended with the pool, so it does not go on when one is added again.
+    coin_daemon_start(scene.daemon);
+    scene_await_work(scene.node);
+    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(other));
+    shoal_run(scene.node, "reload");
+    assert_int_equal(shoal_logged(scene.node, "miners return from the fall-back pool"), 0);
+}
+
 WORLD_TEST(operator_sees_where_the_miners_work)
 {
     struct scene scene = scene_prepare(world);

@@ -175,6 +175,31 @@ WORLD_TEST(one_miner_whose_shares_are_rejected_does_not_fail_a_pool)
     assert_contains(text_at(status_of(&stage), "upstream.warning"), "most shares of a miner");
 }
 
+WORLD_TEST(suspension_ends_all_connections_to_its_pool_and_no_other)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    struct foreign_settings *settings = foreign_pool_settings(stage.first);
+    struct rig *elsewhere = rig_new(stage.node, &(struct rig_options){.name = "ben.rig"});
+    struct rig *late = rig_new(stage.node, &(struct rig_options){.name = "cho.rig"});
+    settings->refused_user = rig_user(elsewhere);
+    assert_true(rig_connect(elsewhere));
+    for (int i = 0; i < 11; i++) {
+        world_advance(world, 5 * SECOND);
+        send_share(&stage, elsewhere, false);
+        send_share(&stage, stage.rig, true);
+    }
+    settings->fault = FOREIGN_SILENT;
+    assert_true(rig_connect(late));
+    world_advance(world, 5 * SECOND);
+    send_share(&stage, stage.rig, true);
+    settings->fault = FOREIGN_WORKS;
+    foreign_pool_send_job(stage.first, false);
+    world_advance(world, SECOND);
+    assert_true(rig_works_on(late, foreign_pool_tip(stage.second)));
+    assert_string_equal(text_at(status_of(&stage), "upstream.pools.0.problem"), REJECTS);
+    assert_int_equal(foreign_pool_counts(stage.second).connections, 3);
+}
+
 WORLD_TEST(late_answer_does_not_count_for_the_pool_that_has_taken_the_place)
 {
     struct stage stage = begin(world, ONE_POOL);

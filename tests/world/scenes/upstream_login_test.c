@@ -88,6 +88,94 @@ WORLD_TEST(pool_that_answers_no_share_is_left_also_with_many_miners)
     assert_mines_for(world, idle, stage.second);
 }
 
+WORLD_TEST(many_miners_move_in_groups_and_connect_sixteen_at_a_time)
+{
+    struct stage stage = begin(world);
+    stage.settings->fault = FOREIGN_HANGS;
+    for (size_t i = 0; i < 20; i++)
+        connect_rig(stage.node, (struct rig_options){.name = world_text(world, "owner%zu.rig", i)});
+    while (foreign_pool_counts(stage.first).open == 0)
+        world_advance(world, 100);
+    assert_int_equal(foreign_pool_counts(stage.first).open, 8);
+    world_advance(world, SECOND);
+    assert_int_equal(integer_at(shoal_ask(stage.node, "status"), "upstream.miners"), 20);
+    assert_int_equal(foreign_pool_counts(stage.first).open, 16);
+}
+
+WORLD_TEST(miner_that_no_pool_accepts_is_disconnected_while_others_work)
+{
+    struct stage stage = begin(world);
+    struct rig *refused = connect_plain(&stage);
+    struct rig *other = connect_rig(stage.node, (struct rig_options){.name = "ben.rig"});
+    stage.settings->refused_user = rig_user(refused);
+    foreign_pool_stop(stage.second);
+    world_until(world, !rig_is_connected(refused), 90 * SECOND);
+    assert_mines_for(world, other, stage.first);
+}
+
+WORLD_TEST(preferred_pool_that_refuses_the_name_of_a_test_gets_the_other_miners)
+{
+    struct stage stage = begin(world);
+    struct rig *refused = connect_plain(&stage);
+    foreign_pool_stop(stage.first);
+    assert_mines_for(world, refused, stage.second);
+    struct rig *other = connect_rig(stage.node, (struct rig_options){.name = "ben.rig"});
+    stage.settings->refused_user = rig_user(refused);
+    foreign_pool_start(stage.first);
+    world_advance(world, 6 * MINUTE);
+    assert_mines_for(world, other, stage.first);
+    assert_mines_for(world, refused, stage.second);
+
+    // The next tests use a name that the pool accepts.
+    foreign_pool_stop(stage.first);
+    assert_mines_for(world, other, stage.second);
+    foreign_pool_start(stage.first);
+    world_advance(world, MINUTE);
+    assert_true(
+        json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.pools.0.problem")));
+}
+
+WORLD_TEST(attempt_to_connect_ends_when_its_pool_has_failed_for_another_miner)
+{
+    struct stage stage = begin(world);
+    struct rig *rig = connect_plain(&stage);
+    stage.settings->fault = FOREIGN_HANGS;
+    world_advance(world, 30 * SECOND);
+    // Its connection hangs, too, and would time out ten seconds after the first one.
+    struct rig *late = connect_rig(stage.node, (struct rig_options){.name = "ben.rig"});
+    world_until(world, rig_works_on(rig, foreign_pool_tip(stage.second)), MINUTE);
+    world_until(world, rig_works_on(late, foreign_pool_tip(stage.second)), SECOND);
+}
+
+WORLD_TEST(repeated_request_to_connect_again_counts_once)
+{
+    struct stage stage = begin(world);
+    struct rig *rig = connect_plain(&stage);
+    assert_string_equal(assert_mines_for(world, rig, stage.first), "x");
+    for (int i = 0; i < 2; i++)
+        foreign_pool_send_reconnect(stage.first, "[\"FIRST.\",0,2]");
+    world_advance(world, SECOND);
+    assert_int_equal(shoal_logged(stage.node, "asks to connect again"), 1);
+
+    // The pool may close the old connection first, which is no failure.
+    foreign_pool_stop(stage.first);
+    foreign_pool_start(stage.first);
+    world_advance(world, 2 * SECOND);
+    assert_mines_for(world, rig, stage.first);
+    assert_int_equal(shoal_logged(stage.node, FAILED), 0);
+}
+
+WORLD_TEST(message_of_a_pool_is_logged_with_its_port_and_without_the_password)
+{
+    struct stage stage = begin(world);
+    shoal_configure(stage.node, "upstream-password = secret");
+    shoal_reload(stage.node);
+    assert_mines_for(world, connect_plain(&stage), stage.first);
+    foreign_pool_send_message(stage.first, "Hello secret");
+    world_advance(world, SECOND);
+    assert_int_equal(shoal_logged(stage.node, "host=first port=3333 text=\"Hello ***\""), 1);
+}
+
 WORLD_TEST(request_for_another_port_is_followed_after_its_wait)
 {
     struct stage stage = begin(world);
@@ -231,6 +319,43 @@ WORLD_TEST(pool_without_version_rolling_serves_while_no_other_one_works)
     assert_contains(status_text(&stage, "upstream.warning"), "version rolling");
     foreign_pool_start(stage.second);
     assert_mines_for(world, rig, stage.second);
+}
+
+WORLD_TEST(miner_stays_at_one_of_two_pools_without_version_rolling)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = foreign_pool_settings(stage.second)->version_mask = 0;
+    foreign_pool_stop(stage.first);
+    struct rig *rig = connect_plain(&stage);
+    assert_mines_for(world, rig, stage.second);
+    foreign_pool_start(stage.first);
+    world_advance(world, 8 * MINUTE);
+    assert_mines_for(world, rig, stage.second);
+}
+
+WORLD_TEST(miner_that_no_mask_suits_gets_the_largest)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0x10000000;
+    foreign_pool_settings(stage.second)->version_mask = 0x18000000;
+    struct rig *rig = connect_rig(stage.node, (struct rig_options){.ignores_version_mask = true});
+    await_rejection(&stage, rig);
+    world_advance(world, 10 * SECOND);
+    assert_true(rig_works_on(rig, foreign_pool_tip(stage.second)));
+}
+
+WORLD_TEST(forbidden_bits_that_the_pool_has_granted_since_cause_no_warning)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0x10000000;
+    struct rig *rig = connect_rig(stage.node, (struct rig_options){.ignores_version_mask = true});
+    world_until(world, rig_works_on(rig, foreign_pool_tip(stage.first)), MINUTE);
+    struct rig_share share = rig_find_difficulty(rig, rig_difficulty(rig));
+    stage.settings->version_mask = 0x1fffe000;
+    foreign_pool_change_version_mask(stage.first);
+    world_advance(world, SECOND);
+    rig_send(rig, &share);
+    assert_int_equal(shoal_logged(stage.node, "fall-back pool rejects shares"), 0);
 }
 
 WORLD_TEST(shares_with_forbidden_version_bits_count_against_the_pool_and_not_the_miner)

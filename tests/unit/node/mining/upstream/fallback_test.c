@@ -90,13 +90,13 @@ static void each_relapse_doubles_the_wait(void **state)
     (void)state;
     struct scene scene = begin();
     int64_t wait = BACK;
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 6; i++) {
         assert_true(is_away_after(&scene, AFTER));
         work(&scene, true);
         assert_true(is_away_after(&scene, wait - 1));
         assert_false(is_away_after(&scene, 1));
         work(&scene, false);
-        wait *= 2;
+        wait *= i < 4 ? 2 : 1; // up to sixteen times the first
     }
     work(&scene, true);
     is_away_after(&scene, 3600000);

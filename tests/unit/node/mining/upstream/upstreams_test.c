@@ -24,6 +24,7 @@ struct mock {
     struct net_listener *listener; // NULL: its port is closed
     uint16_t port;
     const char *refuses; // part of the user names that it refuses
+    const char *trailer; // lines that arrive together with its first job
     unsigned extranonce2_size;
     struct net_connection *clients[CLIENTS];
     size_t count; // of clients
@@ -40,6 +41,7 @@ struct world {
     struct rig *rig;     // the engine, and its miners
     uint64_t miner;      // that the loop runs for
     size_t pool;         // until the miner works for this one
+    size_t first_count;  // and the first mock has had so many clients
     bool has_node;       // the third mock is a node of the same pool
     unsigned nodes_away; // so many nodes are found before it, on the port of the first mock
 };
@@ -56,13 +58,16 @@ static void log_in(struct mock *mock, struct net_connection *connection, const c
         reply(mock, connection, LINE("{\"id\":3,\"result\":false,\"error\":\"No such user\"}"));
         return;
     }
-    reply(mock, connection,
-          LINE("{\"id\":3,\"result\":true,\"error\":null}")
-              LINE("{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[8]}")
-                  LINE("{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"1\","
-                       "\"0000000000000000000000000000000000000000000000000000000000000001\","
-                       "\"01\",\"" SCRIPT "00000000\",[],\"20000000\",\"1d00ffff\",\"504e86b9\","
-                       "true]}"));
+    char lines[1024];
+    snprintf(lines, sizeof(lines), "%s%s",
+             LINE("{\"id\":3,\"result\":true,\"error\":null}")
+                 LINE("{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[8]}")
+                     LINE("{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"1\","
+                          "\"0000000000000000000000000000000000000000000000000000000000000001\","
+                          "\"01\",\"" SCRIPT "00000000\",[],\"20000000\",\"1d00ffff\",\"504e86b9\","
+                          "true]}"),
+             mock->trailer);
+    reply(mock, connection, lines);
 }
 
 static void on_mock_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -116,6 +121,7 @@ static void open_mock(struct world *world, size_t i)
         .address = "127.0.0.1:0", .accepted = on_accepted, .context = mock, .log = world->env.log};
     mock->world = world;
     mock->extranonce2_size = 8;
+    mock->trailer = "";
     mock->listener = net_listener_open(world->loop, &options, &error);
     assert_non_null(mock->listener);
     mock->port = net_listener_port(mock->listener);
@@ -161,7 +167,8 @@ static bool is_done(struct world *world)
     upstreams_view(world->upstreams, &view);
     struct stratum_session_view miner = rig_view(world->rig, world->miner);
     const char *url = upstreams_url_of(world->upstreams, &miner);
-    return url != NULL && url == view.pools[world->pool].url;
+    return url != NULL && url == view.pools[world->pool].url &&
+           world->mocks[0].count >= world->first_count;
 }
 
 static void on_turn(void *context, struct now now)
@@ -233,10 +240,10 @@ static int tear_down(void **state)
     return 0;
 }
 
-static uint64_t open_miner(struct world *world, const char *user)
+static uint64_t open_miner_at(struct world *world, const char *user, const char *address)
 {
     char line[256];
-    uint64_t session = rig_connect(world->rig, "192.0.2.7");
+    uint64_t session = rig_connect(world->rig, address);
     rig_send(world->rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
     rig_send(world->rig, session, "{\"id\":2,\"method\":\"mining.extranonce.subscribe\"}");
     snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
@@ -244,6 +251,11 @@ static uint64_t open_miner(struct world *world, const char *user)
     rig_send(world->rig, session, line);
     assert_false(upstreams_take_miners(world->upstreams, CLIENTS));
     return session;
+}
+
+static uint64_t open_miner(struct world *world, const char *user)
+{
+    return open_miner_at(world, user, "192.0.2.7");
 }
 
 static bool share_a_login(struct world *world, uint64_t a, uint64_t b)
@@ -335,12 +347,56 @@ static void miners_with_the_same_short_extranonce_get_different_connections(void
     assert_int_equal(world->mocks[0].count, 2);
 }
 
+// Miners with different options cannot share a login.
+static void miner_beyond_the_limit_of_logins_is_disconnected(void **state)
+{
+    struct world *world = *state;
+    struct upstreams_view view;
+    uint64_t last = 0;
+    for (unsigned i = 0; i <= 1024; i++) {
+        char user[128], address[32];
+        snprintf(user, sizeof(user), "%s.rig%u+solo=%u", i % 2 == 0 ? ANA : BOB, i,
+                 1 + i / 2 % 100);
+        snprintf(address, sizeof(address), "198.51.100.%u", i % 256);
+        last = open_miner_at(world, user, address);
+    }
+    upstreams_view(world->upstreams, &view);
+    assert_int_equal(view.miners, 1024);
+    rig_assert_closed(world->rig, last, STRATUM_CLOSE_OPERATOR);
+}
+
 static void pool_without_room_for_any_miner_is_passed_over(void **state)
 {
     struct world *world = *state;
     world->mocks[0].extranonce2_size = 1;
     await_work(world, open_miner(world, ANA ".rig"), 1);
     assert_int_equal(world->mocks[0].count, 1);
+}
+
+// The node closes the connection at the job, while the rest of those bytes is still to be read.
+static void lines_behind_an_unsuitable_job_have_no_effect(void **state)
+{
+    struct world *world = *state;
+    struct upstreams_view view;
+    world->mocks[0].extranonce2_size = 1;
+    world->mocks[0].trailer = LINE("{\"method\":\"client.reconnect\"}") LINE("nonsense");
+    await_work(world, open_miner(world, ANA ".rig"), 1);
+    upstreams_view(world->upstreams, &view);
+    assert_string_equal(view.pools[0].error, "");
+}
+
+static void node_that_sends_its_miners_away_is_replaced_by_another(void **state)
+{
+    struct world *world = *state;
+    world->has_node = true;
+    prefer_own_pool(world);
+    uint64_t miner = open_miner(world, ANA ".rig");
+    await_work(world, miner, 0);
+    world->nodes_away = 1;
+    world->first_count = 1;
+    reply(&world->mocks[2], world->mocks[2].clients[0], LINE("{\"method\":\"client.reconnect\"}"));
+    await_work(world, miner, 0);
+    assert_int_equal(world->mocks[2].count, 1);
 }
 
 static void new_configuration_connects_to_the_new_pools(void **state)
@@ -427,7 +483,10 @@ int main(void)
         TEST(only_the_refused_miner_changes_the_pool),
         TEST(many_workers_of_one_address_share_logins),
         TEST(miners_with_the_same_short_extranonce_get_different_connections),
+        TEST(miner_beyond_the_limit_of_logins_is_disconnected),
         TEST(pool_without_room_for_any_miner_is_passed_over),
+        TEST(lines_behind_an_unsuitable_job_have_no_effect),
+        TEST(node_that_sends_its_miners_away_is_replaced_by_another),
         TEST(new_configuration_connects_to_the_new_pools),
         TEST(miners_of_an_account_are_separated_when_addresses_are_paid),
         TEST(own_pool_pays_addresses_whatever_the_account),
