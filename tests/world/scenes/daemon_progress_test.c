@@ -223,6 +223,15 @@ WORLD_TEST(template_that_takes_25_s_leads_to_the_second_daemon)
     for_each_coin(world, SECOND_DAEMON, slow_templates);
 }
 
+WORLD_TEST(wait_for_a_block_is_kept_after_one_slow_template)
+{
+    struct site site = begin(world, BITCOIN, NO_SPARE);
+    coin_daemon_set_slow(site.first, TEMPLATE_MS, 0);
+    coin_daemon_mine(site.first, 1);
+    world_advance(world, TEMPLATE_MS + 10 * SECOND);
+    assert_true(truth_at(first_daemon(&site), "has_longpoll"));
+}
+
 WORLD_TEST(two_slow_daemons_do_not_cancel_each_others_templates)
 {
     struct site site = prepare(world, LITECOIN, SECOND_DAEMON);
@@ -260,7 +269,7 @@ static void slow_proposal(struct site *site)
 {
     struct world *world = site->scene.world;
     coin_daemon_set_slow(site->first, 0, TEMPLATE_MS);
-    world_advance(world, 5 * SECOND); // a request for a template falls into it, too
+    world_advance(world, 12 * SECOND); // a request for a template falls into it, too
     rig_submit(site->scene.rig, SHARE_PLAIN);
     world_advance(world, MINUTE);
     assert_int_equal(shoal_logged(site->scene.node, "checked by the coin daemon: valid"),
@@ -362,6 +371,19 @@ WORLD_TEST(daemon_that_is_behind_at_the_start_is_used_only_when_it_has_caught_up
     world_until(world, json_is_present(value_at(status_of(&site), "job")), 11 * SECOND);
     assert_int_equal(shoal_logged(site.scene.node, "coin daemon not usable"), 1);
     assert_int_equal(integer_at(first_daemon(&site), "failures"), 1);
+}
+
+WORLD_TEST(work_on_the_newest_block_outlasts_a_daemon_that_returns_without_it)
+{
+    struct site site = begin(world, BITCOIN, NO_SPARE);
+    coin_daemon_mine(site.first, 3);
+    world_advance(world, SECOND);
+    coin_daemon_stop(site.first);
+    world_advance(world, 6 * SECOND);
+    coin_daemon_set_headers(coin_daemon_new(world, "daemon", "devchain"), 3);
+    world_advance(world, 20 * SECOND);
+    assert_status_says(&site, "3 blocks behind");
+    assert_true(works_on_tip(&site, site.first));
 }
 
 WORLD_TEST(one_header_ahead_is_normal)
