@@ -8,7 +8,7 @@
 
 #define LONGPOLL_USELESS_MAX 3
 #define LONGPOLL_PAUSE_MS    250
-#define BLAMED_MAX_MS        (INT64_C(6) * 3600000) // longest pause of long-polls that block other calls
+#define BLAMED_MAX_MS        (INT64_C(6) * 3600000) // longest pause of long-polls that block calls
 // A template is renewed no sooner than this many times the time that it took, so that a slow daemon
 // still gets to its own work.
 #define REFRESH_FACTOR 3
