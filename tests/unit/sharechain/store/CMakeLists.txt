@@ -9,7 +9,7 @@ foreach(name format lost_commit rescue seal trouble)
   shoal_test(store_${name}_test SOURCES ${name}_test.c sample.c LINKS shoal_store PkgConfig::LMDB)
 endforeach()
 target_link_options(store_trouble_test PRIVATE -Wl,--wrap=thread_clock_us,--wrap=thread_start
-  -Wl,--wrap=pthread_cond_timedwait,--wrap=pthread_mutex_timedlock)
+  -Wl,--wrap=pthread_cond_wait,--wrap=pthread_cond_timedwait,--wrap=pthread_mutex_timedlock)
 shoal_test(store_fault_test SOURCES fault_test.c LINKS shoal_store)
 shoal_test(store_hang_test SOURCES hang_test.c LINKS shoal_store)
 target_link_options(store_hang_test PRIVATE -Wl,--wrap=thread_clock_us)

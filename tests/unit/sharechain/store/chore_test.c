@@ -362,6 +362,45 @@ static void compaction_ends_at_a_stop_and_when_its_file_misses_a_commit(void **s
     lmdb_committer_close(file);
 }
 
+static void compaction_is_no_lack_of_room_and_does_not_hide_a_lost_commit(void **state)
+{
+    struct sample *sample = *state;
+    static const uint8_t zeros[256];
+    struct store_notice notice;
+    make_mostly_free(sample);
+    struct lmdb_committer *file = begin_compaction(sample);
+    disk()->is_small = true;
+    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+    assert_false(lmdb_committer_is_nearly_full(file));
+    disk()->is_small = false;
+    int fd = open(sample->path, O_WRONLY);
+    assert_int_equal(write(fd, zeros, sizeof zeros), sizeof zeros); // the first meta page
+    close(fd);
+    lmdb_committer_do_chore(file);
+    assert_true(lmdb_committer_next_notice(file, &notice));
+    assert_int_equal(notice.kind, STORE_REPAIRED);
+    lmdb_committer_close(file);
+}
+
+// Space behind the last page counts as free, and costs the test nothing.
+static void large_file_is_compacted_only_if_a_third_is_free(void **state)
+{
+    struct sample *sample = *state;
+    const size_t used = 70u << 20;
+    uint8_t *value = calloc(1, used);
+    struct store_entry *entry = store_entry_new(STORE_BLOCKS, "k", 1, value, used);
+    struct lmdb_committer *file = open_file(sample);
+    assert_int_equal(lmdb_committer_commit(file, entry, entry), 0);
+    free(entry);
+    free(value);
+    for (size_t free_mb = 33; free_mb <= 37; free_mb += 4) {
+        assert_int_equal(truncate(sample->path, (off_t)(used + (free_mb << 20))), 0);
+        assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
+        assert_int_equal(lmdb_committer_has_chore(file), free_mb > 35);
+    }
+    lmdb_committer_close(file);
+}
+
 static void flip_record(const struct sample *sample, uint32_t record)
 {
     struct buffer file = sample_read_file(sample);
@@ -435,6 +474,8 @@ int main(void)
         WITH_SAMPLE(compaction_ends_at_a_stop_and_when_its_file_misses_a_commit),
         WITH_SAMPLE(record_that_is_damaged_behind_a_sweep_gets_another_one),
         WITH_SAMPLE(small_file_is_not_compacted_although_it_is_mostly_free),
+        WITH_SAMPLE(compaction_is_no_lack_of_room_and_does_not_hide_a_lost_commit),
+        WITH_SAMPLE(large_file_is_compacted_only_if_a_third_is_free),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -342,6 +342,21 @@ static void store_is_not_silent_while_a_slow_disk_answers_page_by_page(void **st
     assert_true(is_silent_at_last);
 }
 
+static void cached_read_does_not_end_the_silence_of_a_hanging_disk(void **state)
+{
+    struct disk *disk = *state;
+    hang();
+    assert_int_equal(get(disk->store, 100), LATE);
+    kernel()->skipped_us += 10 * SETTLE_MS * UINT64_C(1000);
+    kernel()->cached_of_8 = 8;
+    int cached = get(disk->store, 1);
+    bool is_silent = store_is_silent(disk->store);
+    respond();
+    await_answers(disk);
+    assert_int_equal(cached, 1);
+    assert_true(is_silent);
+}
+
 // The caller is the event loop. This test hangs if it waits.
 static void backup_begins_and_ends_while_a_read_hangs(void **state)
 {
@@ -579,6 +594,7 @@ int main(void)
         WITH_DISK(walk_with_a_prefix_that_ends_in_255_finds_its_records),
         WITH_DISK(late_reads_of_one_key_in_two_tables_are_both_fetched),
         WITH_DISK(result_of_a_late_read_is_dropped_after_a_minute_without_use),
+        WITH_DISK(cached_read_does_not_end_the_silence_of_a_hanging_disk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -155,6 +155,22 @@ static void removed_record_of_an_intact_table_does_not_return(void **state)
     assert_int_equal(value_of_k(sample->store, STORE_BLOCKS), 0);
 }
 
+// LMDB leaves the slot and the node of the last record of a leaf in its free space.
+static void removed_record_in_the_free_space_of_a_leaf_does_not_return(void **state)
+{
+    struct sample *sample = *state;
+    open_filled(sample);
+    store_put(sample->store, STORE_SHARES, "k", 1, "o", 1);
+    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    store_remove(sample->store, STORE_SHARES, "k", 1);
+    struct image image = close_and_read(sample);
+    memset(root_of(&image, STORE_SHARES), 0, PAGE);
+    save(sample, &image);
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+    assert_int_equal(value_of_k(sample->store, STORE_SHARES), 0);
+}
+
 // A crash has left the pages of a commit without its meta page.
 static void records_of_an_unfinished_commit_are_not_rescued(void **state)
 {
@@ -277,6 +293,10 @@ static void commit_checks_all_pages_that_lmdb_may_read_and_no_others(void **stat
     }
     const uint8_t large_key[8] = {[7] = LARGE};
     assert_int_equal(check_put(sample, &image, large_key, page_of(&image, LARGE)), LMDB_DAMAGED);
+    // A large value with too few pages. The check does not read the erased meta page.
+    add(page_of(&image, LARGE) + PAGE_COUNT, 4, -1);
+    sample_write_file(sample, image.file.data, image.file.size);
+    assert_int_equal(check_put(sample, &image, large_key, image.file.data), LMDB_DAMAGED);
     buffer_clear(&image.file);
 }
 
@@ -358,6 +378,7 @@ int main(void)
         WITH_SAMPLE(file_with_a_damaged_record_or_an_unknown_schema_is_not_intact),
         WITH_SAMPLE(branch_that_leads_to_a_cached_leaf_fails_the_read),
         WITH_SAMPLE(table_that_leads_to_the_leaf_of_another_is_rescued_and_not_swept),
+        WITH_SAMPLE(removed_record_in_the_free_space_of_a_leaf_does_not_return),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -34,6 +34,8 @@ struct system {
     atomic_bool is_small, has_no_size;
     unsigned threads_until_failure; // 0: none fails
     _Atomic uint64_t skipped_us;
+    atomic_uint directory_syncs;
+    atomic_uint idle_waits;         // of the store's threads
     struct lmdb_view *read_in_sync; // a view whose shares each sync reads
 };
 
@@ -86,6 +88,7 @@ int fdatasync(int fd)
 
 int fsync(int fd)
 {
+    sys()->directory_syncs++;
     return fd < 0 ? -1 : 0;
 }
 
@@ -132,6 +135,8 @@ int __real_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mu
                                   const struct timespec *until);
 int __wrap_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
                                   const struct timespec *until);
+int __real_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex);
+int __wrap_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex);
 int __real_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until);
 int __wrap_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until);
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
@@ -158,6 +163,12 @@ int __wrap_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec
 {
     return *is_impatient() ? pthread_mutex_trylock(mutex)
                            : __real_pthread_mutex_timedlock(mutex, until);
+}
+
+int __wrap_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex)
+{
+    sys()->idle_waits++;
+    return __real_pthread_cond_wait(condition, mutex);
 }
 
 // The sample is closed, and has the records below END.
@@ -402,6 +413,44 @@ static void damage_that_is_read_during_its_rescue_causes_no_second_one(void **st
     lmdb_committer_close(committer);
 }
 
+static void directory_is_synced_once_for_each_file_that_gets_commits(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    sys()->directory_syncs = 0;
+    assert_int_equal(commit_one(committer), 0);
+    assert_int_equal(commit_one(committer), 0);
+    assert_int_equal(sys()->directory_syncs, 1);
+    break_leaf(*state);
+    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_int_equal(commit_one(committer), 0);
+    assert_int_equal(sys()->directory_syncs, 2);
+    lmdb_committer_close(committer);
+}
+
+static void await_idle_waits(unsigned count)
+{
+    while (sys()->idle_waits < count)
+        sched_yield();
+}
+
+// Another process may be reading the file, or own it already.
+static void held_store_does_not_repair(void **state)
+{
+    struct sample *sample = *state;
+    struct store_notice notice;
+    sys()->idle_waits = 0;
+    sample_open(sample);
+    await_idle_waits(2); // the writer and the reader
+    assert_true(store_hold(sample->store, true));
+    await_idle_waits(3);
+    break_leaf(sample);
+    assert_int_equal(sample_get(sample->store, SHARE), FOUND_LATER);
+    await_idle_waits(4);
+    assert_false(store_next_notice(sample->store, &notice));
+    store_hold(sample->store, false);
+    sample_await_notice(sample, STORE_REPAIRED);
+}
+
 static void file_system_that_reports_no_size_is_not_full(void **state)
 {
     sys()->is_small = sys()->has_no_size = true;
@@ -566,6 +615,8 @@ int main(void)
         WITH_SAMPLE(copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed),
         WITH_SAMPLE(copy_fails_if_a_read_does_or_the_store_is_closed),
         WITH_SAMPLE(copy_that_misses_commits_between_two_parts_is_given_up),
+        WITH_SAMPLE(directory_is_synced_once_for_each_file_that_gets_commits),
+        WITH_SAMPLE(held_store_does_not_repair),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
