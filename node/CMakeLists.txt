@@ -22,7 +22,9 @@ shoal_layer(view shoal_mining)
 shoal_layer(notify shoal_view)
 shoal_layer(api shoal_notify shoal_web PkgConfig::CRYPTO)
 shoal_library(shoal_node SOURCES node.c LINKS shoal_api)
-shoal_layer(cli shoal_node)
+shoal_layer(client shoal_api)
+shoal_layer(setup shoal_client)
+shoal_layer(cli shoal_node shoal_setup)
 
 # Only the program has the commit, so that a commit links nothing else again.
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.c)

@@ -2,7 +2,7 @@
 // environment variables, the flags and their help follow from it. Key "stratum-listen" is the flag
 // --stratum-listen, the variable SHOAL_STRATUM_LISTEN and `listen` in section [stratum] of the
 // file. Flags override the environment, which overrides the file. All override the answers of the
-// first start in a browser (node/cli/setup), which are in the data directory. Commands read the
+// first start in a browser (node/setup), which are in the data directory. Commands read the
 // configuration; other code receives the finished struct.
 #ifndef SHOAL_NODE_CONFIG_CONFIG_H
 #define SHOAL_NODE_CONFIG_CONFIG_H

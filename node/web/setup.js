@@ -1,4 +1,4 @@
-// The page of the first start (node/cli/setup): asks for the code, coin daemon, pool and account,
+// The page of the first start (node/setup): asks for the code, coin daemon, pool and account,
 // and starts the node. setup_running.js continues from there.
 import { isReadable } from './connect.js';
 import { BASE_HEADER, byId, make, partOf, setText, setTone } from './dom.js';

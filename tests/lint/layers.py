@@ -12,8 +12,8 @@ INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTIL
 # From the bottom. Each may use itself and those before it. The engines know nothing of each other.
 ENGINES = ["dht", "sharechain", "stratum"]
 LAYERS = ["node/base", "node/coin", "node/config", "node/io", "node/books", "node/mining",
-          "node/view", "node/notify", "node/api", "node/node", "node/cli", "node/main",
-          "node/write_openapi"]
+          "node/view", "node/notify", "node/api", "node/node", "node/client", "node/setup",
+          "node/cli", "node/main", "node/write_openapi"]
 # What the other folders may use besides themselves. tests/ may use all.
 BELOW_ENGINES = ["node/base", "node/coin"]
 KNOWN: dict[str, list[str]] = {
@@ -153,6 +153,7 @@ RULES = [
             *(own(f"{low}/a.c", f"{high}/b.h") for low, high in zip(LAYERS[:8], LAYERS[1:])),
             own("node/api/server/a.c", "node/node.h"),
             own("node/node.c", "node/cli/command/a.h"),
+            own("node/setup/a.c", "node/cli/command/a.h"),
             own("node/books/a.c", "dht/network.h"),
             own("stratum/job.c", "sharechain/share.h"),
             own("sharechain/share.c", "node/io/net/tcp.h"),

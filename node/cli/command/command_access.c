@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/password.h"
-#include "node/cli/client/access_client.h"
+#include "node/client/access_client.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/command/password_prompt.h"

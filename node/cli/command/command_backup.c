@@ -15,7 +15,7 @@
 #include "node/cli/backup/backup_document.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include "node/io/pool/pool_value.h"
 #include "node/config/config.h"
 #include "node/base/limits.h"

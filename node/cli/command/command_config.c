@@ -6,7 +6,7 @@
 #include "node/cli/command/command_text.h"
 #include "node/io/pool/pool_value.h"
 #include "node/config/config.h"
-#include "node/cli/setup/setup.h"
+#include "node/setup/setup.h"
 #include "node/io/daemon/cookie.h"
 
 // params: of the daemon; NULL if not known.

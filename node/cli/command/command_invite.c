@@ -1,7 +1,7 @@
 // `shoal invite`: prints the invitation of a running node. Standard output has nothing else, for
 // scripts; the explanation goes to standard error.
 #include <stdio.h>
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/invitation.h"

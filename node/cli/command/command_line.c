@@ -11,8 +11,8 @@
 #include "node/config/config_table.h"
 #include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
-#include "node/cli/setup/notice.h"
-#include "node/cli/setup/setup.h"
+#include "node/setup/notice.h"
+#include "node/setup/setup.h"
 #include "node/base/text/text.h"
 #include "sharechain/pool.h"
 

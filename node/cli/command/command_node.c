@@ -12,7 +12,7 @@
 #include "node/io/net/tcp.h"
 #include "node/node.h"
 #include "node/api/actions/operate.h"
-#include "node/cli/setup/setup.h"
+#include "node/setup/setup.h"
 #include "node/mining/upgrade/takeover.h"
 
 // Open files besides miner connections: daemons, store, control socket, listeners, log.

@@ -4,7 +4,7 @@
 #include "node/notify/notify.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 
 #define RECEIVERS_MAX NOTIFY_RECEIVERS_MAX
 #define LOOKS_MAX     120

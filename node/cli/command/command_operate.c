@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/cli/command/command_line.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include "node/config/config_table.h"
 #include "node/base/text/units.h"
 

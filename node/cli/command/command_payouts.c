@@ -6,7 +6,7 @@
 #include "node/base/memory.h"
 #include "node/cli/command/command_prices.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include "node/base/text/payment_csv.h"
 #include "node/io/zone_file.h"
 

@@ -10,7 +10,7 @@
 #include "node/base/memory.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/pool/pool_choices.h"
+#include "node/io/pool/pool_choices.h"
 #include "node/io/pool/pool_daemon.h"
 #include "node/io/pool/pool_value.h"
 #include "node/config/config.h"

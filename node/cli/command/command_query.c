@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 
 // Attempts at a long answer, which starts again if the share-chain changes meanwhile.
 #define TRIES_MAX 5

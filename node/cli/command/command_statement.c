@@ -2,7 +2,7 @@
 #include "node/api/documents/report_table.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include "node/base/text/csv.h"
 
 #define TEXT_SIZE_MAX (1u << 28)

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include "node/io/net/terminal.h"
 #include "node/cli/show/top.h"
 

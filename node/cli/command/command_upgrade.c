@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/cli/command/command_line.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 
 #define LOOK_MS   100
 #define TRIES_MAX 100 // without an answer, while the node changes

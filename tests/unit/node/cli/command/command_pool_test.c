@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/base/u256.h"
-#include "node/cli/pool/pool_choices.h"
+#include "node/io/pool/pool_choices.h"
 #include "node/io/pool/pool_file.h"
 #include "node/coin/pow/target.h"
 #include "tests/unit/node/cli/command/command_run.h"

@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/cli/command/password_prompt.h"
-#include "node/cli/setup/notice.h"
+#include "node/setup/notice.h"
 #include "tests/unit/node/cli/command/command_run.h"
 
 static void question_without_a_node_says_where_it_was_asked(void **state)

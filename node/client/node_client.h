@@ -1,7 +1,7 @@
 // Client of a running node's control socket. Sends one request at a time and either blocks until
 // the answer arrives (most commands) or calls back on the caller's event loop (`shoal top`).
-#ifndef SHOAL_NODE_CLI_CLIENT_NODE_CLIENT_H
-#define SHOAL_NODE_CLI_CLIENT_NODE_CLIENT_H
+#ifndef SHOAL_NODE_CLIENT_NODE_CLIENT_H
+#define SHOAL_NODE_CLIENT_NODE_CLIENT_H
 
 #include "node/base/error.h"
 #include "node/base/json.h"

@@ -1,4 +1,4 @@
-#include "node/cli/setup/job.h"
+#include "node/setup/job.h"
 #include <assert.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -11,9 +11,9 @@
 #include "node/coin/pow/target.h"
 #include "node/config/config_table.h"
 #include "node/io/net/tcp.h"
-#include "node/cli/pool/pool_choices.h"
+#include "node/io/pool/pool_choices.h"
 #include "node/io/pool/pool_value.h"
-#include "node/cli/setup/account.h"
+#include "node/setup/account.h"
 #include "node/mining/trial/trial_daemon.h"
 #include "node/mining/trial/trial_seeds.h"
 #include "node/mining/swarm/swarm.h"

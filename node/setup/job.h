@@ -3,10 +3,10 @@
 //
 // Daemons are looked for on this machine's loopback address and at the configured URLs only; no
 // network is scanned.
-#ifndef SHOAL_NODE_CLI_SETUP_JOB_H
-#define SHOAL_NODE_CLI_SETUP_JOB_H
+#ifndef SHOAL_NODE_SETUP_JOB_H
+#define SHOAL_NODE_SETUP_JOB_H
 
-#include "node/cli/setup/wish.h"
+#include "node/setup/wish.h"
 
 #define SETUP_LISTEN "0.0.0.0:8080" // default of http-listen, for browsers in the home network
 

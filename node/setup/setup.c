@@ -1,4 +1,4 @@
-#include "node/cli/setup/setup.h"
+#include "node/setup/setup.h"
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,8 +15,8 @@
 #include "node/io/net/log_output.h"
 #include "node/io/net/service.h"
 #include "node/io/net/lane.h"
-#include "node/cli/setup/job.h"
-#include "node/cli/setup/notice.h"
+#include "node/setup/job.h"
+#include "node/setup/notice.h"
 
 #define BODY_SIZE_MAX  (2 * LIMIT_POOL_FILE_SIZE + 16384)
 #define REPLY_SIZE_MAX 65536

@@ -1,7 +1,7 @@
 // The file DATA/setup-page, from which commands learn that the node waits for its setup: there is
 // no control socket yet. It counts only while the node holds its lock, so a crash leaves no notice.
-#ifndef SHOAL_NODE_CLI_SETUP_NOTICE_H
-#define SHOAL_NODE_CLI_SETUP_NOTICE_H
+#ifndef SHOAL_NODE_SETUP_NOTICE_H
+#define SHOAL_NODE_SETUP_NOTICE_H
 
 #include <stdbool.h>
 

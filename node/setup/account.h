@@ -1,10 +1,10 @@
 // The operator's account, created while no node runs. Blocks; used by job.c.
-#ifndef SHOAL_NODE_CLI_SETUP_ACCOUNT_H
-#define SHOAL_NODE_CLI_SETUP_ACCOUNT_H
+#ifndef SHOAL_NODE_SETUP_ACCOUNT_H
+#define SHOAL_NODE_SETUP_ACCOUNT_H
 
 #include <stdbool.h>
 #include "node/base/error.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 
 // Both create the data directory if it is missing. False with an error.
 // name: of the account; NULL: any.

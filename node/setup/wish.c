@@ -1,4 +1,4 @@
-#include "node/cli/setup/wish.h"
+#include "node/setup/wish.h"
 #include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>

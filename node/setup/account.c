@@ -1,11 +1,11 @@
-#include "node/cli/setup/account.h"
+#include "node/setup/account.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include "node/api/accounts/password.h"
 #include "node/base/json.h"
-#include "node/cli/client/access_client.h"
+#include "node/client/access_client.h"
 
 // Creates the data directory if it is missing. NULL with an error.
 static struct access_client *open_client(const char *data, struct error *error)

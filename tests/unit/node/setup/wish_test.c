@@ -1,5 +1,5 @@
 // The answers of the first start, as people type and paste them.
-#include "node/cli/setup/wish.h"
+#include "node/setup/wish.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-#include "node/cli/client/access_client.h"
+#include "node/client/access_client.h"
 #include <errno.h>
 #include <sodium.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "node/cli/pool/pool_choices.h"
+#include "node/io/pool/pool_choices.h"
 #include "node/coin/pow/target.h"
 
 // The easiest link target fits a tenth of the expected hashrate: the pool may shrink, and the value

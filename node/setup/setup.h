@@ -4,8 +4,8 @@
 //
 // Only a person with the code from the log, or from the home server's app page, can use the page:
 // otherwise the first visitor in the network could take over the node.
-#ifndef SHOAL_NODE_CLI_SETUP_SETUP_H
-#define SHOAL_NODE_CLI_SETUP_SETUP_H
+#ifndef SHOAL_NODE_SETUP_SETUP_H
+#define SHOAL_NODE_SETUP_SETUP_H
 
 #include <stdbool.h>
 #include "node/config/config.h"

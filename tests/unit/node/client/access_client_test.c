@@ -1,5 +1,5 @@
 // Permission to change accounts while no node runs.
-#include "node/cli/client/access_client.h"
+#include "node/client/access_client.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,7 +1,7 @@
 // The answers of the person who sets up a node in a browser, as text, and their normalised form.
 // Used by the jobs of the first start. No I/O.
-#ifndef SHOAL_NODE_CLI_SETUP_WISH_H
-#define SHOAL_NODE_CLI_SETUP_WISH_H
+#ifndef SHOAL_NODE_SETUP_WISH_H
+#define SHOAL_NODE_SETUP_WISH_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-#include "node/cli/setup/notice.h"
+#include "node/setup/notice.h"
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>

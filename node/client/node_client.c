@@ -1,4 +1,4 @@
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

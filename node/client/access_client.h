@@ -1,10 +1,10 @@
 // Manages accounts, tokens and the audit log: through the node that runs on the data directory, or
 // in its files, under the same lock, if none runs. Used by the commands and by the first start.
-#ifndef SHOAL_NODE_CLI_CLIENT_ACCESS_CLIENT_H
-#define SHOAL_NODE_CLI_CLIENT_ACCESS_CLIENT_H
+#ifndef SHOAL_NODE_CLIENT_ACCESS_CLIENT_H
+#define SHOAL_NODE_CLIENT_ACCESS_CLIENT_H
 
 #include "node/base/error.h"
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 
 struct access_client;
 

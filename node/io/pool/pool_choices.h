@@ -1,7 +1,7 @@
 // Keys of a new pool that follow from its expected hashrate. Used by `shoal pool` and
 // by the first start.
-#ifndef SHOAL_NODE_CLI_POOL_POOL_CHOICES_H
-#define SHOAL_NODE_CLI_POOL_POOL_CHOICES_H
+#ifndef SHOAL_NODE_IO_POOL_POOL_CHOICES_H
+#define SHOAL_NODE_IO_POOL_POOL_CHOICES_H
 
 #include "sharechain/pool.h"
 

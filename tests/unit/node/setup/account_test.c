@@ -1,5 +1,5 @@
 // The operator's account of the first start, in the files of a data directory.
-#include "node/cli/setup/account.h"
+#include "node/setup/account.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 // The client of the control socket, with a node that closes connections as in a live upgrade.
-#include "node/cli/client/node_client.h"
+#include "node/client/node_client.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
