@@ -5,7 +5,7 @@
 
 #include "node/base/error.h"
 #include "node/books/book_clock.h"
-#include "node/books/event.h"
+#include "node/event.h"
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_days.h"
 #include "node/books/payments/aux_book.h"

@@ -4,7 +4,7 @@
 
 #include "node/base/limits.h"
 #include "node/base/log.h"
-#include "node/books/event.h"
+#include "node/event.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "sharechain/sharechain.h"

@@ -1,7 +1,7 @@
 // All that a node needs to mine, and how its parts are connected. Each part uses only those before
 // it in the struct; what flows the other way arrives by the callbacks in mining.c.
 //
-// Whatever is above learns what happens from the events (node/books/event.h). It may read the
+// Whatever is above learns what happens from the events (node/event.h). It may read the
 // parts, and changes them through their functions only.
 #ifndef SHOAL_NODE_MINING_MINING_H
 #define SHOAL_NODE_MINING_MINING_H

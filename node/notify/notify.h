@@ -17,7 +17,7 @@
 #include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/base/sink.h"
-#include "node/books/event.h"
+#include "node/event.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "node/notify/event.h"

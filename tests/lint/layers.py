@@ -11,9 +11,9 @@ INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTIL
 
 # From the bottom. Each may use itself and those before it. The engines know nothing of each other.
 ENGINES = ["dht", "sharechain", "stratum"]
-LAYERS = ["node/base", "node/coin", "node/config", "node/io", "node/books", "node/mining",
-          "node/view", "node/notify", "node/api", "node/node", "node/client", "node/setup",
-          "node/cli", "node/main", "node/write_openapi"]
+LAYERS = ["node/base", "node/coin", "node/config", "node/io", "node/event", "node/books",
+          "node/mining", "node/view", "node/notify", "node/api", "node/node", "node/client",
+          "node/setup", "node/cli", "node/main", "node/write_openapi"]
 # What the other folders may use besides themselves. tests/ may use all.
 BELOW_ENGINES = ["node/base", "node/coin"]
 KNOWN: dict[str, list[str]] = {
@@ -150,7 +150,7 @@ RULES = [
         "layers",
         check_includes,
         refused=[
-            *(own(f"{low}/a.c", f"{high}/b.h") for low, high in zip(LAYERS[:8], LAYERS[1:])),
+            *(own(f"{low}/a.c", f"{high}/b.h") for low, high in zip(LAYERS[:9], LAYERS[1:])),
             own("node/api/server/a.c", "node/node.h"),
             own("node/node.c", "node/cli/command/a.h"),
             own("node/setup/a.c", "node/cli/command/a.h"),

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/books/event.h"
+#include "node/event.h"
 #include "node/io/http/http_server.h"
 
 struct meter;

@@ -5,7 +5,7 @@
 
 #include "node/api/documents/report.h"
 #include "node/api/routing/events.h"
-#include "node/books/event.h"
+#include "node/event.h"
 
 struct backend_view;
 struct daemon_view;

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_API_SERVER_WEB_EVENTS_H
 
 #include "node/api/routing/route.h"
-#include "node/books/event.h"
+#include "node/event.h"
 #include "node/io/http/http_server.h"
 
 struct node_dashboard;

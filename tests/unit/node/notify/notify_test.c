@@ -3,7 +3,7 @@
 #include "node/notify/notify.h"
 #include "node/notify/outbox.h"
 #include "node/base/hex.h"
-#include "node/books/event.h"
+#include "node/event.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 // The number of waiting messages after the event, and the first of them.

@@ -1,9 +1,10 @@
-// What mining publishes. node.c passes each event at once to the books, the metrics, the
-// notifications and the pages. It is declared here because the books are the lowest of them.
+// The events that mining publishes. node.c passes each at once to the books, the metrics, the
+// notifications and the pages. This header is a layer of its own below all of them, so that mining
+// and its subscribers need not know each other.
 //
 // A subscriber borrows the event, may read the node, and must not change what mining does.
-#ifndef SHOAL_NODE_BOOKS_EVENT_H
-#define SHOAL_NODE_BOOKS_EVENT_H
+#ifndef SHOAL_NODE_EVENT_H
+#define SHOAL_NODE_EVENT_H
 
 #include <stdbool.h>
 #include <stdint.h>
