@@ -15,6 +15,7 @@
 // memory and rejects batches of calls ("no routes"); otherwise it behaves like bcoin.
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { addressOf } from './addresses.mjs';
 import { BIN, Process, TOP, folder, freePort } from './processes.mjs';
 import { Rpc } from './rpc.mjs';
 import { WAIT_S, waitFor } from './checks.mjs';
@@ -107,9 +108,13 @@ class Core extends Daemon {
         await this.givePeer();
     }
 
+    connectPeer() {
+        connect(this.p2pPort, '127.0.0.1').on('error', () => {});
+    }
+
     // A peer, without which it supplies no templates even on regtest; a silent one is enough.
     async givePeer() {
-        connect(this.p2pPort, '127.0.0.1').on('error', () => {});
+        this.connectPeer();
         await waitFor('a peer', WAIT_S, async () => await this.rpc.call('getconnectioncount') > 0);
     }
 }
@@ -148,10 +153,13 @@ export class Dogecoind extends Core {
     // Blocks with an AuxPoW are valid from height 20 on.
     async start() {
         await this.startCore();
+        // It has no option -peertimeout, and drops a silent peer after a minute.
+        this.peerTimer ??= setInterval(() => this.connectPeer(), 20000);
         const missing = 20 - await this.rpc.call('getblockcount');
         if (missing <= 0)
             return;
-        await this.rpc.call('generatetoaddress', missing, await this.rpc.call('getnewaddress'));
+        const { address } = addressOf('devchain', 'p2pkh', 'outside the pool'); // of the same form
+        await this.rpc.call('generatetoaddress', missing, address);
         await this.rpc.call('gettxoutsetinfo'); // writes them
     }
 }
