@@ -52,6 +52,7 @@ export function readTransaction(reader) {
     const bodyEnd = reader.at;
     if (hasWitness)
         readWitness(reader, inputs);
+    const witnessEnd = reader.at;
     if ((flags & 8) !== 0) // Litecoin's HogEx, whose own MWEB part is the absent one
         reader.take(1);
     const locktime = reader.u32();
@@ -61,8 +62,10 @@ export function readTransaction(reader) {
         reader.bytes.subarray(bodyBegin, bodyEnd),
         reader.bytes.subarray(end - 4, end),
     ]);
+    const witnessSize = hasWitness ? 2 + witnessEnd - bodyEnd : 0; // with marker and flags
     return {
         version, inputs, outputs, locktime, hasWitness,
+        weight: 4 * stripped.length + witnessSize,
         txid: sha256d(stripped).toString('hex'),
     };
 }
