@@ -152,7 +152,9 @@ export class Dogecoind extends Core {
 
     // Blocks with an AuxPoW are valid from height 20 on.
     async start() {
-        await this.startCore();
+        // Blocks that arrive at once can set its tip back for a moment. Only regtest checks the
+        // block index by default, and that check then aborts the daemon.
+        await this.startCore(['-checkblockindex=0']);
         // It has no option -peertimeout, and drops a silent peer after a minute.
         this.peerTimer ??= setInterval(() => this.connectPeer(), 20000);
         const missing = 20 - await this.rpc.call('getblockcount');
