@@ -114,6 +114,17 @@ class Merged {
               lost.length === 0, lost.join(' '));
     }
 
+    // dogecoind loses its last blocks, as litecoind does below. devchain keeps them.
+    async killAuxDaemon() {
+        await this.settle();
+        const best = await this.aux.rpc.call('getbestblockhash');
+        await this.kill('the auxiliary daemon', this.aux.process, async () => {
+            await this.aux.start();
+            await checkReached('the auxiliary daemon has all its blocks again', WAIT_S,
+                               async () => await this.aux.rpc.call('getbestblockhash') === best);
+        });
+    }
+
     // litecoind writes its block index once an hour, and here it has no peers that would supply the
     // later blocks.
     async killLitecoind() {
@@ -231,7 +242,7 @@ await script('merged', async () => {
     await run.mine(run.farms.flat());
     const [, second] = run.nodes;
     await run.kill('a node', second.process, () => second.start());
-    await run.kill('the auxiliary daemon', run.aux.process, () => run.aux.start());
+    await run.killAuxDaemon();
     await run.killLitecoind();
     await run.joinLate();
     await run.mineLargeBlock();
