@@ -58,7 +58,29 @@ async function loseNode({ node, port }, watched) {
           ready.status === 503 && ready.body.includes('no work'), ready.body);
 }
 
+// This node has no fall-back pools, so they are added to its status.
+async function judgeFallBack(watched) {
+    const pool = (url, facts) => ({ url, is_in_use: false, problem: null, shares_accepted: 0,
+                                    shares_rejected: 0, ...facts });
+    const pools = [pool('first:3333', { problem: 'pool rejects most shares: <b>Stale</b>',
+                                        shares_accepted: 3, shares_rejected: 12 }),
+                   pool('second:3333', { is_in_use: true, shares_accepted: 1 }), pool('third:3333')];
+    const change = (document) => {
+        if (document.upstream === null)
+            document.upstream = { is_away: true, pools };
+    };
+    await watched.whileChanged(change, async () => {
+        await watched.goTo('');
+        await watched.waitForText('#health', 'accepted, 12 rejected');
+        const text = await watched.text('#health');
+        check('fall-back pools that were used have a row, with the reason of a failure as text',
+              text.includes('<b>Stale</b>') && text.includes('second:3333: 1') &&
+              !text.includes('third:3333'), text);
+    });
+}
+
 export async function judgeLoss(scene, watched) {
+    await judgeFallBack(watched);
     await watched.goTo('');
     await watched.page.evaluate(() => { globalThis.isSamePage = true; });
     await loseDaemon(scene, watched);
