@@ -64,7 +64,8 @@ async function judgeFallBack(watched) {
                                     shares_rejected: 0, ...facts });
     const pools = [pool('first:3333', { problem: 'pool rejects most shares: <b>Stale</b>',
                                         shares_accepted: 3, shares_rejected: 12 }),
-                   pool('second:3333', { is_in_use: true, shares_accepted: 1 }), pool('third:3333')];
+                   pool('second:3333', { is_in_use: true, shares_accepted: 1 }),
+                   pool('third:3333')];
     const change = (document) => {
         if (document.upstream === null)
             document.upstream = { is_away: true, pools };
