@@ -2,16 +2,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/api/accounts/access.h"
-#include "node/api/actions/control.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
 #include "node/api/documents/report_notify.h"
 #include "node/api/documents/report_queue.h"
 #include "node/api/metrics/meter.h"
 #include "node/notify/notify.h"
+#include "node/api/server/control.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_events.h"
-#include "node/api/server/web_routes.h"
 #include "node/base/memory.h"
 #include "node/books/intake.h"
 #include "node/io/data_store.h"
@@ -234,7 +233,6 @@ static bool open_documents(struct node *node, struct error *error)
     node->sources = report_sources_of(&node->mining, &node->upgrade);
     node->sources.view = node->view;
     node->sources.access = node->access;
-    node->sources.routes = web_route_get;
     node->queue = report_queue_new(core->loop, core->store);
     node->meter = meter_new(&node->sources, node->options.log_output);
     struct notify_options notify = {.loop = core->loop,

@@ -50,12 +50,10 @@ struct report_sources {
     struct node_clock *clock;
     const struct stopwatch *stopwatch;
     const struct node_upgrade *upgrade;
-
-    api_route_list *routes; // of the HTTP API; NULL in tests without one
 };
 
 struct mining;
-// All but `view`, `access`, `notify` and `routes`. Needs open books.
+// All but `view`, `access` and `notify`. Needs open books.
 struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade);
 
 // Size limit of a document.

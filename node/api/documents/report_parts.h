@@ -32,7 +32,7 @@ extern const struct report_document report_status_document, report_miners_docume
     report_hashrate_document, report_template_document, report_credits_document,
     report_loose_document, report_daemons_document, report_links_document, report_link_document,
     report_peers_document, report_dht_document, report_chain_document, report_standings_document,
-    report_teams_document, report_team_document, report_milestones_document, report_routes_document,
+    report_teams_document, report_team_document, report_milestones_document,
     report_invitation_document, report_config_document, report_notifications_document,
     report_payees_document, report_pool_payments_document, report_notified_document,
     report_connect_document;

@@ -1,28 +1,51 @@
 #include "node/api/documents/report_table.h"
 
-#include <stdio.h>
 #include <string.h>
 #include "node/api/documents/report_parts.h"
 
-#define REQUEST_TOKENS_MAX 32
 // "payouts" walks the whole window, so long windows are cached longer.
 #define LIFE_PER_WINDOW_LINK_MS 1
 
 // Each is defined beside the code that fills it.
 static const struct report_document *const documents[] = {
-    &report_status_document,        &report_miners_document,          &report_addresses_document,
-    &report_address_document,       &report_power_document,           &report_workers_document,
-    &report_worker_document,        &report_payments_document,        &report_payments_csv_document,
-    &report_statement_document,     &report_statement_csv_document,   &report_shares_document,
-    &report_share_document,         &report_blocks_document,          &report_block_document,
-    &report_payouts_document,       &report_payouts_history_document, &report_luck_document,
-    &report_hashrate_document,      &report_template_document,        &report_credits_document,
-    &report_loose_document,         &report_daemons_document,         &report_links_document,
-    &report_link_document,          &report_peers_document,           &report_dht_document,
-    &report_chain_document,         &report_standings_document,       &report_teams_document,
-    &report_team_document,          &report_milestones_document,      &report_routes_document,
-    &report_config_document,        &report_notifications_document,   &report_payees_document,
-    &report_pool_payments_document, &report_invitation_document,      &report_notified_document,
+    &report_status_document,
+    &report_miners_document,
+    &report_addresses_document,
+    &report_address_document,
+    &report_power_document,
+    &report_workers_document,
+    &report_worker_document,
+    &report_payments_document,
+    &report_payments_csv_document,
+    &report_statement_document,
+    &report_statement_csv_document,
+    &report_shares_document,
+    &report_share_document,
+    &report_blocks_document,
+    &report_block_document,
+    &report_payouts_document,
+    &report_payouts_history_document,
+    &report_luck_document,
+    &report_hashrate_document,
+    &report_template_document,
+    &report_credits_document,
+    &report_loose_document,
+    &report_daemons_document,
+    &report_links_document,
+    &report_link_document,
+    &report_peers_document,
+    &report_dht_document,
+    &report_chain_document,
+    &report_standings_document,
+    &report_teams_document,
+    &report_team_document,
+    &report_milestones_document,
+    &report_config_document,
+    &report_notifications_document,
+    &report_payees_document,
+    &report_pool_payments_document,
+    &report_invitation_document,
+    &report_notified_document,
     &report_connect_document,
 };
 
@@ -101,75 +124,4 @@ enum found report_write(const struct report_sources *sources, struct report_call
         return FOUND_YES;
     buffer_reset(out);
     return call->status == REPORT_LATE ? FOUND_LATER : FOUND_NO;
-}
-
-// Sets a parameter from a member of the request.
-static bool set_member(struct report_call *call, struct json_value member)
-{
-    const char *name_text, *text;
-    size_t name_size, size;
-    char name[32], value[API_TEXT_SIZE];
-    json_name(member, &name_text, &name_size);
-    snprintf(name, sizeof(name), "%.*s", (int)(name_size < 32 ? name_size : 31), name_text);
-    if (strcmp(name, "command") == 0)
-        return true;
-    if (json_to_text(member, value, sizeof(value)))
-        return report_set(call, name, value, strlen(value));
-    json_raw(member, &text, &size);
-    return report_set(call, name, text, size);
-}
-
-static void write_unknown(struct buffer *out)
-{
-    char known[512] = "";
-    size_t used = 0;
-    const struct report_document *document;
-    for (size_t i = 0; (document = report_get(i)) != NULL && used < sizeof(known); i++) {
-        if (document->write_csv != NULL)
-            continue;
-        int added = snprintf(known + used, sizeof(known) - used, "%s%s", i == 0 ? "" : ", ",
-                             document->route.name);
-        used += added > 0 ? (size_t)added : 0;
-    }
-    char text[600];
-    snprintf(text, sizeof(text), "unknown command; valid ones: %s", known);
-    api_problem_write(text, out);
-}
-
-static enum found answer_root(const struct report_sources *sources, struct json_value root,
-                              struct buffer *out)
-{
-    char name[32];
-    struct report_call call;
-    if (!json_is_object(root) || !json_to_text(json_get(root, "command"), name, sizeof(name))) {
-        api_problem_write("invalid request: send an object such as {\"command\":\"status\"}", out);
-        return FOUND_NO;
-    }
-    const struct report_document *document = report_find(name);
-    if (document == NULL || document->write_csv != NULL) {
-        write_unknown(out);
-        return FOUND_NO;
-    }
-    // The permissions of the socket admit only the owner of the node.
-    report_call_init(&call, document, API_ADMIN);
-    struct json_value member = json_first(root);
-    while (json_exists(member) && set_member(&call, member))
-        member = json_next(member);
-    enum found found = json_exists(member) ? FOUND_NO : report_write(sources, &call, out);
-    if (found == FOUND_NO)
-        api_problem_write(call.detail.text, out);
-    return found;
-}
-
-enum found report_answer(const struct report_sources *sources, const void *request, size_t size,
-                         struct buffer *out)
-{
-    struct json *json = json_parse(request, size, REQUEST_TOKENS_MAX);
-    if (json == NULL) {
-        api_problem_write("the request is not valid JSON", out);
-        return FOUND_NO;
-    }
-    enum found found = answer_root(sources, json_root(json), out);
-    json_free(json);
-    return found;
 }

@@ -20,10 +20,4 @@ MUST_USE enum found report_write(const struct report_sources *sources, struct re
 int64_t report_life_ms(const struct report_sources *sources,
                        const struct report_document *document);
 
-// Answers a JSON request of the control socket, such as {"command":"blocks","from":7}: the name of
-// a document and its parameters, with the rights of an admin. Writes the document without a
-// newline, or {"error":"a sentence"} with FOUND_NO. FOUND_LATER leaves `out` empty.
-MUST_USE enum found report_answer(const struct report_sources *sources, const void *request,
-                                  size_t size, struct buffer *out);
-
 #endif

@@ -11,6 +11,7 @@
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_files.h"
 #include "node/api/server/web_public_pool.h"
+#include "node/api/server/web_routes.h"
 #include "node/api/metrics/meter.h"
 #include "node/api/documents/report_parts.h"
 #include "stratum/stratum.h"
@@ -120,7 +121,7 @@ static void answer_openapi(void *context, const struct api_call *call, struct ht
     struct web_server *web = context;
     (void)call;
     if (web->openapi == NULL) {
-        openapi_write(web->dashboard->sources->routes, reply->text);
+        openapi_write(web_route_get, reply->text);
         web->openapi = http_body_new(reply->text->data, reply->text->size);
         buffer_reset(reply->text);
     }

@@ -6,14 +6,14 @@
 #include <string.h>
 #include <cmocka.h>
 #include "tests/support/idle_node.h"
-#include "node/api/documents/report_table.h"
+#include "node/api/server/control_documents.h"
 #include "tests/support/u256_decimal.h"
 
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {
     buffer_init(&answer->text, REPORT_SIZE_MAX);
     assert_int_not_equal(
-        report_answer(idle_node_sources(node), request, strlen(request), &answer->text),
+        control_documents_answer(idle_node_sources(node), request, strlen(request), &answer->text),
         FOUND_LATER);
     assert_false(answer->text.failed);
     answer->json = json_parse((const char *)answer->text.data, answer->text.size, 4000000);

@@ -1,5 +1,6 @@
 // What a node tells: documents are held against the share-chain that they are made from.
 #include "node/api/documents/report_table.h"
+#include "node/api/server/control_documents.h"
 #include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -79,9 +80,9 @@ static void document_beyond_the_cap_is_an_error(void **state)
     static const char request[] = "{\"command\":\"status\"}";
     struct buffer out;
     buffer_init(&out, 200);
-    assert_int_not_equal(
-        report_answer(idle_node_sources(&fixture->node), request, sizeof(request) - 1, &out),
-        FOUND_LATER);
+    assert_int_not_equal(control_documents_answer(idle_node_sources(&fixture->node), request,
+                                                  sizeof(request) - 1, &out),
+                         FOUND_LATER);
     assert_false(out.failed);
     assert_memory_equal(out.data, "{\"error\":", 9);
     buffer_clear(&out);

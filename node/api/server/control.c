@@ -1,7 +1,7 @@
 // A request is a line. The node reads the next one only after the client has received the answer,
 // so a client holds at most one answer in memory. At a limit the client that has been idle longest
 // is disconnected, so that hanging clients do not lock out the operator.
-#include "node/api/actions/control.h"
+#include "node/api/server/control.h"
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 #include "node/api/actions/backup.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report_queue.h"
-#include "node/api/documents/report_table.h"
+#include "node/api/server/control_documents.h"
 
 #define LINE_SIZE_MAX   4096
 #define INPUT_SIZE_MAX  (1u << 17) // a line, and one read of the connection
@@ -137,8 +137,9 @@ static bool answer_document(struct control_client *client)
 {
     struct buffer out;
     buffer_init(&out, REPORT_SIZE_MAX);
-    bool is_answered = report_answer(client->control->operate->sources, client->input.data,
-                                     line_size(client), &out) != FOUND_LATER;
+    bool is_answered =
+        control_documents_answer(client->control->operate->sources, client->input.data,
+                                 line_size(client), &out) != FOUND_LATER;
     if (is_answered) {
         remove_line(client);
         client_is_active(client);

@@ -1,5 +1,5 @@
 // The control socket, asked by clients on the same loop.
-#include "node/api/actions/control.h"
+#include "node/api/server/control.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -2,8 +2,8 @@
 // one JSON document: the documents of report.h, the actions of operate.h and those of
 // access_action.h. Clients have the rights of an admin, because only the owner of the node can open
 // the socket. Created by node.c.
-#ifndef SHOAL_NODE_API_ACTIONS_CONTROL_H
-#define SHOAL_NODE_API_ACTIONS_CONTROL_H
+#ifndef SHOAL_NODE_API_SERVER_CONTROL_H
+#define SHOAL_NODE_API_SERVER_CONTROL_H
 
 #include "node/base/error.h"
 
