@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/api/accounts/access.h"
+#include "node/api/actions/http_port.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
 #include "node/api/documents/report_notify.h"
@@ -45,6 +46,7 @@ struct node {
     struct report_sources sources;
     struct report_queue *queue;
     struct meter *meter;
+    struct http_port http_port;
     struct node_operate operate;
     struct control *control;
     struct node_dashboard dashboard;
@@ -74,6 +76,7 @@ static void on_turn_ended(void *context, struct now now)
     struct node *node = context;
     data_store_log_health(&node->data);
     mining_turn_ended(&node->mining, now);
+    dashboard_follow(&node->dashboard);
     if (!node->is_read_timed && store_reading(node->core.store) != STORE_IDLE) {
         node->is_read_timed = true;
         net_timer_start(node->read_timer, mono_after(now.mono, READ_CHECK_MS));
@@ -261,19 +264,22 @@ static void restart(void *context)
 static bool open_servers(struct node *node, struct error *error)
 {
     const struct node_options *options = &node->options;
-    node->operate = (struct node_operate){
-        .config = options->config,
-        .core = &node->core,
-        .mining = &node->mining,
-        .upgrade = &node->upgrade,
-        .access = node->access,
-        .notify = node->notify,
-        .sources = &node->sources,
-        .server = {&node->dashboard, dashboard_renew, dashboard_renew_certificate},
-        .restart = restart,
-        .context = node,
-        .argc = options->argc,
-        .argv = options->argv};
+    node->http_port = (struct http_port){.config = options->config,
+                                         .loop = options->loop,
+                                         .log = options->log,
+                                         .miners = &node->mining.miners};
+    node->operate = (struct node_operate){.config = options->config,
+                                          .core = &node->core,
+                                          .mining = &node->mining,
+                                          .upgrade = &node->upgrade,
+                                          .access = node->access,
+                                          .notify = node->notify,
+                                          .sources = &node->sources,
+                                          .http_port = &node->http_port,
+                                          .restart = restart,
+                                          .context = node,
+                                          .argc = options->argc,
+                                          .argv = options->argv};
     node->dashboard = (struct node_dashboard){.config = options->config,
                                               .loop = options->loop,
                                               .log = options->log,
@@ -281,6 +287,7 @@ static bool open_servers(struct node *node, struct error *error)
                                               .access = node->access,
                                               .meter = node->meter,
                                               .operate = &node->operate,
+                                              .port = &node->http_port,
                                               .sources = &node->sources,
                                               .queue = node->queue};
     node->control = control_new(&node->operate, node->queue, error);

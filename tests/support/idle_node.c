@@ -38,25 +38,23 @@ void idle_node_open(struct idle_node *node)
     node->stratum = node->mining.miners.stratum;
     node->upgrade.mining = &node->mining;
     node->view = view_new(&node->mining, &node->upgrade);
-    node->operate = (struct node_operate){
-        .config = node->config,
-        .core = &node->core,
-        .mining = &node->mining,
-        .upgrade = &node->upgrade,
-        .sources = &node->sources,
-        .server = {&node->dashboard, dashboard_renew, dashboard_renew_certificate}};
-    node->dashboard = (struct node_dashboard){.config = node->config,
-                                              .loop = node->loop,
-                                              .log = node->env.log,
-                                              .env = &node->env,
-                                              .operate = &node->operate,
-                                              .sources = &node->sources};
+    node->http_port = (struct http_port){.config = node->config,
+                                         .loop = node->loop,
+                                         .log = node->env.log,
+                                         .miners = &node->mining.miners};
+    node->operate = (struct node_operate){.config = node->config,
+                                          .core = &node->core,
+                                          .mining = &node->mining,
+                                          .upgrade = &node->upgrade,
+                                          .sources = &node->sources,
+                                          .http_port = &node->http_port};
     idle_node_sources(node);
 }
 
 void idle_node_close(struct idle_node *node)
 {
     node->meter = NULL;
+    http_port_close(&node->http_port);
     view_free(node->view);
     mining_close(&node->mining);
     books_close(&node->books);
@@ -74,6 +72,5 @@ struct report_sources *idle_node_sources(struct idle_node *node)
     node->sources.view = node->view;
     node->sources.access = node->access;
     node->operate.access = node->access;
-    node->dashboard.access = node->access;
     return &node->sources;
 }

@@ -3,9 +3,9 @@
 #ifndef SHOAL_TESTS_SUPPORT_IDLE_NODE_H
 #define SHOAL_TESTS_SUPPORT_IDLE_NODE_H
 
+#include "node/api/actions/http_port.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
-#include "node/api/server/dashboard.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/upgrade.h"
 
@@ -28,7 +28,7 @@ struct idle_node {
     struct meter *meter;   // the same; it gets the events
     struct report_sources sources;
     struct node_operate operate;
-    struct node_dashboard dashboard;
+    struct http_port http_port;
 };
 
 // Makes the other parts. The node has no daemons and no peers.

@@ -13,20 +13,12 @@
 
 struct access;
 struct backup_archive;
+struct http_port;
 struct node_upgrade;
 struct notify;
 struct operation;
 struct report_sources;
 struct settings_card;
-
-// The HTTP server, which a reload changes (node/api/server/dashboard.h).
-struct operate_server {
-    void *context;
-    bool (*renew)(void *context, const struct config *before, const struct certificate_files *files,
-                  struct error *error);
-    bool (*renew_certificate)(void *context, const struct certificate_files *files,
-                              struct error *error);
-};
 
 struct node_operate {
     // Borrowed
@@ -37,7 +29,7 @@ struct node_operate {
     struct access *access;
     struct notify *notify;
     const struct report_sources *sources;
-    struct operate_server server;
+    struct http_port *http_port;
     void (*restart)(void *context); // stops the node, which its program then starts again
     void *context;
     // State

@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
 #include "node/notify/notify.h"
+#include "node/api/actions/http_port.h"
 #include "node/api/actions/operate_actions.h"
 #include "node/mining/upgrade/upgrade.h"
 
@@ -118,8 +119,8 @@ static bool apply_part(const struct reload *reload, enum config_reload part, str
         miners_close_listeners(&operate->mining->miners);
         return miners_listen(&operate->mining->miners, error);
     case CONFIG_DASHBOARD:
-        return operate->server.renew(operate->server.context, reload->before, reload->certificate,
-                                     error);
+        return http_port_begin_change(operate->http_port, reload->before, reload->certificate,
+                                      error);
     }
     return true;
 }
@@ -207,7 +208,7 @@ static void renew_certificate(struct reload *reload)
     struct node_operate *operate = reload->operate;
     struct error error;
     if (reload->has_news[CONFIG_DASHBOARD] ||
-        operate->server.renew_certificate(operate->server.context, reload->certificate, &error))
+        http_port_set_certificate(operate->http_port, reload->certificate, &error))
         return;
     log_event(operate->core->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
               LOG_TEXT("reason", error.text));

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/actions/http_port.h"
 #include "node/api/routing/openapi.h"
 #include "node/api/routing/rate.h"
 #include "node/base/memory.h"
@@ -299,14 +300,14 @@ static const char *const open_paths[] = {"/livez", "/readyz", "/healthz", "/styl
 static bool listen_at(struct web_server *web, struct error *error)
 {
     const struct config *config = web->dashboard->config;
-    bool is_secure = web->dashboard->identity != NULL;
+    bool is_secure = web->dashboard->port->identity != NULL;
     struct http_server_options options = {
         .address = config->http_listen,
         .names_count = config->http_host.count,
         .origins_count = config->http_origin.count,
         .open_paths = open_paths,
         .open_paths_count = sizeof(open_paths) / sizeof(open_paths[0]),
-        .identity = web->dashboard->identity,
+        .identity = web->dashboard->port->identity,
         .is_home_only = !is_secure && !config->http_plain,
         .body_size_max = API_BODY_SIZE_MAX,
         .reply_size_max = REPORT_SIZE_MAX,
@@ -356,12 +357,8 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
     web_events_serve(web->events, web->http);
     web->backup = (struct web_backup){.dashboard = dashboard, .http = web->http};
     dashboard->events = web->events;
+    dashboard->port->http = web->http;
     return web;
-}
-
-void web_server_renew(struct web_server *web, struct tls_identity *identity)
-{
-    http_server_renew(web->http, identity);
 }
 
 void web_server_free(struct web_server *web)
@@ -369,6 +366,7 @@ void web_server_free(struct web_server *web)
     if (web == NULL)
         return;
     web->dashboard->events = NULL;
+    web->dashboard->port->http = NULL;
     web_backup_end(&web->backup);
     http_server_close(web->http);
     web_events_free(web->events);

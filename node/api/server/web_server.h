@@ -21,9 +21,6 @@ struct web_server;
 struct web_server *web_server_new(struct node_dashboard *dashboard, struct error *error);
 void web_server_free(struct web_server *web); // NULL is allowed
 
-// Uses another certificate for new connections of an HTTPS server.
-void web_server_renew(struct web_server *web, struct tls_identity *identity);
-
 // For further routes. Add them before the loop runs.
 struct api_router *web_server_router(struct web_server *web);
 

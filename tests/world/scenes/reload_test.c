@@ -71,3 +71,15 @@ WORLD_TEST(dashboard_stays_on_its_port_if_the_new_one_is_in_use)
     world_advance(world, 5 * SECOND);
     assert_int_equal(client_get(browser, "status").status, 200);
 }
+
+WORLD_TEST(dashboard_returns_to_its_port_if_the_new_one_is_taken_after_the_reload)
+{
+    struct scene scene = begin_with_dashboard(world);
+    struct client *browser = client_with_role(scene.node, "viewer");
+    shoal_configure(scene.node, "http-listen = 0.0.0.0:%d", COIN_DAEMON_PORT);
+    assert_string_equal(shoal_run(scene.node, "reload"), "http-listen: applied\n");
+    coin_daemon_new(world, "node", "devchain");
+    world_advance(world, 5 * SECOND);
+    assert_contains(shoal_log(scene.node), "new dashboard configuration failed");
+    assert_int_equal(client_get(browser, "status").status, 200);
+}

@@ -369,7 +369,7 @@ static void dashboard_that_cannot_be_is_refused_at_once(void **state)
     write_config(test, text);
     assert_answers(test, "{\"command\":\"config/reload\"}", "is not a PEM certificate");
     assert_string_equal(node->config->http_tls_cert, "");
-    assert_null(node->dashboard.renewal);
+    assert_null(node->http_port.change);
 }
 
 static void bad_file_changes_nothing_and_is_logged(void **state)

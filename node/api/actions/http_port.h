@@ -1,0 +1,50 @@
+// What the HTTP server is to run with after a reload: its certificate, and whether its keys have
+// changed. The reload writes it and knows no server; the dashboard (server/dashboard.h) reads it,
+// and replaces its server when a change is due.
+#ifndef SHOAL_NODE_API_ACTIONS_HTTP_PORT_H
+#define SHOAL_NODE_API_ACTIONS_HTTP_PORT_H
+
+#include "node/base/error.h"
+#include "node/io/certificate.h"
+#include "node/io/net/loop.h"
+
+struct http_server;
+struct node_miners;
+
+// The configuration has new keys for the server, which still runs with the old ones.
+struct http_port_change {
+    struct mono_time due;
+    // Those of the running server, in case it cannot start with the new ones.
+    struct config config_before;
+    struct tls_identity *identity_before;
+};
+
+struct http_port {
+    // Borrowed
+    struct config *config; // changed by http_port_undo_change
+    struct net_loop *loop;
+    struct log *log;
+    struct node_miners *miners; // their port for TLS has the same certificate
+    struct http_server *http;   // set by the server while it listens; else NULL
+    // State
+    struct tls_identity *identity;   // NULL without TLS
+    struct http_port_change *change; // NULL: none
+};
+
+// Reads the configured certificate, if there is one.
+bool http_port_open(struct http_port *port, struct error *error);
+void http_port_close(struct http_port *port);
+
+// Uses the certificate for new connections. False with a sentence, and the old one stays.
+bool http_port_set_certificate(struct http_port *port, const struct certificate_files *files,
+                               struct error *error);
+
+// Records that the configuration differs from `before`. False with a sentence if the new keys are
+// known to fail: nothing is recorded then.
+bool http_port_begin_change(struct http_port *port, const struct config *before,
+                            const struct certificate_files *files, struct error *error);
+// Restores the keys and the certificate from before the change.
+void http_port_undo_change(struct http_port *port);
+void http_port_end_change(struct http_port *port);
+
+#endif
