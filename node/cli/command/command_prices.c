@@ -19,7 +19,6 @@ static const struct chain_params *find_chain(const char *name)
 
 bool command_chains_read(struct command_chains *chains, struct json_value status)
 {
-    static const char *const members[] = {[COIN_OWN] = "chain", [COIN_AUX] = "aux_chain"};
     struct json_value earlier = json_get(json_get(status, "pool"), "earlier_chains");
     char name[NAME_SIZE];
     *chains = (struct command_chains){{NULL}};
@@ -31,7 +30,8 @@ bool command_chains_read(struct command_chains *chains, struct json_value status
         chains->of[chain->record_number] = chain;
     }
     for (size_t i = 0; i < COINS_COUNT; i++) {
-        struct json_value member = json_get(json_get(status, "pool"), members[i]);
+        struct json_value member =
+            json_get(json_get(status, "pool"), i == COIN_AUX ? "aux_chain" : "chain");
         chains->of[i] = json_to_text(member, name, sizeof(name)) ? find_chain(name) : NULL;
     }
     return chains->of[COIN_OWN] != NULL;

@@ -32,20 +32,13 @@ static void add_node_id(struct text_table *table, struct json_value row,
     text_table_add_format(table, "%.*s", ID_SHOWN, show_get_text(row, "node_id").value);
 }
 
-static void add_work(struct text_table *table, struct json_value row, const struct show_rows *rows)
-{
-    (void)rows;
-    text_table_add(table, show_get_part(row, "work_part").value);
-    text_table_set_key(table, show_get_double(row, "work_part"));
-}
-
 static const struct show_cell peers_layout[] = {
     {.member = "address"},
     {.member = "way", .add = add_way},
     {.member = "node_id", .fit = "~", .add = add_node_id},
     {.member = "round_trip_ms"},
     {.member = "height"},
-    {.member = "work_part", .fit = "~", .add = add_work},
+    {.member = "work_part", .fit = "~"},
     {.member = "delivered"},
     {.member = "score"},
     {.member = "bytes_received", .fit = "~"},

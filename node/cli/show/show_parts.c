@@ -187,9 +187,9 @@ const struct schema *show_schema(const char *document, const char *path)
     return path == NULL ? schema : schema_get(schema, path)->schema;
 }
 
-struct show_rows show_rows(struct json_value document, const char *member)
+struct show_rows show_rows(struct json_value document, const char *name)
 {
-    return (struct show_rows){.list = json_get(document, member),
+    return (struct show_rows){.list = json_get(document, name),
                               .now = show_get_number(document, "now")};
 }
 

@@ -17,7 +17,8 @@ struct show_text {
     char value[SHOW_VALUE_SIZE];
 };
 
-// "", 0 or false if the member is missing.
+// "", 0 or false if the member is missing, as in answers of earlier releases. tests/lint/members.py
+// checks that this release has it: pass the name as a literal, or as a parameter called `name`.
 struct show_text show_get_text(struct json_value object, const char *name);
 int64_t show_get_number(struct json_value object, const char *name);
 double show_get_double(struct json_value object, const char *name);
@@ -57,7 +58,7 @@ struct show_text show_get_payee(struct json_value object);
 // The schema of a document, or of its member at a path of schema_get.
 const struct schema *show_schema(const char *document, const char *path);
 // The list that is a member of the document itself.
-struct show_rows show_rows(struct json_value document, const char *member);
+struct show_rows show_rows(struct json_value document, const char *name);
 
 // Adds a cell that is sorted by the number.
 void show_add_number(struct text_table *table, int64_t number);
