@@ -12,6 +12,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_BITCOIN,
         .name = "bitcoin",
+        .first_block = "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f",
         .record_number = 2,
         .coin = "BTC",
         .title = "Bitcoin",
@@ -59,6 +60,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_REGTEST,
         .name = "regtest",
+        .first_block = "0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206",
         .record_number = 4,
         .pow = POW_SHA256D,
         .halving_interval = 150,
@@ -82,6 +84,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_LITECOIN,
         .name = "litecoin",
+        .first_block = "12a765e31ffd4059bada1e25190f6e98c99d9714d334efa41a195a7e7e04bfe2",
         .record_number = 5,
         .coin = "LTC",
         .title = "Litecoin",
@@ -112,6 +115,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_LITECOIN_REGTEST,
         .name = "litecoin-regtest",
+        .first_block = "530827f38f93b43ed12af0b3ad25a288dc02ed74d6d7857862df51fc56c416f9",
         .record_number = 6,
         .pow = POW_SCRYPT,
         .halving_interval = 150,
@@ -252,6 +256,7 @@ static const struct aux_chain aux_chains[] = {
         .params =
             {
                 .name = "dogecoin",
+                .first_block = "1a91e3dace36e2be3bf030a65679fe821aa1d6ef92e7c9902eb318182c355691",
                 .record_number = 9,
                 .coin = "DOGE",
                 .title = "Dogecoin",
@@ -360,4 +365,22 @@ const struct chain_params *chain_params_by_record_number(unsigned number)
 bool chain_params_is_aux(const struct chain_params *params)
 {
     return aux_chain_by_name(params->name) != NULL;
+}
+
+static bool begins_with(const struct chain_params *params, const char *first_block)
+{
+    return params->first_block != NULL && strcmp(params->first_block, first_block) == 0;
+}
+
+const struct chain_params *chain_params_by_first_block(const char *id)
+{
+    for (size_t i = 0; i < sizeof(chains) / sizeof(chains[0]); i++) {
+        if (begins_with(&chains[i], id))
+            return &chains[i];
+    }
+    for (size_t i = 0; i < sizeof(aux_chains) / sizeof(aux_chains[0]); i++) {
+        if (begins_with(&aux_chains[i].params, id))
+            return &aux_chains[i].params;
+    }
+    return NULL;
 }

@@ -65,11 +65,16 @@ struct chain_params {
     uint16_t rpc_port; // default port of the daemon's RPC
     // Accepted values of "chain" in getblockchaininfo, terminated by NULL.
     const char *rpc_chain_names[4];
+    // Id of block 0, in hex as daemons show it. It tells apart the chains that daemons all call
+    // "main" or "regtest". NULL: not compared.
+    const char *first_block;
 };
 
 // NULL if there is no such chain.
 const struct chain_params *chain_params_by_name(const char *name);
 const struct chain_params *chain_params_by_code(unsigned code);
+// Also finds auxiliary chains.
+const struct chain_params *chain_params_by_first_block(const char *id);
 // Row i; NULL after the last one.
 const struct chain_params *chain_params_row(size_t i);
 // True for chains for development, whose blocks a CPU can find (regtest and similar).
@@ -96,6 +101,8 @@ struct aux_chain {
 
 // NULL if there is no such chain.
 const struct aux_chain *aux_chain_by_name(const char *name);
+// Also finds auxiliary chains.
+const struct chain_params *chain_params_by_first_block(const char *id);
 // Row i; NULL after the last one.
 const struct aux_chain *aux_chain_row(size_t i);
 // The auxiliary chain of new pools on this chain; NULL: none.

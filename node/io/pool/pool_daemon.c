@@ -134,32 +134,19 @@ static bool check_chain(struct rpc_client *client, int64_t *height)
            fail(client, "the reply to getblockchaininfo has no block count");
 }
 
-// The first blocks of chains that share the name "main" or "regtest".
-static const struct {
-    const char *chain, *id;
-} first_blocks[] = {
-    {"bitcoin", "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f"},
-    {"litecoin", "12a765e31ffd4059bada1e25190f6e98c99d9714d334efa41a195a7e7e04bfe2"},
-    {"dogecoin", "1a91e3dace36e2be3bf030a65679fe821aa1d6ef92e7c9902eb318182c355691"},
-    {"regtest", "0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206"},
-    {"litecoin-regtest", "530827f38f93b43ed12af0b3ad25a288dc02ed74d6d7857862df51fc56c416f9"},
-};
-
 // Detects the daemon of another coin, also while it has no template. An unknown block passes.
 static bool check_first_block(struct rpc_client *client)
 {
-    const char *wanted = client->daemon.params->name;
-    if (!call(client, "getblockhash", &(struct parameter){.number = 0}, 1))
+    const struct chain_params *wanted = client->daemon.params;
+    char id[65];
+    if (!call(client, "getblockhash", &(struct parameter){.number = 0}, 1) ||
+        !json_to_text(client->result, id, sizeof(id)))
         return true;
-    for (size_t i = 0; i < sizeof(first_blocks) / sizeof(first_blocks[0]); i++) {
-        if (!json_text_equals(client->result, first_blocks[i].id) ||
-            strcmp(first_blocks[i].chain, wanted) == 0)
-            continue;
-        return error_set(client->error,
-                         "the daemon runs the chain %s, not %s; correct the URL or the chain",
-                         first_blocks[i].chain, wanted);
-    }
-    return true;
+    const struct chain_params *found = chain_params_by_first_block(id);
+    return found == NULL || found == wanted ||
+           error_set(client->error,
+                     "the daemon runs the chain %s, not %s; correct the URL or the chain",
+                     found->name, wanted->name);
 }
 
 // The anchor of a pool never changes, and one from a half-synced chain could be years old. Test
