@@ -1,4 +1,4 @@
-// Chooses the grain shift of a job from its address's part of the pool (docs/internals.md, Grains).
+// Chooses the grain shift of a job from its address's part of the pool (docs/jobs.md, Grains).
 // A large address gets fewer, heavier grains, however many devices and nodes it uses. The expected
 // credit per hash is the same at every shift, so this is policy and no rule of the pool.
 //

@@ -55,7 +55,8 @@ if(SHOAL_LICENSES)
 endif()
 # The operator's pages and all that they link to: everything except the developers' pages.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR}
-  REGEX "/(architecture|contributing|internals|performance|style|testing)\\.md$" EXCLUDE
+  REGEX "/(architecture|contributing|performance|style|testing)\\.md$" EXCLUDE
+  REGEX "/(daemon-rpc|data-directory|jobs|ledger|upstream)\\.md$" EXCLUDE
   PATTERN dashboard.png EXCLUDE)
 
 set(CPACK_GENERATOR DEB)
