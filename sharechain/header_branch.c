@@ -75,9 +75,9 @@ void header_branch_resume(struct header_chain *chain)
         mark_down(chain, chain->unmarked);
 }
 
-void header_branch_switch(struct header_chain *chain, const struct header_node *old)
+void header_branch_switch(struct header_chain *chain, int64_t old_height)
 {
-    for (int64_t height = old->height; height > chain->best->height; height--)
+    for (int64_t height = old_height; height > chain->best->height; height--)
         header_index_clear_best(chain->index, height);
     mark_down(chain, header_ref_of(chain->best));
 }

@@ -311,7 +311,8 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
     header_store_put(chain, node);
     if (u256_compare(&node->chainwork, &best->chainwork) > 0) {
         chain->best = node;
-        header_branch_switch(chain, best);
+        if (!chain->is_loading)
+            header_branch_switch(chain, best->height);
     }
     if (chain->events.header_became_good != NULL)
         chain->events.header_became_good(chain->events.context, node);

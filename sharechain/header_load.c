@@ -43,8 +43,14 @@ static bool visit_record(void *context, struct bytes_view key, struct bytes_view
 
 // Skips the descendants of a missing header. They arrive again after it. Returns false if the store
 // cannot be read.
+//
+// Records come by height, so two branches of equal work take the lead in turns. Each change of the
+// marks walks down to the fork, so the best branch is marked once, at the end. Until then the index
+// marks the earlier one, and the new headers count as a side branch in memory.
 static bool add_batch(struct header_chain *chain, struct stored_headers *batch)
 {
+    const struct header_ref marked = header_ref_of(chain->best);
+    chain->is_loading = true;
     enum verdict verdict = VERDICT_VALID;
     for (size_t i = 0; i < batch->count && verdict != VERDICT_LATER; i++) {
         const uint8_t *bytes = batch->records[i].bytes;
@@ -56,6 +62,9 @@ static bool add_batch(struct header_chain *chain, struct stored_headers *batch)
         batch->good += verdict == VERDICT_VALID;
     }
     chain->is_restoring = false;
+    chain->is_loading = false;
+    if (!hash_equal(&chain->best->id, &marked.id))
+        header_branch_switch(chain, marked.height);
     return verdict != VERDICT_LATER;
 }
 

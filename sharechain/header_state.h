@@ -28,6 +28,7 @@ struct header_chain {
     const struct pool *pool;
     struct store *store; // NULL: none
     bool is_restoring;   // the header that is being added has its record
+    bool is_loading;     // a batch of records is being added; the index marks the best one after it
     struct header_chain_events events;
     struct pow_memory *pow_memory;
     struct header_cache *cache;
@@ -86,8 +87,8 @@ void header_store_save_index(struct header_chain *chain);
 MUST_USE bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count);
 
 // header_branch.c
-// Marks the branch of the best header in the index. old: the best header before it.
-void header_branch_switch(struct header_chain *chain, const struct header_node *old);
+// Marks the branch of the best header in the index. old_height: of the one that was marked last.
+void header_branch_switch(struct header_chain *chain, int64_t old_height);
 // Continues a marking that needed too many reads.
 void header_branch_resume(struct header_chain *chain);
 

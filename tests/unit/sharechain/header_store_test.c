@@ -1,4 +1,5 @@
 // Old coin headers: they leave memory, come back on demand, are served, and are repaired.
+#include <limits.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -375,6 +376,26 @@ static void reorganisations_that_interrupt_each_other_do_not_mix_branches(void *
     scene_free(scene);
 }
 
+// The store returns headers by height, so the lead changes between the two branches again and
+// again.
+static void restart_with_a_deep_fork_follows_the_best_branch_once(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct hanging_store counting;
+    add_rival(scene);
+    overtake(scene);
+    finish_upkeep(scene);
+    hanging_store_delay(&counting, scene->store, UINT_MAX);
+    restart(scene);
+    finish_upkeep(scene);
+    hanging_store_respond(&counting, scene->store);
+    assert_in_range(counting.reads, 1, 2 * (LENGTH - FORK));
+    assert_int_equal(has_rival(scene), FOUND_YES);
+    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 2000);
+    scene_free(scene);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -389,6 +410,7 @@ int main(void)
         cmocka_unit_test(fork_far_below_the_memory_becomes_the_best_chain),
         cmocka_unit_test(deep_reorganisation_resumes_after_late_reads),
         cmocka_unit_test(reorganisations_that_interrupt_each_other_do_not_mix_branches),
+        cmocka_unit_test(restart_with_a_deep_fork_follows_the_best_branch_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
