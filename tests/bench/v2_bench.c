@@ -6,7 +6,7 @@
 #include <string.h>
 #include "stratum/v2_message.h"
 #include "tests/bench/bench.h"
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 
 enum { ROUNDS = 101, BATCH = 4, HELLOS = 256, MESSAGES = 500 };
 
@@ -152,8 +152,8 @@ int main(int argc, char **argv)
     struct bench bench;
     if (!bench_init(&bench, ROUNDS, argc, argv) || sodium_init() < 0)
         return 2;
-    fixture.env = (struct env){.random = seeded_fill, .context = &fixture.seed};
-    seeded_fill(&fixture.seed, fixture.hellos, sizeof fixture.hellos);
+    fixture.env = (struct env){.random = seeded_random, .context = &fixture.seed};
+    seeded_random(&fixture.seed, fixture.hellos, sizeof fixture.hellos);
     v2_key_init(&fixture.server.key, &fixture.env);
     v2_key_init(&fixture.fresh, &fixture.env);
     ellswift_decode(&fixture.hellos[0], &fixture.point);

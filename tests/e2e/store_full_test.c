@@ -8,15 +8,18 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <unistd.h>
 #include "sharechain/store/store.h"
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define VALUE_SIZE     700u
 #define STATUS_SKIPPED 77
@@ -32,13 +35,13 @@ static _Noreturn void die(const char *format, ...)
     exit(1);
 }
 
-static struct store *open_in(const struct store_folder *folder)
+static struct store *open_in(const struct test_folder *folder)
 {
     struct error error;
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
     if (store == NULL)
-        die("%s", error);
+        die("%s", error.text);
     return store;
 }
 
@@ -97,7 +100,7 @@ static void wait_until_full(struct store *store)
         struct error text;
         store_health_text(store, &text);
         if (i > 1000 || store_health(store) == STORE_DISK_ERROR)
-            die("the full disk goes unnoticed: %s", text);
+            die("the full disk goes unnoticed: %s", text.text);
         (void)store_settle(store, 10);
     }
 }
@@ -131,7 +134,7 @@ static void limit_file_size(rlim_t size)
 }
 
 // SIGXFSZ keeps its default, which ends the process: the writer must avoid the signal.
-static void run_file_size_limit(const struct store_folder *folder)
+static void run_file_size_limit(const struct test_folder *folder)
 {
     struct store *store = open_in(folder);
     put_numbers(store, 0, 1000);
@@ -171,10 +174,10 @@ static void fill_disk(const char *ballast, size_t left)
 }
 
 // Fills and empties the disk repeatedly, so that writes fail at different places.
-static void run_small_disk(const struct store_folder *folder)
+static void run_small_disk(const struct test_folder *folder)
 {
-    char ballast[300];
-    store_folder_file(folder, "ballast", ballast);
+    char ballast[TEST_PATH_SIZE];
+    test_folder_file(folder, "ballast", ballast);
     struct store *store = open_in(folder);
     uint32_t count = 0;
     for (unsigned round = 0; round < 5; round++) {
@@ -195,7 +198,7 @@ static void run_small_disk(const struct store_folder *folder)
     store_close(store);
 }
 
-static _Noreturn void put_until_killed(const struct store_folder *folder, uint32_t count, int fd)
+static _Noreturn void put_until_killed(const struct test_folder *folder, uint32_t count, int fd)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     struct store *store = open_in(folder);
@@ -210,10 +213,10 @@ static _Noreturn void put_until_killed(const struct store_folder *folder, uint32
 
 // Kills the process while the disk is full, and opens the store on the full disk and again with
 // free space.
-static void run_kill_on_full_disk(const struct store_folder *folder)
+static void run_kill_on_full_disk(const struct test_folder *folder)
 {
-    char ballast[300];
-    store_folder_file(folder, "ballast", ballast);
+    char ballast[TEST_PATH_SIZE];
+    test_folder_file(folder, "ballast", ballast);
     struct store *store = open_in(folder);
     uint32_t count = count_of(store);
     store_close(store);
@@ -244,13 +247,13 @@ static void run_kill_on_full_disk(const struct store_folder *folder)
     store_close(store);
 }
 
-static void check_refusal_on_full_disk(const struct store_folder *parent)
+static void check_refusal_on_full_disk(const struct test_folder *parent)
 {
-    struct store_folder folder;
-    char ballast[300];
+    struct test_folder folder;
+    char ballast[TEST_PATH_SIZE];
     struct error error;
-    store_folder_file(parent, "ballast", ballast);
-    snprintf(folder.path, sizeof folder.path, "%.200s/new", parent->path);
+    test_folder_file(parent, "ballast", ballast);
+    snprintf(folder.path, sizeof folder.path, "%.59s/new", parent->path);
     if (mkdir(folder.path, 0700) != 0)
         die("cannot make %s: %s", folder.path, strerror(errno));
     fill_disk(ballast, 0);
@@ -261,7 +264,7 @@ static void check_refusal_on_full_disk(const struct store_folder *parent)
             store == NULL ? error.text : "it was");
     unlink(ballast);
     store_close(open_in(&folder));
-    store_folder_remove(&folder);
+    test_folder_remove(&folder);
 }
 
 // Enters a mount namespace of its own: the small disk is unmounted when the process ends.
@@ -274,7 +277,7 @@ static void enter_own_namespace(void)
     exit(STATUS_SKIPPED);
 }
 
-static void run_small_disk_tests(const struct store_folder *folder)
+static void run_small_disk_tests(const struct test_folder *folder)
 {
     run_small_disk(folder);
     run_kill_on_full_disk(folder);
@@ -282,7 +285,7 @@ static void run_small_disk_tests(const struct store_folder *folder)
 }
 
 // tmpfs: allocates a page at a time until the disk is full.
-static void run_memory_disk(const struct store_folder *folder)
+static void run_memory_disk(const struct test_folder *folder)
 {
     enter_own_namespace();
     if (mount("shoal-test", folder->path, "tmpfs", 0, "size=3m,mode=700") != 0) {
@@ -293,7 +296,7 @@ static void run_memory_disk(const struct store_folder *folder)
 }
 
 // ext4: allocates blocks after write has returned, and shortens writes when it is almost full.
-static void run_ext4_disk(const struct store_folder *folder)
+static void run_ext4_disk(const struct test_folder *folder)
 {
     enter_own_namespace();
     char command[1600];
@@ -310,11 +313,11 @@ static void run_ext4_disk(const struct store_folder *folder)
 }
 
 // Runs the test in a child process, so that limits and mounts end with it. Returns its status.
-static int run_apart(void (*test)(const struct store_folder *folder), const char *name)
+static int run_apart(void (*test)(const struct test_folder *folder), const char *name)
 {
     printf("%s\n", name);
     fflush(stdout);
-    struct store_folder folder = store_folder_new();
+    struct test_folder folder = test_folder_new();
     pid_t child = fork();
     if (child == 0) {
         test(&folder);
@@ -323,7 +326,7 @@ static int run_apart(void (*test)(const struct store_folder *folder), const char
     int status;
     if (child < 0 || waitpid(child, &status, 0) != child)
         die("no child: %s", strerror(errno));
-    store_folder_remove(&folder);
+    test_folder_remove(&folder);
     if (WIFEXITED(status) && (WEXITSTATUS(status) == 0 || WEXITSTATUS(status) == STATUS_SKIPPED))
         return WEXITSTATUS(status);
     if (WIFSIGNALED(status))

@@ -8,14 +8,17 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 #include "sharechain/store/store.h"
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define ROUNDS         120
 #define SECONDS_MAX    20
@@ -90,19 +93,19 @@ static void do_step(struct store *store, uint64_t step)
     die("no such step");
 }
 
-static struct store *open_in(const struct store_folder *folder)
+static struct store *open_in(const struct test_folder *folder)
 {
     struct error error;
     // A small map, so that kills also interrupt its growth.
     struct store *store = store_lmdb_open(
         &(struct store_lmdb_options){.path = folder->path, .map_size_first = 1 << 20}, &error);
     if (store == NULL)
-        die("%s", error);
+        die("%s", error.text);
     return store;
 }
 
 // Puts from step `steps` on until killed, and writes the number of durable steps to the pipe.
-static _Noreturn void run_child(const struct store_folder *folder, uint64_t steps, int pipe_fd)
+static _Noreturn void run_child(const struct test_folder *folder, uint64_t steps, int pipe_fd)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     struct store *store = open_in(folder);
@@ -254,7 +257,7 @@ struct totals {
 };
 
 // Runs and kills one child on a store with `steps` steps. Returns the steps afterwards.
-static uint64_t run_round(const struct store_folder *folder, uint64_t steps, int64_t delay_us,
+static uint64_t run_round(const struct test_folder *folder, uint64_t steps, int64_t delay_us,
                           struct totals *totals)
 {
     int ends[2];
@@ -293,20 +296,20 @@ int main(int argc, char **argv)
     fflush(stdout);
     struct totals totals = {0};
     int64_t end = now_us() + (int64_t)SECONDS_MAX * 1000000;
-    struct store_folder folder = store_folder_new();
+    struct test_folder folder = test_folder_new();
     uint64_t steps = 0;
     while (totals.rounds < ROUNDS && now_us() < end) {
         bool is_birth = totals.rounds % 4 == 3;
         if (is_birth) {
-            store_folder_remove(&folder);
-            folder = store_folder_new();
+            test_folder_remove(&folder);
+            folder = test_folder_new();
             steps = 0;
             totals.births++;
         }
         int64_t delay_us = (int64_t)(next_random(&random) % (is_birth ? 10000 : 150000));
         steps = run_round(&folder, steps, delay_us, &totals);
     }
-    store_folder_remove(&folder);
+    test_folder_remove(&folder);
     printf("%u kills, %u of them during the creation of a store: %" PRIu64
            " steps on disk, %" PRIu64 " of them not yet reported, none lost or torn\n",
            totals.rounds, totals.births, totals.steps, totals.beyond);

@@ -7,7 +7,7 @@
 #include "dht/kademlia/datagram.h"
 #include "dht/kademlia/dht.h"
 #include "dht/kademlia/routing_table.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

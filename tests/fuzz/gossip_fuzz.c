@@ -3,8 +3,8 @@
 // peers are gone nothing is left to do.
 #include <assert.h>
 #include <string.h>
+#include "tests/support/seeded.h"
 #include "tests/unit/dht/gossip/gossip_fixture.h"
-#include "tests/unit/sharechain/seeded.h"
 
 #define PEERS          12
 #define SHARES         48

@@ -9,7 +9,7 @@
 #include "dht/mainline/mainline_found.h"
 #include "dht/mainline/mainline_lookup.h"
 #include "tests/support/mainline_model.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define QUERIES_MAX (MAINLINE_KEYS * MAINLINE_QUERIES_MAX)
 

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include "dht/kademlia/dht.h"
 #include "tests/support/flights.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define WORLD_NODES_MAX 400
 

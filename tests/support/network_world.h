@@ -14,7 +14,7 @@
 #include "dht/network.h"
 #include "tests/support/flights.h"
 #include "tests/support/plain_chain.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define NET_NODES_MAX   64
 #define NET_REASON_SIZE 96

@@ -4,31 +4,16 @@
 #include <string.h>
 #include "node/coin/header.h"
 #include "node/coin/pow/target.h"
+#include "tests/support/seeded.h"
 
 #define NONCES_MAX 1000000u
 #define RARE_BITS  16 // a grain that takes more than 2^16 hashes is not searched for
 
-// SplitMix64: small, and sufficient for a simulation.
-static uint64_t next_random(struct maker_random *random)
-{
-    random->state += 0x9e3779b97f4a7c15u;
-    uint64_t z = random->state;
-    z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9u;
-    z = (z ^ (z >> 27)) * 0x94d049bb133111ebu;
-    return z ^ (z >> 31);
-}
-
-static void fill_random(void *context, void *out, size_t size)
-{
-    uint8_t *bytes = out;
-    for (size_t i = 0; i < size; i++)
-        bytes[i] = (uint8_t)next_random(context);
-}
-
 void maker_env_init(struct env *env, struct maker_random *random, uint64_t seed)
 {
     random->state = seed;
-    *env = (struct env){.random = fill_random, .context = random, .log = log_new_silent()};
+    *env =
+        (struct env){.random = seeded_random, .context = &random->state, .log = log_new_silent()};
 }
 
 void maker_env_clear(struct env *env)

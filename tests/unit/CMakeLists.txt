@@ -10,6 +10,9 @@ set(network_world ${CMAKE_SOURCE_DIR}/tests/support/flights.c
   ${CMAKE_SOURCE_DIR}/tests/support/network_attacker.c
   ${CMAKE_SOURCE_DIR}/tests/support/network_look.c
   ${CMAKE_SOURCE_DIR}/tests/support/network_world.c ${CMAKE_SOURCE_DIR}/tests/support/plain_chain.c)
+# Any test may use test_folder.h and test_log.h. test_loop.h needs the library test_loop.
+shoal_library(test_loop SOURCES ../support/test_loop.c LINKS shoal_io PkgConfig::CMOCKA)
+link_libraries(scaffolding)
 add_subdirectory(dht)
 add_subdirectory(node)
 add_subdirectory(sharechain)

@@ -8,7 +8,7 @@
 #include "dht/transport/identity.h"
 #include "dht/transport/record.h"
 #include "node/base/hex.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define NODE_START_SECONDS 1700000000
 

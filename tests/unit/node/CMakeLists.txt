@@ -19,11 +19,11 @@ function(shoal_test_folder folder)
   endforeach()
 endfunction()
 
-shoal_library(fake_http SOURCES ${support}/fake_daemon_http.c LINKS shoal_io)
+shoal_library(fake_http SOURCES ${support}/fake_daemon_http.c LINKS test_loop)
 # A node for those who ask it.
 shoal_library(node_fixture
   SOURCES node_fixture.c stratum_era.c ${support}/idle_node.c ${support}/deaf_stratum.c
-  LINKS shoal_node share_maker PkgConfig::CMOCKA)
+  LINKS shoal_node share_maker test_loop PkgConfig::CMOCKA)
 
 shoal_test_folder(base shoal_base)
 shoal_test_folder(base/text shoal_base)
@@ -41,11 +41,11 @@ shoal_test_folder(books/miners node_fixture)
 shoal_test_folder(books/payments chain_port_fixture)
 shoal_test_folder(books/standings chain_port_fixture)
 shoal_test_folder(mining node_fixture)
-shoal_test_folder(mining/devices shoal_mining)
+shoal_test_folder(mining/devices shoal_mining test_loop)
 shoal_test_folder(mining/swarm node_fixture)
 shoal_test_folder(mining/trial shoal_mining)
 shoal_test_folder(mining/upgrade shoal_mining share_maker)
-shoal_test_folder(mining/upstream shoal_mining stratum_rig)
+shoal_test_folder(mining/upstream shoal_mining test_loop stratum_rig)
 shoal_test_folder(notify shoal_notify share_maker)
 shoal_test_folder(api/accounts shoal_api)
 shoal_test_folder(api/actions node_fixture)

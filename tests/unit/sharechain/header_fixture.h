@@ -4,7 +4,7 @@
 
 #include <string.h>
 #include "sharechain/header_chain.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define START 1700000000u
 

@@ -6,7 +6,7 @@
 
 struct killed_store {
     struct store base; // must be first
-    const struct store_folder *folder;
+    const struct test_folder *folder;
     struct store *seen;                        // the node's view: every put
     struct store *disk;                        // without the late puts
     struct store_entry *late[KILLED_LOST_MAX]; // ring buffer
@@ -92,7 +92,7 @@ static const struct store_kind killed_kind = {
     .close = killed_close,
 };
 
-static struct store *disk_open(const struct store_folder *folder)
+static struct store *disk_open(const struct test_folder *folder)
 {
     if (folder == NULL)
         return store_memory_new();
@@ -106,7 +106,7 @@ static struct store *disk_open(const struct store_folder *folder)
     return disk;
 }
 
-struct store *killed_store_new(const struct store_folder *folder)
+struct store *killed_store_new(const struct test_folder *folder)
 {
     struct killed_store *killed = calloc(1, sizeof(*killed));
     if (killed == NULL)

@@ -4,12 +4,12 @@
 
 #include <stddef.h>
 #include "sharechain/store/store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define KILLED_LOST_MAX 20000
 
 // The disk is an LMDB store in this directory or, with NULL, in memory.
-struct store *killed_store_new(const struct store_folder *folder);
+struct store *killed_store_new(const struct test_folder *folder);
 // Returns the disk as a new process finds it: without the last `lost` puts (below KILLED_LOST_MAX).
 void killed_store_kill(struct store *store, size_t lost);
 

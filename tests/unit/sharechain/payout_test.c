@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include "node/coin/pow/sha256.h"
 #include "sharechain/payout.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define PAYEES_MAX  200
 #define OUTPUTS_MAX 64

@@ -8,7 +8,7 @@
 #include "node/base/hex.h"
 #include "node/base/limits.h"
 #include "sharechain/pool.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define HEADER_HEX                                                                                 \
     "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27ac7" \

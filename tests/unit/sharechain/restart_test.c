@@ -11,9 +11,9 @@
 #include <cmocka.h>
 #include "node/coin/pow/sha256.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 #include "tests/unit/sharechain/killed_store.h"
-#include "tests/unit/sharechain/seeded.h"
 
 #define MADE_MAX    1500 // shares kept for later
 #define CHECKED_MAX 300  // number of them that are compared
@@ -55,7 +55,7 @@ static void world_pool(struct world *world)
     assert_true(pool_finish(&world->pool, &error));
 }
 
-static void world_open(struct world *world, uint64_t seed, const struct store_folder *folder)
+static void world_open(struct world *world, uint64_t seed, const struct test_folder *folder)
 {
     memset(world, 0, sizeof(*world));
     world->random.state = seed * 1000003;
@@ -280,7 +280,7 @@ static void play_round(struct world *world)
     world->round++;
 }
 
-static void play(uint64_t seed, const struct store_folder *folder)
+static void play(uint64_t seed, const struct test_folder *folder)
 {
     struct world world;
     world_open(&world, seed, folder);
@@ -313,9 +313,9 @@ static void killed_node_agrees_with_one_that_never_ended(void **state)
 static void killed_node_with_a_disk_agrees_too(void **state)
 {
     (void)state;
-    struct store_folder folder = store_folder_new();
+    struct test_folder folder = test_folder_new();
     play(4, &folder);
-    store_folder_remove(&folder);
+    test_folder_remove(&folder);
 }
 
 int main(int argc, char **argv)

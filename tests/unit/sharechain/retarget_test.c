@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define START 1700000000u
 

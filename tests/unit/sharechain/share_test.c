@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include "node/base/hex.h"
 #include "sharechain/share.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 // A share from another implementation, with its ids.
 static const struct pool version_1 = {.version = 1};

@@ -10,6 +10,7 @@
 #include "node/base/limits.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/test_log.h"
 
 #define PEERS 3
 
@@ -278,31 +279,17 @@ static void restart_finds_a_body_that_was_used_long_before(void **state)
     world_close(&world);
 }
 
-static void count_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    size_t *count = context;
-    (void)level;
-    (void)size;
-    *count += strstr(line, "part of the stored share-chain is damaged") != NULL ? 1 : 0;
-}
-
-static struct wall_time no_clock(void *context)
-{
-    (void)context;
-    return (struct wall_time){0};
-}
-
 static size_t complaints_of_load(struct world *world, struct peer *peer)
 {
-    size_t count = 0;
+    struct test_log lines;
     struct error error = {0};
     struct env env = peer->env;
-    env.log = log_new(LOG_INFO, LOG_FORM_TEXT, count_line, no_clock, &count);
+    env.log = test_log_new(&lines, LOG_INFO);
     struct sharechain *again = sharechain_new(&env, &world->pool, peer->store, NULL);
     assert_true(sharechain_load(again, &error));
     sharechain_free(again);
     log_free(env.log);
-    return count;
+    return test_log_count(&lines, "part of the stored share-chain is damaged");
 }
 
 static bool keep_first_key(void *context, const void *key, size_t key_size, const void *value,

@@ -8,7 +8,7 @@
 #include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
 #include "sharechain/skeleton.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define START        1700000000u
 #define BYTES_MAX    2048

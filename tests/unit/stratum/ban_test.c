@@ -6,14 +6,9 @@
 #include <cmocka.h>
 #include "node/base/log.h"
 #include "stratum/ban.h"
+#include "tests/support/seeded.h"
 
-static void zero_random(void *context, void *out, size_t size)
-{
-    (void)context;
-    memset(out, 7, size);
-}
-
-static const struct env test_env = {.random = zero_random};
+static const struct env test_env = {.random = seeded_constant};
 static const struct stratum_network lan = {{IP_V4, {192, 168}}, 16};
 static const struct stratum_config test_config = {
     .ban_ms = 600000, .networks_trusted = &lan, .networks_trusted_count = 1};

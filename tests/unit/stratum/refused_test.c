@@ -7,39 +7,22 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/test_log.h"
 #include "tests/unit/stratum/rig.h"
 
 #define SITE          "198.51.100.7" // one public address for all machines of a site
 #define WRONG_ADDRESS "bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt08q"
 #define SUBSCRIBE     "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"cgminer/4.11.1\"]}"
 
-#define LOG_SIZE (1u << 16)
-
-static void add_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    char *logged = context;
-    (void)level;
-    size_t used = strlen(logged);
-    assert_true(used + size < LOG_SIZE);
-    memcpy(logged + used, line, size);
-    logged[used + size] = '\0';
-}
-
-static struct wall_time no_time(void *context)
-{
-    (void)context;
-    return (struct wall_time){0};
-}
-
-static struct rig *rig_with_log(char logged[LOG_SIZE])
+static struct rig *rig_with_log(struct test_log *logged)
 {
     struct rig *rig = rig_new("regtest");
     log_free(rig->env.log);
-    rig->env.log = log_new(LOG_INFO, LOG_FORM_TEXT, add_line, no_time, logged);
+    rig->env.log = test_log_new(logged, LOG_INFO);
     assert_non_null(rig->env.log);
     rig->config.difficulty_fixed = 1e-7;
     rig_start(rig);
-    logged[0] = '\0';
+    test_log_reset(logged);
     return rig;
 }
 
@@ -79,8 +62,8 @@ static bool is_let_in(struct rig *rig, const char *address, size_t worker)
 static void site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected(void **state)
 {
     (void)state;
-    char logged[LOG_SIZE] = "";
-    struct rig *rig = rig_with_log(logged);
+    struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
     for (size_t i = 0; i < 300; i++)
         assert_false(is_let_in(rig, WRONG_ADDRESS, i % 60));
     for (size_t i = 0; i < 60; i++)
@@ -92,35 +75,35 @@ static void site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected(vo
 static void site_with_a_mistyped_address_is_one_line_in_the_log_and_one_in_the_list(void **state)
 {
     (void)state;
-    char logged[LOG_SIZE] = "";
-    struct rig *rig = rig_with_log(logged);
+    struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
     assert_false(is_let_in(rig, WRONG_ADDRESS, 7));
     assert_string_equal(list_of(rig).newest.user, WRONG_ADDRESS ".rig07");
-    assert_non_null(strstr(logged, "user name refused address=" SITE ":40000 "
-                                   "user=" WRONG_ADDRESS ".rig07 why="));
-    assert_non_null(strstr(logged, "typing error"));
+    assert_non_null(strstr(logged.text, "user name refused address=" SITE ":40000 "
+                                        "user=" WRONG_ADDRESS ".rig07 why="));
+    assert_non_null(strstr(logged.text, "typing error"));
     for (size_t i = 0; i < 300; i++)
         is_let_in(rig, WRONG_ADDRESS, i % 60);
-    assert_int_equal(rig_count(logged, "\n"), 1);
+    assert_int_equal(test_log_count(&logged, ""), 1);
     assert_int_equal(list_of(rig).count, 1);
     assert_string_equal(list_of(rig).newest.user, WRONG_ADDRESS); // of several workers
     rig_pass_ms(rig, 600000);
     is_let_in(rig, WRONG_ADDRESS, 7);
-    assert_int_equal(rig_count(logged, "\n"), 2);
+    assert_int_equal(test_log_count(&logged, ""), 2);
     rig_free(rig);
 }
 
 static void log_of_refused_names_is_bounded_however_many_there_are(void **state)
 {
     (void)state;
-    char logged[LOG_SIZE] = "";
-    struct rig *rig = rig_with_log(logged);
+    struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
     char name[40];
     for (size_t i = 0; i < 1000; i++) {
         snprintf(name, sizeof(name), "invented%zu", i);
         is_let_in(rig, name, 0);
     }
-    assert_int_equal(rig_count(logged, "\n"), 20);
+    assert_int_equal(test_log_count(&logged, ""), 20);
     assert_int_equal(list_of(rig).count, 32);
     rig_free(rig);
 }
@@ -129,8 +112,8 @@ static void log_of_refused_names_is_bounded_however_many_there_are(void **state)
 static void shares_for_a_second_address_are_refused_and_ban_nobody(void **state)
 {
     (void)state;
-    char logged[LOG_SIZE] = "";
-    struct rig *rig = rig_with_log(logged);
+    struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.11.1");
     snprintf(miner.user, sizeof(miner.user), "%s", RIG_OTHER_ADDRESS ".rig");
     for (size_t i = 0; i < 150; i++) {
@@ -151,8 +134,8 @@ struct hello {
 static void other_protocols_are_named_and_ban_nobody(void **state)
 {
     (void)state;
-    char logged[LOG_SIZE] = "";
-    struct rig *rig = rig_with_log(logged);
+    struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
     const struct hello hellos[] = {
         {"\0\0\0\x25\0\0\0\2\0\2\0", 11, "switch encryption on"},
         {"\x16\3\1\2\0\1\0", 7, "begins with stratum+tcp://"},
@@ -163,11 +146,11 @@ static void other_protocols_are_named_and_ban_nobody(void **state)
     };
     for (size_t i = 0; i < sizeof(hellos) / sizeof(hellos[0]); i++) {
         rig_pass_ms(rig, 600000); // after this time the log repeats a message
-        logged[0] = '\0';
+        test_log_reset(&logged);
         for (size_t j = 0; j < 100; j++)
             rig_send_bytes(rig, rig_connect(rig, SITE), hellos[i].bytes, hellos[i].size);
-        assert_non_null(strstr(logged, hellos[i].advice));
-        assert_int_equal(rig_count(logged, "\n"), 1);
+        assert_non_null(strstr(logged.text, hellos[i].advice));
+        assert_int_equal(test_log_count(&logged, ""), 1);
         assert_true(is_let_in(rig, RIG_ADDRESS, 1));
     }
     assert_int_equal(rig_totals(rig).bans, 0);
@@ -182,8 +165,8 @@ static void silence_and_junk_ban_nobody(void **state)
     (void)state;
     static char line[5000];
     memset(line, 'a', sizeof(line));
-    char logged[LOG_SIZE] = "";
-    struct rig *rig = rig_with_log(logged);
+    struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
     for (size_t i = 0; i < 200; i++) {
         rig_connect(rig, SITE); // a health check that only connects
         uint64_t session = rig_connect(rig, SITE);
@@ -196,7 +179,7 @@ static void silence_and_junk_ban_nobody(void **state)
     rig_run_ms(rig, 10000);
     assert_int_equal(rig_totals(rig).sessions, 0);
     assert_int_equal(rig_totals(rig).bans, 0);
-    assert_string_equal(logged, "");
+    assert_string_equal(logged.text, "");
     assert_true(is_let_in(rig, RIG_ADDRESS, 1));
     rig_free(rig);
 }

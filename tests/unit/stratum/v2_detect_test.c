@@ -34,7 +34,7 @@ static void random_hellos_are_version_2(void **state)
     uint64_t seed = 6;
     for (size_t i = 0; i < 100000; i++) {
         uint8_t hello[64];
-        seeded_fill(&seed, hello, sizeof hello);
+        seeded_random(&seed, hello, sizeof hello);
         if (i % 2 == 0)
             memcpy(hello, "{\"", 2);
         assert_int_equal(v2_detect(hello, sizeof hello), V2_DETECTED_V2);

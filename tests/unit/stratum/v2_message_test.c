@@ -233,7 +233,7 @@ static void random_payloads_survive_a_round_trip(void **state)
         struct v2_frame frame = {.type = (uint8_t)(i % 0x26), .size = sizeof payload};
         frame.extension = i % 0x26 < 3 && i % 2 == 0;
         frame.payload = payload;
-        seeded_fill(&seed, payload, sizeof payload);
+        seeded_random(&seed, payload, sizeof payload);
         payload[8] &= 1;
         if (v2_message_decode(&frame, &message) != V2_MESSAGE_OK)
             continue;

@@ -122,7 +122,7 @@ static void both_sides_agree_with_random_keys(void **state)
 {
     (void)state;
     uint64_t seed = 2;
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key_stock stock = {.count = 0};
     struct v2_noise_server server;
     struct v2_key authority;
@@ -156,7 +156,7 @@ static void stock_gives_each_key_once(void **state)
 {
     (void)state;
     uint64_t seed = 3;
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key_stock stock = {.count = 0};
     struct v2_key keys[V2_KEY_STOCK_MAX + 1];
     while (v2_key_stock_add(&stock, &env))
@@ -174,7 +174,7 @@ static void invalid_secret_gives_no_key(void **state)
 {
     (void)state;
     uint64_t seed = 4;
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key key;
     assert_false(v2_key_from_secret(&key, (uint8_t[CURVE_SECRET_SIZE]){0}, &env));
     assert_true(v2_key_from_secret(&key, (uint8_t[CURVE_SECRET_SIZE]){1}, &env));
@@ -212,7 +212,7 @@ static void certificate_is_valid_for_a_month_and_renewed_daily(void **state)
 {
     (void)state;
     uint64_t seed = 5;
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     struct curve_x key = known_x(static_x);
     struct v2_certificate certificate;
     assert_true(v2_certificate_sign(&certificate, (uint8_t[CURVE_SECRET_SIZE]){1}, &key,

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/seeded.h"
 #include "tests/unit/dht/gossip/gossip_fixture.h"
-#include "tests/unit/sharechain/seeded.h"
 
 #define SENT_MAX     8192
 #define PEERS_MAX    128

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/seeded.h"
 #include "tests/unit/dht/gossip/gossip_fixture.h"
-#include "tests/unit/sharechain/seeded.h"
 
 #define NODES_MAX  256
 #define PEERS_MAX  64 // per node

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "dht/gossip/gossip_seen.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 // Compares the ring with a simple model: the last `max` ids and the data of each.
 static void ring_keeps_the_last_ids_and_finds_them(void **state)

@@ -8,7 +8,7 @@
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
 #include "node/base/hex.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 static struct identity make_identity(uint8_t byte)
 {

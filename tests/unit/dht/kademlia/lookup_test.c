@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/kademlia/lookup.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 // Contact i has distance i from the target zero, and an address in a /16 of its own.
 static struct contact make_contact(unsigned distance)

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/kademlia/record_store.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 static struct record_store *make_store(size_t count_max)
 {

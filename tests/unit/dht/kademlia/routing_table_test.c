@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/kademlia/routing_table.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 // Our own id is zero, so the bucket of an id is the number of its leading zero bits.
 static struct routing_table *make_table(bool is_crowded)

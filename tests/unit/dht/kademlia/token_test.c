@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/kademlia/token.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 struct rig {
     struct seeded seeded;

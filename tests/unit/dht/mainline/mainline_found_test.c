@@ -5,8 +5,8 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/mainline/mainline_found.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/dht/mainline/mainline_fixture.h"
-#include "tests/unit/sharechain/seeded.h"
 
 struct rig {
     struct seeded seeded;

@@ -8,8 +8,8 @@
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "tests/support/mainline_model.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/dht/mainline/mainline_fixture.h"
-#include "tests/unit/sharechain/seeded.h"
 
 #define SECOND 1000ll
 #define MINUTE (60 * SECOND)

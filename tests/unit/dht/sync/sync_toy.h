@@ -10,7 +10,7 @@
 
 #include "dht/gossip/chain.h"
 #include "node/base/map.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define TOY_SHARE_SIZE 160
 #define TOY_BODY_MAX   (5 + 4000 * 32)

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <sodium.h>
 #include "dht/transport/half_open.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 struct fixture {
     struct seeded seeded;

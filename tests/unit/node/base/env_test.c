@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 
 static void same_seed_gives_the_same_numbers(void **state)
 {
@@ -12,7 +12,7 @@ static void same_seed_gives_the_same_numbers(void **state)
     uint64_t seeds[3] = {7, 7, 8};
     struct env envs[3];
     for (int i = 0; i < 3; i++)
-        envs[i] = (struct env){.random = seeded_fill, .context = &seeds[i]};
+        envs[i] = (struct env){.random = seeded_random, .context = &seeds[i]};
     uint64_t first = env_random_u64(&envs[0]);
     assert_true(env_random_u64(&envs[1]) == first);
     assert_true(env_random_u64(&envs[2]) != first);
@@ -22,7 +22,7 @@ static void numbers_below_a_bound_reach_every_value_equally(void **state)
 {
     (void)state;
     uint64_t seed = 1;
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     unsigned counts[7] = {0};
     for (int i = 0; i < 70000; i++) {
         uint64_t value = env_random_below(&env, 7);

@@ -5,7 +5,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -199,7 +199,7 @@ static void long_hex_is_written_whole(void **state)
     (void)state;
     uint8_t bytes[1000];
     uint64_t seed = 2;
-    seeded_fill(&seed, bytes, sizeof bytes);
+    seeded_random(&seed, bytes, sizeof bytes);
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
@@ -218,7 +218,7 @@ static void any_bytes_become_a_string_that_parses(void **state)
     uint64_t seed = 3;
     for (int i = 0; i < 5000; i++) {
         char bytes[40];
-        seeded_fill(&seed, bytes, sizeof bytes);
+        seeded_random(&seed, bytes, sizeof bytes);
         struct buffer buffer;
         struct json_writer writer;
         begin(&writer, &buffer);

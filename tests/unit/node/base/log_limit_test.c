@@ -5,20 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-
-#define LINE_SIZE 256
-
-static void keep_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    (void)level;
-    snprintf(context, LINE_SIZE, "%.*s", (int)size, line);
-}
-
-static struct wall_time no_clock(void *context)
-{
-    (void)context;
-    return (struct wall_time){0};
-}
+#include "tests/support/test_log.h"
 
 static size_t count_allowed(struct log_budget *budget, struct log *log, size_t lines, int64_t at_ms)
 {
@@ -31,16 +18,16 @@ static size_t count_allowed(struct log_budget *budget, struct log *log, size_t l
 static void lines_above_the_budget_are_counted_before_the_next_one(void **state)
 {
     (void)state;
-    char line[LINE_SIZE] = "";
+    struct test_log lines;
     struct log_budget budget = {0};
-    struct log *log = log_new(LOG_INFO, LOG_FORM_TEXT, keep_line, no_clock, line);
+    struct log *log = test_log_new(&lines, LOG_INFO);
     assert_int_equal(count_allowed(&budget, log, LOG_BUDGET_BURST + 25, 1000), LOG_BUDGET_BURST);
-    assert_string_equal(line, "");
+    assert_string_equal(lines.last, "");
     assert_int_equal(count_allowed(&budget, log, 10, 61000), LOG_BUDGET_PER_MINUTE - 1);
-    assert_non_null(strstr(line, "subject=bans left_out=25"));
+    assert_non_null(strstr(lines.last, "subject=bans left_out=25"));
     log_set_level(log, LOG_DEBUG);
     assert_int_equal(count_allowed(&budget, log, 1000, 61000), 1000);
-    assert_non_null(strstr(line, "left_out=7"));
+    assert_non_null(strstr(lines.last, "left_out=7"));
     log_free(log);
 }
 

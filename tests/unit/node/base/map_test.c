@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 
 #define KEYS       5000
 #define OPERATIONS 100000
@@ -25,7 +25,7 @@ static int *value_of(size_t number)
 
 static struct map *new_map(uint64_t seed)
 {
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     return map_new(&env);
 }
 
@@ -167,7 +167,7 @@ static void values_that_begin_with_their_keys_are_found_after_removals(void **st
 {
     (void)state;
     uint64_t seed = 5;
-    const struct env env = {.random = seeded_fill, .context = &seed};
+    const struct env env = {.random = seeded_random, .context = &seed};
     struct map *map = map_new_of_keyed(&env);
     struct hash256 *values[KEYS];
     for (size_t i = 0; i < KEYS; i++) {

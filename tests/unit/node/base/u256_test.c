@@ -4,8 +4,8 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/seeded.h"
 #include "tests/support/u256_decimal.h"
-#include "tests/unit/node/base/seeded.h"
 #include "tests/unit/node/base/u256_vectors.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))

@@ -16,6 +16,7 @@
 #include "node/books/payments/earlier_gaps.h"
 #include "node/io/pool/pool_file.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/test_folder.h"
 
 #define RELEASED   SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data"
 #define KEPT_ID    "ffdb137dee476669"
@@ -37,7 +38,7 @@ struct test_store {
 };
 
 struct fixture {
-    char data[32];
+    struct test_folder data;
     struct pool pool;
     struct test_store used;
 };
@@ -96,11 +97,10 @@ static int set_up(void **state)
     struct error error;
     struct fixture *fixture = *state = memory_new(1, sizeof(*fixture));
     struct test_store *used = &fixture->used;
-    snprintf(fixture->data, sizeof(fixture->data), "/tmp/shoal-intake-XXXXXX");
-    assert_non_null(mkdtemp(fixture->data));
+    fixture->data = test_folder_new();
     run_shell("cd '" RELEASED "/node' && install -m 600 pool-" KEPT_ID ".conf %s && "
               "install -D -m 600 -t %s/chain chain/" KEPT_ID ".mdb",
-              fixture->data, fixture->data);
+              fixture->data.path, fixture->data.path);
     assert_true(pool_file_read(RELEASED "/pool", &fixture->pool, &error));
     used->store = store_memory_new();
     used->memory = used->store->kind;
@@ -117,7 +117,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
-    run_shell("rm -r %s", fixture->data);
+    test_folder_remove(&fixture->data);
     for (size_t i = 0; i < fixture->used.puts_count; i++)
         free(fixture->used.puts[i]);
     store_close(fixture->used.store);
@@ -130,7 +130,7 @@ static bool start(const struct fixture *fixture, struct store *store, bool is_li
     struct error error;
     struct log *log = log_new_silent();
     struct intake intake = {.log = log,
-                            .data = fixture->data,
+                            .data = fixture->data.path,
                             .pool = &fixture->pool,
                             .store = store,
                             .is_live = is_live};
@@ -246,7 +246,7 @@ static void add_many_payments(const struct fixture *fixture)
     static const uint8_t value[1024];
     char path[64];
     struct error error;
-    snprintf(path, sizeof(path), "%s/chain", fixture->data);
+    snprintf(path, sizeof(path), "%s/chain", fixture->data.path);
     run_shell("cd %s && mv " KEPT_ID ".mdb store.mdb", path);
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     for (unsigned i = 0; i < MANY; i++) {
@@ -297,7 +297,7 @@ static void large_ledger_gets_more_time_from_the_service_manager(void **state)
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     char lines[64] = "";
     int manager = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
-    snprintf(address.sun_path, sizeof(address.sun_path), "%s/manager", fixture->data);
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s/manager", fixture->data.path);
     assert_int_equal(bind(manager, (const struct sockaddr *)&address, sizeof(address)), 0);
     add_many_payments(fixture);
     setenv("NOTIFY_SOCKET", address.sun_path, 1);
@@ -354,7 +354,7 @@ static void work_of_separate_stores_is_added_once(void **state)
     for (int i = 0; i < 2; i++) {
         assert_true(start(fixture, store, false));
         assert_true(work > 0 && work_of(store) == 2 * work);
-        run_shell("touch -d 2020-01-01 %s/chain/" KEPT_ID ".mdb", fixture->data);
+        run_shell("touch -d 2020-01-01 %s/chain/" KEPT_ID ".mdb", fixture->data.path);
     }
     store_close(store);
 }
@@ -363,7 +363,7 @@ static void store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins(void **state)
 {
     struct fixture *fixture = *state;
     struct store *store = fixture->used.store;
-    run_shell("rm %s/pool-" KEPT_ID ".conf", fixture->data);
+    run_shell("rm %s/pool-" KEPT_ID ".conf", fixture->data.path);
     assert_true(start(fixture, store, false));
     assert_true(has_gap(fixture, store, GAP_NOT_TAKEN));
     assert_int_equal(record_any(store, RECORD_PAYMENT, RECORD_NO_KEY), FOUND_NO);

@@ -1,7 +1,7 @@
 #include "node/coin/base58.h"
 
+#include "tests/support/seeded.h"
 #include "tests/unit/node/coin/support.h"
-#include "tests/unit/node/base/seeded.h"
 
 // Payloads and texts from an independent implementation.
 static const struct {
@@ -102,7 +102,7 @@ static void random_payloads_survive_the_way_there_and_back(void **state)
         char text[BASE58_TEXT_MAX];
         size_t size = seeded_next(&seed) % (BASE58_PAYLOAD_MAX + 1);
         size_t zeros = seeded_next(&seed) % 4;
-        seeded_fill(&seed, payload, size);
+        seeded_random(&seed, payload, size);
         memset(payload, 0, zeros < size ? zeros : size);
         base58check_encode(payload, size, text);
         assert_true(strlen(text) < BASE58_TEXT_MAX);

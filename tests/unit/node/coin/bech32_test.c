@@ -1,8 +1,8 @@
 #include "node/coin/address.h"
 
 #include <strings.h>
+#include "tests/support/seeded.h"
 #include "tests/unit/node/coin/support.h"
-#include "tests/unit/node/base/seeded.h"
 
 // The lists of BIP 173 and BIP 350.
 static const char *const valid_bech32[] = {
@@ -141,7 +141,7 @@ static void bytes_survive_regrouping_and_padding_must_be_zero(void **state)
         uint8_t again[40];
         uint8_t values[64];
         size_t again_size;
-        seeded_fill(&seed, bytes, size);
+        seeded_random(&seed, bytes, size);
         size_t count = bech32_from_bytes(bytes, size, values);
         assert_int_equal(count, (size * 8 + 4) / 5);
         assert_true(bech32_to_bytes(values, count, again, size, &again_size));

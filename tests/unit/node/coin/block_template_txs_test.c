@@ -1,8 +1,8 @@
 #include "node/coin/block_template_txs.h"
 
 #include <stdlib.h>
+#include "tests/support/seeded.h"
 #include "tests/unit/node/coin/support.h"
-#include "tests/unit/node/base/seeded.h"
 #include "tests/unit/node/coin/entries.h"
 
 #define TXS_MAX     40

@@ -1,6 +1,6 @@
 #include "node/coin/curve.h"
 
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/node/coin/ellswift_vectors.h"
 #include "tests/unit/node/coin/support.h"
 
@@ -45,7 +45,7 @@ static void fill_chosen(void *context, void *out, size_t size)
     struct chosen *chosen = context;
     chosen->calls++;
     if (chosen->calls > 2)
-        seeded_fill(&chosen->seed, out, size);
+        seeded_random(&chosen->seed, out, size);
     else
         memcpy(out, chosen->calls == 1 ? chosen->u : &chosen->choice, size);
 }
@@ -102,7 +102,7 @@ static void random_keys_return_from_their_encoding(void **state)
 {
     (void)state;
     uint64_t seed = 324;
-    struct env env = {.random = seeded_fill, .context = &seed};
+    struct env env = {.random = seeded_random, .context = &seed};
     for (size_t i = 0; i < 200; i++) {
         uint8_t secret[CURVE_SECRET_SIZE];
         struct curve_x x;

@@ -1,7 +1,7 @@
 #include "node/coin/header.h"
 
+#include "tests/support/seeded.h"
 #include "tests/unit/node/coin/support.h"
-#include "tests/unit/node/base/seeded.h"
 #include "node/coin/pow/sha256.h"
 
 #define LEAVES_MAX 300
@@ -63,7 +63,7 @@ static void branch_and_root_agree_with_the_levels_for_every_count(void **state)
     (void)state;
     static struct hash256 leaves[LEAVES_MAX];
     uint64_t seed = 1;
-    seeded_fill(&seed, leaves, sizeof leaves);
+    seeded_random(&seed, leaves, sizeof leaves);
     for (size_t count = 1; count <= LEAVES_MAX; count++) {
         struct hash256 expected = root_by_levels(leaves, count);
         struct hash256 found;

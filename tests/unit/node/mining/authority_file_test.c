@@ -13,15 +13,18 @@
 #include <cmocka.h>
 #include "node/io/net/loop.h"
 #include "stratum/v2_url.h"
+#include "tests/support/test_folder.h"
+#include "tests/support/test_log.h"
 
 // The pair in the example configuration of SRI's pool.
 #define SECRET "mkDLTBBRxdBv998612qipDYoTK3YUrqLe8uWw7gu3iXbSrn2n"
 #define PUBLIC "9auqWEzQDVyd2oe1JVGFLMLHZtCo2FFqZwtKA5gd9xbuEu7PH72"
 
 struct fixture {
-    char folder[64];
+    struct test_folder folder;
     char path[128];
     struct log *log;
+    struct test_log lines;
     struct env env;
     uint8_t secret[CURVE_SECRET_SIZE];
     struct error error;
@@ -30,9 +33,8 @@ struct fixture {
 static int set_up(void **state)
 {
     struct fixture *fixture = calloc(1, sizeof(*fixture));
-    snprintf(fixture->folder, sizeof(fixture->folder), "/tmp/shoal-authority-XXXXXX");
-    assert_non_null(mkdtemp(fixture->folder));
-    snprintf(fixture->path, sizeof(fixture->path), "%s/" AUTHORITY_FILE_NAME, fixture->folder);
+    fixture->folder = test_folder_new();
+    snprintf(fixture->path, sizeof(fixture->path), "%s/" AUTHORITY_FILE_NAME, fixture->folder.path);
     fixture->log = log_new_silent();
     assert_true(net_env_init(&fixture->env, fixture->log));
     *state = fixture;
@@ -42,8 +44,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
-    unlink(fixture->path);
-    rmdir(fixture->folder);
+    test_folder_remove(&fixture->folder);
     log_free(fixture->log);
     free(fixture);
     return 0;
@@ -51,7 +52,8 @@ static int tear_down(void **state)
 
 static bool open_file(struct fixture *fixture)
 {
-    return authority_file_open(fixture->folder, &fixture->env, fixture->secret, &fixture->error);
+    return authority_file_open(fixture->folder.path, &fixture->env, fixture->secret,
+                               &fixture->error);
 }
 
 static void write_file(const struct fixture *fixture, const void *content, size_t size)
@@ -120,14 +122,6 @@ static void damaged_file_is_refused_with_the_way_out(void **state)
     }
 }
 
-static void drop_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    (void)context;
-    (void)level;
-    (void)line;
-    (void)size;
-}
-
 static void file_of_another_user_that_others_can_read_is_refused(void **state)
 {
     struct fixture *fixture = *state;
@@ -136,7 +130,7 @@ static void file_of_another_user_that_others_can_read_is_refused(void **state)
     if (chown(fixture->path, geteuid() + 1, (gid_t)-1) != 0)
         skip();             // needs root
     log_free(fixture->log); // with a silent log, every such file is refused
-    fixture->log = log_new(LOG_ERROR, LOG_FORM_TEXT, drop_line, net_wall_clock, NULL);
+    fixture->log = test_log_new(&fixture->lines, LOG_ERROR);
     fixture->env.log = fixture->log;
     assert_false(open_file(fixture));
     assert_non_null(strstr(fixture->error.text, "chmod 600"));
@@ -148,7 +142,7 @@ static void unwritable_folder_does_not_stop_the_node(void **state)
 {
     struct fixture *fixture = *state;
     struct curve_x key;
-    assert_int_equal(rmdir(fixture->folder), 0);
+    assert_int_equal(rmdir(fixture->folder.path), 0);
     assert_true(open_file(fixture));
     assert_true(curve_public(fixture->secret, &key));
 }

@@ -11,19 +11,21 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/mining/miners_tls.h"
+#include "tests/support/test_folder.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/node_fixture.h"
 
-#define PATIENCE_MS 60000
-#define LINE        "{\"id\":1,\"result\":true}\n"
-#define FLOOD       4200 // lines at once, more than a connection may send
-#define FLOODS      3    // enough for a ban
-#define CROWD       40   // miners that connect at once
-#define SUBSCRIBE   "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}\n"
+#define LIMIT_MS  60000
+#define LINE      "{\"id\":1,\"result\":true}\n"
+#define FLOOD     4200 // lines at once, more than a connection may send
+#define FLOODS    3    // enough for a ban
+#define CROWD     40   // miners that connect at once
+#define SUBSCRIBE "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}\n"
 
 struct test {
     struct node_fixture node;
-    char folder[64];
-    struct net_timer *patience;
+    struct test_folder folder;
+    struct net_timer *limit;
     const char *words; // of the client that is open
     struct buffer heard;
     bool is_closed;
@@ -52,13 +54,6 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     net_loop_stop(test->node.node.loop);
 }
 
-static void on_late(void *context, struct now now)
-{
-    struct test *test = context;
-    (void)now;
-    net_loop_stop(test->node.node.loop);
-}
-
 // Work that nobody authorizes for: enough for connections to be taken.
 static void serve_work(struct idle_node *node)
 {
@@ -76,20 +71,18 @@ static int set_up(void **state)
     struct error error;
     node_fixture_open(&test->node);
     struct idle_node *node = &test->node.node;
-    snprintf(test->folder, sizeof(test->folder), "/tmp/shoal-miners-XXXXXX");
-    assert_non_null(mkdtemp(test->folder));
+    test->folder = test_folder_new();
     struct config *config = &test->node.config;
     config->stratum_connections = 100;
     config->stratum_listen.count = 1;
-    snprintf(config->stratum_listen.items[0], CONFIG_TEXT_SIZE, "unix:%s/s", test->folder);
+    snprintf(config->stratum_listen.items[0], CONFIG_TEXT_SIZE, "unix:%s/s", test->folder.path);
     config->stratum_listen_proxied.count = 1;
-    snprintf(config->stratum_listen_proxied.items[0], CONFIG_TEXT_SIZE, "unix:%s/p", test->folder);
+    snprintf(config->stratum_listen_proxied.items[0], CONFIG_TEXT_SIZE, "unix:%s/p",
+             test->folder.path);
     assert_true(miners_listen(&node->mining.miners, &error));
     serve_work(node);
     buffer_init(&test->heard, 4096);
-    test->patience = net_timer_new(node->loop, on_late, test);
-    net_timer_start(test->patience,
-                    (struct mono_time){net_loop_now(node->loop).mono.ms + PATIENCE_MS});
+    test->limit = test_loop_limit(node->loop, LIMIT_MS);
     *state = test;
     return 0;
 }
@@ -100,10 +93,10 @@ static int tear_down(void **state)
     struct idle_node *node = &test->node.node;
     miners_close_listeners(&node->mining.miners);
     stratum_pause(node->stratum, "the test is over", net_loop_now(node->loop));
-    net_timer_free(test->patience);
+    net_timer_free(test->limit);
     node_fixture_close(&test->node);
     buffer_clear(&test->heard);
-    rmdir(test->folder);
+    test_folder_remove(&test->folder);
     free(test);
     return 0;
 }
@@ -204,7 +197,7 @@ static void run_crowd(struct crowd *crowd, size_t wanted)
 static void connect_crowd(struct crowd *crowd, struct test *test)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    snprintf(address.sun_path, sizeof(address.sun_path), "%s/s", test->folder);
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s/s", test->folder.path);
     *crowd = (struct crowd){.node = &test->node.node};
     for (size_t i = 0; i < CROWD; i++) {
         crowd->clients[i] = socket(AF_UNIX, SOCK_STREAM, 0);
@@ -343,8 +336,8 @@ static void certificate_for_miners_is_made_once(void **state)
     struct test *test = *state;
     struct idle_node *node = &test->node.node;
     char path[CONFIG_TEXT_SIZE], made[4096], found[4096];
-    snprintf(test->node.config.data, sizeof(test->node.config.data), "%s", test->folder);
-    snprintf(path, sizeof(path), "%s/%s", test->folder, MINERS_TLS_FILE_NAME);
+    snprintf(test->node.config.data, sizeof(test->node.config.data), "%s", test->folder.path);
+    snprintf(path, sizeof(path), "%s/%s", test->folder.path, MINERS_TLS_FILE_NAME);
     for (int i = 0; i < 2; i++) {
         struct miners_tls *tls = miners_tls_new(node->loop, node->core.log, node->config);
         assert_non_null(tls);

@@ -8,10 +8,12 @@
 #include <cmocka.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/wait.h>
+#include <unistd.h>
 #include "sharechain/store/lmdb_committer.h"
 #include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/sample.h"
@@ -69,9 +71,9 @@ static int set_up(void **state)
 
 static uint64_t size_of(const struct sample *sample, const char *name)
 {
-    char path[300];
+    char path[TEST_PATH_SIZE];
     struct stat file;
-    bool exists = stat(store_folder_file(&sample->folder, name, path), &file) == 0;
+    bool exists = stat(test_folder_file(&sample->folder, name, path), &file) == 0;
     return exists ? (uint64_t)file.st_size : 0;
 }
 

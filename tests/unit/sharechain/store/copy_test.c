@@ -4,11 +4,13 @@
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <cmocka.h>
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/seeded.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/seeded.h"
+#include "tests/support/test_folder.h"
 
 #define KEYS           2000u
 #define VALUE_SIZE_MAX 2000u
@@ -16,7 +18,7 @@
 #define SETTLE_MS      60000
 
 struct test {
-    struct store_folder folder;
+    struct test_folder folder;
     struct store *store;
     struct store *model; // in memory; gets the same puts
     struct seeded seeded;
@@ -35,7 +37,7 @@ static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof *test);
     assert_non_null(test);
-    test->folder = store_folder_new();
+    test->folder = test_folder_new();
     test->store = open_at(test->folder.path);
     test->model = store_memory_new();
     test->seeded = (struct seeded){11};
@@ -48,7 +50,7 @@ static int tear_down(void **state)
     struct test *test = *state;
     store_close(test->store);
     store_close(test->model);
-    store_folder_remove(&test->folder);
+    test_folder_remove(&test->folder);
     free(test);
     return 0;
 }
@@ -200,10 +202,10 @@ static void damaged_part_is_refused(void **state)
 static void file_that_is_cut_short_is_not_intact(void **state)
 {
     struct test *test = *state;
-    char path[300];
+    char path[TEST_PATH_SIZE];
     change(test, PUTS_BEFORE);
     store_close(test->store);
-    int file = open(store_folder_file(&test->folder, "store.mdb", path), O_RDWR | O_CLOEXEC);
+    int file = open(test_folder_file(&test->folder, "store.mdb", path), O_RDWR | O_CLOEXEC);
     assert_true(store_lmdb_is_intact(file));
     assert_int_equal(ftruncate(file, lseek(file, 0, SEEK_END) / 2), 0);
     assert_false(store_lmdb_is_intact(file));

@@ -5,9 +5,11 @@
 #include <stdarg.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "sharechain/store/lmdb_checksum.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define FIRST       80 // the records below were removed

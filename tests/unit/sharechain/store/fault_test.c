@@ -10,13 +10,15 @@
 #include <stdatomic.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <unistd.h>
 #include "tests/support/count_entry.h"
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define SETTLE_MS 30000
 
@@ -178,8 +180,8 @@ void *mmap(void *address, size_t size, int protection, int flags, int fd, off_t 
 static int set_up(void **state)
 {
     no_more_faults();
-    struct store_folder *folder = test_malloc(sizeof *folder);
-    *folder = store_folder_new();
+    struct test_folder *folder = test_malloc(sizeof *folder);
+    *folder = test_folder_new();
     *state = folder;
     return 0;
 }
@@ -187,12 +189,12 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     no_more_faults();
-    store_folder_remove(*state);
+    test_folder_remove(*state);
     test_free(*state);
     return 0;
 }
 
-static struct store *open_with_map(const struct store_folder *folder, uint64_t map_size)
+static struct store *open_with_map(const struct test_folder *folder, uint64_t map_size)
 {
     struct error error = {0};
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = folder->path,
@@ -205,7 +207,7 @@ static struct store *open_with_map(const struct store_folder *folder, uint64_t m
     return store;
 }
 
-static struct store *open_in(const struct store_folder *folder)
+static struct store *open_in(const struct test_folder *folder)
 {
     return open_with_map(folder, 0);
 }
@@ -272,7 +274,7 @@ static void wait_for_health(struct store *store, enum store_health health)
 // if there were fewer writes.
 static bool run_with_fault(enum fault_kind kind, int error, long nth, long count)
 {
-    struct store_folder folder = store_folder_new();
+    struct test_folder folder = test_folder_new();
     struct store *store = open_in(&folder);
     put_history(store, 1, 100);
     assert_true(store_settle(store, SETTLE_MS));
@@ -294,7 +296,7 @@ static bool run_with_fault(enum fault_kind kind, int error, long nth, long count
     store = open_in(&folder);
     assert_true(holds_history(store, 200));
     store_close(store);
-    store_folder_remove(&folder);
+    test_folder_remove(&folder);
     return has_failed;
 }
 
@@ -316,13 +318,13 @@ static void nth_failing_write_or_sync_loses_nothing(void **state)
 }
 
 // The present contents of the disk, as after a power failure.
-static struct store_folder copy_of(const struct store_folder *folder)
+static struct test_folder copy_of(const struct test_folder *folder)
 {
-    struct store_folder copy = store_folder_new();
-    char path[300];
-    FILE *from = fopen(store_folder_file(folder, "store.mdb", path), "r");
+    struct test_folder copy = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    FILE *from = fopen(test_folder_file(folder, "store.mdb", path), "r");
     assert_non_null(from);
-    FILE *to = fopen(store_folder_file(&copy, "store.mdb", path), "w");
+    FILE *to = fopen(test_folder_file(&copy, "store.mdb", path), "w");
     assert_non_null(to);
     for (int byte; (byte = fgetc(from)) != EOF;)
         fputc(byte, to);
@@ -331,15 +333,15 @@ static struct store_folder copy_of(const struct store_folder *folder)
     return copy;
 }
 
-static void assert_copy_holds(struct store_folder copy, unsigned end)
+static void assert_copy_holds(struct test_folder copy, unsigned end)
 {
     struct store *store = open_in(&copy);
     assert_true(holds_history(store, end));
     store_close(store);
-    store_folder_remove(&copy);
+    test_folder_remove(&copy);
 }
 
-static void check_full_or_broken(const struct store_folder *folder, int error,
+static void check_full_or_broken(const struct test_folder *folder, int error,
                                  enum store_health health, const char *words)
 {
     struct store *store = open_in(folder);
@@ -364,7 +366,7 @@ static void check_full_or_broken(const struct store_folder *folder, int error,
     assert_non_null(strstr(text.text, folder->path));
     assert_non_null(strstr(text.text, bytes));
     assert_true(holds_history(store, 200));
-    struct store_folder copy = copy_of(folder);
+    struct test_folder copy = copy_of(folder);
     no_more_faults();
     assert_copy_holds(copy, 100);
     assert_true(store_settle(store, SETTLE_MS));
@@ -416,7 +418,7 @@ static void older_put_on_disk_does_not_hide_a_newer_one_that_is_not(void **state
 // at all.
 static void pending_bytes_are_those_of_the_puts_that_are_not_durable(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     enum { COUNT = 9000, SIZE = 1000 };
     unsigned runs_within = 0;
     uint64_t durable = 0;
@@ -441,7 +443,7 @@ static void pending_bytes_are_those_of_the_puts_that_are_not_durable(void **stat
 // Writing the root page fails and the file system becomes read-only, as ext4 does after an error.
 static void disk_that_goes_read_only_stays_readable(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
     put_history(store, 1, 100);
     assert_true(store_settle(store, SETTLE_MS));
@@ -474,7 +476,7 @@ static void disk_that_goes_read_only_stays_readable(void **state)
 
 static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
     store_put(store, STORE_META, "old", 3, "on disk", 7);
     store_close(store);
@@ -504,7 +506,7 @@ static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void
 
 static void map_that_cannot_grow_is_said_and_tried_again(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     if (!HAS_MAP_FAULTS)
         skip();
     struct store *store = open_with_map(folder, 128 << 10);
@@ -537,7 +539,7 @@ static void nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind(v
     (void)state;
     long nth = 0;
     for (bool has_failed = true; has_failed; nth++) {
-        struct store_folder folder = store_folder_new();
+        struct test_folder folder = test_folder_new();
         struct error error = {0};
         fail_writes(FAULT_ERROR, ENOSPC, nth, 1);
         struct store *store =
@@ -551,14 +553,14 @@ static void nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind(v
         store = open_in(&folder);
         assert_false(raw_get(store, STORE_META, "x", 1, NULL));
         store_close(store);
-        store_folder_remove(&folder);
+        test_folder_remove(&folder);
     }
     assert_true(nth > 5); // first root, pages, sync, root, name of the file
 }
 
 static void store_opens_and_reads_on_a_full_disk(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
     put_history(store, 1, 100);
     store_close(store);

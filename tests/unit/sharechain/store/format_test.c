@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <lmdb.h>
 #include <string.h>
+#include <unistd.h>
 #include "tests/unit/sharechain/store/sample.h"
 
 #define END  40

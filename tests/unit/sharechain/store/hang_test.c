@@ -16,9 +16,10 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <unistd.h>
 #include "sharechain/store/copy.h"
 #include "tests/support/count_entry.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define SETTLE_MS  30000
 #define VALUE_SIZE 600
@@ -26,7 +27,7 @@
 #define PAGE       ((size_t)sysconf(_SC_PAGESIZE))
 
 struct disk {
-    struct store_folder folder;
+    struct test_folder folder;
     struct store *store;
     sem_t wakes;
 };
@@ -238,7 +239,7 @@ static int set_up(void **state)
     struct disk *disk = test_calloc(1, sizeof *disk);
     kernel()->cached_of_8 = 0;
     kernel()->skipped_us = 0;
-    disk->folder = store_folder_new();
+    disk->folder = test_folder_new();
     sem_init(&disk->wakes, 0, 0);
     open_store(disk, 0);
     fill(disk->store);
@@ -252,7 +253,7 @@ static int tear_down(void **state)
 {
     struct disk *disk = *state;
     assert_true(store_close(disk->store));
-    store_folder_remove(&disk->folder);
+    test_folder_remove(&disk->folder);
     sem_destroy(&disk->wakes);
     test_free(disk);
     return 0;
@@ -404,9 +405,9 @@ static void read_leaves_the_time_of_access(void **state)
 {
     struct disk *disk = *state;
     const struct timespec times[2] = {{.tv_sec = 1}, {.tv_nsec = UTIME_OMIT}};
-    char path[300];
+    char path[TEST_PATH_SIZE];
     struct stat file;
-    store_folder_file(&disk->folder, "store.mdb", path);
+    test_folder_file(&disk->folder, "store.mdb", path);
     assert_int_equal(utimensat(AT_FDCWD, path, times, 0), 0);
     kernel()->cached_of_8 = 8;
     assert_int_equal(get(disk->store, 100), 100);

@@ -13,23 +13,24 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include "tests/support/count_entry.h"
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define SETTLE_MS 30000
 
 static int set_up(void **state)
 {
-    struct store_folder *folder = test_malloc(sizeof *folder);
-    *folder = store_folder_new();
+    struct test_folder *folder = test_malloc(sizeof *folder);
+    *folder = test_folder_new();
     *state = folder;
     return 0;
 }
 
 static int tear_down(void **state)
 {
-    store_folder_remove(*state);
+    test_folder_remove(*state);
     test_free(*state);
     return 0;
 }
@@ -44,7 +45,7 @@ static struct store *open_at(const char *path)
     return store;
 }
 
-static struct store *open_in(const struct store_folder *folder)
+static struct store *open_in(const struct test_folder *folder)
 {
     return open_at(folder->path);
 }
@@ -106,22 +107,22 @@ static mode_t mode_of(const char *path)
 
 static void folder_and_files_are_for_their_owner_only(void **state)
 {
-    const struct store_folder *parent = *state;
-    struct store_folder folder;
+    const struct test_folder *parent = *state;
+    struct test_folder folder;
     snprintf(folder.path, sizeof folder.path, "%.200s/new", parent->path);
     mode_t before = umask(0);
     store_close(open_in(&folder));
     umask(before);
-    char path[300];
+    char path[TEST_PATH_SIZE];
     assert_int_equal(mode_of(folder.path), 0700);
-    assert_int_equal(mode_of(store_folder_file(&folder, "store.mdb", path)), 0600);
-    assert_int_equal(mode_of(store_folder_file(&folder, "store.lock", path)), 0600);
-    store_folder_remove(&folder);
+    assert_int_equal(mode_of(test_folder_file(&folder, "store.mdb", path)), 0600);
+    assert_int_equal(mode_of(test_folder_file(&folder, "store.lock", path)), 0600);
+    test_folder_remove(&folder);
 }
 
 static void second_opener_is_refused_until_the_first_closes(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
     char holder[80];
     snprintf(holder, sizeof holder, "in use by another program, process %ld:", (long)getpid());
@@ -136,26 +137,26 @@ static void second_opener_is_refused_until_the_first_closes(void **state)
 
 static void folder_that_cannot_be_made_is_named(void **state)
 {
-    const struct store_folder *folder = *state;
-    char path[300];
-    store_folder_file(folder, "missing/store", path);
+    const struct test_folder *folder = *state;
+    char path[TEST_PATH_SIZE];
+    test_folder_file(folder, "missing/store", path);
     assert_refused(path, "No such file or directory", "create it manually");
 }
 
 static void file_in_place_of_the_folder_is_named(void **state)
 {
-    char path[300];
-    store_folder_file(*state, "store.new", path);
+    char path[TEST_PATH_SIZE];
+    test_folder_file(*state, "store.new", path);
     int fd = open(path, O_WRONLY | O_CREAT, 0600);
     assert_true(fd >= 0);
     close(fd);
     assert_refused(path, "Not a directory", "must be a directory");
 }
 
-static void write_file(const struct store_folder *folder, const char *name, int byte, size_t size)
+static void write_file(const struct test_folder *folder, const char *name, int byte, size_t size)
 {
-    char path[300];
-    FILE *file = fopen(store_folder_file(folder, name, path), "w");
+    char path[TEST_PATH_SIZE];
+    FILE *file = fopen(test_folder_file(folder, name, path), "w");
     assert_non_null(file);
     for (size_t i = 0; i < size; i++)
         fputc(byte, file);
@@ -164,14 +165,14 @@ static void write_file(const struct store_folder *folder, const char *name, int 
 
 static void file_of_something_else_is_refused_and_left_alone(void **state)
 {
-    const struct store_folder *folder = *state;
-    char path[300];
+    const struct test_folder *folder = *state;
+    char path[TEST_PATH_SIZE];
     static const size_t sizes[] = {1, 4096, 100000};
     for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
         write_file(folder, "store.mdb", 'x', sizes[i]);
         assert_refused(folder->path, "damaged or not a shoal store", "move it away");
         struct stat after;
-        assert_int_equal(stat(store_folder_file(folder, "store.mdb", path), &after), 0);
+        assert_int_equal(stat(test_folder_file(folder, "store.mdb", path), &after), 0);
         assert_int_equal(after.st_size, sizes[i]);
     }
 }
@@ -179,11 +180,11 @@ static void file_of_something_else_is_refused_and_left_alone(void **state)
 // A file may be shorter or longer than LMDB's last page. That is not damage.
 static void longer_file_is_no_damage(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     store_close(open_in(folder));
-    char path[300];
+    char path[TEST_PATH_SIZE];
     struct stat file;
-    assert_int_equal(stat(store_folder_file(folder, "store.mdb", path), &file), 0);
+    assert_int_equal(stat(test_folder_file(folder, "store.mdb", path), &file), 0);
     assert_int_equal(truncate(path, file.st_size + 123456), 0);
     struct store *store = open_in(folder);
     put_number(store, STORE_SHARES, 1, 700);
@@ -191,9 +192,9 @@ static void longer_file_is_no_damage(void **state)
 }
 
 // Changes the schema record directly in the file; size 0 removes it.
-static void set_schema(const struct store_folder *folder, uint32_t schema, size_t size)
+static void set_schema(const struct test_folder *folder, uint32_t schema, size_t size)
 {
-    char path[300];
+    char path[TEST_PATH_SIZE];
     MDB_env *env;
     MDB_txn *txn;
     MDB_dbi meta;
@@ -203,7 +204,7 @@ static void set_schema(const struct store_folder *folder, uint32_t schema, size_
     assert_int_equal(mdb_env_create(&env), 0);
     assert_int_equal(mdb_env_set_maxdbs(env, 10), 0);
     assert_int_equal(
-        mdb_env_open(env, store_folder_file(folder, "store.mdb", path), MDB_NOSUBDIR, 0600), 0);
+        mdb_env_open(env, test_folder_file(folder, "store.mdb", path), MDB_NOSUBDIR, 0600), 0);
     assert_int_equal(mdb_txn_begin(env, NULL, 0, &txn), 0);
     assert_int_equal(mdb_dbi_open(txn, "meta", 0, &meta), 0);
     if (size > 0)
@@ -216,7 +217,7 @@ static void set_schema(const struct store_folder *folder, uint32_t schema, size_
 
 static void newer_schema_is_refused_and_kept(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
     put_number(store, STORE_SHARES, 1, 700);
     store_close(store);
@@ -232,7 +233,7 @@ static void newer_schema_is_refused_and_kept(void **state)
 
 static void missing_or_malformed_schema_is_repaired(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     static const struct {
         uint32_t schema;
         size_t size;
@@ -253,21 +254,21 @@ static void missing_or_malformed_schema_is_repaired(void **state)
 
 static void leftovers_of_an_interrupted_start_do_not_matter(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     write_file(folder, "store.new", 'x', 5000);
     write_file(folder, "store.lock", '7', 30);
     write_file(folder, "store.mdb-lock", 'x', 100);
     struct store *store = open_in(folder);
     put_number(store, STORE_SHARES, 1, 700);
     store_close(store);
-    char path[300];
-    assert_int_not_equal(access(store_folder_file(folder, "store.new", path), F_OK), 0);
+    char path[TEST_PATH_SIZE];
+    assert_int_not_equal(access(test_folder_file(folder, "store.new", path), F_OK), 0);
 }
 
 // The map grows from 128 KiB to 32 MiB while the loop reads continuously.
 static void map_grows_under_a_reader(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct error error;
     struct store *store = store_lmdb_open(
         &(struct store_lmdb_options){.path = folder->path, .map_size_first = 128 << 10}, &error);
@@ -332,7 +333,7 @@ static void what_was_looked_at_does_not_stay_in_memory(void **state)
 
 static void one_value_larger_than_the_map_makes_it_grow_more_than_once(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct error error;
     struct store *store = store_lmdb_open(
         &(struct store_lmdb_options){.path = folder->path, .map_size_first = 128 << 10}, &error);
@@ -370,7 +371,7 @@ static void ring(void *context)
     pthread_mutex_unlock(&alarm->mutex);
 }
 
-static struct store *open_with_alarm(const struct store_folder *folder, struct alarm *alarm,
+static struct store *open_with_alarm(const struct test_folder *folder, struct alarm *alarm,
                                      unsigned delay_ms)
 {
     struct error error;
@@ -440,7 +441,7 @@ static void many_bytes_or_many_removals_do_not_wait_for_the_delay(void **state)
 
 static void every_commit_is_told_once(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct error error;
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);

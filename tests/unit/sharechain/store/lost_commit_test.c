@@ -7,6 +7,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
+#include <unistd.h>
 #include "tests/unit/sharechain/store/sample.h"
 
 #define FIRST  8

@@ -6,7 +6,9 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "sharechain/store/lmdb_committer.h"
 #include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/sample.h"

@@ -7,8 +7,9 @@
 #include <limits.h>
 #include <lmdb.h>
 #include <string.h>
+#include <unistd.h>
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 
 #define VALUE_SIZE_MAX 6000
 #define UNIQUE_SIZE    16 // the first bytes of a value
@@ -41,10 +42,10 @@ static void make_record(uint32_t n, struct record *record)
 int sample_set_up(void **state)
 {
     struct sample *sample = test_malloc(sizeof *sample);
-    *sample = (struct sample){.folder = store_folder_new(),
+    *sample = (struct sample){.folder = test_folder_new(),
                               .mutex = PTHREAD_MUTEX_INITIALIZER,
                               .woken = PTHREAD_COND_INITIALIZER};
-    store_folder_file(&sample->folder, "store.mdb", sample->path);
+    test_folder_file(&sample->folder, "store.mdb", sample->path);
     *state = sample;
     return 0;
 }
@@ -53,7 +54,7 @@ int sample_tear_down(void **state)
 {
     struct sample *sample = *state;
     store_close(sample->store);
-    store_folder_remove(&sample->folder);
+    test_folder_remove(&sample->folder);
     test_free(sample);
     return 0;
 }

@@ -5,12 +5,12 @@
 
 #include <pthread.h>
 #include "sharechain/store/store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define SAMPLE_SETTLE_MS 60000
 
 struct sample {
-    struct store_folder folder;
+    struct test_folder folder;
     char path[300];      // of the data file
     struct store *store; // NULL: closed
     struct error error;  // of the last attempt to open it

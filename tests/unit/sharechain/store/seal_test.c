@@ -6,9 +6,11 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <lmdb.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "sharechain/store/lmdb_checksum.h"
-#include "tests/unit/sharechain/seeded.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define END         120

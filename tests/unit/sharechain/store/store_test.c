@@ -4,15 +4,16 @@
 #include <stdarg.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <stdio.h>
 #include <string.h>
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define SETTLE_MS 30000
 
 struct fixture {
     struct store *store;
-    struct store_folder folder;
+    struct test_folder folder;
     bool has_folder;
 };
 
@@ -27,7 +28,7 @@ static int set_up_memory(void **state)
 static int set_up_lmdb(void **state)
 {
     struct fixture *fixture = test_calloc(1, sizeof *fixture);
-    fixture->folder = store_folder_new();
+    fixture->folder = test_folder_new();
     fixture->has_folder = true;
     struct error error = {0};
     fixture->store =
@@ -43,7 +44,7 @@ static int tear_down(void **state)
     struct fixture *fixture = *state;
     store_close(fixture->store);
     if (fixture->has_folder)
-        store_folder_remove(&fixture->folder);
+        test_folder_remove(&fixture->folder);
     test_free(fixture);
     return 0;
 }

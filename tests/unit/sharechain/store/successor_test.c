@@ -4,37 +4,39 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <cmocka.h>
 #include "sharechain/store/store.h"
 #include "tests/support/raw_store.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 #define SETTLE_MS 30000
 
 static int set_up(void **state)
 {
-    struct store_folder *folder = test_malloc(sizeof *folder);
-    *folder = store_folder_new();
+    struct test_folder *folder = test_malloc(sizeof *folder);
+    *folder = test_folder_new();
     *state = folder;
     return 0;
 }
 
 static int tear_down(void **state)
 {
-    store_folder_remove(*state);
+    test_folder_remove(*state);
     test_free(*state);
     return 0;
 }
 
-static struct store *try_to_open(const struct store_folder *folder, int lock)
+static struct store *try_to_open(const struct test_folder *folder, int lock)
 {
     struct error error = {0};
     const struct store_lmdb_options options = {.path = folder->path, .lock = lock};
     return store_lmdb_open(&options, &error);
 }
 
-static struct store *open_in(const struct store_folder *folder, int lock)
+static struct store *open_in(const struct test_folder *folder, int lock)
 {
     struct store *store = try_to_open(folder, lock);
     assert_non_null(store);
@@ -66,7 +68,7 @@ static long holder_of(const struct store *store)
 
 static void store_passes_to_a_successor(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *old = open_in(folder, 0);
     for (unsigned n = 0; n < 1000; n++)
         put_number(old, n, 300);
@@ -109,7 +111,7 @@ static void store_passes_to_a_successor(void **state)
 
 static void successor_that_fails_changes_nothing(void **state)
 {
-    const struct store_folder *folder = *state;
+    const struct test_folder *folder = *state;
     struct store *old = open_in(folder, 0);
     store_hold(old, true);
     put_number(old, 1, 300);
@@ -127,12 +129,12 @@ static void successor_that_fails_changes_nothing(void **state)
 static void lock_of_another_folder_is_refused(void **state)
 {
     struct store *running = open_in(*state, 0);
-    struct store_folder other = store_folder_new();
+    struct test_folder other = test_folder_new();
     struct store *user = open_in(&other, 0);
     assert_null(try_to_open(&other, dup(store_lmdb_lock(running))));
     assert_true(store_close(user));
     assert_true(store_close(running));
-    store_folder_remove(&other);
+    test_folder_remove(&other);
 }
 
 int main(void)

@@ -11,12 +11,15 @@
 #include <stdatomic.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <unistd.h>
 #include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_committer.h"
 #include "tests/unit/sharechain/store/sample.h"
@@ -215,8 +218,8 @@ static void break_leaf(const struct sample *sample)
 
 static bool has_new_file(const struct sample *sample)
 {
-    char path[300];
-    return access(store_folder_file(&sample->folder, "store.new", path), F_OK) == 0;
+    char path[TEST_PATH_SIZE];
+    return access(test_folder_file(&sample->folder, "store.new", path), F_OK) == 0;
 }
 
 static struct lmdb_committer *open_committer(const struct sample *sample, int lock)
@@ -471,9 +474,9 @@ static void failed_commit_on_a_full_disk_counts_as_nearly_full(void **state)
 static void successor_removes_a_new_file_only_at_its_first_commit(void **state)
 {
     struct sample *sample = *state;
-    char path[300];
+    char path[TEST_PATH_SIZE];
     struct lmdb_committer *old = open_committer(sample, 0);
-    assert_int_equal(link(sample->path, store_folder_file(&sample->folder, "store.new", path)), 0);
+    assert_int_equal(link(sample->path, test_folder_file(&sample->folder, "store.new", path)), 0);
     struct lmdb_committer *successor = open_committer(sample, dup(lmdb_committer_lock(old)));
     lmdb_committer_close(old);
     assert_true(has_new_file(sample));
@@ -504,11 +507,11 @@ static void thread_that_cannot_start_refuses_the_store_and_frees_its_lock(void *
 static void lock_that_cannot_be_taken_is_named(void **state)
 {
     struct sample *sample = *state;
-    char path[300];
+    char path[TEST_PATH_SIZE];
     sys()->lock_error = ENOLCK;
     assert_false(sample_try_to_open(sample, 0));
     assert_non_null(strstr(sample->error.text, "use a directory on a local disk"));
-    unlink(store_folder_file(&sample->folder, "store.lock", path));
+    unlink(test_folder_file(&sample->folder, "store.lock", path));
     assert_int_equal(mkdir(path, 0700), 0);
     assert_false(sample_try_to_open(sample, 0));
     assert_int_equal(rmdir(path), 0);

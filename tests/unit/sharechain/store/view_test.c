@@ -7,9 +7,11 @@
 #include <stdarg.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <stdlib.h>
 #include <string.h>
-#include "tests/unit/sharechain/seeded.h"
-#include "tests/unit/sharechain/store/folder.h"
+#include <unistd.h>
+#include "tests/support/seeded.h"
+#include "tests/support/test_folder.h"
 
 #define KEYS           100
 #define VALUE_SIZE_MAX 2400 // the largest have pages of their own; all together fit into one range
@@ -109,7 +111,7 @@ static void commit(struct fixture *fixture)
 static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
 {
     (void)state;
-    struct store_folder folder = store_folder_new();
+    struct test_folder folder = test_folder_new();
     struct error error = {0};
     struct lmdb_committer *file = lmdb_committer_open(
         &(struct store_lmdb_options){.path = folder.path, .map_size_first = 128 << 10}, &error);
@@ -122,7 +124,7 @@ static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
     assert_true(fixture()->reads_during_commits >= COMMITS * 9 / 10);
     fixture()->file = NULL;
     lmdb_committer_close(file);
-    store_folder_remove(&folder);
+    test_folder_remove(&folder);
 }
 
 int main(void)

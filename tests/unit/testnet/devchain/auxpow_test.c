@@ -17,7 +17,7 @@ static struct json_value submit(struct rpc_fixture *f, const struct buffer *bloc
     json_write_hex(&writer, NULL, block->data, block->size);
     json_end_array(&writer);
     write_u8(&params, 0);
-    f->warning[0] = '\0';
+    test_log_reset(&f->warnings);
     struct json_value result = rpc_result(f, "submitblock", (const char *)params.data);
     buffer_clear(&params);
     return result;
@@ -35,7 +35,7 @@ static void expect_accepted(struct rpc_fixture *f, const struct aux_spec *spec)
     aux_make(spec, &block);
     assert_true(json_is_null(submit(f, &block)));
     assert_int_equal(chain_tip(f->daemon->chain)->height, 1);
-    assert_string_equal(f->warning, "");
+    assert_string_equal(f->warnings.last, "");
     rpc_assert_text(submit(f, &block), "duplicate");
     buffer_clear(&block);
     rpc_tear_down(f);
@@ -49,8 +49,8 @@ static void expect_refused(struct rpc_fixture *f, const struct aux_spec *spec, c
     struct aux_spec right;
     aux_make(spec, &block);
     rpc_assert_text(submit(f, &block), answer);
-    if (strstr(f->warning, reason) == NULL)
-        fail_msg("\"%s\" is not in: %s", reason, f->warning);
+    if (strstr(f->warnings.last, reason) == NULL)
+        fail_msg("\"%s\" is not in: %s", reason, f->warnings.last);
     buffer_clear(&block);
     aux_spec_init(&right, f->daemon->chain);
     assert_int_equal(right.height, 1);

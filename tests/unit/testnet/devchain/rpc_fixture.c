@@ -9,26 +9,13 @@
 #include "node/base/log.h"
 #include "testnet/devchain/settings.h"
 
-static void keep_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    struct rpc_fixture *f = context;
-    (void)level;
-    snprintf(f->warning, sizeof f->warning, "%.*s", (int)size, line);
-}
-
-static struct wall_time log_time(void *context)
-{
-    struct rpc_fixture *f = context;
-    return f->now.wall;
-}
-
 static void set_up(struct rpc_fixture *f, const struct daemon_options *options)
 {
     struct error error;
     *f = (struct rpc_fixture){0};
     test_chain_open(&f->test);
     f->env = f->test.env;
-    f->env.log = log_new(LOG_WARN, LOG_FORM_TEXT, keep_line, log_time, f);
+    f->env.log = test_log_new(&f->warnings, LOG_WARN);
     f->now = (struct now){.mono = {5000}, .wall = f->test.now};
     f->arrived = f->now;
     f->daemon = daemon_new(&f->env, options, f->now, &error);

@@ -4,6 +4,7 @@
 
 #include "node/base/json.h"
 #include "testnet/devchain/rpc.h"
+#include "tests/support/test_log.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 
 struct rpc_fixture {
@@ -14,7 +15,7 @@ struct rpc_fixture {
     struct now arrived;
     struct rpc_response reply;
     struct json *json; // the last reply
-    char warning[600]; // the last line of the log
+    struct test_log warnings;
 };
 
 // The rules that getblocktemplate wants.

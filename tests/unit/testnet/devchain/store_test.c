@@ -7,12 +7,13 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "tests/support/test_folder.h"
 
 #define HEAD_SIZE (15 + HEADER_SIZE)
 
 // A directory of its own for each test, and what was read from it.
 struct fixture {
-    char directory[64];
+    struct test_folder directory;
     char path[96];
     uint8_t genesis[HEADER_SIZE];
     struct store_report report;
@@ -34,22 +35,21 @@ static bool collect(void *context, const uint8_t *bytes, size_t size)
 
 static void set_up(struct fixture *f)
 {
-    *f = (struct fixture){.directory = "/tmp/shoal-store-test-XXXXXX", .genesis = {7, 8, 9}};
-    assert_non_null(mkdtemp(f->directory));
-    snprintf(f->path, sizeof f->path, "%s/blocks.dat", f->directory);
+    *f = (struct fixture){.genesis = {7, 8, 9}};
+    f->directory = test_folder_new();
+    snprintf(f->path, sizeof f->path, "%s/blocks.dat", f->directory.path);
 }
 
 static void tear_down(struct fixture *f)
 {
-    unlink(f->path);
-    rmdir(f->directory);
+    test_folder_remove(&f->directory);
 }
 
 static struct block_file *open_again(struct fixture *f)
 {
     f->read_size = 0;
     f->blocks = 0;
-    const struct store_options options = {f->directory, f->genesis, collect, f};
+    const struct store_options options = {f->directory.path, f->genesis, collect, f};
     return block_file_open(&options, &f->report, &f->error);
 }
 

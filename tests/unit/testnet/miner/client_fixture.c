@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 
 static void keep_message(void *context, const char *text)
 {
@@ -23,7 +23,7 @@ void client_set_up(struct client_fixture *f)
                                           .connections = 1,
                                           .channels = 1,
                                           .version_mask = 0x1fffe000};
-    f->env = (struct env){.random = seeded_fill, .context = &f->seed};
+    f->env = (struct env){.random = seeded_random, .context = &f->seed};
     f->config = (struct client_config){.settings = &f->settings,
                                        .env = &f->env,
                                        .stats = &f->stats,

@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "stratum/v2_message.h"
-#include "tests/unit/node/base/seeded.h"
+#include "tests/support/seeded.h"
 #include "tests/unit/testnet/miner/client_fixture.h"
 
 struct scripted_pool {
@@ -495,7 +495,7 @@ static void arbitrary_messages_do_no_harm(void **state)
         assert_true(miner_client_take(f.client.client, 5, &task));
         miner_client_found(f.client.client, &task, &hit, f.client.now_us);
         f.client.seed = round;
-        seeded_fill(&f.client.seed, payload, sizeof payload);
+        seeded_random(&f.client.seed, payload, sizeof payload);
         struct v2_frame frame = {.type = (uint8_t)(round % 0x28),
                                  .size = payload[0] % (uint32_t)sizeof payload,
                                  .payload = payload};

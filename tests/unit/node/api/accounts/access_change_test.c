@@ -207,7 +207,7 @@ static void everything_is_read_back_after_a_restart(void **state)
 static void two_processes_do_not_have_the_accounts(void **state)
 {
     struct access_fixture *fixture = *state;
-    assert_null(access_open(fixture->folder, &fixture->env, &fixture->error));
+    assert_null(access_open(fixture->folder.path, &fixture->env, &fixture->error));
     assert_non_null(strstr(fixture->error.text, "accounts.lock"));
 }
 
@@ -410,7 +410,7 @@ static void assert_damaged(struct access_fixture *fixture, const char *text, con
     assert_true(fputs(text, file) >= 0);
     assert_int_equal(fchmod(fileno(file), 0600), 0);
     fclose(file);
-    fixture->access = access_open(fixture->folder, &fixture->env, &fixture->error);
+    fixture->access = access_open(fixture->folder.path, &fixture->env, &fixture->error);
     if (fixture->access != NULL)
         fail_msg("was taken: %s", text);
     if (strstr(fixture->error.text, why) == NULL ||
@@ -473,7 +473,7 @@ static void file_that_others_may_read_is_refused_without_a_log(void **state)
     access_fixture_add(fixture, "alice", API_ADMIN);
     access_close(fixture->access);
     assert_int_equal(chmod(fixture->path, 0644), 0);
-    fixture->access = access_open(fixture->folder, &fixture->env, &fixture->error);
+    fixture->access = access_open(fixture->folder.path, &fixture->env, &fixture->error);
     assert_null(fixture->access);
     assert_non_null(strstr(fixture->error.text, "chmod 600"));
     assert_int_equal(chmod(fixture->path, 0600), 0);

@@ -24,10 +24,10 @@ static void draw(void *context, void *out, size_t size)
 int access_fixture_open(void **state)
 {
     struct access_fixture *fixture = calloc(1, sizeof(*fixture));
-    snprintf(fixture->folder, sizeof(fixture->folder), "/tmp/shoal-access-XXXXXX");
-    assert_non_null(mkdtemp(fixture->folder));
-    snprintf(fixture->path, sizeof(fixture->path), "%s/accounts.json", fixture->folder);
-    snprintf(fixture->audit_path, sizeof(fixture->audit_path), "%s/audit.log", fixture->folder);
+    fixture->folder = test_folder_new();
+    snprintf(fixture->path, sizeof(fixture->path), "%s/accounts.json", fixture->folder.path);
+    snprintf(fixture->audit_path, sizeof(fixture->audit_path), "%s/audit.log",
+             fixture->folder.path);
     fixture->env = (struct env){.random = draw, .context = fixture};
     fixture->now = (struct now){.mono = {1000000}, .wall = {1700000010000}};
     fixture->local = access_local();
@@ -39,15 +39,8 @@ int access_fixture_open(void **state)
 int access_fixture_close(void **state)
 {
     struct access_fixture *fixture = *state;
-    static const char *const names[] = {"accounts.json", "accounts.json.new", "accounts.lock",
-                                        "lockouts",      "audit.log",         "audit.log.1"};
     access_close(fixture->access);
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        char path[128];
-        snprintf(path, sizeof(path), "%s/%s", fixture->folder, names[i]);
-        unlink(path);
-    }
-    rmdir(fixture->folder);
+    test_folder_remove(&fixture->folder);
     free(fixture);
     return 0;
 }
@@ -55,7 +48,7 @@ int access_fixture_close(void **state)
 void access_fixture_reopen(struct access_fixture *fixture)
 {
     access_close(fixture->access);
-    fixture->access = access_open(fixture->folder, &fixture->env, &fixture->error);
+    fixture->access = access_open(fixture->folder.path, &fixture->env, &fixture->error);
     if (fixture->access == NULL)
         fail_msg("%s", fixture->error.text);
 }

@@ -4,11 +4,12 @@
 
 #include "node/api/accounts/access.h"
 #include "node/base/error.h"
+#include "tests/support/test_folder.h"
 
 #define FIXTURE_PASSWORD "correct horse battery"
 
 struct access_fixture {
-    char folder[64];
+    struct test_folder folder;
     char path[128], audit_path[128]; // accounts.json, audit.log
     uint64_t seed;
     struct env env;

@@ -14,12 +14,13 @@
 #include <signal.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "tests/support/test_folder.h"
 
 #define WAIT_MS 60000 // never reached
 #define NOW     ((struct now){.mono = {5000}, .wall = {1700000000123}})
 
 struct fixture {
-    char folder[64];
+    struct test_folder folder;
     char path[128], old_path[160];
     struct net_lane *writer;
     struct audit *audit;
@@ -41,9 +42,8 @@ static void reopen(struct fixture *fixture, uint64_t size_max)
 static int set_up(void **state)
 {
     struct fixture *fixture = calloc(1, sizeof(*fixture));
-    snprintf(fixture->folder, sizeof(fixture->folder), "/tmp/shoal-audit-XXXXXX");
-    assert_non_null(mkdtemp(fixture->folder));
-    snprintf(fixture->path, sizeof(fixture->path), "%s/audit.log", fixture->folder);
+    fixture->folder = test_folder_new();
+    snprintf(fixture->path, sizeof(fixture->path), "%s/audit.log", fixture->folder.path);
     snprintf(fixture->old_path, sizeof(fixture->old_path), "%s.1", fixture->path);
     buffer_init(&fixture->text, 1 << 20);
     reopen(fixture, AUDIT_SIZE_MAX);
@@ -56,9 +56,7 @@ static int tear_down(void **state)
     struct fixture *fixture = *state;
     net_lane_free(fixture->writer, WAIT_MS);
     audit_close(fixture->audit);
-    unlink(fixture->path);
-    unlink(fixture->old_path);
-    rmdir(fixture->folder);
+    test_folder_remove(&fixture->folder);
     buffer_clear(&fixture->text);
     free(fixture);
     return 0;

@@ -7,16 +7,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-
-static void fill(void *context, void *out, size_t size)
-{
-    (void)context;
-    memset(out, 7, size);
-}
+#include "tests/support/seeded.h"
 
 static int set_up(void **state)
 {
-    static const struct env env = {.random = fill};
+    static const struct env env = {.random = seeded_constant};
     *state = lockout_new(&env);
     return *state == NULL;
 }
@@ -154,7 +149,7 @@ static void full_table_forgets_the_oldest_address(void **state)
 
 static struct lockout *over_a_restart(struct lockout *lockout, struct now before, struct now after)
 {
-    static const struct env env = {.random = fill};
+    static const struct env env = {.random = seeded_constant};
     struct lockout *next = lockout_new(&env);
     struct buffer saved;
     buffer_init(&saved, LOCKOUT_SAVED_MAX);

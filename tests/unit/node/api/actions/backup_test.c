@@ -13,8 +13,8 @@
 #include "node/config/config_table.h"
 #include "sharechain/store/copy.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/test_folder.h"
 #include "tests/unit/node/node_fixture.h"
-#include "tests/unit/sharechain/store/folder.h"
 
 #define RECORDS      4000u // several parts
 #define RECORD_SIZE  1000u
@@ -24,7 +24,7 @@
 
 struct test {
     struct node_fixture fixture;
-    struct store_folder data, chain;
+    struct test_folder data, chain;
     struct store *store; // that of the fixture comes back at the end
     struct store *copy;  // in memory
     struct buffer answer;
@@ -38,8 +38,8 @@ static int set_up(void **state)
     assert_non_null(test);
     node_fixture_open(&test->fixture);
     struct idle_node *node = &test->fixture.node;
-    test->data = store_folder_new();
-    test->chain = store_folder_new();
+    test->data = test_folder_new();
+    test->chain = test_folder_new();
     node->access = access_open(test->data.path, &node->env, &error);
     assert_non_null(node->access);
     test->store = node->store;
@@ -59,16 +59,16 @@ static int tear_down(void **state)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    char path[300];
+    char path[TEST_PATH_SIZE];
     store_copy_end(node->operate.copy);
     store_close(node->store);
     node->store = test->store;
     idle_node_sources(node);
     access_close(node->access);
-    unlink(store_folder_file(&test->data, "accounts.lock", path));
-    unlink(store_folder_file(&test->data, "audit.log", path));
-    store_folder_remove(&test->data);
-    store_folder_remove(&test->chain);
+    unlink(test_folder_file(&test->data, "accounts.lock", path));
+    unlink(test_folder_file(&test->data, "audit.log", path));
+    test_folder_remove(&test->data);
+    test_folder_remove(&test->chain);
     store_close(test->copy);
     buffer_clear(&test->answer);
     node_fixture_close(&test->fixture);

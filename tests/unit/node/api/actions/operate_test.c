@@ -17,10 +17,13 @@
 #include "node/coin/address.h"
 #include "node/coin/header.h"
 #include "node/mining/swarm/bans.h"
+#include "tests/support/test_folder.h"
+#include "tests/support/test_log.h"
 #include "tests/unit/node/node_fixture.h"
 
 struct test {
     struct node_fixture fixture;
+    struct test_folder data;
     struct buffer out;
     char file[CONFIG_TEXT_SIZE + 32]; // the configuration
     char flag[CONFIG_TEXT_SIZE + 64];
@@ -50,9 +53,8 @@ static int set_up(void **state)
     struct idle_node *node = &test->fixture.node;
     struct error error;
     node_fixture_open(&test->fixture);
-    snprintf(test->fixture.config.data, sizeof(test->fixture.config.data),
-             "/tmp/shoal-operate-XXXXXX");
-    assert_non_null(mkdtemp(test->fixture.config.data));
+    test->data = test_folder_new();
+    snprintf(test->fixture.config.data, sizeof(test->fixture.config.data), "%s", test->data.path);
     node->access = access_open(node->config->data, &node->env, &test->error);
     assert_non_null(node->access);
     snprintf(test->file, sizeof(test->file), "%s/shoal.conf", node->config->data);
@@ -79,16 +81,9 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct test *test = *state;
-    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log",
-                                        "shoal.conf"};
     miners_close_listeners(&test->fixture.node.mining.miners);
     access_close(test->fixture.node.access);
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        char path[CONFIG_TEXT_SIZE + 32];
-        snprintf(path, sizeof(path), "%s/%s", test->fixture.config.data, names[i]);
-        unlink(path);
-    }
-    rmdir(test->fixture.config.data);
+    test_folder_remove(&test->data);
     node_fixture_close(&test->fixture);
     buffer_clear(&test->out);
     free(test);
@@ -385,22 +380,14 @@ static void bad_file_changes_nothing_and_is_logged(void **state)
     assert_int_equal(config->stratum_connections, 4096);
 }
 
-static void note_done(void *context, enum log_level level, const char *line, size_t size)
-{
-    bool *is_told_done = context;
-    (void)level;
-    *is_told_done = *is_told_done || memmem(line, size, "result=done", 11) != NULL;
-}
-
 // A limit of the process stands for the full disk.
 static void nothing_is_done_without_its_line(void **state)
 {
     struct test *test = *state;
     struct rlimit old, none;
-    bool is_told_done = false;
+    struct test_log lines;
     struct log *silent = test->fixture.node.core.log;
-    test->fixture.node.core.log =
-        log_new(LOG_INFO, LOG_FORM_TEXT, note_done, net_wall_clock, &is_told_done);
+    test->fixture.node.core.log = test_log_new(&lines, LOG_INFO);
     signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &old), 0);
     none = (struct rlimit){.rlim_cur = 0, .rlim_max = old.rlim_max};
@@ -414,7 +401,7 @@ static void nothing_is_done_without_its_line(void **state)
     log_free(test->fixture.node.core.log);
     test->fixture.node.core.log = silent;
     assert_true(is_refused);
-    assert_false(is_drained || is_told_done);
+    assert_false(is_drained || test_log_count(&lines, "result=done") > 0);
     assert_int_equal(test->fixture.node.config->log_level, LOG_INFO);
     assert_answers(test, "{\"command\":\"drain\"}", "\"is_drained\":true");
 }

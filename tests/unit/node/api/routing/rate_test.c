@@ -5,14 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/seeded.h"
 
-static void no_random(void *context, void *out, size_t size)
-{
-    (void)context;
-    memset(out, 7, size);
-}
-
-static const struct env env = {.random = no_random};
+static const struct env env = {.random = seeded_constant};
 
 static unsigned take_all(struct api_rate *rate, const char *address, int64_t ms)
 {

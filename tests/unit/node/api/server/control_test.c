@@ -12,6 +12,8 @@
 #include <cmocka.h>
 #include "node/api/documents/report_queue.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/test_folder.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define CLIENTS_MAX 260
@@ -26,12 +28,12 @@ struct client {
 
 struct test {
     struct node_fixture node;
+    struct test_folder data;
     struct report_queue *queue;
     struct control *control;
     struct client clients[CLIENTS_MAX];
-    struct net_timer *patience;
+    struct net_timer *limit;
     size_t closed, connected;
-    bool is_late;
 };
 
 static void on_connected(void *context, struct net_connection *connection)
@@ -67,27 +69,17 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 static const struct net_connection_events events = {
     .connected = on_connected, .received = on_received, .closed = on_closed};
 
-static void on_late(void *context, struct now now)
-{
-    struct test *test = context;
-    (void)now;
-    test->is_late = true;
-    net_loop_stop(test->node.node.loop);
-}
-
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
     struct error error;
     node_fixture_open(&test->node);
-    snprintf(test->node.config.data, sizeof(test->node.config.data), "/tmp/shoal-control-XXXXXX");
-    assert_non_null(mkdtemp(test->node.config.data));
+    test->data = test_folder_new();
+    snprintf(test->node.config.data, sizeof(test->node.config.data), "%s", test->data.path);
     test->queue = report_queue_new(test->node.node.loop, test->node.node.store);
     test->control = control_new(&test->node.node.operate, test->queue, &error);
     assert_non_null(test->control);
-    test->patience = net_timer_new(test->node.node.loop, on_late, test);
-    net_timer_start(test->patience,
-                    (struct mono_time){net_loop_now(test->node.node.loop).mono.ms + 60000});
+    test->limit = test_loop_limit(test->node.node.loop, 60000);
     *state = test;
     return 0;
 }
@@ -101,20 +93,19 @@ static int tear_down(void **state)
         if (test->clients[i].connection != NULL)
             net_connection_reset(test->clients[i].connection);
     }
-    net_timer_free(test->patience);
+    net_timer_free(test->limit);
     node_fixture_close(&test->node);
     for (size_t i = 0; i < CLIENTS_MAX; i++)
         buffer_clear(&test->clients[i].answers);
-    rmdir(test->node.config.data);
+    test_folder_remove(&test->data);
     free(test);
     return 0;
 }
 
 static void run_until(struct test *test, const size_t *counter, size_t wanted)
 {
-    while (*counter < wanted && !test->is_late)
+    while (*counter < wanted)
         net_loop_run(test->node.node.loop);
-    assert_false(test->is_late);
 }
 
 static struct client *dial(struct test *test, size_t i)

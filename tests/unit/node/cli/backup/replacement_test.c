@@ -5,10 +5,12 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
+#include <unistd.h>
 #include <cmocka.h>
-#include "tests/unit/sharechain/store/folder.h"
+#include "tests/support/test_folder.h"
 
 enum fault {
     FAULT_ONCE,    // one call fails
@@ -82,12 +84,12 @@ static bool fill(int file, const char *text)
     return file >= 0 && dprintf(file, "%s", text) > 0 && close(file) == 0;
 }
 
-static struct store_folder make_old(void)
+static struct test_folder make_old(void)
 {
-    char path[300];
+    char path[TEST_PATH_SIZE];
     struct error error;
-    struct store_folder data = store_folder_new();
-    assert_int_equal(mkdir(store_folder_file(&data, BACKUP_CHAIN, path), 0700), 0);
+    struct test_folder data = test_folder_new();
+    assert_int_equal(mkdir(test_folder_file(&data, BACKUP_CHAIN, path), 0700), 0);
     for (size_t i = 0; i < FILES_COUNT; i++) {
         if (files[i].old != NULL)
             assert_true(fill(backup_create(data.path, files[i].name, &error), files[i].old));
@@ -95,7 +97,7 @@ static struct store_folder make_old(void)
     return data;
 }
 
-static void remove_all(const struct store_folder *data)
+static void remove_all(const struct test_folder *data)
 {
     backup_remove_files(data->path);
     assert_int_equal(rmdir(data->path), 0);
@@ -175,7 +177,7 @@ static void result_tells_which_files_remain_after_a_failure_at_any_step(void **s
         int failures = 0;
         enum outcome outcome = OUTCOME_FAILED;
         for (int step = 1; outcome != OUTCOME_UNTOUCHED; step++) {
-            struct store_folder data = make_old();
+            struct test_folder data = make_old();
             outcome = run_with_fault(replace, data.path, kind, step);
             failures += outcome == OUTCOME_FAILED ? 1 : 0;
             if (kind == FAULT_ONCE) // the command itself puts the old files back
@@ -195,7 +197,7 @@ static void kill_at_any_step_is_undone_also_if_the_recovery_is_killed(void **sta
     int mixes = 0;
     enum outcome outcome = OUTCOME_KILLED;
     for (int step = 1; outcome == OUTCOME_KILLED; step++) {
-        struct store_folder data = make_old();
+        struct test_folder data = make_old();
         outcome = run_with_fault(replace, data.path, FAULT_KILL, step);
         mixes += has_all(data.path, false) || has_all(data.path, true) ? 0 : 1;
         int again = 1;
@@ -212,7 +214,7 @@ static void recovery_leaves_a_replacement_in_progress_alone(void **state)
 {
     (void)state;
     struct error error;
-    struct store_folder data = make_old();
+    struct test_folder data = make_old();
     struct replacement *replacement = replacement_open(data.path, &error);
     assert_true(fill(replacement_add(replacement, BACKUP_STORE, &error), "new store"));
     assert_true(recover(data.path));

@@ -10,14 +10,7 @@
 #include <openssl/bn.h>
 #include <string.h>
 #include "node/coin/pow/target.h"
-
-static uint64_t next_random(uint64_t *state)
-{
-    *state += UINT64_C(0x9e3779b97f4a7c15);
-    uint64_t mixed = (*state ^ *state >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
-    mixed = (mixed ^ mixed >> 27) * UINT64_C(0x94d049bb133111eb);
-    return mixed ^ mixed >> 31;
-}
+#include "tests/support/seeded.h"
 
 static struct u256 from_hex(const char *hex)
 {
@@ -135,7 +128,7 @@ static void any_bits_expand_to_mantissa_times_a_power_of_256(void **context)
     uint64_t random = 1;
     size_t expanded = 0;
     for (size_t i = 0; i < 20000; i++) {
-        uint32_t bits = (uint32_t)next_random(&random);
+        uint32_t bits = (uint32_t)seeded_next(&random);
         bits = (bits & 0x00ffffff) | (bits >> 24) % 40 << 24;
         BIGNUM *expected = scaled_bn(bits & 0x7fffff, 8 * ((int)(bits >> 24) - 3));
         bool is_good = !(bits & 0x800000) && !BN_is_zero(expected) && BN_num_bits(expected) <= 256;
@@ -157,8 +150,8 @@ static void compacting_keeps_the_leading_bytes_and_rounds_down(void **context)
     for (size_t i = 0; i < 5000; i++) {
         struct u256 target, back, error;
         for (size_t k = 0; k < 4; k++)
-            target.limbs[k] = next_random(&random);
-        target = u256_shift_right(&target, (unsigned)(next_random(&random) % 255));
+            target.limbs[k] = seeded_next(&random);
+        target = u256_shift_right(&target, (unsigned)(seeded_next(&random) % 255));
         if (u256_is_zero(&target))
             continue;
         uint32_t bits = target_compact(&target);
@@ -182,8 +175,8 @@ static void work_is_two_to_the_256_over_target_plus_one(void **context)
     for (size_t i = 0; i < 3000; i++) {
         struct u256 target;
         for (size_t k = 0; k < 4; k++)
-            target.limbs[k] = next_random(&random);
-        target = u256_shift_right(&target, (unsigned)(next_random(&random) % 256));
+            target.limbs[k] = seeded_next(&random);
+        target = u256_shift_right(&target, (unsigned)(seeded_next(&random) % 256));
         if (u256_is_zero(&target))
             continue;
         BIGNUM *divisor = to_bn(&target), *all = scaled_bn(1, 256);
@@ -256,10 +249,10 @@ static void known_difficulties_are_met(void **context)
 static double any_difficulty(uint64_t *random)
 {
     for (;;) {
-        uint64_t bits = next_random(random) >> 1;
+        uint64_t bits = seeded_next(random) >> 1;
         // Half of them in the usual range, 2^-40 to 2^216.
-        if (next_random(random) & 1)
-            bits = (bits & UINT64_C(0x000fffffffffffff)) | (1023 - 40 + next_random(random) % 256)
+        if (seeded_next(random) & 1)
+            bits = (bits & UINT64_C(0x000fffffffffffff)) | (1023 - 40 + seeded_next(random) % 256)
                                                                << 52;
         double difficulty;
         memcpy(&difficulty, &bits, sizeof difficulty);
@@ -324,8 +317,8 @@ static void difficulty_survives_the_way_to_a_target_and_back(void **context)
     uint64_t random = 5;
     for (size_t i = 0; i < 2000; i++) {
         const struct pow_algorithm *algorithm = pow_algorithm(i % 2 ? POW_SCRYPT : POW_SHA256D);
-        double difficulty = ldexp(1 + (double)(next_random(&random) >> 11) / (1ull << 53),
-                                  (int)(next_random(&random) % 112) - 16);
+        double difficulty = ldexp(1 + (double)(seeded_next(&random) >> 11) / (1ull << 53),
+                                  (int)(seeded_next(&random) % 112) - 16);
         struct u256 target = target_from_difficulty(difficulty, algorithm);
         assert_true(fabs(target_to_difficulty(&target, algorithm) / difficulty - 1) < 1e-14);
     }

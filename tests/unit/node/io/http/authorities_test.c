@@ -14,16 +14,16 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/http/http_client.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/io/http/secure_server.h"
 
-#define GUARD_MS 30000
+#define LIMIT_MS 30000
 
 struct world {
     char path[32]; // of the authorities
     pthread_t thread;
     atomic_int opened, opened_by_loop;
     struct net_loop *loop;
-    struct net_timer *guard;
     struct secure_server *server;
     struct http_client *client;
     enum http_result result;
@@ -79,13 +79,6 @@ FILE *fopen64(const char *path, const char *mode)
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name)
 
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
-
 static int set_up(void **state)
 {
     struct world *w = world();
@@ -93,9 +86,7 @@ static int set_up(void **state)
     close(mkstemp(w->path));
     unsetenv("SSL_CERT_FILE");
     unsetenv("SSL_CERT_DIR");
-    w->loop = net_loop_new();
-    w->guard = net_timer_new(w->loop, on_guard, NULL);
-    net_timer_start(w->guard, mono_after(net_loop_now(w->loop).mono, GUARD_MS));
+    w->loop = test_loop_new(LIMIT_MS);
     w->server = secure_server_new(w->loop, w->path);
     w->client = http_client_new(w->loop);
     w->opened = w->opened_by_loop = 0;
@@ -108,8 +99,7 @@ static int tear_down(void **state)
     struct world *w = *state;
     http_client_free(w->client);
     secure_server_free(w->server);
-    net_timer_free(w->guard);
-    net_loop_free(w->loop);
+    test_loop_free(w->loop);
     unlink(w->path);
     return 0;
 }

@@ -11,14 +11,14 @@
 #include <cmocka.h>
 #include "node/io/net/tcp.h"
 #include "node/io/net/tls_stream.h"
+#include "tests/support/test_loop.h"
 
-#define GUARD_MS   60000
+#define LIMIT_MS   60000
 #define TIMEOUT_MS 30000
 
 struct world {
     struct net_loop *loop;
     struct log *log;
-    struct net_timer *guard;
     struct net_listener *listener;
     struct tls_server *tls; // NULL: a server without TLS
     struct tls_identity *identity;
@@ -136,21 +136,12 @@ static void connect_to(struct world *world, const char *host, uint16_t port)
     assert_non_null(world->stream);
 }
 
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
-
 static int set_up(void **state)
 {
     struct error error;
     struct world *world = calloc(1, sizeof(*world));
-    world->loop = net_loop_new();
+    world->loop = test_loop_new(LIMIT_MS);
     world->log = log_new_silent();
-    world->guard = net_timer_new(world->loop, on_guard, NULL);
-    net_timer_start(world->guard, mono_after(net_loop_now(world->loop).mono, GUARD_MS));
     const struct net_listen_options options = {
         .address = "127.0.0.1:0", .accepted = on_accepted, .context = world, .log = world->log};
     world->listener = net_listener_open(world->loop, &options, &error);
@@ -170,8 +161,7 @@ static int tear_down(void **state)
         net_listener_close(world->listener);
     tls_server_free(world->tls);
     tls_identity_unref(world->identity);
-    net_timer_free(world->guard);
-    net_loop_free(world->loop);
+    test_loop_free(world->loop);
     log_free(world->log);
     free(world);
     return 0;

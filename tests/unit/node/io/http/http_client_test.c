@@ -16,8 +16,9 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "tests/support/fake_daemon_http.h"
+#include "tests/support/test_loop.h"
 
-#define GUARD_MS 15000
+#define LIMIT_MS 15000
 
 struct seen {
     enum http_result result;
@@ -30,7 +31,6 @@ struct seen {
 
 struct world {
     struct net_loop *loop;
-    struct net_timer *guard;
     struct net_timer *pulse;
     int pulses;
     struct fake_http *server;
@@ -47,13 +47,6 @@ struct world {
     struct http_exchange *to_cancel;
     struct seen seen[20];
 };
-
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
 
 static void serve(void *context, struct fake_http_exchange *exchange,
                   const struct fake_http_request *request)
@@ -81,9 +74,7 @@ static void vanished(void *context, struct fake_http_exchange *exchange)
 static void world_init(struct world *world)
 {
     memset(world, 0, sizeof(*world));
-    world->loop = net_loop_new();
-    world->guard = net_timer_new(world->loop, on_guard, world);
-    net_timer_start(world->guard, (struct mono_time){net_loop_now(world->loop).mono.ms + GUARD_MS});
+    world->loop = test_loop_new(LIMIT_MS);
     const struct fake_http_options options = {
         .handler = serve, .vanished = vanished, .context = world};
     world->server = fake_http_new(world->loop, &options);
@@ -95,9 +86,8 @@ static void world_clear(struct world *world)
 {
     http_client_free(world->client);
     fake_http_free(world->server);
-    net_timer_free(world->guard);
     net_timer_free(world->pulse);
-    net_loop_free(world->loop);
+    test_loop_free(world->loop);
 }
 
 struct world_slot {

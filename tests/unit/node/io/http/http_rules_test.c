@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/http/http_server.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/io/net/tcp_world.h"
 
 #define TURNS_MAX 30000 // of a millisecond, for one answer
@@ -22,7 +23,6 @@
 struct fixture {
     struct net_loop *loop;
     struct log *log;
-    struct net_timer *tick;
     struct http_server *server;
     size_t streams;
     int client;
@@ -53,19 +53,12 @@ static void on_closed(void *context, uint64_t ticket)
     (void)ticket;
 }
 
-static void on_tick(void *context, struct now now)
-{
-    (void)now;
-    net_loop_stop(context);
-}
-
 static int open_server(void **state, const char *origin)
 {
     struct error error;
     struct fixture *fixture = *state = calloc(1, sizeof(*fixture));
     fixture->loop = net_loop_new();
     fixture->log = log_new_silent();
-    fixture->tick = net_timer_new(fixture->loop, on_tick, fixture->loop);
     fixture->client = -1;
     struct http_server_options options = {.address = "127.0.0.1:0",
                                           .names = {"pool.example.org"},
@@ -97,7 +90,6 @@ static int tear_down(void **state)
     struct fixture *fixture = *state;
     close(fixture->client);
     http_server_close(fixture->server);
-    net_timer_free(fixture->tick);
     net_loop_free(fixture->loop);
     log_free(fixture->log);
     free(fixture);
@@ -106,8 +98,7 @@ static int tear_down(void **state)
 
 static void turn(struct fixture *fixture)
 {
-    net_timer_start(fixture->tick, mono_after(net_loop_now(fixture->loop).mono, 1));
-    net_loop_run(fixture->loop);
+    test_loop_run_for(fixture->loop, 1);
     ssize_t got = recv(fixture->client, fixture->received + fixture->size,
                        sizeof(fixture->received) - 1 - fixture->size, MSG_DONTWAIT);
     fixture->size += got > 0 ? (size_t)got : 0;

@@ -11,10 +11,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/io/http/http_texts.h"
 #include "tests/unit/node/io/net/tcp_world.h"
 
-#define GUARD_MS     30000
+#define LIMIT_MS     30000
 #define LARGE_SIZE   (4u << 20)
 #define GET(path)    "GET " path " HTTP/1.1\r\nHost: localhost\r\n\r\n"
 #define MESSAGE_SIZE 30000
@@ -23,8 +24,6 @@ struct fixture {
     struct net_loop *loop;
     struct log *log;
     struct http_server *server;
-    struct net_timer *guard;
-    struct net_timer *tick;
     uint64_t ticket; // of the newest request
     uint64_t opened, closed;
     unsigned kept; // answers that may be cached
@@ -39,7 +38,7 @@ static void on_request(void *context, const struct http_request *request, struct
         reply->is_held = true;
     } else if (strcmp(path, "/kept") == 0) {
         fixture->kept++;
-        reply->good_ms = request->query[0] == '\0' ? GUARD_MS : 1;
+        reply->good_ms = request->query[0] == '\0' ? LIMIT_MS : 1;
         write_format(reply->text, "answer %u", fixture->kept);
     } else if (request->method == HTTP_OPTIONS) {
         reply->status = 405;
@@ -72,31 +71,13 @@ static void on_stream_closed(void *context, uint64_t ticket)
     fixture->closed = ticket;
 }
 
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
-
-static void on_tick(void *context, struct now now)
-{
-    struct fixture *fixture = context;
-    (void)now;
-    net_loop_stop(fixture->loop);
-}
-
 static int set_up(void **state)
 {
     static const char *const open_paths[] = {"/ready"};
     struct error error;
     struct fixture *fixture = calloc(1, sizeof(*fixture));
-    fixture->loop = net_loop_new();
+    fixture->loop = test_loop_new(LIMIT_MS);
     fixture->log = log_new_silent();
-    fixture->guard = net_timer_new(fixture->loop, on_guard, fixture);
-    fixture->tick = net_timer_new(fixture->loop, on_tick, fixture);
-    struct now now = net_loop_now(fixture->loop);
-    net_timer_start(fixture->guard, (struct mono_time){now.mono.ms + GUARD_MS});
     struct http_server_options options = {
         .address = "127.0.0.1:0",
         .open_paths = open_paths,
@@ -117,9 +98,7 @@ static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
     http_server_close(fixture->server);
-    net_timer_free(fixture->guard);
-    net_timer_free(fixture->tick);
-    net_loop_free(fixture->loop);
+    test_loop_free(fixture->loop);
     log_free(fixture->log);
     free(fixture);
     return 0;
@@ -128,9 +107,7 @@ static int tear_down(void **state)
 // Runs some turns of the loop.
 static void turn(struct fixture *fixture)
 {
-    struct now now = net_loop_now(fixture->loop);
-    net_timer_start(fixture->tick, (struct mono_time){now.mono.ms + 5});
-    net_loop_run(fixture->loop);
+    test_loop_run_for(fixture->loop, 5);
 }
 
 static int dial(struct fixture *fixture)

@@ -12,8 +12,9 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "tests/support/fake_daemon_http.h"
+#include "tests/support/test_loop.h"
 
-#define GUARD_MS       8000
+#define LIMIT_MS       8000
 #define MAPPINGS_MAX   8
 #define STATUS_SKIPPED 77
 
@@ -28,7 +29,6 @@ struct world {
     struct net_loop *loop;
     struct fake_http *router;
     struct net_port_map *map;
-    struct net_timer *guard;
     char url[64];
     // Router
     struct mapping mappings[MAPPINGS_MAX];
@@ -183,18 +183,10 @@ static void on_failed(void *context, const char *reason)
     net_loop_stop(world->loop);
 }
 
-static void on_guard(void *context, struct now now)
-{
-    struct world *world = context;
-    (void)now;
-    net_loop_stop(world->loop);
-}
-
 static int set_up(void **state)
 {
     struct world *world = calloc(1, sizeof(*world));
     world->loop = net_loop_new();
-    world->guard = net_timer_new(world->loop, on_guard, world);
     world->outside = "203.0.113.77";
     struct fake_http_options options = {.handler = on_request, .context = world};
     world->router = fake_http_new(world->loop, &options);
@@ -209,7 +201,6 @@ static int tear_down(void **state)
     struct world *world = *state;
     net_port_map_free(world->map);
     fake_http_free(world->router);
-    net_timer_free(world->guard);
     net_loop_free(world->loop);
     free(world);
     return 0;
@@ -230,9 +221,8 @@ static void begin(struct world *world, uint32_t lease_s)
 static void run_until_stopped(struct world *world)
 {
     int64_t begin_ms = net_loop_now(world->loop).mono.ms;
-    net_timer_start(world->guard, (struct mono_time){begin_ms + GUARD_MS});
-    net_loop_run(world->loop);
-    assert_true(net_loop_now(world->loop).mono.ms < begin_ms + GUARD_MS);
+    test_loop_run_for(world->loop, LIMIT_MS);
+    assert_true(net_loop_now(world->loop).mono.ms < begin_ms + LIMIT_MS);
 }
 
 static void assert_outside(const struct world *world, const char *expected)

@@ -9,15 +9,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "tests/support/test_loop.h"
 
-#define GUARD_MS 8000
-
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
+#define LIMIT_MS 8000
 
 static void on_connected(void *context, struct net_connection *connection)
 {
@@ -79,12 +73,10 @@ void world_init(struct world *world, const char *address, size_t connections_max
 {
     struct error error = {0};
     memset(world, 0, sizeof(*world));
-    world->loop = net_loop_new();
+    world->loop = test_loop_new(LIMIT_MS);
     world->log = log_new_silent();
     world->client.world = world;
     world->server.world = world;
-    world->guard = net_timer_new(world->loop, on_guard, world);
-    net_timer_start(world->guard, (struct mono_time){net_loop_now(world->loop).mono.ms + GUARD_MS});
     const struct net_listen_options options = {.address = address,
                                                .connections_max = connections_max,
                                                .send_bytes_max = 1 << 20,
@@ -99,9 +91,7 @@ void world_init(struct world *world, const char *address, size_t connections_max
 void world_clear(struct world *world)
 {
     net_listener_close(world->listener);
-    net_timer_free(world->guard);
-    net_timer_free(world->tick);
-    net_loop_free(world->loop);
+    test_loop_free(world->loop);
     log_free(world->log);
     free(world->client.in);
     free(world->server.in);
@@ -115,24 +105,13 @@ void world_connect(struct world *world, const char *host, uint16_t port)
     assert_non_null(world->client.connection);
 }
 
-static void stop_loop(void *context, struct now now)
-{
-    (void)now;
-    net_loop_stop(context);
-}
-
 // Runs the loop for some time, and then some turns without waiting: on a slow machine that time
 // holds few turns, and libuv 1.45 and later accepts one connection in each.
 void world_run_for(struct world *world, int64_t ms)
 {
-    if (world->tick == NULL)
-        world->tick = net_timer_new(world->loop, stop_loop, world->loop);
-    net_timer_start(world->tick, (struct mono_time){net_loop_now(world->loop).mono.ms + ms});
-    net_loop_run(world->loop);
-    for (int turn = 0; turn < 100; turn++) {
-        net_timer_start(world->tick, net_loop_now(world->loop).mono);
-        net_loop_run(world->loop);
-    }
+    test_loop_run_for(world->loop, ms);
+    for (int turn = 0; turn < 100; turn++)
+        test_loop_run_for(world->loop, 0);
 }
 
 static void say_hello(void *context, struct net_connection *connection)

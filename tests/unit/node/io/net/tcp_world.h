@@ -25,8 +25,6 @@ struct world {
     struct net_loop *loop;
     struct log *log;
     struct net_listener *listener;
-    struct net_timer *guard;
-    struct net_timer *tick;
     struct side client;
     struct side server;
     const struct net_connection_events *server_events;

@@ -10,12 +10,12 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/io/net/uv_state.h"
+#include "tests/support/test_loop.h"
 
-#define GUARD_MS 5000
+#define LIMIT_MS 5000
 
 struct world {
     struct net_loop *loop;
-    struct net_timer *guard;
     size_t wanted; // number of datagrams that ends the run
     size_t received_count;
     size_t turn_count; // in this turn
@@ -24,13 +24,6 @@ struct world {
     size_t size;
     struct net_address from;
 };
-
-static void on_guard(void *context, struct now now)
-{
-    struct world *world = context;
-    (void)now;
-    net_loop_stop(world->loop);
-}
 
 static void on_received(void *context, const struct net_address *from, const uint8_t *data,
                         size_t size)
@@ -59,7 +52,6 @@ static int set_up(void **state)
 {
     struct world *world = calloc(1, sizeof(*world));
     world->loop = net_loop_new();
-    world->guard = net_timer_new(world->loop, on_guard, world);
     net_loop_each_turn(world->loop, on_turn_ended, world);
     *state = world;
     return 0;
@@ -68,7 +60,6 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct world *world = *state;
-    net_timer_free(world->guard);
     net_loop_free(world->loop);
     free(world);
     return 0;
@@ -77,8 +68,7 @@ static int tear_down(void **state)
 static void run_until(struct world *world, size_t wanted)
 {
     world->wanted = wanted;
-    net_timer_start(world->guard, (struct mono_time){net_loop_now(world->loop).mono.ms + GUARD_MS});
-    net_loop_run(world->loop);
+    test_loop_run_for(world->loop, LIMIT_MS);
     assert_int_equal(world->received_count, wanted);
 }
 

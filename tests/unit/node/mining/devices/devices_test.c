@@ -12,9 +12,10 @@
 #include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 
-#define GUARD_MS    15000
+#define LIMIT_MS    15000
 #define INTERVAL_MS 24
 
 // Answers each connection with one text, then closes it.
@@ -31,7 +32,6 @@ struct world {
     struct net_loop *loop;
     struct log *log;
     struct env env;
-    struct net_timer *guard, *tick;
     struct mock axeos, cgminer;
     struct devices *devices;
     struct device_session sessions[4];
@@ -83,20 +83,6 @@ static void mock_open(struct world *world, struct mock *mock)
     mock->answer = "";
 }
 
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
-
-static void on_tick(void *context, struct now now)
-{
-    struct world *world = context;
-    (void)now;
-    net_loop_stop(world->loop);
-}
-
 static void each_session(void *context, device_session_seen *seen, void *visitor)
 {
     const struct world *world = context;
@@ -122,12 +108,9 @@ static void add_session(struct world *world, const char *worker)
 static int set_up(void **state)
 {
     struct world *world = calloc(1, sizeof(*world));
-    world->loop = net_loop_new();
+    world->loop = test_loop_new(LIMIT_MS);
     world->log = log_new_silent();
     assert_true(net_env_init(&world->env, world->log));
-    world->guard = net_timer_new(world->loop, on_guard, world);
-    world->tick = net_timer_new(world->loop, on_tick, world);
-    net_timer_start(world->guard, mono_after(net_loop_now(world->loop).mono, GUARD_MS));
     world->payout = (struct script){.size = 3, .bytes = {1, 2, 3}};
     mock_open(world, &world->axeos);
     mock_open(world, &world->cgminer);
@@ -141,9 +124,7 @@ static int tear_down(void **state)
     devices_free(world->devices);
     net_listener_close(world->axeos.listener);
     net_listener_close(world->cgminer.listener);
-    net_timer_free(world->guard);
-    net_timer_free(world->tick);
-    net_loop_free(world->loop);
+    test_loop_free(world->loop);
     log_free(world->log);
     free(world);
     return 0;
@@ -167,8 +148,7 @@ static void begin(struct world *world)
 
 static void turn(struct world *world)
 {
-    net_timer_start(world->tick, mono_after(net_loop_now(world->loop).mono, 2));
-    net_loop_run(world->loop);
+    test_loop_run_for(world->loop, 2);
 }
 
 static struct device_figures wait_for_figures(struct world *world, const char *worker)

@@ -11,9 +11,10 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/net/loop.h"
+#include "tests/support/test_folder.h"
 
 struct fixture {
-    char folder[64];
+    struct test_folder folder;
     char path[128];
     struct identity identity;
     struct error error;
@@ -25,9 +26,8 @@ static int set_up(void **state)
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     struct env env;
     struct log *log = log_new_silent();
-    snprintf(fixture->folder, sizeof(fixture->folder), "/tmp/shoal-identity-XXXXXX");
-    assert_non_null(mkdtemp(fixture->folder));
-    snprintf(fixture->path, sizeof(fixture->path), "%s/" IDENTITY_FILE_NAME, fixture->folder);
+    fixture->folder = test_folder_new();
+    snprintf(fixture->path, sizeof(fixture->path), "%s/" IDENTITY_FILE_NAME, fixture->folder.path);
     assert_true(net_env_init(&env, log));
     identity_begin(&fixture->identity, &env);
     while (!identity_search(&fixture->identity, IDENTITY_PUZZLE_BITS_TEST, 1000)) {
@@ -40,8 +40,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
-    unlink(fixture->path);
-    rmdir(fixture->folder);
+    test_folder_remove(&fixture->folder);
     free(fixture);
     return 0;
 }
@@ -58,7 +57,7 @@ static enum identity_file read_file(struct fixture *fixture, unsigned bits, stru
     fixture->error.text[0] = '\0';
     struct log *log = log_new(LOG_INFO, LOG_FORM_TEXT, keep_line, net_wall_clock, fixture);
     enum identity_file result =
-        identity_file_read(fixture->folder, log, bits, read, &fixture->error);
+        identity_file_read(fixture->folder.path, log, bits, read, &fixture->error);
     log_free(log);
     return result;
 }
@@ -68,14 +67,14 @@ static void written_identity_is_read_back(void **state)
     struct fixture *fixture = *state;
     struct identity read;
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_MISSING);
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
     assert_memory_equal(&read.id, &fixture->identity.id, sizeof(read.id));
     assert_memory_equal(read.sign_secret, fixture->identity.sign_secret, 64);
     assert_memory_equal(read.transport_secret, fixture->identity.transport_secret, 32);
     assert_memory_equal(read.dht_secret, fixture->identity.dht_secret, 32);
     // Also replaces an older file.
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
 }
 
 static void file_is_for_its_user_alone(void **state)
@@ -84,7 +83,7 @@ static void file_is_for_its_user_alone(void **state)
     struct identity read;
     struct stat status;
     mode_t mask = umask(0);
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
     umask(mask);
     assert_int_equal(stat(fixture->path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
@@ -102,8 +101,8 @@ static void mode_of_a_linked_file_is_not_changed(void **state)
     struct identity read;
     struct stat status;
     char target[128];
-    snprintf(target, sizeof(target), "%s/shared", fixture->folder);
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    snprintf(target, sizeof(target), "%s/shared", fixture->folder.path);
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
     assert_int_equal(rename(fixture->path, target), 0);
     assert_int_equal(symlink(target, fixture->path), 0);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
@@ -119,7 +118,7 @@ static void harder_puzzle_is_not_solved_by_an_easier_one(void **state)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
     assert_int_equal(read_file(fixture, 60, &read), IDENTITY_FILE_UNSOLVED);
     assert_memory_equal(&read.dht_key, &fixture->identity.dht_key, sizeof(read.dht_key));
 }
@@ -137,7 +136,7 @@ static void damage_is_said(void **state)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
     change(fixture, 50, "\x5a\xa5\x5a\xa5", 4);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
     assert_non_null(strstr(fixture->error.text, "checksum"));
@@ -151,7 +150,7 @@ static void file_of_another_size_is_refused(void **state)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
     change(fixture, IDENTITY_KEY_FILE_SIZE, "x", 1);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
     assert_int_equal(truncate(fixture->path, IDENTITY_KEY_FILE_SIZE - 1), 0);

@@ -18,34 +18,28 @@
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm_state.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/test_folder.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define KEY      "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
-#define GUARD_MS 20000
+#define LIMIT_MS 20000
 
 struct test {
     struct node_fixture fixture;
-    struct net_timer *guard;
+    struct test_folder data;
     struct error error;
 };
-
-static void on_guard(void *context, struct now now)
-{
-    (void)now;
-    struct test *test = context;
-    net_loop_stop(test->fixture.node.loop);
-}
 
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
     node_fixture_open(&test->fixture);
     struct config *config = &test->fixture.config;
-    snprintf(config->data, sizeof(config->data), "/tmp/shoal-swarm-XXXXXX");
-    assert_non_null(mkdtemp(config->data));
+    test->data = test_folder_new();
+    snprintf(config->data, sizeof(config->data), "%s", test->data.path);
     config->peer_inbound = 64;
     config->peer_outbound = 8;
-    test->guard = net_timer_new(test->fixture.node.loop, on_guard, test);
     *state = test;
     return 0;
 }
@@ -53,12 +47,8 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct test *test = *state;
-    char path[CONFIG_TEXT_SIZE + 32];
-    snprintf(path, sizeof(path), "%s/" IDENTITY_FILE_NAME, test->fixture.config.data);
-    net_timer_free(test->guard);
     node_fixture_close(&test->fixture);
-    unlink(path);
-    rmdir(test->fixture.config.data);
+    test_folder_remove(&test->data);
     free(test);
     return 0;
 }
@@ -88,27 +78,18 @@ static void add_text(struct config_list *list, const char *text)
     list->count++;
 }
 
-static void on_turn(void *context, struct now now)
+static bool has_begun(void *context)
 {
-    (void)now;
     struct test *test = context;
     struct swarm_view view;
     swarm_view(test->fixture.node.mining.swarm, &view);
-    if (view.network != NULL)
-        net_loop_stop(test->fixture.node.loop);
+    return view.network != NULL;
 }
 
 // Runs until the network engine has started.
 static void run_until_begun(struct test *test)
 {
-    struct net_loop *loop = test->fixture.node.loop;
-    net_timer_start(test->guard, (struct mono_time){net_loop_now(loop).mono.ms + GUARD_MS});
-    net_loop_each_turn(loop, on_turn, test);
-    net_loop_run(loop);
-    net_loop_each_turn(loop, NULL, NULL);
-    struct swarm_view view;
-    swarm_view(test->fixture.node.mining.swarm, &view);
-    assert_non_null(view.network);
+    assert_true(test_loop_run_until(test->fixture.node.loop, has_begun, test, LIMIT_MS));
 }
 
 static void node_that_knows_nobody_is_told_what_to_give(void **state)
@@ -199,10 +180,8 @@ static void assert_finds_seed_that_moved(struct test *test, bool has_peer)
     swarm->peers[0].number = has_peer ? 1 : 0;
     snprintf(swarm->seeds[0].name.host, sizeof(swarm->seeds[0].name.host), "127.0.0.2");
     net_timer_start(swarm->seeds_timer, net_loop_now(loop).mono);
-    net_loop_each_turn(loop, on_turn, test);
     for (int turns = 0; turns < 3 || swarm->seeds_pending > 0; turns++)
-        net_loop_run(loop);
-    net_loop_each_turn(loop, NULL, NULL);
+        run_until_begun(test);
     assert_int_equal(swarm->resolved_count, 2);
 }
 

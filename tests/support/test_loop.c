@@ -1,0 +1,85 @@
+#include "tests/support/test_loop.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <cmocka.h>
+
+static struct net_timer *timer_after(struct net_loop *loop, net_timer_fired *fired, int64_t ms)
+{
+    struct net_timer *timer = net_timer_new(loop, fired, loop);
+    net_timer_start(timer, mono_after(net_loop_now(loop).mono, ms));
+    return timer;
+}
+
+static void fail_test(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+    fail_msg("the test hangs");
+}
+
+struct net_timer *test_loop_limit(struct net_loop *loop, int64_t limit_ms)
+{
+    return timer_after(loop, fail_test, limit_ms);
+}
+
+// The timer of the loop that test_loop_new made last.
+static struct net_timer **limit(void)
+{
+    static struct net_timer *timer;
+    return &timer;
+}
+
+struct net_loop *test_loop_new(int64_t limit_ms)
+{
+    struct net_loop *loop = net_loop_new();
+    assert_non_null(loop);
+    *limit() = test_loop_limit(loop, limit_ms);
+    return loop;
+}
+
+void test_loop_free(struct net_loop *loop)
+{
+    net_timer_free(*limit());
+    *limit() = NULL;
+    net_loop_free(loop);
+}
+
+static void stop_loop(void *context, struct now now)
+{
+    (void)now;
+    net_loop_stop(context);
+}
+
+void test_loop_run_for(struct net_loop *loop, int64_t ms)
+{
+    struct net_timer *end = timer_after(loop, stop_loop, ms);
+    net_loop_run(loop);
+    net_timer_free(end);
+}
+
+struct wait {
+    struct net_loop *loop;
+    test_condition *condition;
+    void *context;
+    bool is_met;
+};
+
+static void check_condition(void *context, struct now now)
+{
+    struct wait *wait = context;
+    (void)now;
+    wait->is_met = wait->condition(wait->context);
+    if (wait->is_met)
+        net_loop_stop(wait->loop);
+}
+
+bool test_loop_run_until(struct net_loop *loop, test_condition *condition, void *context,
+                         int64_t ms)
+{
+    struct wait wait = {.loop = loop, .condition = condition, .context = context};
+    net_loop_each_turn(loop, check_condition, &wait);
+    test_loop_run_for(loop, ms);
+    net_loop_each_turn(loop, NULL, NULL);
+    return wait.is_met;
+}
