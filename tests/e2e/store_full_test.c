@@ -35,14 +35,21 @@ static _Noreturn void die(const char *format, ...)
     exit(1);
 }
 
-static struct store *open_in(const struct test_folder *folder)
+// retry_ms: the pause after a commit that failed; 0 is that of the node.
+static struct store *open_with_retry(const struct test_folder *folder, unsigned retry_ms)
 {
     struct error error;
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, &error);
+    const struct store_lmdb_options options = {.path = folder->path, .retry_ms = retry_ms};
+    struct store *store = store_lmdb_open(&options, &error);
     if (store == NULL)
         die("%s", error.text);
     return store;
+}
+
+// Each recovery waits for one pause, so only run_file_size_limit has the real one.
+static struct store *open_in(const struct test_folder *folder)
+{
+    return open_with_retry(folder, 50);
 }
 
 static void put_numbers(struct store *store, uint32_t first, uint32_t end)
@@ -136,7 +143,7 @@ static void limit_file_size(rlim_t size)
 // SIGXFSZ keeps its default, which ends the process: the writer must avoid the signal.
 static void run_file_size_limit(const struct test_folder *folder)
 {
-    struct store *store = open_in(folder);
+    struct store *store = open_with_retry(folder, 0);
     put_numbers(store, 0, 1000);
     if (!store_settle(store, 5000))
         die("a thousand puts take longer than five seconds");

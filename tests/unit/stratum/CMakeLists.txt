@@ -9,7 +9,7 @@ endforeach()
 
 # A test bench for the engine, with a miner that shares no code with it.
 add_library(stratum_rig STATIC rig.c rig_feed.c rig_miner.c rig_v2.c)
-target_link_libraries(stratum_rig PUBLIC shoal_stratum PkgConfig::CRYPTO PkgConfig::CMOCKA)
+target_link_libraries(stratum_rig PUBLIC shoal_stratum PkgConfig::SODIUM PkgConfig::CMOCKA)
 shoal_test(stratum_clients_test SOURCES clients_test.c LINKS stratum_rig)
 shoal_test(stratum_devices_test SOURCES devices_test.c LINKS stratum_rig)
 shoal_test(stratum_failover_test SOURCES failover_test.c LINKS stratum_rig)

@@ -208,9 +208,10 @@ static void table_full_of_bans_takes_one_of_an_operator(void **state)
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip peer = ipv4(198, 51, 100, 1);
-    for (uint32_t i = 0; i < 20000; i++)
-        offend(table, ipv4(10, (uint8_t)(i >> 16), (uint8_t)(i >> 8), (uint8_t)i), BAN_FLOOD, 2,
-               start);
+    for (uint32_t i = 0; offend(table, ipv4(10, (uint8_t)(i >> 16), (uint8_t)(i >> 8), (uint8_t)i),
+                                BAN_FLOOD, 2, start);
+         i++)
+        assert_true(i < 20000);
     assert_false(offend(table, peer, BAN_FLOOD, 2, start)); // no room
     ban_set(table, &peer, (struct mono_time){start.ms + 1});
     assert_true(ban_is_banned(table, &peer, start));

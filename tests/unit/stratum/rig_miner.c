@@ -7,14 +7,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include <openssl/evp.h>
+#include <sodium.h>
 #include "node/base/hex.h"
 #include "node/base/json.h"
 
+// Not the SHA-256 of the node, which is under test.
 void rig_sha256d(const void *data, size_t size, uint8_t hash[32])
 {
-    assert_int_equal(EVP_Digest(data, size, hash, NULL, EVP_sha256(), NULL), 1);
-    assert_int_equal(EVP_Digest(hash, 32, hash, NULL, EVP_sha256(), NULL), 1);
+    uint8_t first[32];
+    crypto_hash_sha256(first, data, size);
+    crypto_hash_sha256(hash, first, sizeof(first));
 }
 
 double rig_hash_difficulty(const uint8_t hash[32])

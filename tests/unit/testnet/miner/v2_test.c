@@ -13,6 +13,7 @@
 struct scripted_pool {
     struct v2_noise_server server;
     struct curve_x authority;
+    struct v2_key fresh; // of each handshake
     struct v2_frame_cipher cipher;
     struct v2_frame_reader reader;
 };
@@ -22,25 +23,38 @@ struct fixture {
     struct scripted_pool pool;
 };
 
+// Keys are slow to make, so all tests have the same pool.
+static const struct scripted_pool *unconnected_pool(void)
+{
+    static struct scripted_pool pool;
+    static bool is_made;
+    if (is_made)
+        return &pool;
+    uint8_t secret[CURVE_SECRET_SIZE] = {7};
+    struct seeded seeded = {2};
+    const struct env env = {.random = seeded_random, .context = &seeded};
+    struct curve_x key;
+    v2_key_init(&pool.server.key, &env);
+    v2_key_init(&pool.fresh, &env);
+    ellswift_decode(&pool.server.key.encoded, &key);
+    assert_true(curve_public(secret, &pool.authority));
+    assert_true(v2_certificate_sign(&pool.server.certificate, secret, &key,
+                                    (struct wall_time){WALL_MS}, &env));
+    is_made = true;
+    return &pool;
+}
+
 static void set_up(struct fixture *f, size_t channels)
 {
-    uint8_t secret[CURVE_SECRET_SIZE] = {7};
-    struct scripted_pool *pool = &f->pool;
-    struct curve_x key;
     client_set_up(&f->client);
     miner_client_free(f->client.client);
     f->client.settings.channels = channels;
     f->client.settings.hashrate = 5000;
     f->client.client = miner_client_new(&f->client.config, 1, 41);
-    *pool = (struct scripted_pool){.cipher = {.count = 0}};
-    v2_key_init(&pool->server.key, &f->client.env);
-    ellswift_decode(&pool->server.key.encoded, &key);
-    assert_true(curve_public(secret, &pool->authority));
-    assert_true(v2_certificate_sign(&pool->server.certificate, secret, &key,
-                                    (struct wall_time){WALL_MS}, &f->client.env));
+    f->pool = *unconnected_pool();
     f->client.pool.is_v2 = true;
     f->client.pool.has_authority = true;
-    f->client.pool.authority = pool->authority;
+    f->client.pool.authority = f->pool.authority;
 }
 
 static void tear_down(struct fixture *f)
@@ -55,10 +69,9 @@ static bool shake_hands(struct fixture *f)
     struct buffer *output = miner_client_output(f->client.client);
     uint8_t answer[V2_NOISE_ANSWER_SIZE];
     struct v2_noise_keys keys;
-    struct v2_key fresh;
+    struct v2_key fresh = f->pool.fresh;
     client_connect(&f->client);
     assert_int_equal(output->size, V2_NOISE_HELLO_SIZE);
-    v2_key_init(&fresh, &f->client.env);
     v2_noise_answer(&f->pool.server, &fresh, output->data, answer, &keys);
     buffer_reset(output);
     v2_frame_cipher_init(&f->pool.cipher, keys.to_client);

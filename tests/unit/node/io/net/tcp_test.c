@@ -12,6 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "tests/support/simulated_time.h"
 #include "tests/unit/node/io/net/tcp_world.h"
 
 // Returns a plain client whose connection has been accepted.
@@ -268,6 +269,7 @@ static void close_delivers_the_last_words_to_a_peer_that_still_talks(void **stat
 static void closing_connection_stops_reading_a_flood(void **state)
 {
     (void)state;
+    simulated_time_start(); // the connection ends at a timer of some seconds
     struct world world;
     int client = world_init_with_client(&world);
     net_connection_write(world.server.connection, "last words", 10);
@@ -382,11 +384,12 @@ int main(void)
         cmocka_unit_test(peer_that_never_reads_is_reset_at_the_cap),
         cmocka_unit_test(peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read),
         cmocka_unit_test(close_delivers_the_last_words_to_a_peer_that_still_talks),
-        cmocka_unit_test(closing_connection_stops_reading_a_flood),
         cmocka_unit_test(peer_that_ends_its_sending_side_still_gets_queued_answers),
         cmocka_unit_test(reset_drops_at_once),
         cmocka_unit_test(paused_connection_receives_nothing_until_resumed),
         cmocka_unit_test(loop_that_is_freed_ends_what_is_open),
+        // This one is last, because the clock stays simulated.
+        cmocka_unit_test(closing_connection_stops_reading_a_flood),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

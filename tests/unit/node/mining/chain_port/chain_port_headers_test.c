@@ -137,6 +137,9 @@ static void cheap_history_is_fetched_whole(void **state)
     (void)state;
     struct scene scene;
     scene_open(&scene, EASY_BITS);
+    // A retarget from such an easy target overflows, and its header then takes at least as many
+    // hashes as a period has seconds. This keeps those headers cheap too.
+    scene.params.spacing = 1;
     extend(&scene);
     flood(&scene);
     for (size_t i = 0; i < 2 * BURST; i++)
