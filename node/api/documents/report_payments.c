@@ -422,56 +422,43 @@ static bool read_prices(struct report_call *call, const struct payments_call *pa
     return call->status == 200;
 }
 
-// Merges the payments of the first `count` addresses by time.
-static void add_rows(const struct report_sources *sources, const struct paid_script *payees,
-                     size_t count, struct payment_csv *file)
+static void add_rows(const struct report_sources *sources, const struct paid_script *paid,
+                     struct payment_csv *file)
 {
-    size_t written[1 + PAYMENTS_SCRIPTS_MAX] = {0};
-    char addresses[1 + PAYMENTS_SCRIPTS_MAX][ADDRESS_SIZE_MAX] = {""}, hash[65], txid[65];
-    for (size_t i = 0; i < count; i++)
-        address_encode(report_chain_params(sources, payees[i].coin), &payees[i].script,
-                       addresses[i]);
-    for (;;) {
-        const struct payment *oldest = NULL;
-        size_t of = 0;
-        for (size_t i = 0; i < count; i++) {
-            const struct payment_list *list = &payees[i].list;
-            if (written[i] < list->count &&
-                (oldest == NULL || list->items[written[i]].time < oldest->time)) {
-                oldest = &list->items[written[i]];
-                of = i;
-            }
-        }
-        if (oldest == NULL)
-            return;
-        written[of]++;
-        hash_to_display(&oldest->id, hash);
-        hash_to_display(&oldest->txid, txid);
-        payment_csv_add(
-            file, &(struct payment_csv_row){.time_s = oldest->time,
-                                            .coin = report_coin_label(sources, payees[of].coin),
-                                            .height = oldest->height,
-                                            .hash = hash,
-                                            .amount_sats = oldest->amount_sats,
-                                            .address = addresses[of],
-                                            .txid = hash_is_zero(&oldest->txid) ? "" : txid,
-                                            .paid_in = payees[of].coin});
+    struct payment_csv_payee payee = {.coin = paid->coin};
+    address_encode(report_chain_params(sources, paid->coin), &paid->script, payee.address);
+    size_t index = payment_csv_add_payee(file, &payee);
+    for (size_t i = 0; i < paid->list.count; i++) {
+        const struct payment *payment = &paid->list.items[i];
+        struct payment_csv_row row = {.payee = index,
+                                      .time_s = payment->time,
+                                      .height = payment->height,
+                                      .amount_sats = payment->amount_sats};
+        hash_to_display(&payment->id, row.hash);
+        if (!hash_is_zero(&payment->txid))
+            hash_to_display(&payment->txid, row.txid);
+        payment_csv_add(file, &row);
     }
 }
 
-static void add_gap(void *csv, const struct report_gap *gap)
+static void add_gap(void *file, const struct report_gap *gap)
 {
-    csv_add_note(csv, gap->text);
+    payment_csv_add_note(file, "%s", gap->text);
 }
 
-static void add_note(void *csv, const struct note_row *note)
+static void add_note(void *file, const struct note_row *note)
 {
-    csv_add_note(csv, note->text);
+    payment_csv_add_note(file, "%s", note->text);
 }
 
-static void add_price_note(void *csv, const char *note)
+static void add_coin(const struct report_sources *sources, const struct payments_call *payments,
+                     enum coin coin, struct payment_csv *file)
 {
-    csv_add_note(csv, note);
+    for (size_t i = 0; i < payments->count; i++) {
+        if (payments->payees[i].coin == coin)
+            add_rows(sources, &payments->payees[i], file);
+    }
+    report_each_gap(sources, coin, &payments->period, add_gap, file);
 }
 
 static void report_payments_csv(const struct report_sources *sources, struct report_call *call,
@@ -481,18 +468,15 @@ static void report_payments_csv(const struct report_sources *sources, struct rep
     struct payment_csv file = {.csv = {.form = csv_form(report_value(call, "format")->text),
                                        .zone = &payments.period.zone}};
     if (read_call(sources, call, &payments) && read_prices(call, &payments, file.prices)) {
-        bool has_both = has_aux_side(&payments);
-        payment_csv_begin(&file, out);
-        add_rows(sources, payments.payees, has_both ? payments.count : 1, &file);
-        report_each_gap(sources, payments.payees[0].coin, &payments.period, add_gap, &file.csv);
-        if (has_both)
-            report_each_gap(sources, payments.other, &payments.period, add_gap, &file.csv);
-        each_note(sources, &payments, add_note, &file.csv);
-        for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-            if (file.prices[coin].count > 0)
-                payment_csv_each_note(&file, coin, report_coin_label(sources, coin), add_price_note,
-                                      &file.csv);
-        }
+        enum coin coin = payments.payees[0].coin;
+        file.labels[coin] = report_coin_label(sources, coin);
+        if (payments.has_other)
+            file.labels[payments.other] = report_coin_label(sources, payments.other);
+        add_coin(sources, &payments, coin, &file);
+        if (has_aux_side(&payments))
+            add_coin(sources, &payments, payments.other, &file);
+        each_note(sources, &payments, add_note, &file);
+        payment_csv_write(&file, out);
     }
     clear_call(&payments);
     payment_csv_clear(&file);

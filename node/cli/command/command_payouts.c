@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/memory.h"
 #include "node/cli/command/command_prices.h"
 #include "node/cli/command/command_text.h"
 #include "node/client/node_client.h"
@@ -12,34 +11,14 @@
 
 #define PAGE_LIMIT    2000 // the maximum of one answer
 #define FILE_SIZE_MAX (1u << 30)
-#define ADDRESS_SIZE  100
 #define CURSOR_SIZE   256
-#define NOTE_SIZE     400
-
-// An address of which the payments are read.
-struct paid_address {
-    char address[ADDRESS_SIZE];
-    enum coin coin;
-    bool is_of_unknown_miner;
-};
-
-struct payment_row {
-    int64_t time_s, height;
-    uint64_t amount_sats;
-    char hash[65], txid[65];
-    size_t payee; // its index
-};
 
 struct payouts {
     const struct command_line *line;
     struct node_client *client;
     struct command_chains chains;
-    struct paid_address *payees;
-    size_t payees_count, payees_capacity;
-    struct payment_row *rows;
-    size_t count, capacity;
-    char (*notes)[NOTE_SIZE];
-    size_t notes_count, notes_capacity;
+    struct zone zone;
+    struct payment_csv file;
     struct error error;
 };
 
@@ -85,38 +64,26 @@ static struct json *get_payments(struct payouts *payouts, const char *address,
     return get_answer(payouts);
 }
 
-static char *add_note(struct payouts *payouts)
-{
-    payouts->notes =
-        memory_grow(payouts->notes, payouts->notes_count, &payouts->notes_capacity, NOTE_SIZE);
-    return payouts->notes[payouts->notes_count++];
-}
-
-static void add_price_note(void *payouts, const char *note)
-{
-    snprintf(add_note(payouts), NOTE_SIZE, "%s", note);
-}
-
 // Adds the member "text" of each entry.
 static void add_notes(struct payouts *payouts, struct json_value list)
 {
     for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
-        char text[NOTE_SIZE];
+        char text[PAYMENT_CSV_NOTE_SIZE];
         if (json_to_text(json_get(v, "text"), text, sizeof(text)))
-            snprintf(add_note(payouts), NOTE_SIZE, "%s", text);
+            payment_csv_add_note(&payouts->file, "%s", text);
     }
 }
 
-// Adds the member "address" of the entry, unless its script has none.
+// Adds the member "address" of the entry, unless its script has none. With --all, the file is not
+// about this node's miners, so it does not matter whose address it is.
 static void add_payee(struct payouts *payouts, struct json_value entry, enum coin coin)
 {
-    struct paid_address payee = {
-        .coin = coin, .is_of_unknown_miner = json_is_null(json_get(entry, "is_known_here"))};
-    if (!json_to_text(json_get(entry, "address"), payee.address, sizeof(payee.address)))
-        return;
-    payouts->payees = memory_grow(payouts->payees, payouts->payees_count, &payouts->payees_capacity,
-                                  sizeof(payee));
-    payouts->payees[payouts->payees_count++] = payee;
+    struct payment_csv_payee payee = {.coin = coin,
+                                      .is_of_unknown_miner =
+                                          json_is_null(json_get(entry, "is_known_here")) &&
+                                          !command_line_has(payouts->line, "all")};
+    if (json_to_text(json_get(entry, "address"), payee.address, sizeof(payee.address)))
+        payment_csv_add_payee(&payouts->file, &payee);
 }
 
 // usual: for an earlier release, whose entries name no chain.
@@ -141,8 +108,9 @@ static bool list_payees_of(struct payouts *payouts, const char *address)
     add_notes(payouts, json_get(page, "gaps"));
     add_notes(payouts, json_get(page, "notes"));
     if (!json_exists(related) && payouts->chains.of[COIN_AUX] != NULL)
-        snprintf(add_note(payouts), NOTE_SIZE,
-                 "The node runs an older release, which lists one coin only: upgrade it.");
+        payment_csv_add_note(
+            &payouts->file,
+            "The node runs an older release, which lists one coin only: upgrade it.");
     json_free(json);
     return true;
 }
@@ -150,7 +118,7 @@ static bool list_payees_of(struct payouts *payouts, const char *address)
 static void add_rows(struct payouts *payouts, size_t payee, struct json_value list)
 {
     for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
-        struct payment_row row = {.payee = payee};
+        struct payment_csv_row row = {.payee = payee};
         char amount[32] = "";
         json_to_i64(json_get(v, "found_at"), &row.time_s);
         json_to_i64(json_get(v, "height"), &row.height);
@@ -158,14 +126,13 @@ static void add_rows(struct payouts *payouts, size_t payee, struct json_value li
         json_to_text(json_get(v, "txid"), row.txid, sizeof(row.txid));
         json_to_text(json_get(v, "amount_sats"), amount, sizeof(amount));
         row.amount_sats = strtoull(amount, NULL, 10);
-        payouts->rows = memory_grow(payouts->rows, payouts->count, &payouts->capacity, sizeof(row));
-        payouts->rows[payouts->count++] = row;
+        payment_csv_add(&payouts->file, &row);
     }
 }
 
 static bool read_payments_of(struct payouts *payouts, size_t i)
 {
-    const struct paid_address *payee = &payouts->payees[i];
+    const struct payment_csv_payee *payee = &payouts->file.payees[i];
     uint64_t from = 0;
     for (bool is_last = false; !is_last;) {
         struct json *json = get_payments(payouts, payee->address, &payee->coin, from);
@@ -181,14 +148,15 @@ static bool read_payments_of(struct payouts *payouts, size_t i)
 // The payments of an address can continue on the next page.
 static void add_run(struct payouts *payouts, struct json_value run, enum coin coin)
 {
-    char address[ADDRESS_SIZE];
-    const struct paid_address *last =
-        payouts->payees_count == 0 ? NULL : &payouts->payees[payouts->payees_count - 1];
+    char address[PAYMENT_CSV_ADDRESS_SIZE];
+    const struct payment_csv_payee *last =
+        payouts->file.payees_count == 0 ? NULL
+                                        : &payouts->file.payees[payouts->file.payees_count - 1];
     if (!json_to_text(json_get(run, "address"), address, sizeof(address)))
         return;
     if (last == NULL || last->coin != coin || strcmp(last->address, address) != 0)
         add_payee(payouts, run, coin);
-    add_rows(payouts, payouts->payees_count - 1, json_get(run, "payments"));
+    add_rows(payouts, payouts->file.payees_count - 1, json_get(run, "payments"));
 }
 
 // Without --all, the income of miners at other nodes stays out of the file.
@@ -221,13 +189,6 @@ static bool read_all_payments(struct payouts *payouts)
         if (payouts->chains.of[coin] != NULL && !read_coin(payouts, coin))
             return false;
     }
-    for (size_t i = 0; i < payouts->payees_count && !command_line_has(payouts->line, "all"); i++) {
-        if (payouts->payees[i].is_of_unknown_miner)
-            snprintf(add_note(payouts), NOTE_SIZE,
-                     "The records do not tell whose address %s is. Its miner may mine at another "
-                     "node.",
-                     payouts->payees[i].address);
-    }
     return true;
 }
 
@@ -235,33 +196,22 @@ static bool read_payments(struct payouts *payouts)
 {
     if (payouts->line->arguments[0] == NULL)
         return read_all_payments(payouts);
-    for (size_t i = 0; i < payouts->payees_count; i++) {
+    for (size_t i = 0; i < payouts->file.payees_count; i++) {
         if (!read_payments_of(payouts, i))
             return false;
     }
     return true;
 }
 
-// As in the API: payments of one second are in the order of their addresses.
-static int compare_rows(const void *a, const void *b)
-{
-    const struct payment_row *left = a, *right = b;
-    if (left->time_s != right->time_s)
-        return left->time_s < right->time_s ? -1 : 1;
-    if (left->payee != right->payee)
-        return left->payee < right->payee ? -1 : 1;
-    return left->height < right->height ? -1 : left->height > right->height;
-}
-
 // On standard error, because the file itself is usually redirected.
-static void print_warnings(const struct payouts *payouts, const struct payment_csv *file)
+static void print_warnings(const struct payment_csv *file)
 {
-    for (size_t i = 0; i < payouts->notes_count; i++)
-        command_fail(EXIT_OK, "%s", payouts->notes[i]);
+    for (size_t i = 0; i < file->notes_count; i++)
+        command_fail(EXIT_OK, "%s", file->notes[i]);
     for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
         if (file->unpriced[i] == 0)
             continue;
-        const char *coin = command_chains_label(&payouts->chains, (enum coin)i);
+        const char *coin = file->labels[i];
         char advice[100] = "they are older than its first price";
         if (file->prices[i].count == 0)
             snprintf(advice, sizeof(advice), "add --price %s=PRICE", coin);
@@ -270,32 +220,19 @@ static void print_warnings(const struct payouts *payouts, const struct payment_c
     }
 }
 
-static int print_file(struct payouts *payouts, struct payment_csv *file)
+static int print_file(struct payouts *payouts)
 {
     struct buffer text;
     if (!read_payments(payouts))
         return command_fail(EXIT_FAILED, "%s", payouts->error.text);
-    if (payouts->count > 0)
-        qsort(payouts->rows, payouts->count, sizeof(payouts->rows[0]), compare_rows);
-    buffer_init(&text, FILE_SIZE_MAX);
-    payment_csv_begin(file, &text);
-    for (size_t i = 0; i < payouts->count; i++) {
-        const struct payment_row *row = &payouts->rows[i];
-        const struct paid_address *payee = &payouts->payees[row->payee];
-        payment_csv_add(file, &(struct payment_csv_row){
-                                  row->time_s, command_chains_label(&payouts->chains, payee->coin),
-                                  row->height, row->hash, row->amount_sats, payee->address,
-                                  row->txid, payee->coin});
-    }
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (file->prices[coin].count > 0)
-            payment_csv_each_note(file, coin, command_chains_label(&payouts->chains, coin),
-                                  add_price_note, payouts);
+        if (payouts->chains.of[coin] != NULL)
+            payouts->file.labels[coin] = command_chains_label(&payouts->chains, coin);
     }
-    for (size_t i = 0; i < payouts->notes_count; i++)
-        csv_add_note(&file->csv, payouts->notes[i]);
+    buffer_init(&text, FILE_SIZE_MAX);
+    payment_csv_write(&payouts->file, &text);
     int status = command_print(&text);
-    print_warnings(payouts, file);
+    print_warnings(&payouts->file);
     return status;
 }
 
@@ -303,21 +240,18 @@ static int run_csv(struct payouts *payouts)
 {
     const struct command_line *line = payouts->line;
     const char *name = command_line_value(line, "zone");
-    struct zone zone;
-    struct payment_csv file = {
-        .csv = {.form = csv_form(command_line_value(line, "format")), .zone = &zone}};
+    struct payment_csv *file = &payouts->file;
     struct error error;
-    if (!zone_file_read(name == NULL ? "UTC" : name, &zone, &error))
+    file->csv =
+        (struct csv){.form = csv_form(command_line_value(line, "format")), .zone = &payouts->zone};
+    if (!zone_file_read(name == NULL ? "UTC" : name, &payouts->zone, &error))
         return command_fail(EXIT_MISUSED, "--zone: %s", error.text);
     if (line->arguments[0] != NULL && !list_payees_of(payouts, line->arguments[0]))
         return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     // The file of an auxiliary address has only that coin.
-    enum coin usual = payouts->payees_count > 0 ? payouts->payees[0].coin : COIN_OWN;
-    int status = command_prices_read(line, &payouts->chains, usual, file.prices)
-                     ? print_file(payouts, &file)
-                     : EXIT_MISUSED;
-    payment_csv_clear(&file);
-    return status;
+    enum coin usual = file->payees_count > 0 ? file->payees[0].coin : COIN_OWN;
+    return command_prices_read(line, &payouts->chains, usual, file->prices) ? print_file(payouts)
+                                                                            : EXIT_MISUSED;
 }
 
 static int run_table(struct payouts *payouts, const struct show_coins *coins)
@@ -360,8 +294,6 @@ int command_payouts(struct command_line *line)
         return command_fail_unreached(line, payouts.error.text);
     int status = run(&payouts);
     node_client_close(payouts.client);
-    free(payouts.payees);
-    free(payouts.rows);
-    free(payouts.notes);
+    payment_csv_clear(&payouts.file);
     return status;
 }

@@ -95,19 +95,24 @@ static void row_and_its_json_give_the_same_line(void **state)
 }
 
 static const struct payment_csv_row row = {.time_s = 1798759800, // 2026-12-31 23:30:00 UTC
-                                           .coin = "BTC",
                                            .height = 1,
                                            .hash = "00ab",
                                            .amount_sats = 6300000,
-                                           .address = "bc1q",
                                            .txid = "cd01"};
+
+static void write_file(struct payment_csv *file, struct buffer *out)
+{
+    file->labels[COIN_OWN] = "BTC";
+    payment_csv_add_payee(file, &(struct payment_csv_payee){.coin = COIN_OWN, .address = "bc1q"});
+    payment_csv_add(file, &row);
+    payment_csv_write(file, out);
+}
 
 static void assert_file(struct payment_csv *file, const char *wanted)
 {
     struct buffer out;
     buffer_init(&out, 4000);
-    payment_csv_begin(file, &out);
-    payment_csv_add(file, &row);
+    write_file(file, &out);
     assert_written(&out, wanted);
     payment_csv_clear(file);
 }
@@ -131,9 +136,33 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
                      "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03;cd01\r\n");
 }
 
-static void add_note(void *csv, const char *note)
+static void rows_are_sorted_by_time_then_payee_then_height_and_notes_follow(void **state)
 {
-    csv_add_note(csv, note);
+    static const struct payment_csv_row rows[] = {
+        {.payee = 1, .time_s = 2, .height = 1},
+        {.payee = 0, .time_s = 2, .height = 8},
+        {.payee = 0, .time_s = 2, .height = 7},
+        {.payee = 1, .time_s = 1, .height = 9},
+    };
+    struct payment_csv file = {.labels = {[COIN_OWN] = "LTC", [COIN_AUX] = "DOGE"}};
+    struct buffer out;
+    (void)state;
+    buffer_init(&out, 4000);
+    payment_csv_add_note(&file, "A gap.");
+    payment_csv_add_payee(&file, &(struct payment_csv_payee){COIN_OWN, "L", false});
+    payment_csv_add_payee(&file, &(struct payment_csv_payee){COIN_AUX, "D", true});
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+        payment_csv_add(&file, &rows[i]);
+    payment_csv_write(&file, &out);
+    assert_written(&out, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
+                              "1970-01-01 00:00:01,DOGE,9,,0.00000000,D,\r\n"
+                              "1970-01-01 00:00:02,LTC,7,,0.00000000,L,\r\n"
+                              "1970-01-01 00:00:02,LTC,8,,0.00000000,L,\r\n"
+                              "1970-01-01 00:00:02,DOGE,1,,0.00000000,D,\r\n"
+                              "Note: A gap.,,,,,,\r\n"
+                              "Note: The records do not tell whose address D is. Its miner may "
+                              "mine at another node.,,,,,,\r\n");
+    payment_csv_clear(&file);
 }
 
 static void old_prices_and_unused_lines_are_noted(void **state)
@@ -154,9 +183,7 @@ static void old_prices_and_unused_lines_are_noted(void **state)
         struct buffer out;
         buffer_init(&out, 4000);
         assert_true(prices_read(&file.prices[COIN_OWN], cases[i][0], &error));
-        payment_csv_begin(&file, &out);
-        payment_csv_add(&file, &row);
-        payment_csv_each_note(&file, COIN_OWN, "BTC", add_note, &file.csv);
+        write_file(&file, &out);
         write_u8(&out, 0);
         const char *note = strstr((const char *)out.data, "Note: ");
         if (cases[i][1] == NULL ? note != NULL : note == NULL || strstr(note, cases[i][1]) == NULL)
@@ -172,6 +199,7 @@ int main(void)
         cmocka_unit_test(text_stays_text_in_a_spreadsheet),
         cmocka_unit_test(row_and_its_json_give_the_same_line),
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
+        cmocka_unit_test(rows_are_sorted_by_time_then_payee_then_height_and_notes_follow),
         cmocka_unit_test(old_prices_and_unused_lines_are_noted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
