@@ -41,10 +41,10 @@ bool efficiency_meter_add(struct efficiency_meter *meter, const struct notify_wo
     return true;
 }
 
-void market_average_add(struct market_average *average, const struct notify_market *market,
+void market_average_add(struct market_average *average, const struct view_market *market,
                         struct mono_time now)
 {
-    struct notify_market *sums = &average->sums;
+    struct view_market *sums = &average->sums;
     bool is_gap = average->at.ms == 0 || now.ms - average->at.ms > GAP_MS_MAX;
     double seconds = is_gap ? 0 : (double)(now.ms - average->at.ms) / 1000;
     average->at = now;
@@ -67,24 +67,10 @@ void market_average_add(struct market_average *average, const struct notify_mark
 struct margin margin_of(const struct efficiency *efficiency, const struct market_average *average,
                         int64_t span_ms)
 {
-    struct notify_market market = average->sums;
+    struct view_market market = average->sums;
     if (average->covered_ms == 0 || average->covered_ms < span_ms)
         return (struct margin){0, 0};
     for (enum coin coin = COIN_OWN; coin <= COIN_AUX; coin++)
         market.coins_per_day[coin] /= average->seconds;
-    return margin_now(efficiency, &market);
-}
-
-struct margin margin_now(const struct efficiency *efficiency, const struct notify_market *market)
-{
-    const double parts[] = {[COIN_OWN] = 1, [COIN_AUX] = efficiency->aux_part};
-    struct margin margin = {.cost = efficiency->watts / 1000 * 24 * market->power_price};
-    for (enum coin coin = COIN_OWN; coin <= COIN_AUX; coin++) {
-        double coins = efficiency->hashrate * parts[coin] * market->coins_per_day[coin];
-        bool is_earned = coin == COIN_OWN || (parts[coin] > 0 && market->coins_per_day[coin] != 0);
-        if (is_earned)
-            margin.income +=
-                market->coin_prices[coin] > 0 ? coins * market->coin_prices[coin] : NAN;
-    }
-    return margin.cost > 0 && !isnan(margin.income) ? margin : (struct margin){0, 0};
+    return view_margin_of(efficiency, &market);
 }

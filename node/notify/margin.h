@@ -6,12 +6,6 @@
 
 #include "node/notify/source.h"
 
-// What a machine does while it mines. All 0: unknown.
-struct efficiency {
-    double hashrate, watts;
-    double aux_part; // of the hashrate, which also earns the auxiliary coin
-};
-
 // Measures one stretch of mining at a steady power. Zeroed at first.
 struct efficiency_meter {
     bool is_running;
@@ -27,23 +21,16 @@ bool efficiency_meter_add(struct efficiency_meter *meter, const struct notify_wo
 // The market with the coins per hash of the last hours: Dogecoin's difficulty changes by a fifth
 // from block to block. Prices count at once. Zeroed at first.
 struct market_average {
-    struct notify_market sums;
+    struct view_market sums;
     double seconds; // fade with the sums
     int64_t covered_ms;
     struct mono_time at;
 };
 
-void market_average_add(struct market_average *average, const struct notify_market *market,
+void market_average_add(struct market_average *average, const struct view_market *market,
                         struct mono_time now);
 
-// A day, in the currency of the prices. Both 0: unknown.
-struct margin {
-    double income, cost;
-};
-
-// Unknown without the price of power, or of a coin that the machine earns.
-struct margin margin_now(const struct efficiency *efficiency, const struct notify_market *market);
-// The same by the average. Unknown until the average covers `span_ms`.
+// As view_margin_of, but by the average. Unknown until the average covers `span_ms`.
 struct margin margin_of(const struct efficiency *efficiency, const struct market_average *average,
                         int64_t span_ms);
 

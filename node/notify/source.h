@@ -8,6 +8,7 @@
 #include "node/base/time.h"
 #include "node/books/book_clock.h"
 #include "node/coin/script.h"
+#include "node/view/view_power.h"
 
 struct notify_worker {
     const struct script *payout;
@@ -64,13 +65,6 @@ struct notify_payment {
 };
 typedef void notify_payment_seen(void *visitor, const struct notify_payment *payment);
 
-// The arrays have an item for each enum coin.
-struct notify_market {
-    double coins_per_day[2]; // for one hash a second; 0: not mined here; NaN: unknown for now
-    double coin_prices[2];   // 0: unknown
-    double power_price;      // of a kilowatt-hour
-};
-
 struct notify_source {
     void *context;
     const struct book_clock *clock; // all times of notifications are those of this clock
@@ -91,7 +85,7 @@ struct notify_source {
                            void *visitor);
     // The difficulty of a block; 0: unknown.
     double (*block_difficulty)(void *context);
-    struct notify_market (*market)(void *context);
+    struct view_market (*market)(void *context);
     // False if the script has no address.
     bool (*address)(void *context, const struct script *payout, char out[96]);
     // The same on the auxiliary chain.

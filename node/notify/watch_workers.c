@@ -358,7 +358,7 @@ void watch_workers_look(struct watch_workers *watch, const struct notify_source 
         watch->has_changed = true;
     }
     watch->look++;
-    struct notify_market market = source->market(source->context);
+    struct view_market market = source->market(source->context);
     market_average_add(&watch->market, &market, now.mono);
     source->each_worker(source->context, see, &look);
     see_forgotten(&look);

@@ -6,11 +6,22 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_H
 #define SHOAL_NODE_VIEW_VIEW_H
 
+#include "node/base/coin.h"
 #include "node/base/time.h"
 
 struct view;
+struct ip;
 struct mining;
 struct node_upgrade;
+struct script;
+
+// An address, and the coin on whose chain it is written.
+struct view_payee {
+    enum coin coin;
+    const struct script *script;
+};
+
+typedef void view_ban_visit(void *context, const struct ip *address, struct wall_time until);
 
 // Both are borrowed. Questions need open books.
 struct view *view_new(struct mining *mining, const struct node_upgrade *upgrade);

@@ -3,6 +3,7 @@
 #include "node/api/documents/report_parts.h"
 #include "node/io/daemon/backend.h"
 #include "node/mining/upgrade/upgrade.h"
+#include "node/view/view_node.h"
 
 static const struct api_parameter level_parameters[] = {
     {"level", API_WORD, .words = "error warn info debug", .meaning = "Lowest level that is logged.",
@@ -153,7 +154,7 @@ static bool check_upgrade(struct operation *operation)
 }
 
 struct upgrade_answer {
-    struct report_upgrade upgrade;
+    struct view_upgrade upgrade;
 };
 
 static const struct column upgrade_columns[] = {
@@ -164,7 +165,7 @@ static const struct schema upgrade_schema = SCHEMA(upgrade_answer, upgrade_colum
 static void begin_upgrade(struct operation *operation, struct sink *answer)
 {
     upgrade_begin(operation->operate->upgrade);
-    struct upgrade_answer row = {report_upgrade_row(operation->operate->upgrade)};
+    struct upgrade_answer row = {view_upgrade(operation->operate->sources->view)};
     SINK_PUT(answer, &row);
 }
 

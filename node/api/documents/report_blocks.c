@@ -24,7 +24,7 @@ static const struct schema epoch_schema = SCHEMA(window_view, epoch_columns);
 struct found_row {
     struct ledger_block block;
     const char *fate;
-    struct report_maturity maturity;
+    struct view_maturity maturity;
     double luck;
     bool is_aux, has_window;
     struct window_view window;
@@ -64,7 +64,7 @@ static void put_found_block(struct sink *sink, const struct ledger_block *block)
     struct found_row row = {
         .block = *block,
         .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
-        .maturity = report_maturity(sources, block),
+        .maturity = view_maturity(sources->view, block),
         .luck = ledger_is_pool_block(block) ? luck_of(block) : NAN,
         .is_aux = block->coin == COIN_AUX,
     };
@@ -77,7 +77,7 @@ struct block_row {
     struct hash256 share; // zero unless it is a block of the auxiliary chain
     int64_t found_at;
     bool is_found_here, has_value;
-    struct report_maturity maturity;
+    struct view_maturity maturity;
     double luck;
 };
 
@@ -114,7 +114,7 @@ static struct block_row make_pool_block(const struct report_sources *sources,
         .found_at = is_found_here ? paid->find.found_at : (int64_t)paid->time,
         .is_found_here = is_found_here,
         .has_value = paid->outputs_count > 0,
-        .maturity = report_maturity(sources, paid),
+        .maturity = view_maturity(sources->view, paid),
         .luck = luck_of(paid),
     };
 }

@@ -1,71 +1,80 @@
-// The document "daemons", and its summary in the document "status".
+// The document "daemons", and the daemons' summary and self-check in the document "status".
 #include "node/api/documents/report_parts.h"
-
-bool report_daemons_fail(const struct node_daemons *daemons)
-{
-    struct backend_view view;
-    backend_get_view(daemons->backend, &view);
-    return view.is_failing;
-}
-
-struct daemons_summary {
-    struct backend_view view;
-    const char *active, *warning;
-};
+#include "node/view/view_daemons.h"
 
 static const struct column summary_columns[] = {
-    COLUMN("configured", daemons_summary, view.daemons_count, COUNT, NULL),
-    COLUMN("ready", daemons_summary, view.ready_count, COUNT,
+    COLUMN("configured", view_daemons, backend.daemons_count, COUNT, NULL),
+    COLUMN("ready", view_daemons, backend.ready_count, COUNT,
            "Daemons that are synced and answer."),
-    COLUMN("is_failing", daemons_summary, view.is_failing, BOOL,
+    COLUMN("is_failing", view_daemons, backend.is_failing, BOOL,
            "True if every daemon has failed."),
-    COLUMN("active", daemons_summary, active, TEXT,
+    COLUMN("active", view_daemons, active, TEXT,
            "URL of the daemon whose templates are in use; null: none.", .null = IF_UNSET),
-    COLUMN("warning", daemons_summary, warning, TEXT,
+    COLUMN("warning", view_daemons, warning, TEXT,
            "Why a daemon is too old for its chain, and what to do; null: none is.",
            .null = IF_UNSET),
-    COLUMN("has_work", daemons_summary, view.has_work, BOOL,
+    COLUMN("has_work", view_daemons, backend.has_work, BOOL,
            "True if a template is in use. With `is_failing`, it may be outdated."),
-    COLUMN("template_height", daemons_summary, view.template_height, INTEGER,
+    COLUMN("template_height", view_daemons, backend.template_height, INTEGER,
            "Height of the block that it proposes; -1: no template."),
-    COLUMN("template_age_ms", daemons_summary, view.template_age_ms, INTEGER,
+    COLUMN("template_age_ms", view_daemons, backend.template_age_ms, INTEGER,
            "Time since the template was requested.", .unit = UNIT_MS),
-    COLUMN("confirmed_ms_ago", daemons_summary, view.confirmed_ms_ago, INTEGER,
+    COLUMN("confirmed_ms_ago", view_daemons, backend.confirmed_ms_ago, INTEGER,
            "Time since a daemon confirmed the chain tip; -1: never.", .unit = UNIT_MS),
-    COLUMN("submissions_open", daemons_summary, view.submissions_count, COUNT,
+    COLUMN("submissions_open", view_daemons, backend.submissions_count, COUNT,
            "Submitted blocks without an answer, counted per daemon."),
 };
-const struct schema report_daemons_summary_schema = SCHEMA(daemons_summary, summary_columns);
+const struct schema report_daemons_summary_schema = SCHEMA(view_daemons, summary_columns);
 
-static void put_summary(struct sink *sink, const struct node_daemons *daemons)
+static void put_summary(struct sink *sink, enum coin coin)
 {
-    struct daemons_summary row = {.active = NULL};
-    if (daemons->backend == NULL)
-        return;
-    backend_get_view(daemons->backend, &row.view);
-    for (size_t i = 0; i < row.view.daemons_count; i++) {
-        const struct daemon_view *daemon = &row.view.daemons[i];
-        if (daemon->is_active)
-            row.active = daemon->url;
-        if (row.warning == NULL && error_is_set(&daemon->warning))
-            row.warning = daemon->warning.text;
-    }
-    SINK_PUT(sink, &row);
+    const struct report_sources *sources = sink->context;
+    struct view_daemons daemons;
+    view_daemons(sources->view, coin, &daemons);
+    if (view_has_daemon(sources->view, coin))
+        SINK_PUT(sink, &daemons);
 }
 
 void report_put_daemons_summary(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
     (void)parent;
-    put_summary(sink, sources->daemons);
+    put_summary(sink, COIN_OWN);
 }
 
 void report_put_aux_daemons_summary(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
     (void)parent;
-    put_summary(sink, sources->aux_daemons);
+    put_summary(sink, COIN_AUX);
 }
+
+static const struct column self_check_columns[] = {
+    COLUMN(
+        "state", view_self_check, state, TEXT,
+        "`not_yet`: no result since the start. `refused`: a daemon has refused a block, and "
+        "mining continues. `stopped`: the node has stopped its work for this coin after a refusal. "
+        "`unsupported`: the daemon cannot check blocks.",
+        .words = "not_yet valid refused stopped unsupported"),
+    COLUMN("program", view_self_check, program, TEXT,
+           "Usual name of the daemon, such as litecoind."),
+    COLUMN("checked_at", view_self_check, checked_at, TIME, "Null: not yet.",
+           .null = UNLESS(view_self_check, is_answered)),
+    COLUMN("daemon", view_self_check, daemon, TEXT,
+           "URL of the daemon that answered; null: none yet.", .null = IF_ZERO),
+    COLUMN("reason", view_self_check, reason, TEXT,
+           "Why the daemon has refused the block, or cannot check it; null: no reason.",
+           .null = IF_ZERO),
+    COLUMN("user", view_self_check, user, TEXT,
+           "User name of the miner whose share made the block; null: it had no share.",
+           .null = IF_ZERO),
+    COLUMN("height", view_self_check, height, COUNT, "Height of the block; null: not yet.",
+           .null = UNLESS(view_self_check, is_answered)),
+    COLUMN("payouts", view_self_check, payouts_count, COUNT,
+           "Outputs of its coinbase that pay a miner."),
+    COLUMN("is_solo", view_self_check, is_solo, BOOL, "True for the block of a solo job."),
+};
+const struct schema report_self_check_schema =
+    SCHEMA(view_self_check, self_check_columns, .name = "SelfCheck",
+           .doc = "The last test block that a coin daemon has checked for this node.");
 
 struct daemon_row {
     struct daemon_view view;
@@ -114,7 +123,7 @@ static const struct schema aux_daemon_schema =
     SCHEMA(daemon_row, daemon_columns, .name = "Daemons/properties/daemons/items");
 
 struct daemons_page {
-    struct backend_view own, aux;
+    struct view_daemons own, aux;
     bool has_aux;
 };
 
@@ -129,17 +138,17 @@ static void put_each(struct sink *sink, const struct backend_view *view)
 static void put_own(struct sink *sink, const void *parent)
 {
     const struct daemons_page *page = parent;
-    put_each(sink, &page->own);
+    put_each(sink, &page->own.backend);
 }
 
 static void put_aux(struct sink *sink, const void *parent)
 {
     const struct daemons_page *page = parent;
-    put_each(sink, &page->aux);
+    put_each(sink, &page->aux.backend);
 }
 
 static const struct column daemons_columns[] = {
-    COLUMN("has_work", daemons_page, own.has_work, BOOL,
+    COLUMN("has_work", daemons_page, own.backend.has_work, BOOL,
            "True if a template is in use and its chain tip is confirmed."),
     LIST("daemons", put_own, daemon_schema, "Coin daemons in the order of preference.",
          .has_metrics = true),
@@ -154,9 +163,9 @@ static void put_daemons(const struct report_sources *sources, struct report_call
                         struct sink *sink)
 {
     (void)call;
-    struct daemons_page page = {.has_aux = sources->aux_daemons->backend != NULL};
-    backend_get_view(sources->daemons->backend, &page.own);
-    backend_get_view(sources->aux_daemons->backend, &page.aux);
+    struct daemons_page page = {.has_aux = view_has_daemon(sources->view, COIN_AUX)};
+    view_daemons(sources->view, COIN_OWN, &page.own);
+    view_daemons(sources->view, COIN_AUX, &page.aux);
     SINK_PUT(sink, &page);
 }
 

@@ -1,16 +1,6 @@
 // The document "dht": peer discovery, and this node as others see it.
-#include "node/api/documents/report_network.h"
-
-struct dht_page {
-    struct report_network network;
-    size_t seeds;
-    const struct identity *identity;
-    char seed[SWARM_SEED_TEXT_SIZE];
-    char ipv4[ENDPOINT_TEXT_SIZE], ipv6[ENDPOINT_TEXT_SIZE];
-    bool is_entry_point;
-    struct rendezvous_view rendezvous;
-    const char *rendezvous_state;
-};
+#include "node/api/documents/report_parts.h"
+#include "node/view/view_network.h"
 
 static const struct column identity_columns[] = {
     COLUMN("node_id", identity, id.hash, ID, "Id of this node; zero until its identity is made."),
@@ -19,25 +9,24 @@ static const struct column identity_columns[] = {
 static const struct schema identity_schema = SCHEMA(identity, identity_columns);
 
 static const struct column own_columns[] = {
-    INLINE_AT(dht_page, identity, identity_schema, .omit = IF_UNSET),
-    COLUMN("seed", dht_page, seed, TEXT,
+    INLINE_AT(view_discovery, identity, identity_schema, .omit = IF_UNSET),
+    COLUMN("seed", view_discovery, seed, TEXT,
            "HOST:PORT/KEY, for the `seed` of other nodes; null: no port for peers.",
            .null = IF_ZERO, .omit = IF_UNSET),
-    COLUMN("port", dht_page, network.view.listen_port, COUNT,
-           "Port for peers, TCP and UDP; 0: none."),
-    COLUMN("ipv4", dht_page, ipv4, TEXT,
+    COLUMN("port", view_discovery, listen_port, COUNT, "Port for peers, TCP and UDP; 0: none."),
+    COLUMN("ipv4", view_discovery, ipv4, TEXT,
            "Public IPv4 address and port, as peers report it; null: unknown.", .null = IF_ZERO),
-    COLUMN("ipv6", dht_page, ipv6, TEXT,
+    COLUMN("ipv6", view_discovery, ipv6, TEXT,
            "Public IPv6 address and port, as peers report it; null: unknown.", .null = IF_ZERO),
-    COLUMN("is_reachable", dht_page, network.stats.is_reachable, BOOL,
+    COLUMN("is_reachable", view_discovery, stats.is_reachable, BOOL,
            "True once another node has connected to the public address.",
            .metric = METRIC("shoal_reachable", "1 if other nodes can connect to this node.")),
-    COLUMN("router", dht_page, network.view.mapping, TEXT,
+    COLUMN("router", view_discovery, mapping, TEXT,
            "Result of UPnP port mapping; null: not in use.", .null = IF_ZERO),
-    COLUMN("is_entry_point", dht_page, is_entry_point, BOOL,
+    COLUMN("is_entry_point", view_discovery, is_entry_point, BOOL,
            "True if the node is advertised as a bootstrap node."),
 };
-static const struct schema own_schema = SCHEMA(dht_page, own_columns);
+static const struct schema own_schema = SCHEMA(view_discovery, own_columns);
 
 static const struct column requests_columns[] = {
     COLUMN("sent", dht_stats, requests_sent, COUNT, "Requests to other nodes.",
@@ -78,70 +67,68 @@ static const struct column datagrams_columns[] = {
 static const struct schema datagrams_schema = SCHEMA(net_udp_stats, datagrams_columns);
 
 static const struct column rendezvous_columns[] = {
-    COLUMN("is_enabled", dht_page, network.view.has_rendezvous, BOOL,
+    COLUMN("is_enabled", view_discovery, has_rendezvous, BOOL,
            "True if the node searches for other nodes in BitTorrent's mainline DHT."),
-    COLUMN("state", dht_page, rendezvous_state, TEXT,
+    COLUMN("state", view_discovery, rendezvous_state, TEXT,
            "`off`, `searching`, `connected`, `DHT not reachable`, `no other node found` or "
            "`nodes found, none reachable`."),
-    COLUMN("nodes_answered", dht_page, rendezvous.stats.nodes_answered, COUNT,
+    COLUMN("nodes_answered", view_discovery, rendezvous.stats.nodes_answered, COUNT,
            "Nodes of the mainline DHT that answered the latest look-up.",
            .metric = METRIC("shoal_rendezvous_nodes_answered",
                             "Nodes of the mainline DHT that answered the latest look-up.")),
-    COLUMN("addresses_found", dht_page, rendezvous.stats.addresses_found, COUNT,
+    COLUMN("addresses_found", view_discovery, rendezvous.stats.addresses_found, COUNT,
            "Addresses of other nodes of the pool that it found.",
            .metric = METRIC("shoal_rendezvous_addresses_found",
                             "Addresses of other nodes that the latest look-up found.")),
-    COLUMN("knocks_sent", dht_page, network.stats.dht.knocks_sent, COUNT,
+    COLUMN("knocks_sent", view_discovery, stats.dht.knocks_sent, COUNT,
            "Knocks since the start, at such addresses and at seeds without a key.",
            .metric = METRIC_SERIES("shoal_knocks_total", "result", "sent",
                                    "Knocks at addresses whose key is not known.")),
-    COLUMN("knocks_answered", dht_page, network.stats.dht.knocks_answered, COUNT,
+    COLUMN("knocks_answered", view_discovery, stats.dht.knocks_answered, COUNT,
            "Of these, answered by a node of the pool.",
            .metric = METRIC_SERIES("shoal_knocks_total", "result", "answered", NULL)),
-    COLUMN("look_ups", dht_page, rendezvous.stats.rounds, COUNT,
+    COLUMN("look_ups", view_discovery, rendezvous.stats.rounds, COUNT,
            "Look-ups that have ended since the start."),
-    COLUMN("announcements", dht_page, rendezvous.stats.announcements, COUNT,
+    COLUMN("announcements", view_discovery, rendezvous.stats.announcements, COUNT,
            "Announcements of this node that were sent to DHT nodes since the start."),
-    COLUMN("saved_nodes", dht_page, rendezvous.stats.saved_nodes, COUNT,
+    COLUMN("saved_nodes", view_discovery, rendezvous.stats.saved_nodes, COUNT,
            "DHT nodes that are kept for the next look-up, also over a restart."),
 };
-static const struct schema rendezvous_schema = SCHEMA(dht_page, rendezvous_columns);
+static const struct schema rendezvous_schema = SCHEMA(view_discovery, rendezvous_columns);
 
 static const struct column dht_columns[] = {
-    COLUMN("has_begun", dht_page, network.has_begun, BOOL,
+    COLUMN("has_begun", view_discovery, has_begun, BOOL,
            "True once the node has its identity and takes part in the network."),
-    COLUMN("is_joined", dht_page, network.stats.dht.is_joined, BOOL,
+    COLUMN("is_joined", view_discovery, stats.dht.is_joined, BOOL,
            "True once other nodes have answered and the node knows its neighbours."),
-    COLUMN("is_private", dht_page, network.view.is_private, BOOL,
+    COLUMN("is_private", view_discovery, is_private, BOOL,
            "True for a private pool, which needs a secret."),
-    COLUMN("is_found", dht_page, network.view.is_first_node, BOOL,
+    COLUMN("is_found", view_discovery, is_first_node, BOOL,
            "True if the node is configured as the first one of a new pool."),
-    COLUMN("seeds", dht_page, seeds, COUNT, "Configured seeds."),
-    COLUMN("nodes_ipv4", dht_page, network.stats.dht.nodes_ipv4, COUNT,
+    COLUMN("seeds", view_discovery, seeds, COUNT, "Configured seeds."),
+    COLUMN("nodes_ipv4", view_discovery, stats.dht.nodes_ipv4, COUNT,
            "Nodes in the routing table for IPv4.",
            .metric = METRIC_SERIES("shoal_dht_nodes", "family", "ipv4",
                                    "Nodes in the DHT's routing tables.")),
-    COLUMN("nodes_ipv6", dht_page, network.stats.dht.nodes_ipv6, COUNT,
+    COLUMN("nodes_ipv6", view_discovery, stats.dht.nodes_ipv6, COUNT,
            "Nodes in the routing table for IPv6.",
            .metric = METRIC_SERIES("shoal_dht_nodes", "family", "ipv6", NULL)),
-    COLUMN("book", dht_page, network.stats.book, COUNT,
-           "Nodes known as candidates for connections."),
-    COLUMN("searches", dht_page, network.stats.dht.searches, COUNT, "Look-ups in progress."),
-    COLUMN("queries", dht_page, network.stats.dht.queries, COUNT,
+    COLUMN("book", view_discovery, stats.book, COUNT, "Nodes known as candidates for connections."),
+    COLUMN("searches", view_discovery, stats.dht.searches, COUNT, "Look-ups in progress."),
+    COLUMN("queries", view_discovery, stats.dht.queries, COUNT,
            "Requests that wait for an answer."),
-    COLUMN("records", dht_page, network.stats.dht.records, COUNT, "Records stored for other nodes.",
+    COLUMN("records", view_discovery, stats.dht.records, COUNT, "Records stored for other nodes.",
            .metric = METRIC("shoal_dht_records", "DHT records stored for other nodes.")),
-    GROUP("own", dht_page, own_schema,
+    GROUP("own", view_discovery, own_schema,
           "This node as others see it. If `http-host` is set, requests without a role get neither "
           "id and key, nor addresses and router."),
-    GROUP("rendezvous", dht_page, rendezvous_schema,
+    GROUP("rendezvous", view_discovery, rendezvous_schema,
           "The search for other nodes in the mainline DHT."),
-    NESTED("requests", dht_page, network.stats.dht, requests_schema,
-           "DHT requests since the start."),
-    NESTED("datagrams", dht_page, network.view.datagrams, datagrams_schema,
+    NESTED("requests", view_discovery, stats.dht, requests_schema, "DHT requests since the start."),
+    NESTED("datagrams", view_discovery, datagrams, datagrams_schema,
            "UDP datagrams since the start."),
 };
-static const struct schema dht_schema = SCHEMA(dht_page, dht_columns, .name = "Dht");
+static const struct schema dht_schema = SCHEMA(view_discovery, dht_columns, .name = "Dht");
 
 // Visitors see the payout addresses of this node's miners. Visitors that reach it by a name may
 // come through a proxy that keeps its IP address from them. The configuration decides, because a
@@ -151,31 +138,11 @@ static bool may_see_address(const struct report_sources *sources, const struct r
     return report_is_private(call) || sources->config->http_host.count == 0;
 }
 
-// Id and key lead to the address through the DHT.
-static void add_address(const struct report_sources *sources, struct dht_page *page)
-{
-    page->identity = page->network.view.identity;
-    if (page->network.view.listen_port != 0)
-        swarm_seed_text(sources->swarm, page->seed);
-    report_endpoint_text(&page->network.stats.own_ipv4, page->ipv4);
-    report_endpoint_text(&page->network.stats.own_ipv6, page->ipv6);
-}
-
 static void put_dht(const struct report_sources *sources, struct report_call *call,
                     struct sink *sink)
 {
-    struct dht_page page = {.seeds = sources->config->seed.count,
-                            .is_entry_point = sources->config->peer_entry};
-    report_network_read(sources, &page.network);
-    if (may_see_address(sources, call))
-        add_address(sources, &page);
-    else
-        page.network.view.mapping[0] = '\0';
-    if (page.network.has_begun)
-        network_rendezvous(page.network.view.network, &page.rendezvous);
-    else if (page.network.view.has_rendezvous)
-        page.rendezvous.state = RENDEZVOUS_LOOKING;
-    page.rendezvous_state = swarm_rendezvous_text(page.rendezvous.state);
+    struct view_discovery page;
+    view_discovery(sources->view, may_see_address(sources, call), &page);
     SINK_PUT(sink, &page);
 }
 

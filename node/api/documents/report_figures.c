@@ -130,3 +130,13 @@ static const struct column history_columns[] = {
 const struct schema report_history_schema = SCHEMA(report_history, history_columns);
 const struct schema report_worker_history_schema =
     SCHEMA(report_history, history_columns, .name = "Address/properties/history");
+
+static const struct column maturity_columns[] = {
+    COLUMN_BLOCK_STATE(view_maturity, state),
+    COLUMN("confirmations", view_maturity, confirmations, COUNT,
+           "Blocks from this one to the tip, both included; 0: not in the chain."),
+    COLUMN("spendable_in_s", view_maturity, spendable_in_s, COUNT,
+           "Expected seconds until the coins of the block can be spent; null: unknown.",
+           .null = IF_NEGATIVE, .ref = "SpendableIn"),
+};
+const struct schema report_maturity_schema = SCHEMA(view_maturity, maturity_columns);

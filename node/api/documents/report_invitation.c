@@ -1,7 +1,8 @@
 // The document "invitation": the value with which another node joins this pool.
 #include <stdio.h>
-#include "node/api/documents/report_network.h"
+#include "node/api/documents/report_parts.h"
 #include "node/config/invitation.h"
+#include "node/view/view_network.h"
 
 #define NO_WAY_IN                                                                                  \
     "another node could not find this pool: this node is not reachable, or does not know its "     \
@@ -57,23 +58,20 @@ static void complete_address(const char *given, uint16_t port, char out[INVITATI
 }
 
 // False if the address of the call is not valid.
-static bool add_own_seed(const struct report_sources *sources, const struct report_call *call,
+static bool add_own_seed(const struct view_discovery *own, const struct report_call *call,
                          struct invitation *invitation, struct invitation_page *page)
 {
     const struct api_value *given = report_value(call, "address");
-    struct swarm_view view;
-    struct endpoint own = swarm_own_endpoint(sources->swarm);
     struct ip ip;
-    swarm_view(sources->swarm, &view);
-    if (view.listen_port == 0)
+    if (own->listen_port == 0)
         return true;
     if (given->is_given)
-        complete_address(given->text, view.listen_port, page->seed);
+        complete_address(given->text, own->listen_port, page->seed);
     else
-        report_endpoint_text(&own, page->seed);
+        snprintf(page->seed, sizeof(page->seed), "%s", own->endpoint);
     if (page->seed[0] == '\0')
         return true;
-    if (!invitation_add_seed(invitation, text_span_of(page->seed), view.identity->dht_key.bytes))
+    if (!invitation_add_seed(invitation, text_span_of(page->seed), own->identity->dht_key.bytes))
         return false;
     size_t host_size = (size_t)(strrchr(page->seed, ':') - page->seed);
     page->is_seed_local = ip_parse_host(page->seed, host_size, &ip) && !ip_is_public(&ip);
@@ -87,24 +85,18 @@ static void add_pool(const struct report_sources *sources, struct invitation *in
     pool_write_canonical(sources->pool, &canonical);
     invitation->pool_size = canonical.size;
     memcpy(invitation->secret, sources->config->secret, sizeof(invitation->secret));
-    invitation->has_rendezvous = swarm_wants_rendezvous(sources->config, sources->pool);
-}
-
-static bool has_identity(const struct report_sources *sources)
-{
-    struct swarm_view view;
-    swarm_view(sources->swarm, &view);
-    return view.identity != NULL && !hash_is_zero(&view.identity->id.hash);
 }
 
 static void put_invitation(const struct report_sources *sources, struct report_call *call,
                            struct sink *sink)
 {
-    struct invitation invitation = {.pool_size = 0};
+    struct view_discovery own;
+    view_discovery(sources->view, true, &own);
+    struct invitation invitation = {.has_rendezvous = own.has_rendezvous};
     struct invitation_page page = {.problem = NULL};
-    if (!has_identity(sources)) {
+    if (!own.has_identity) {
         page.problem = "the node is still making its identity: try again in a minute";
-    } else if (!add_own_seed(sources, call, &invitation, &page)) {
+    } else if (!add_own_seed(&own, call, &invitation, &page)) {
         report_fail(call, 400, "address",
                     "\"address\" must be a host name or IP address, with or without a port, such "
                     "as pool.example.org:8400");

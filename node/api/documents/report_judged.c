@@ -3,8 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/text/text.h"
 #include "node/coin/chain_names.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_upstream.h"
 
 // A rejected block is a problem for this long. The next block may be years away, so it cannot end
 // the problem. Neither can the self-check, which leaves out the proof of work.
@@ -12,9 +13,8 @@
 // One daemon may reject a block that another one accepts. The others get this long to answer.
 #define OTHER_DAEMONS_S 60
 
-#define REASON_SIZE 128
 #define WORKER_SIZE 64
-#define TEXT_SIZE   (REPORT_HOST_SIZE + 192)
+#define TEXT_SIZE   (VIEW_HOST_SIZE + 192)
 #define ADVICE_SIZE 400
 
 const char *report_judged_code(enum judged_kind kind, enum coin coin)
@@ -26,21 +26,6 @@ const char *report_judged_code(enum judged_kind kind, enum coin coin)
         [JUDGED_SHARE_REFUSED] = {"share_refused", "aux_share_refused"},
     };
     return codes[kind][coin];
-}
-
-// Daemons and miners choose these texts. They get no control characters into a message, and no
-// room that the advice needs.
-static void quote(const char *foreign, char *out, size_t size)
-{
-    struct buffer safe;
-    buffer_init(&safe, SIZE_MAX);
-    text_write_safe(&safe, foreign);
-    write_u8(&safe, 0);
-    size_t end = safe.size < size ? safe.size - 1 : size - 1;
-    while (end > 0 && (safe.data[end] & 0xc0) == 0x80) // inside a character of UTF-8
-        end--;
-    snprintf(out, size, "%.*s", (int)end, (const char *)safe.data);
-    buffer_clear(&safe);
 }
 
 static const char *title_of(const struct report_sources *sources, enum coin coin)
@@ -55,23 +40,23 @@ struct wording {
 static void write_whereabouts(const struct report_sources *sources, enum coin coin, char *out,
                               size_t size)
 {
-    char host[REPORT_HOST_SIZE];
+    char host[VIEW_HOST_SIZE];
     if (coin == COIN_AUX)
         snprintf(out, size, "%s", report_aux_loss_effect(sources));
-    else if (report_upstream_host(sources, host))
+    else if (view_upstream_host(sources->view, host))
         snprintf(out, size, "Miners work for %s.", host);
     else
-        snprintf(out, size, "%s", report_pause_effect(sources));
+        snprintf(out, size, "%s", view_pause_effect(sources->view));
 }
 
 static bool find_refused_work(const struct report_sources *sources, enum coin coin,
                               struct wording *out)
 {
     const struct self_check_result *check = &sources->self_checks[coin];
-    char reason[REASON_SIZE];
+    char reason[VIEW_REASON_SIZE];
     if (check->state != SELF_CHECK_STOPPED)
         return false;
-    quote(check->reason, reason, sizeof(reason));
+    view_quote(check->reason, reason, sizeof(reason));
     snprintf(out->text, sizeof(out->text),
              "The %s daemon refuses the blocks of this node. Own work for this coin has stopped. ",
              title_of(sources, coin));
@@ -89,10 +74,10 @@ static bool find_refusing_daemon(const struct report_sources *sources, enum coin
                                  struct wording *out)
 {
     const struct self_check_result *check = &sources->self_checks[coin];
-    char reason[REASON_SIZE];
+    char reason[VIEW_REASON_SIZE];
     if (check->state != SELF_CHECK_REFUSED || check->user[0] != '\0')
         return false;
-    quote(check->reason, reason, sizeof(reason));
+    view_quote(check->reason, reason, sizeof(reason));
     snprintf(out->text, sizeof(out->text),
              "One %s daemon refused a test block of this node. Its address is %s.",
              title_of(sources, coin), check->daemon);
@@ -114,11 +99,11 @@ static bool find_refused_share(const struct report_sources *sources, enum coin c
                                struct wording *out)
 {
     const struct self_check_result *check = &sources->self_checks[coin];
-    char reason[REASON_SIZE], worker[WORKER_SIZE];
+    char reason[VIEW_REASON_SIZE], worker[WORKER_SIZE];
     if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
         return false;
-    quote(check->reason, reason, sizeof(reason));
-    quote(worker_or_address(check->user), worker, sizeof(worker));
+    view_quote(check->reason, reason, sizeof(reason));
+    view_quote(worker_or_address(check->user), worker, sizeof(worker));
     snprintf(out->text, sizeof(out->text),
              "The %s daemon refused the test block of a miner. The worker is \"%s\".",
              title_of(sources, coin), worker);
@@ -153,7 +138,7 @@ static bool find_rejected_block(const struct report_sources *sources, enum coin 
     int64_t now_s = wall_seconds(net_loop_now(sources->loop).wall);
     const struct ledger_block *newest = NULL;
     size_t count = 0;
-    char reason[REASON_SIZE], more[64] = "";
+    char reason[VIEW_REASON_SIZE], more[64] = "";
     for (size_t i = 0; i < found.count; i++) {
         if (!is_alarming(found.items[i], now_s))
             continue;
@@ -162,7 +147,7 @@ static bool find_rejected_block(const struct report_sources *sources, enum coin 
     }
     if (newest == NULL)
         return false;
-    quote(newest->find.reason, reason, sizeof(reason));
+    view_quote(newest->find.reason, reason, sizeof(reason));
     if (count > 1)
         snprintf(more, sizeof(more), " It has rejected %zu blocks within a day.", count);
     snprintf(out->text, sizeof(out->text),
@@ -217,78 +202,4 @@ uint64_t report_judged_count_rejected(const struct report_sources *sources, bool
     for (size_t i = 0; i < found.count; i++)
         count += found.items[i]->is_solo == is_solo && is_rejected(found.items[i]) ? 1 : 0;
     return count;
-}
-
-const char *report_judged_state_text(enum self_check_state state)
-{
-    static const char *const texts[] = {
-        [SELF_CHECK_NOT_YET] = "not_yet",         [SELF_CHECK_VALID] = "valid",
-        [SELF_CHECK_REFUSED] = "refused",         [SELF_CHECK_STOPPED] = "stopped",
-        [SELF_CHECK_UNSUPPORTED] = "unsupported",
-    };
-    return texts[state];
-}
-
-struct self_check_row {
-    struct self_check_result result;
-    const char *state, *program;
-    bool is_answered;
-    char reason[REASON_SIZE];
-};
-
-static const struct column self_check_columns[] = {
-    COLUMN(
-        "state", self_check_row, state, TEXT,
-        "`not_yet`: no result since the start. `refused`: a daemon has refused a block, and "
-        "mining continues. `stopped`: the node has stopped its work for this coin after a refusal. "
-        "`unsupported`: the daemon cannot check blocks.",
-        .words = "not_yet valid refused stopped unsupported"),
-    COLUMN("program", self_check_row, program, TEXT,
-           "Usual name of the daemon, such as litecoind."),
-    COLUMN("checked_at", self_check_row, result.checked_at, TIME, "Null: not yet.",
-           .null = UNLESS(self_check_row, is_answered)),
-    COLUMN("daemon", self_check_row, result.daemon, TEXT,
-           "URL of the daemon that answered; null: none yet.", .null = IF_ZERO),
-    COLUMN("reason", self_check_row, reason, TEXT,
-           "Why the daemon has refused the block, or cannot check it; null: no reason.",
-           .null = IF_ZERO),
-    COLUMN("user", self_check_row, result.user, TEXT,
-           "User name of the miner whose share made the block; null: it had no share.",
-           .null = IF_ZERO),
-    COLUMN("height", self_check_row, result.height, COUNT, "Height of the block; null: not yet.",
-           .null = UNLESS(self_check_row, is_answered)),
-    COLUMN("payouts", self_check_row, result.payouts_count, COUNT,
-           "Outputs of its coinbase that pay a miner."),
-    COLUMN("is_solo", self_check_row, result.is_solo, BOOL, "True for the block of a solo job."),
-};
-const struct schema report_self_check_schema =
-    SCHEMA(self_check_row, self_check_columns, .name = "SelfCheck",
-           .doc = "The last test block that a coin daemon has checked for this node.");
-
-static void put_self_check(struct sink *sink, enum coin coin)
-{
-    const struct report_sources *sources = sink->context;
-    const struct self_check_result *result = &sources->self_checks[coin];
-    struct self_check_row row = {
-        .result = *result,
-        .state = report_judged_state_text(result->state),
-        .program = report_chain_params(sources, coin)->daemon_name,
-        .is_answered = result->state != SELF_CHECK_NOT_YET,
-    };
-    quote(result->reason, row.reason, sizeof(row.reason));
-    SINK_PUT(sink, &row);
-}
-
-void report_put_self_check(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    put_self_check(sink, COIN_OWN);
-}
-
-void report_put_aux_self_check(struct sink *sink, const void *parent)
-{
-    const struct report_sources *sources = sink->context;
-    (void)parent;
-    if (sources->aux_daemons->backend != NULL)
-        put_self_check(sink, COIN_AUX);
 }

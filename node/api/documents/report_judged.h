@@ -21,11 +21,8 @@ void report_judged_each_problem(const struct report_sources *sources, enum judge
                                 report_problem_seen *seen, void *context);
 // The blocks of the pool's own coin, pool or solo, that were found here and rejected.
 uint64_t report_judged_count_rejected(const struct report_sources *sources, bool is_solo);
-// The word of the API and the metrics for a state: "not_yet".
-const char *report_judged_state_text(enum self_check_state state);
 
-// Members of the document "status".
-extern const struct schema report_self_check_schema;
-column_source report_put_self_check, report_put_aux_self_check, report_put_block_problems;
+// A member of the document "status".
+column_source report_put_block_problems;
 
 #endif

@@ -1,118 +1,83 @@
 // The document "miners": connected miners, refused devices and banned addresses.
 #include <stdlib.h>
-#include <string.h>
-#include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
-
-struct connection_row {
-    struct stratum_session_view view;
-    const char *peer, *upstream;
-    struct script aux_payout; // empty without one
-};
+#include "node/view/view_stratum.h"
 
 static const struct column session_columns[] = {
-    COLUMN("session", connection_row, view.session, COUNT, "Number of the connection.",
+    COLUMN("session", view_connection, session.session, COUNT, "Number of the connection.",
            .head = "session"),
-    COLUMN("peer", connection_row, peer, TEXT,
+    COLUMN("peer", view_connection, session.address, TEXT,
            "IP address and port; null for requests without a role.", .null = IF_UNSET,
            .head = "from"),
-    COLUMN("user", connection_row, view.user, TEXT,
+    COLUMN("user", view_connection, session.user, TEXT,
            "User name, usually ADDRESS.WORKER; empty until authorized.", .head = "user"),
-    COLUMN("worker", connection_row, view.worker, TEXT,
+    COLUMN("worker", view_connection, session.worker, TEXT,
            "Worker name, the user name after the address; empty: none."),
-    COLUMN_TEAM(connection_row, view.team),
-    COLUMN("solo_percent", connection_row, view.solo_percent, COUNT,
+    COLUMN_TEAM(view_connection, session.team),
+    COLUMN("solo_percent", view_connection, session.solo_percent, COUNT,
            "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
            .head = "mode"),
-    COLUMN_IGNORED_OPTIONS(connection_row, view.ignored_options),
-    COLUMN("upstream", connection_row, upstream, TEXT,
+    COLUMN_IGNORED_OPTIONS(view_connection, session.ignored_options),
+    COLUMN("upstream", view_connection, upstream, TEXT,
            "Fall-back pool that it works for now; null: this node.", .null = IF_UNSET,
            .head = "works for"),
-    INLINE_AT(connection_row, view.payout, report_payee_schema, .omit = IF_UNSET,
+    INLINE_AT(view_connection, session.payout, report_payee_schema, .omit = IF_UNSET,
               .doc = "Payout address; missing, like `script`, until the miner is authorized."),
-    INLINE(connection_row, aux_payout, report_aux_address_schema),
-    COLUMN("device", connection_row, view.kind, TEXT,
+    INLINE(view_connection, aux_payout, report_aux_address_schema),
+    COLUMN("device", view_connection, session.kind, TEXT,
            "Kind of device by its user agent, such as bitaxe, or unknown.", .head = "device"),
-    COLUMN("user_agent", connection_row, view.user_agent, TEXT,
+    COLUMN("user_agent", view_connection, session.user_agent, TEXT,
            "Software that the miner reports; empty if it reports none."),
-    COLUMN("protocol", connection_row, view.protocol, TEXT, "`Stratum V1` or `Stratum V2`.",
+    COLUMN("protocol", view_connection, session.protocol, TEXT, "`Stratum V1` or `Stratum V2`.",
            .words = "Stratum V1|Stratum V2"),
-    COLUMN("is_subscribed", connection_row, view.is_subscribed, BOOL,
+    COLUMN("is_subscribed", view_connection, session.is_subscribed, BOOL,
            "True once the miner has sent mining.subscribe."),
-    COLUMN("is_authorized", connection_row, view.is_authorized, BOOL,
+    COLUMN("is_authorized", view_connection, session.is_authorized, BOOL,
            "True once the user name is accepted."),
-    COLUMN("is_device_overridden", connection_row, view.is_device_overridden, BOOL,
+    COLUMN("is_device_overridden", view_connection, session.is_device_overridden, BOOL,
            "True if the operator admits the device despite its small coinbase limit."),
-    COLUMN("is_resumed", connection_row, view.is_resumed, BOOL,
+    COLUMN("is_resumed", view_connection, session.is_resumed, BOOL,
            "True if the connection continues an earlier session of the miner."),
-    COLUMN("users", connection_row, view.users_count, COUNT,
+    COLUMN("users", view_connection, session.users_count, COUNT,
            "User names authorized on this connection; a proxy may use several."),
-    COLUMN("coinbase_max", connection_row, view.coinbase_max, COUNT,
+    COLUMN("coinbase_max", view_connection, session.coinbase_max, COUNT,
            "Largest coinbase for the device, in bytes; 0: unknown or unlimited."),
-    COLUMN("version_mask", connection_row, view.version_mask, COUNT,
+    COLUMN("version_mask", view_connection, session.version_mask, COUNT,
            "Version bits that the miner may change (BIP 320); 0: none negotiated."),
-    COLUMN("difficulty", connection_row, view.difficulty, NUMBER,
+    COLUMN("difficulty", view_connection, session.difficulty, NUMBER,
            "Share difficulty that the miner was given last; 0: none yet.", .unit = UNIT_LARGE,
            .head = "difficulty"),
-    COLUMN("difficulty_min", connection_row, view.difficulty_min, NUMBER,
+    COLUMN("difficulty_min", view_connection, session.difficulty_min, NUMBER,
            "Minimum by miner, device or operator; grains may force a lower difficulty.",
            .unit = UNIT_LARGE),
-    COLUMN("hashrate_1m", connection_row, view.hashrate_1m, ESTIMATE,
+    COLUMN("hashrate_1m", view_connection, session.hashrate_1m, ESTIMATE,
            "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE, .head = "1 min"),
-    COLUMN("hashrate_10m", connection_row, view.hashrate_10m, ESTIMATE,
+    COLUMN("hashrate_10m", view_connection, session.hashrate_10m, ESTIMATE,
            "Hashes per second, averaged over ten minutes.", .unit = UNIT_HASHRATE,
            .head = "10 min"),
-    COLUMN("hashrate_1h", connection_row, view.hashrate_1h, ESTIMATE,
+    COLUMN("hashrate_1h", view_connection, session.hashrate_1h, ESTIMATE,
            "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE),
-    COLUMN("hashrate_estimate", connection_row, view.hashrate_estimate, ESTIMATE,
+    COLUMN("hashrate_estimate", view_connection, session.hashrate_estimate, ESTIMATE,
            "Hashes per second from which the difficulty is chosen.", .unit = UNIT_HASHRATE),
-    NESTED("shares", connection_row, view.shares, report_shares_schema,
+    NESTED("shares", view_connection, session.shares, report_shares_schema,
            "Submitted shares by verdict."),
-    COLUMN("grains", connection_row, view.grains, COUNT,
+    COLUMN("grains", view_connection, session.grains, COUNT,
            "Accepted shares that entered the share-chain."),
-    COLUMN("blocks", connection_row, view.blocks, COUNT, "Accepted shares that are coin blocks.",
-           .head = "blocks"),
-    COLUMN("work_accepted", connection_row, view.work_accepted, ESTIMATE,
+    COLUMN("blocks", view_connection, session.blocks, COUNT,
+           "Accepted shares that are coin blocks.", .head = "blocks"),
+    COLUMN("work_accepted", view_connection, session.work_accepted, ESTIMATE,
            "Work of all accepted shares, in hashes."),
-    COLUMN("connected_at", connection_row, view.connected_at, TIME, NULL),
-    COLUMN("share_at", connection_row, view.share_at, TIME,
+    COLUMN("connected_at", view_connection, session.connected_at, TIME, NULL),
+    COLUMN("share_at", view_connection, session.share_at, TIME,
            "When the last accepted share came; 0: none yet.", .head = "last share"),
-    COLUMN("bytes_queued", connection_row, view.bytes_queued, COUNT,
+    COLUMN("bytes_queued", view_connection, session.bytes_queued, COUNT,
            "Bytes that the miner has not taken yet."),
 };
-static const struct schema session_schema = SCHEMA(connection_row, session_columns);
-
-struct session_list {
-    struct stratum_session_view *items;
-    size_t count, capacity;
-    // Filters; NULL for none.
-    const struct script *payout;
-    const char *worker;
-};
-
-static void add_session(void *context, const struct stratum_session_view *session)
-{
-    struct session_list *list = context;
-    bool is_wanted = (list->worker == NULL || strcmp(list->worker, session->worker) == 0) &&
-                     (list->payout == NULL ||
-                      (session->payout != NULL && script_equal(list->payout, session->payout)));
-    if (list->count < list->capacity && is_wanted)
-        list->items[list->count++] = *session;
-}
-
-// Largest first. Equal ones: the oldest connection first.
-static int compare_sessions(const void *a, const void *b)
-{
-    const struct stratum_session_view *left = a, *right = b;
-    double difference = right->hashrate_10m - left->hashrate_10m;
-    if (difference < 0 || difference > 0)
-        return difference > 0 ? 1 : -1;
-    return left->session > right->session ? 1 : -1;
-}
+static const struct schema session_schema = SCHEMA(view_connection, session_columns);
 
 struct miners_page {
     bool is_private; // IP addresses are shown
-    struct session_list list;
+    struct view_sessions list;
     struct report_page page;
     struct worker_counts workers;
     struct report_bans bans;
@@ -123,12 +88,9 @@ static void put_sessions(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     const struct miners_page *page = parent;
     for (size_t i = page->page.begin; i < page->page.end; i++) {
-        const struct stratum_session_view *session = &page->list.items[i];
-        struct connection_row row = {.view = *session,
-                                     .peer = page->is_private ? session->address : NULL};
-        row.upstream = upstreams_url_of(feeds_upstreams(sources->feeds), session);
-        if (session->aux_payout != NULL)
-            row.aux_payout = *session->aux_payout;
+        struct view_connection row = view_connection(sources->view, &page->list.items[i]);
+        if (!page->is_private)
+            row.session.address = NULL;
         SINK_PUT(sink, &row);
     }
 }
@@ -176,18 +138,13 @@ static void put_refusals(struct sink *sink, const void *parent)
     const struct miners_page *page = parent;
     struct refusal_visit visit = {
         sink, {.is_private = page->is_private, .has_aux = sources->pool->aux_chain != NULL}};
-    stratum_each_refused(sources->stratum, put_refusal, &visit);
-}
-
-static void put_ban(void *sink, const struct ip *address, struct wall_time until)
-{
-    report_put_ban(sink, address, until);
+    view_each_refused(sources->view, put_refusal, &visit);
 }
 
 static void put_miner_bans(struct sink *sink)
 {
     const struct report_sources *sources = sink->context;
-    stratum_each_ban(sources->stratum, net_loop_now(sources->loop), put_ban, sink);
+    view_each_miner_ban(sources->view, report_put_ban, sink);
 }
 
 static const struct column miners_columns[] = {
@@ -209,21 +166,15 @@ static void put_miners(const struct report_sources *sources, struct report_call 
     const struct api_value *worker = report_value(call, "worker");
     bool has_address = report_value(call, "address")->is_given;
     struct script payout;
-    struct stratum_totals totals;
     if (has_address && !report_script(sources, call, "address", &payout))
         return;
-    stratum_totals(sources->stratum, now, &totals);
     struct miners_page page = {
         .is_private = report_is_private(call),
-        .list = {.items = memory_new(totals.sessions, sizeof(*page.list.items)),
-                 .capacity = totals.sessions,
-                 .payout = has_address ? &payout : NULL,
-                 .worker = worker->is_given ? worker->text : NULL},
+        .list = view_sessions(sources->view, has_address ? &payout : NULL,
+                              worker->is_given ? worker->text : NULL),
         .workers = miner_book_count_workers(sources->miner_book, NULL, now),
         .bans = {report_is_private(call) ? put_miner_bans : NULL},
     };
-    stratum_each_session(sources->stratum, now, add_session, &page.list);
-    qsort(page.list.items, page.list.count, sizeof(*page.list.items), compare_sessions);
     page.page = report_page(call, page.list.count);
     SINK_PUT(sink, &page);
     free(page.list.items);

@@ -9,6 +9,7 @@
 #include "node/notify/notify.h"
 #include "node/api/documents/report_judged.h"
 #include "node/mining/devices/devices.h"
+#include "node/view/view_earnings.h"
 
 // Confirmations after which a payment is reported; hardly any block is replaced then.
 #define PAYMENT_DEPTH 6
@@ -55,7 +56,7 @@ static void add_device(const struct worker_visit *visit, struct notify_worker *w
         isnan(figures.watts))
         return;
     worker->watts = figures.watts;
-    worker->aux_part = report_aux_part(sources, worker->payout);
+    worker->aux_part = view_aux_part(sources->view, worker->payout);
 }
 
 static void see_worker(void *context, const struct worker_view *view)
@@ -366,12 +367,12 @@ static uint64_t each_block(void *context, enum coin coin, uint64_t after, notify
 
 static double block_difficulty(void *context)
 {
-    return report_network_difficulty(context);
+    return view_network_difficulty(((const struct report_sources *)context)->view);
 }
 
-static struct notify_market market(void *context)
+static struct view_market market(void *context)
 {
-    return report_market(context);
+    return view_market(((const struct report_sources *)context)->view);
 }
 
 struct notify_source report_notify_source(struct report_sources *sources)

@@ -76,7 +76,7 @@ static void put_payments(struct sink *sink, const struct paid_filter *filter)
                                          .amount_sats = output->amount,
                                          .found_at = block->time,
                                          .is_solo = block->is_solo,
-                                         .maturity = report_maturity(sources, block)};
+                                         .maturity = view_maturity(sources->view, block)};
             SINK_PUT(sink, &row);
             shown++;
         }

@@ -21,6 +21,8 @@
 #include "node/books/miners/work_days.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/work.h"
+#include "node/view/view_aux.h"
+#include "node/view/view_chain.h"
 
 // All documents. report_table.c lists them.
 extern const struct report_document report_status_document, report_miners_document,
@@ -92,28 +94,14 @@ extern const struct schema report_next_schema;
 // The columns "address" and "script" of a struct script, on the pool's chain or the auxiliary one.
 extern const struct schema report_payee_schema, report_aux_payee_schema;
 #define REPORT_FINDER_DOC "Payout address of the finder; null: its script has none."
-// The same where the chain varies.
-struct report_payee {
-    enum coin coin;
-    const struct script *script;
-};
+// The same of a struct view_payee, where the chain varies.
 extern const struct schema report_coin_payee_schema;
 // The column "aux_address" of a struct script: null for an empty one, and absent in a pool without
 // an auxiliary chain.
 extern const struct schema report_aux_address_schema;
 
-// The columns "place", "confirmations" and "spendable_in_s" of a block.
-struct report_maturity {
-    const char *state; // "in_chain", "mature" or "orphaned"; NULL while unknown
-    int64_t confirmations;
-    int64_t spendable_in_s; // -1 unless the block is in the chain
-};
+// The columns "place", "confirmations" and "spendable_in_s" of a struct view_maturity.
 extern const struct schema report_maturity_schema;
-struct report_maturity report_maturity(const struct report_sources *sources,
-                                       const struct ledger_block *block);
-// The same for a block of any age that is in the coin's chain.
-struct report_maturity report_paid_maturity(const struct report_sources *sources, enum coin coin,
-                                            int64_t height);
 
 // Puts the outputs of a coinbase, each with its part of their sum.
 extern const struct schema report_output_schema;
@@ -130,7 +118,7 @@ struct report_payment {
     uint64_t amount_sats;
     int64_t found_at;
     bool is_solo;
-    struct report_maturity maturity;
+    struct view_maturity maturity;
 };
 extern const struct schema report_payment_schema, report_aux_payment_schema;
 
@@ -146,25 +134,19 @@ void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner);
 // Members of the document "status". Their functions use only the sink's context.
 extern const struct schema report_banner_schema, report_job_schema, report_income_schema,
     report_daemons_summary_schema, report_network_schema, report_stratum_schema,
-    report_upstream_schema;
+    report_upstream_schema, report_self_check_schema;
 column_source report_put_banner, report_put_job, report_put_income, report_put_daemons_summary,
     report_put_aux_daemons_summary, report_put_network, report_put_stratum, report_put_upstream;
-// True if daemons of this chain are configured, and all have failed.
-bool report_daemons_fail(const struct node_daemons *daemons);
 
-struct report_upgrade {
-    const char *state, *problem, *before;
-    int64_t silence_ms, process;
-};
+// The columns of a struct view_upgrade.
 extern const struct schema report_upgrade_schema;
-struct report_upgrade report_upgrade_row(const struct node_upgrade *upgrade);
 
 // The list of banned addresses.
 struct report_bans {
     void (*put)(struct sink *sink); // calls report_put_ban for each; NULL: the list is empty
 };
 extern const struct schema report_bans_schema;
-void report_put_ban(struct sink *sink, const struct ip *address, struct wall_time until);
+void report_put_ban(void *sink, const struct ip *address, struct wall_time until);
 
 // Shares by verdict, of a uint64_t[STRATUM_VERDICTS_COUNT]: of a miner without zeros, of the node
 // with them.
@@ -179,49 +161,16 @@ struct report_history {
 };
 extern const struct schema report_history_schema, report_worker_history_schema;
 
-struct report_worker {
-    const struct script *payout; // NULL where the document has the address
-    struct worker_view view;
-    const char *state;
-    bool is_online, is_silent, is_away;
-    double hashrate_usual;
-};
+// The columns of a struct view_worker.
 extern const struct schema report_worker_schema;
-struct report_worker report_worker_row(const struct script *payout, const struct worker_view *view);
 // Puts at most `limit` workers of an address, those with a problem first.
 void report_put_own_workers(struct sink *sink, const struct script *payout, size_t limit);
 
-// What an address earns that has this part of the work that the next block pays for.
-extern const struct schema report_earnings_schema;
-void report_put_earnings(struct sink *sink, const struct miner_view *miner, double part);
-// Its next payment on the auxiliary chain. part: of its addresses in the window of that chain.
-extern const struct schema report_prospect_schema;
-void report_put_aux_prospect(struct sink *sink, const struct miner_view *miner, double part);
+// The columns of a struct view_earnings, and of a struct view_prospect.
+extern const struct schema report_earnings_schema, report_prospect_schema;
 
 // Whether the caller may see power and its cost: only the operator's own devices have figures.
 bool report_shows_power(const struct report_sources *sources, const struct report_call *call);
-#define REPORT_PROGRESS_SIZE 100
-struct sync_stats;
-// How far the sync with the pool is, as a sentence with a space behind it; "" unless it is behind.
-void report_sync_progress(const struct sync_stats *sync, char text[REPORT_PROGRESS_SIZE]);
-// The hashrate of the whole pool in hashes per second, from the credits of the newest links; 0
-// while there are too few.
-double report_pool_hashrate(const struct report_sources *sources, const struct link_view *tip);
-// The same for forecasts: at least that of this node's miners, as a new pool has too few links.
-double report_forecast_hashrate(const struct report_sources *sources);
-// The part of an address in it, from 0 to 1.
-double report_hashrate_part(const struct report_sources *sources, const struct script *script);
-// Blocks until credits count for payouts (docs/protocol.md, section 8).
-#define REPORT_EPOCH_BLOCKS 6
-// Time between blocks of a coin in seconds; on chains for development that of the newest ones.
-int64_t report_spacing(const struct report_sources *sources, enum coin coin);
-// Difficulty of the block being mined, on the scale of shares; 0 without work.
-double report_network_difficulty(const struct report_sources *sources);
-// Average income of a hashrate; NaN without work.
-double report_sats_per_day(const struct report_sources *sources, enum coin coin, double hashrate);
-// The same on the auxiliary chain, for the part of an address's work that names an address there.
-double report_aux_sats_per_day(const struct report_sources *sources, const struct script *payout,
-                               double hashrate);
 // The height of the link from whose time on the pool's work is known. After a start a node has no
 // grains of old links, so these credit nothing.
 uint32_t report_first_known(const struct report_sources *sources);
@@ -259,36 +208,9 @@ void report_put_banner_for(struct sink *sink, enum api_role role);
 extern const struct schema report_delivery_schema;
 void report_put_delivery(struct sink *sink, enum api_role role);
 
-#define REPORT_HOST_SIZE 272
-// Host and port of the other pool that miners of this node work for. False if there is none.
-bool report_upstream_host(const struct report_sources *sources, char host[REPORT_HOST_SIZE]);
-// The first fall-back pool that miners cannot use now because it has rejected most shares. False if
-// there is none.
-bool report_upstream_rejecting(const struct report_sources *sources, char host[REPORT_HOST_SIZE],
-                               const char **reason);
-// What miners do while they are not served, as a sentence.
-const char *report_pause_effect(const struct report_sources *sources);
-// Payees of the payout window that ends with this link, those with most work first. The caller
-// frees the items.
-struct report_payees {
-    struct payout_weight *items;
-    size_t count, capacity;
-};
-void report_payees_read(const struct report_sources *sources, const struct hash256 *epoch,
-                        enum coin coin, struct report_payees *payees);
-// Addresses of the other chain that stand beside those of one coin in the shares of the payout
-// window, in newer ones and in loose ones.
-struct report_beside {
-    enum coin coin; // sorted by its addresses
-    struct aux_pair *pairs;
-    size_t count, capacity;
-};
-void report_beside_init(struct report_beside *beside, const struct report_sources *sources,
-                        enum coin coin);
-void report_beside_clear(struct report_beside *beside);
 // Puts the addresses beside a script of beside->coin.
 extern const struct schema report_beside_schema;
-void report_put_beside(struct sink *sink, const struct report_beside *beside,
+void report_put_beside(struct sink *sink, const struct view_beside *beside,
                        const struct script *script);
 // The chain that pays the coin. A pool without an auxiliary chain has no COIN_AUX.
 const struct chain_params *report_chain_params(const struct report_sources *sources,
@@ -303,7 +225,5 @@ bool report_coin(const struct report_sources *sources, struct report_call *call,
 // Reads the dates "since" and "until", inclusive, as days (calendar.h): the first one, and the
 // first one after the last. False if one is invalid; the call has then failed.
 bool report_days(struct report_call *call, int64_t *first, int64_t *end);
-// The link whose window the next block pays (E in docs/protocol.md).
-struct hash256 report_epoch(const struct report_sources *sources, const struct mint *mint);
 
 #endif

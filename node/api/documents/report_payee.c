@@ -40,12 +40,12 @@ const struct schema report_aux_payee_schema = SCHEMA(script, aux_columns);
 
 static void put_coin_payee(struct sink *sink, const void *parent)
 {
-    const struct report_payee *payee = parent;
+    const struct view_payee *payee = parent;
     put_payee(sink, payee->coin, payee->script);
 }
 
 static const struct column coin_columns[] = {INLINE_BY(put_coin_payee, payee_schema)};
-const struct schema report_coin_payee_schema = SCHEMA(report_payee, coin_columns);
+const struct schema report_coin_payee_schema = SCHEMA(view_payee, coin_columns);
 
 static const struct column aux_text_columns[] = {
     COLUMN("aux_address", payee_row, address, TEXT,

@@ -179,7 +179,7 @@ struct payments_page {
 struct paid_sums_row {
     const struct payments_page *page;
     const struct paid_script *paid;
-    struct report_payee payee;
+    struct view_payee payee;
     const char *chain, *coin;
     bool is_aux, is_earlier_coin, is_read;
     size_t total;
@@ -265,7 +265,7 @@ static struct report_payment make_payment(const struct report_sources *sources, 
         .amount_sats = payment->amount_sats,
         .found_at = payment->time,
         .is_solo = block != NULL && block->is_solo,
-        .maturity = report_paid_maturity(sources, coin, payment->height),
+        .maturity = view_paid_maturity(sources->view, coin, payment->height),
     };
 }
 

@@ -1,102 +1,72 @@
 // The document "peers": connected nodes and banned addresses.
-#include "node/api/documents/report_network.h"
-
-struct peer_row {
-    struct network_peer_view view;
-    const char *way, *role;
-    char address[ENDPOINT_TEXT_SIZE];
-    int64_t since;
-    double work_part;
-};
+#include "node/api/documents/report_parts.h"
+#include "node/view/view_network.h"
 
 static const struct column peer_columns[] = {
-    COLUMN("number", peer_row, view.peer.connection.peer, COUNT, "Number of the connection."),
-    COLUMN("way", peer_row, way, TEXT, "Which side opened the connection.",
+    COLUMN("number", view_peer, engine.peer.connection.peer, COUNT, "Number of the connection."),
+    COLUMN("way", view_peer, way, TEXT, "Which side opened the connection.",
            .words = "inbound outbound", .head = "way"),
-    COLUMN("place", peer_row, role, TEXT,
+    COLUMN("place", view_peer, role, TEXT,
            "Kind: inbound, tried (on trial), near (fastest), random, kept or fixed (seed)."),
-    COLUMN("address", peer_row, address, TEXT,
+    COLUMN("address", view_peer, address, TEXT,
            "IP address and port; null for requests without a role.", .null = IF_ZERO,
            .head = "address"),
-    COLUMN("node_id", peer_row, view.peer.connection.id.hash, ID, NULL, .head = "node"),
-    COLUMN("is_open", peer_row, view.is_open, BOOL, "True once the handshake is finished."),
-    COLUMN("since", peer_row, since, TIME, "When the connection was opened.", .head = "since"),
-    COLUMN("round_trip_ms", peer_row, view.peer.round_trip_ms, COUNT,
+    COLUMN("node_id", view_peer, engine.peer.connection.id.hash, ID, NULL, .head = "node"),
+    COLUMN("is_open", view_peer, engine.is_open, BOOL, "True once the handshake is finished."),
+    COLUMN("since", view_peer, since, TIME, "When the connection was opened.", .head = "since"),
+    COLUMN("round_trip_ms", view_peer, engine.peer.round_trip_ms, COUNT,
            "Round-trip time; 0: not measured yet.", .unit = UNIT_MS, .head = "round trip"),
-    COLUMN("score", peer_row, view.peer.score, COUNT, "Penalty points for faults; 100 bring a ban.",
-           .head = "score"),
-    COLUMN("has_work", peer_row, view.peer.has_work, BOOL,
+    COLUMN("score", view_peer, engine.peer.score, COUNT,
+           "Penalty points for faults; 100 bring a ban.", .head = "score"),
+    COLUMN("has_work", view_peer, engine.peer.has_work, BOOL,
            "True if the node has proven recent work, which protects its connection."),
-    COLUMN("height", peer_row, view.tip.height, COUNT, "Height of its newest link.",
+    COLUMN("height", view_peer, engine.tip.height, COUNT, "Height of its newest link.",
            .head = "height"),
-    COLUMN("tip", peer_row, view.tip.id, ID, "Id of its newest link."),
-    COLUMN("work", peer_row, view.tip.work, DECIMAL,
+    COLUMN("tip", view_peer, engine.tip.id, ID, "Id of its newest link."),
+    COLUMN("work", view_peer, engine.tip.work, DECIMAL,
            "Work of its share-chain as the peer reports it; recent work in version 3."),
-    COLUMN("work_part", peer_row, work_part, ESTIMATE,
+    COLUMN("work_part", view_peer, work_part, ESTIMATE,
            "The same divided by the work of the own chain; 1: as much.", .unit = UNIT_PART,
            .head = "work"),
-    COLUMN("bytes_received", peer_row, view.transport.bytes_received, COUNT, NULL,
+    COLUMN("bytes_received", view_peer, engine.transport.bytes_received, COUNT, NULL,
            .unit = UNIT_LARGE, .head = "bytes in"),
-    COLUMN("bytes_sent", peer_row, view.transport.bytes_sent, COUNT, NULL, .unit = UNIT_LARGE,
+    COLUMN("bytes_sent", view_peer, engine.transport.bytes_sent, COUNT, NULL, .unit = UNIT_LARGE,
            .head = "bytes out"),
-    COLUMN("queued_bytes", peer_row, view.transport.queued_bytes, COUNT,
+    COLUMN("queued_bytes", view_peer, engine.transport.queued_bytes, COUNT,
            "Bytes that wait to be sent."),
-    COLUMN("delivered", peer_row, view.gossip.first_deliveries, COUNT,
+    COLUMN("delivered", view_peer, engine.gossip.first_deliveries, COUNT,
            "Shares that this peer delivered first.", .head = "delivered"),
-    COLUMN("duplicates", peer_row, view.gossip.duplicates, COUNT,
+    COLUMN("duplicates", view_peer, engine.gossip.duplicates, COUNT,
            "Shares that it delivered after another peer."),
-    COLUMN("wants_broken", peer_row, view.gossip.wants_broken, COUNT,
+    COLUMN("wants_broken", view_peer, engine.gossip.wants_broken, COUNT,
            "Announced shares that it did not deliver on request."),
-    COLUMN("delay_ms", peer_row, view.gossip.delay_ms, COUNT,
+    COLUMN("delay_ms", view_peer, engine.gossip.delay_ms, COUNT,
            "How much later than the first copy its copies arrive, on average.", .unit = UNIT_MS),
-    COLUMN("we_choke", peer_row, view.gossip.we_choke, BOOL,
+    COLUMN("we_choke", view_peer, engine.gossip.we_choke, BOOL,
            "True if the peer may only announce shares to this node, not push them."),
-    COLUMN("is_choking_us", peer_row, view.gossip.is_choking_us, BOOL,
+    COLUMN("is_choking_us", view_peer, engine.gossip.is_choking_us, BOOL,
            "True if this node may only announce shares to the peer, not push them."),
-    COLUMN("is_ignored", peer_row, view.gossip.is_ignored, BOOL,
+    COLUMN("is_ignored", view_peer, engine.gossip.is_ignored, BOOL,
            "True if its announcements are ignored, as it did not deliver before."),
 };
-static const struct schema peer_schema = SCHEMA(peer_row, peer_columns);
-
-// The work of the own chain in the measure that peers report: in version 3, the recent work.
-static double own_work(const struct report_sources *sources)
-{
-    struct link_view tip;
-    struct u256 work;
-    sharechain_tip(sources->sharechain, &tip);
-    if (!sharechain_work_at(sources->sharechain, &tip.id, sharechain_blocks(sources->sharechain),
-                            &work))
-        work = tip.work;
-    return u256_to_double(&work);
-}
+static const struct schema peer_schema = SCHEMA(view_peer, peer_columns);
 
 struct peers_page {
-    struct report_network network;
+    struct view_network network;
     bool is_private; // IP addresses are shown
     struct report_bans bans;
 };
+
+static void put_peer(void *sink, const struct view_peer *peer)
+{
+    SINK_PUT(sink, peer);
+}
 
 static void put_each_peer(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     const struct peers_page *page = parent;
-    struct now now = net_loop_now(sources->loop);
-    double own = own_work(sources);
-    struct network_peer_view view;
-    uint32_t cursor = 0;
-    while (page->network.has_begun &&
-           network_next_peer(page->network.view.network, &cursor, &view)) {
-        struct peer_row row = {
-            .view = view,
-            .way = view.peer.connection.way == PEER_INBOUND ? "inbound" : "outbound",
-            .role = peer_role_text(view.peer.role),
-            .since = wall_seconds(now.wall) - (now.mono.ms - view.peer.since.ms) / 1000,
-            .work_part = own > 0 ? u256_to_double(&view.tip.work) / own : 0,
-        };
-        if (page->is_private)
-            report_endpoint_text(&view.peer.connection.endpoint, row.address);
-        SINK_PUT(sink, &row);
-    }
+    view_each_peer(sources->view, page->is_private, put_peer, sink);
 }
 
 struct banned_row {
@@ -112,7 +82,7 @@ static const struct column ban_columns[] = {
 };
 static const struct schema ban_schema = SCHEMA(banned_row, ban_columns);
 
-void report_put_ban(struct sink *sink, const struct ip *address, struct wall_time until)
+void report_put_ban(void *sink, const struct ip *address, struct wall_time until)
 {
     struct banned_row row = {.until = until};
     ip_to_text(address, row.address);
@@ -134,15 +104,7 @@ const struct schema report_bans_schema =
 static void put_peer_bans(struct sink *sink)
 {
     const struct report_sources *sources = sink->context;
-    struct now now = net_loop_now(sources->loop);
-    struct swarm_view view;
-    struct ip banned;
-    struct mono_time until;
-    size_t cursor = 0;
-    swarm_view(sources->swarm, &view);
-    while (view.network != NULL &&
-           peers_next_ban(network_peers(view.network), &cursor, &banned, &until))
-        report_put_ban(sink, &banned, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
+    view_each_peer_ban(sources->view, report_put_ban, sink);
 }
 
 static const struct column peers_columns[] = {
@@ -194,7 +156,7 @@ static void put_peers(const struct report_sources *sources, struct report_call *
 {
     struct peers_page page = {.is_private = report_is_private(call)};
     page.bans.put = page.is_private ? put_peer_bans : NULL;
-    report_network_read(sources, &page.network);
+    view_network(sources->view, &page.network);
     SINK_PUT(sink, &page);
 }
 

@@ -6,6 +6,8 @@
 #include "node/coin/chain_names.h"
 #include "node/base/text/units.h"
 #include "node/mining/swarm/swarm.h"
+#include "node/view/view_network.h"
+#include "node/view/view_upstream.h"
 
 // Where the problems go.
 struct problem_list {
@@ -126,8 +128,8 @@ static void find_store(const struct report_sources *sources, const struct proble
 
 static void find_upstream(const struct report_sources *sources, const struct problem_list *list)
 {
-    char host[REPORT_HOST_SIZE], text[REPORT_HOST_SIZE + 32];
-    if (!report_upstream_host(sources, host))
+    char host[VIEW_HOST_SIZE], text[VIEW_HOST_SIZE + 32];
+    if (!view_upstream_host(sources->view, host))
         return;
     snprintf(text, sizeof(text), "miners work for %s", host);
     add_problem(list, &(struct report_problem){
@@ -140,9 +142,9 @@ static void find_upstream(const struct report_sources *sources, const struct pro
 static void find_rejecting_upstream(const struct report_sources *sources,
                                     const struct problem_list *list)
 {
-    char host[REPORT_HOST_SIZE], text[2 * REPORT_HOST_SIZE];
+    char host[VIEW_HOST_SIZE], text[2 * VIEW_HOST_SIZE];
     const char *reason;
-    if (!report_upstream_rejecting(sources, host, &reason))
+    if (!view_upstream_rejecting(sources->view, host, &reason))
         return;
     snprintf(text, sizeof(text), "fall-back to %s failed: %.200s", host, reason);
     add_problem(list, &(struct report_problem){
@@ -155,8 +157,8 @@ static void find_rejecting_upstream(const struct report_sources *sources,
 static void find_network(const struct report_sources *sources, const char *clock_hint,
                          const struct problem_list *list)
 {
-    char progress[REPORT_PROGRESS_SIZE] = "";
-    char advice[REPORT_PROGRESS_SIZE + SWARM_ADVICE_SIZE + CLOCK_TEXT_SIZE];
+    char progress[VIEW_PROGRESS_SIZE] = "";
+    char advice[VIEW_PROGRESS_SIZE + SWARM_ADVICE_SIZE + CLOCK_TEXT_SIZE];
     struct swarm_problem network = swarm_problem(sources->swarm);
     struct swarm_view view;
     struct network_stats stats;
@@ -165,7 +167,7 @@ static void find_network(const struct report_sources *sources, const char *clock
     swarm_view(sources->swarm, &view);
     if (view.network != NULL) {
         network_stats(view.network, &stats);
-        report_sync_progress(&stats.sync, progress);
+        view_sync_progress(&stats.sync, progress);
     }
     snprintf(advice, sizeof(advice), "%s%s%s", progress, network.advice, clock_hint);
     add_problem(list, &(struct report_problem){"network", "warning", network.text, advice, false});
@@ -256,7 +258,7 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     find_solo(sources, &list);
     if (totals.is_paused && has_begun)
         add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
-                                                    report_pause_effect(sources),
+                                                    view_pause_effect(sources->view),
                                                     drained != NULL || sources->core->is_stopping});
     report_judged_each_problem(sources, JUDGED_BLOCK_REJECTED, seen, context);
     report_judged_each_problem(sources, JUDGED_DAEMON_REFUSES, seen, context);
@@ -296,10 +298,10 @@ static void put_first(void *context, const struct report_problem *problem)
     if (first->is_put)
         return;
     const struct report_sources *sources = first->sink->context;
-    char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
+    char host[VIEW_HOST_SIZE] = "", text[2 * VIEW_HOST_SIZE + 128];
     bool names_pool = strcmp(problem->code, "upstream") == 0 ||
                       strcmp(problem->code, report_judged_code(JUDGED_WORK_REFUSED, COIN_OWN)) == 0;
-    bool is_away = !names_pool && report_upstream_host(sources, host);
+    bool is_away = !names_pool && view_upstream_host(sources->view, host);
     bool is_solo = strcmp(problem->code, "solo") != 0 && work_is_alone(sources->work);
     bool is_network = strcmp(problem->code, "network") == 0;
     const char *seeds = is_network ? swarm_problem_seeds(sources->swarm) : NULL;

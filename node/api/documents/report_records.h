@@ -26,7 +26,7 @@ void report_period_bounds(const struct report_period *period, int64_t *since_s, 
 const char *report_coin_label(const struct report_sources *sources, enum coin coin);
 
 struct report_paid_payee {
-    struct report_payee payee;
+    struct view_payee payee;
     bool has_miner, is_known_here;
 };
 extern const struct schema report_paid_payee_schema;

@@ -2,6 +2,7 @@
 #include "node/base/team.h"
 #include "node/coin/pow/target.h"
 #include "node/api/documents/report_parts.h"
+#include "node/view/view_work.h"
 
 #define COUNTED_SHOWN_MAX 50 // listed blocks that paid for a share
 
@@ -175,9 +176,10 @@ static bool holds(const struct report_sources *sources, const struct window_view
 static bool counts_next(const struct report_sources *sources, uint32_t height)
 {
     struct window_view window;
-    if (height == 0 || sources->work->mint == NULL || sources->work->mint->is_solo)
+    struct view_next_block next = view_next_block(sources->view, COIN_OWN);
+    if (height == 0 || !next.has_work || next.is_solo)
         return false;
-    struct hash256 epoch = report_epoch(sources, sources->work->mint);
+    struct hash256 epoch = view_epoch(sources->view);
     return sharechain_window(sources->sharechain, &epoch, &window) &&
            holds(sources, &window, height);
 }
@@ -228,6 +230,7 @@ static void find_counted_in(const struct report_sources *sources, enum coin coin
 
 static void put_counted(struct sink *sink, const struct share_page *page, enum coin coin)
 {
+    const struct report_sources *sources = sink->context;
     const struct script *script =
         coin == COIN_AUX ? &page->view.aux_script : &page->view.payout_script;
     for (size_t i = 0; i < page->counted_in_total[coin] && i < COUNTED_SHOWN_MAX; i++) {
@@ -235,7 +238,7 @@ static void put_counted(struct sink *sink, const struct share_page *page, enum c
         struct report_payment row = {.height = paid->height,
                                      .id = paid->id,
                                      .found_at = paid->time,
-                                     .maturity = report_maturity(sink->context, paid)};
+                                     .maturity = view_maturity(sources->view, paid)};
         for (size_t j = 0; j < paid->outputs_count; j++) {
             if (script_equal(&paid->outputs[j].script, script))
                 row.amount_sats += paid->outputs[j].amount;

@@ -1,7 +1,8 @@
 // The document "status": a summary of the whole node. Its larger members have files of their own.
-#include <unistd.h>
 #include "node/api/documents/report_judged.h"
-#include "node/mining/upgrade/upgrade.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_earnings.h"
+#include "node/view/view_node.h"
 
 struct pool_row {
     const char *name;
@@ -175,39 +176,23 @@ static struct store_row make_store(struct store *store)
 }
 
 static const struct column upgrade_columns[] = {
-    COLUMN("state", report_upgrade, state, TEXT,
+    COLUMN("state", view_upgrade, state, TEXT,
            "`loading`: the new process reads the share-chain. `failed`: the running version "
            "continues. `done`: this process has replaced another one.",
            .words = "none loading failed done"),
-    COLUMN("problem", report_upgrade, problem, TEXT, "Why the upgrade failed.", .null = IF_ZERO),
-    COLUMN("before", report_upgrade, before, TEXT, "The version that was replaced.",
-           .null = IF_ZERO),
-    COLUMN("silence_ms", report_upgrade, silence_ms, COUNT,
+    COLUMN("problem", view_upgrade, problem, TEXT, "Why the upgrade failed.", .null = IF_ZERO),
+    COLUMN("before", view_upgrade, before, TEXT, "The version that was replaced.", .null = IF_ZERO),
+    COLUMN("silence_ms", view_upgrade, silence_ms, COUNT,
            "Time in which neither process answered miners.", .unit = UNIT_MS),
-    COLUMN("process", report_upgrade, process, COUNT, "Process ID of the node.", .min = 1),
+    COLUMN("process", view_upgrade, process, COUNT, "Process ID of the node.", .min = 1),
 };
 const struct schema report_upgrade_schema =
-    SCHEMA(report_upgrade, upgrade_columns, .name = "Upgrade",
+    SCHEMA(view_upgrade, upgrade_columns, .name = "Upgrade",
            .doc = "The last live upgrade of the running node.");
-
-struct report_upgrade report_upgrade_row(const struct node_upgrade *upgrade)
-{
-    static const char *const states[] = {[UPGRADE_NONE] = "none",
-                                         [UPGRADE_LOADING] = "loading",
-                                         [UPGRADE_FAILED] = "failed",
-                                         [UPGRADE_DONE] = "done"};
-    return (struct report_upgrade){
-        .state = states[upgrade->state],
-        .problem = upgrade->problem.text,
-        .before = upgrade->before,
-        .silence_ms = upgrade->silence_ms,
-        .process = getpid(),
-    };
-}
 
 struct status_page {
     const char *version;
-    int64_t started_at, uptime_s;
+    struct view_node node;
     struct pool_row pool;
     struct link_view tip;
     double pool_hashrate;
@@ -215,8 +200,10 @@ struct status_page {
     struct finds_row found;
     double network_difficulty;
     struct aux_tips aux_tips;
+    struct view_self_check self_check, aux_self_check;
+    bool has_aux_daemon;
     struct store_row store;
-    struct report_upgrade upgrade;
+    struct view_upgrade upgrade;
     enum api_role role; // of the caller
 };
 
@@ -232,9 +219,9 @@ static void put_delivery(struct sink *sink, const void *parent)
 
 static const struct column status_columns[] = {
     COLUMN("version", status_page, version, TEXT, "Version of shoal."),
-    COLUMN("started_at", status_page, started_at, TIME,
+    COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
-    COLUMN("uptime_s", status_page, uptime_s, COUNT, NULL),
+    COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
     NESTED_BY("banner", put_banner, report_banner_schema, "The most important problem; null: none.",
               .null = IF_UNSET),
     LIST("block_problems", report_put_block_problems, report_banner_schema,
@@ -268,11 +255,11 @@ static const struct column status_columns[] = {
               "Coin daemons together; the document `daemons` has each."),
     NESTED_BY("aux_daemons", report_put_aux_daemons_summary, report_daemons_summary_schema,
               "The same for the auxiliary chain; absent if none is configured.", .omit = IF_UNSET),
-    NESTED_BY("self_check", report_put_self_check, report_self_check_schema,
-              "The self-check of the pool's own coin."),
-    NESTED_BY("aux_self_check", report_put_aux_self_check, report_self_check_schema,
-              "The same for the auxiliary chain; absent without a daemon for it.",
-              .omit = IF_UNSET),
+    NESTED("self_check", status_page, self_check, report_self_check_schema,
+           "The self-check of the pool's own coin."),
+    NESTED("aux_self_check", status_page, aux_self_check, report_self_check_schema,
+           "The same for the auxiliary chain; absent without a daemon for it.",
+           .omit = UNLESS(status_page, has_aux_daemon)),
     NESTED_BY("network", report_put_network, report_network_schema,
               "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
     NESTED("store", status_page, store, store_schema, "Database of the node."),
@@ -289,30 +276,31 @@ static const struct schema status_schema = SCHEMA(status_page, status_columns, .
 static void put_status(const struct report_sources *sources, struct report_call *call,
                        struct sink *sink)
 {
-    struct now now = net_loop_now(sources->loop);
-    // Monotonic, because the wall clock may have been set.
-    int64_t uptime_ms = now.mono.ms - sources->core->started.mono.ms;
+    struct view_node node = view_node(sources->view);
     struct status_page page = {
         .version = SHOAL_VERSION,
         .role = call->role,
-        .started_at = (now.wall.ms - uptime_ms) / 1000,
-        .uptime_s = uptime_ms / 1000,
+        .node = node,
         .pool = make_pool(sources->pool),
-        .found = {.shares = sources->own_shares->count,
-                  .links = sources->own_shares->links,
+        .found = {.shares = node.shares_found,
+                  .links = node.links_found,
                   .blocks = ledger_count_found(sources->ledger, COIN_OWN, false),
                   .solo_blocks = ledger_count_found(sources->ledger, COIN_OWN, true),
                   .rejected_blocks = report_judged_count_rejected(sources, false),
                   .rejected_solo_blocks = report_judged_count_rejected(sources, true)},
-        .network_difficulty = report_network_difficulty(sources),
+        .network_difficulty = view_network_difficulty(sources->view),
+        .self_check = view_self_check(sources->view, COIN_OWN),
+        .has_aux_daemon = view_has_daemon(sources->view, COIN_AUX),
         .store = make_store(sources->store),
-        .upgrade = report_upgrade_row(sources->upgrade),
+        .upgrade = view_upgrade(sources->view),
     };
     sharechain_tip(sources->sharechain, &page.tip);
     sharechain_counts(sources->sharechain, &page.counts);
-    page.pool_hashrate = report_pool_hashrate(sources, &page.tip);
+    page.pool_hashrate = view_pool_hashrate(sources->view, &page.tip);
     if (page.pool.has_aux)
         page.aux_tips = aux_book_tips(sources->aux_book);
+    if (page.has_aux_daemon)
+        page.aux_self_check = view_self_check(sources->view, COIN_AUX);
     SINK_PUT(sink, &page);
 }
 

@@ -1,7 +1,6 @@
 // The member "stratum" of the document "status": all miners of this node together.
 #include "node/api/documents/report_parts.h"
-#include "node/config/host_port.h"
-#include "node/mining/handshakes.h"
+#include "node/view/view_stratum.h"
 
 struct port_row {
     uint16_t port;
@@ -14,23 +13,10 @@ static const struct schema port_schema = SCHEMA(port_row, port_columns, .shape =
 
 static void put_ports(struct sink *sink, const void *parent)
 {
-    (void)parent;
-    const struct report_sources *sources = sink->context;
-    for (size_t i = 0; i < sources->miners->listeners_count; i++) {
-        struct port_row row = {net_listener_port(sources->miners->listeners[i])};
-        if (row.port != 0) // else a Unix socket
-            SINK_PUT(sink, &row);
-    }
+    const struct view_stratum *stratum = parent;
+    for (size_t i = 0; i < stratum->ports_count; i++)
+        SINK_PUT(sink, &(struct port_row){stratum->ports[i]});
 }
-
-struct stratum_row {
-    struct stratum_totals totals;
-    const char *pause_effect, *authority_key;
-    char host[CONFIG_HOST_SIZE];
-    uint16_t port;
-    bool is_drained;
-    struct worker_counts workers;
-};
 
 struct close_row {
     const char *reason;
@@ -45,7 +31,7 @@ static const struct schema close_schema = SCHEMA(close_row, close_columns, .shap
 
 static void put_closes(struct sink *sink, const void *parent)
 {
-    const struct stratum_row *stratum = parent;
+    const struct view_stratum *stratum = parent;
     for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++) {
         struct close_row row = {stratum_close_text((enum stratum_close)i),
                                 stratum->totals.closes[i]};
@@ -54,101 +40,86 @@ static void put_closes(struct sink *sink, const void *parent)
 }
 
 static const struct column stratum_columns[] = {
-    COLUMN("is_paused", stratum_row, totals.is_paused, BOOL, "True while miners have no work."),
-    COLUMN("pause_reason", stratum_row, totals.pause_reason, TEXT,
+    COLUMN("is_paused", view_stratum, totals.is_paused, BOOL, "True while miners have no work."),
+    COLUMN("pause_reason", view_stratum, totals.pause_reason, TEXT,
            "Why there is no work; null unless paused.",
-           .null = UNLESS(stratum_row, totals.is_paused)),
-    COLUMN("pause_effect", stratum_row, pause_effect, TEXT,
+           .null = UNLESS(view_stratum, totals.is_paused)),
+    COLUMN("pause_effect", view_stratum, pause_effect, TEXT,
            "What miners do meanwhile: wait, or switch to their backup pool; null unless paused.",
-           .null = UNLESS(stratum_row, totals.is_paused)),
-    COLUMN("is_drained", stratum_row, is_drained, BOOL,
+           .null = UNLESS(view_stratum, totals.is_paused)),
+    COLUMN("is_drained", view_stratum, is_drained, BOOL,
            "True after the action `drain`: miners are sent to their backup pool."),
     LIST("ports", put_ports, port_schema, "TCP ports for miners."),
-    COLUMN("host", stratum_row, host, TEXT,
+    COLUMN("host", view_stratum, host, TEXT,
            "Host for miners from `stratum-address`, IPv6 without brackets; null: not set.",
            .null = IF_ZERO),
-    COLUMN("port", stratum_row, port, COUNT,
+    COLUMN("port", view_stratum, port, COUNT,
            "Port for miners: that of `stratum-address`, else the first of `ports`; null: none.",
            .null = IF_ZERO, .max = UINT16_MAX),
-    COLUMN("authority_key", stratum_row, authority_key, TEXT,
+    COLUMN("authority_key", view_stratum, authority_key, TEXT,
            "Authority public key for miners with Stratum V2, the last part of their URL "
            "`stratum2+tcp://HOST:PORT/KEY`."),
-    COLUMN("sessions", stratum_row, totals.sessions, COUNT, "Connected miners.",
+    COLUMN("sessions", view_stratum, totals.sessions, COUNT, "Connected miners.",
            .metric = METRIC_SERIES(
                "shoal_sessions", "state", "connected",
                "Stratum sessions: connected, authorized, and parked (lost, but can be resumed).")),
-    COLUMN("sessions_authorized", stratum_row, totals.sessions_authorized, COUNT,
+    COLUMN("sessions_authorized", view_stratum, totals.sessions_authorized, COUNT,
            "Of these, with an accepted user name.",
            .metric = METRIC_SERIES("shoal_sessions", "state", "authorized", NULL)),
-    COLUMN("sessions_parked", stratum_row, totals.sessions_parked, COUNT,
+    COLUMN("sessions_parked", view_stratum, totals.sessions_parked, COUNT,
            "Ended sessions that a miner can still resume.",
            .metric = METRIC_SERIES("shoal_sessions", "state", "parked", NULL)),
-    COLUMN("hashrate_1m", stratum_row, totals.hashrate_1m, ESTIMATE,
+    COLUMN("hashrate_1m", view_stratum, totals.hashrate_1m, ESTIMATE,
            "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE,
            .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1m",
                                    "Hashrate of this node's miners, by accepted shares.")),
-    COLUMN("hashrate_10m", stratum_row, totals.hashrate_10m, ESTIMATE,
+    COLUMN("hashrate_10m", view_stratum, totals.hashrate_10m, ESTIMATE,
            "Hashes per second, averaged over ten minutes.", .unit = UNIT_HASHRATE,
            .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "10m", NULL)),
-    COLUMN("hashrate_1h", stratum_row, totals.hashrate_1h, ESTIMATE,
+    COLUMN("hashrate_1h", view_stratum, totals.hashrate_1h, ESTIMATE,
            "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE,
            .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1h", NULL)),
-    NESTED("shares", stratum_row, totals.shares, report_node_shares_schema,
+    NESTED("shares", view_stratum, totals.shares, report_node_shares_schema,
            "Submitted shares by verdict."),
-    COLUMN("grains", stratum_row, totals.grains, COUNT,
+    COLUMN("grains", view_stratum, totals.grains, COUNT,
            "Accepted shares that entered the share-chain.",
            .metric = METRIC("shoal_grains_total",
                             "Accepted shares that are grains and enter the share-chain.")),
-    COLUMN("blocks", stratum_row, totals.blocks, COUNT, "Accepted shares that are coin blocks."),
-    COLUMN("answers_held", stratum_row, totals.answers_held, COUNT,
+    COLUMN("blocks", view_stratum, totals.blocks, COUNT, "Accepted shares that are coin blocks."),
+    COLUMN("answers_held", view_stratum, totals.answers_held, COUNT,
            "Answers that wait until their share is on disk.",
            .metric = METRIC("shoal_answers_held",
                             "Answers to miners that wait until their share is on disk.")),
-    COLUMN("answers_unsaved", stratum_row, totals.answers_unsaved, COUNT,
+    COLUMN("answers_unsaved", view_stratum, totals.answers_unsaved, COUNT,
            "Answers sent after a second although their share was not on disk yet.",
            .metric = METRIC("shoal_answers_unsaved_total",
                             "Answers sent before their share was on disk.")),
-    COLUMN("hashes_pending", stratum_row, totals.hashes_pending, COUNT,
+    COLUMN("hashes_pending", view_stratum, totals.hashes_pending, COUNT,
            "Shares whose hash is being computed on another thread.",
            .metric =
                METRIC("shoal_hashes_pending", "Submits that wait for a slow proof-of-work hash.")),
-    COLUMN("connections", stratum_row, totals.connections, COUNT, "Connections accepted.",
+    COLUMN("connections", view_stratum, totals.connections, COUNT, "Connections accepted.",
            .metric = METRIC("shoal_connections_total", "Accepted connections of miners.")),
-    COLUMN("connections_refused", stratum_row, totals.refused, COUNT, "Connections refused."),
-    COLUMN("bans", stratum_row, totals.bans, COUNT, "IP addresses that are banned now.",
+    COLUMN("connections_refused", view_stratum, totals.refused, COUNT, "Connections refused."),
+    COLUMN("bans", view_stratum, totals.bans, COUNT, "IP addresses that are banned now.",
            .metric = METRIC("shoal_banned_miners", "Banned addresses of miners.")),
-    COLUMNS_IDLE(stratum_row, workers, ""),
-    COLUMN("jobs_sent", stratum_row, totals.jobs_sent, COUNT, NULL,
+    COLUMNS_IDLE(view_stratum, workers, ""),
+    COLUMN("jobs_sent", view_stratum, totals.jobs_sent, COUNT, NULL,
            .metric = METRIC("shoal_jobs_sent_total", "Jobs sent to miners.")),
-    COLUMN("jobs_replaced", stratum_row, totals.jobs_replaced, COUNT,
+    COLUMN("jobs_replaced", view_stratum, totals.jobs_replaced, COUNT,
            "Jobs replaced by newer ones before a slow miner took them.",
            .metric =
                METRIC("shoal_jobs_replaced_total",
                       "Jobs replaced by a newer one before a slow connection could receive them.")),
     LIST("closes", put_closes, close_schema, "Ended connections by reason."),
 };
-const struct schema report_stratum_schema = SCHEMA(stratum_row, stratum_columns);
-
-static void find_address(const struct report_sources *sources, struct stratum_row *row)
-{
-    struct error wrong;
-    (void)host_port_parse_partly(sources->config->stratum_address, row->host, &row->port, &wrong);
-    for (size_t i = 0; row->port == 0 && i < sources->miners->listeners_count; i++)
-        row->port = net_listener_port(sources->miners->listeners[i]);
-}
+const struct schema report_stratum_schema = SCHEMA(view_stratum, stratum_columns);
 
 void report_put_stratum(struct sink *sink, const void *parent)
 {
     (void)parent;
     const struct report_sources *sources = sink->context;
-    struct now now = net_loop_now(sources->loop);
-    struct stratum_row row = {
-        .pause_effect = report_pause_effect(sources),
-        .authority_key = handshakes_authority(sources->miners->handshakes),
-        .is_drained = work_drain_reason(sources->work) != NULL,
-        .workers = miner_book_count_workers(sources->miner_book, NULL, now),
-    };
-    find_address(sources, &row);
-    stratum_totals(sources->stratum, now, &row.totals);
-    SINK_PUT(sink, &row);
+    struct view_stratum stratum;
+    view_stratum(sources->view, &stratum);
+    SINK_PUT(sink, &stratum);
 }

@@ -1,6 +1,5 @@
 // Metrics of the running node as text for Prometheus. A value that a document shows has its
-// metric in its column (meter_columns.c); the others are read from the engines. Times between
-// stages come from node/mining/stopwatch.h.
+// metric in its column (meter_columns.c); the others come from the view.
 //
 // Labels are fixed words, never an address, user or peer, so the number of series is bounded.
 // Series of workers are a text of their own, which the scraper chooses. docs/monitoring/README.md

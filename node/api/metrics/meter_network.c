@@ -1,6 +1,7 @@
 // Metrics of peers, gossip and sync that no document shows.
 #include "node/api/metrics/meter_state.h"
-#include "node/api/documents/report_network.h"
+#include "node/view/view_network.h"
+#include "node/view/view_node.h"
 
 static void write_peers(const struct network_stats *stats, struct metrics_text *text)
 {
@@ -33,7 +34,7 @@ static void write_gossip(const struct gossip_stats *stats, struct metrics_text *
                   (double)stats->wants_in_flight);
 }
 
-static void write_progress(const struct swarm_progress *progress, struct metrics_text *text)
+static void write_progress(const struct view_progress *progress, struct metrics_text *text)
 {
     metrics_write(text, "shoal_sync_done_ratio",
                   "Progress of catching up, from 0 to 1; 1 if the node is not behind.",
@@ -46,23 +47,19 @@ static void write_progress(const struct swarm_progress *progress, struct metrics
 // All values are zero until the network has started.
 void meter_write_network(const struct report_sources *sources, struct metrics_text *text)
 {
-    struct report_network network;
-    struct swarm_progress progress = swarm_progress(sources->swarm);
-    bool may_mint = swarm_refuses_work(sources->swarm) == NULL;
-    struct clock_view clock;
-    clock_view(sources->clock, sources->work->block_template, &clock);
-    report_network_read(sources, &network);
+    struct view_network network;
+    view_network(sources->view, &network);
     write_peers(&network.stats, text);
     write_gossip(&network.stats.gossip, text);
     metrics_begin(text, "shoal_sync_phase", "1 for the current phase of sync, 0 for the others.",
                   "phase");
     for (unsigned i = 0; i <= SYNC_DONE; i++)
-        metrics_add(text, sync_phase_text((enum sync_phase)i), i == progress.phase ? 1 : 0);
+        metrics_add(text, sync_phase_text((enum sync_phase)i), i == network.progress.phase ? 1 : 0);
     metrics_write(text, "shoal_synced",
                   "1 if the node is synced with its peers and may create work.",
-                  may_mint && !progress.is_behind ? 1 : 0);
+                  network.is_synced ? 1 : 0);
     metrics_write(text, "shoal_clock_ahead_seconds",
                   "Offset of this machine's clock from other nodes and blocks; 0 if below 30.",
-                  (double)clock.ahead_s);
-    write_progress(&progress, text);
+                  (double)view_clock_ahead_s(sources->view));
+    write_progress(&network.progress, text);
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include "node/coin/address.h"
 #include "node/api/metrics/meter_state.h"
+#include "node/view/view_workers.h"
 
 static const struct column_metric shares_metric = {
     .name = "shoal_worker_shares_total",
@@ -77,18 +78,17 @@ static void write_shares(const struct series *series, const uint64_t shares[])
     write_line(series, "rejected", rejected);
 }
 
-static void write_worker(void *context, const struct worker_view *worker)
+static void write_worker(void *context, const struct view_worker *worker)
 {
     static const struct sink_format format = {.cell = write_cell};
     struct series *series = context;
-    series->worker = worker->name;
+    series->worker = worker->book.name;
     if (series->schema == NULL) {
-        write_shares(series, worker->figures.shares);
+        write_shares(series, worker->book.figures.shares);
         return;
     }
-    struct report_worker row = report_worker_row(NULL, worker);
     struct sink sink = sink_make(&format, series, series->schema, series->sources);
-    SINK_PUT(&sink, &row);
+    SINK_PUT(&sink, worker);
 }
 
 static void write_miner(void *context, const struct miner_view *miner)
@@ -99,8 +99,7 @@ static void write_miner(void *context, const struct miner_view *miner)
         return;
     snprintf(series->prefix, sizeof(series->prefix), "%s{address=\"%s\",worker=\"",
              series->metric->name, address);
-    miner_book_each_worker(series->sources->miner_book, &miner->payout, series->now, write_worker,
-                           series);
+    view_each_worker(series->sources->view, &miner->payout, series->now, write_worker, series);
 }
 
 static void write_metric(struct series *series, const struct column_metric *metric,

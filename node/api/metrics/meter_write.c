@@ -6,10 +6,12 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/api/documents/report_judged.h"
 #include "node/api/metrics/meter_state.h"
 #include "node/io/net/log_output.h"
-#include "node/mining/stopwatch.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_node.h"
+#include "node/view/view_stratum.h"
+#include "node/view/view_work.h"
 
 static void write_connections(struct metrics_text *text, const struct stratum_totals *totals)
 {
@@ -54,9 +56,8 @@ static void write_connections(struct metrics_text *text, const struct stratum_to
 static void write_miners(const struct report_sources *sources, struct metrics_text *text)
 {
     struct now now = net_loop_now(sources->loop);
-    struct stratum_totals totals;
+    struct stratum_totals totals = view_stratum_totals(sources->view);
     struct worker_counts workers = miner_book_count_workers(sources->miner_book, NULL, now);
-    stratum_totals(sources->stratum, now, &totals);
     metrics_write(text, "shoal_miners_served",
                   "1 while the node serves miners, 0 while it has no work for them or is drained.",
                   totals.is_paused ? 0 : 1);
@@ -73,11 +74,10 @@ static void write_miners(const struct report_sources *sources, struct metrics_te
 static void write_template(const struct meter *meter, const struct backend_view *view,
                            struct metrics_text *text)
 {
-    const struct node_work *work = meter->sources->work;
-    const struct block_template *made = work->block_template;
+    struct view_work work = view_work(meter->sources->view);
+    const struct block_template *made = work.templates[COIN_OWN];
     int64_t now_ms = net_loop_now(meter->sources->loop).mono.ms;
-    bool is_behind = work->stale_since.ms != MONO_NEVER.ms;
-    bool has_work = !hash_is_zero(&work->prev) && meter->work_made_ms >= 0;
+    bool has_work = work.is_served && meter->work_made_ms >= 0;
     metrics_begin(text, "shoal_templates_total",
                   "Templates from the daemons: for a new block, or refreshed transactions.",
                   "kind");
@@ -100,7 +100,7 @@ static void write_template(const struct meter *meter, const struct backend_view 
                   has_work ? (double)(now_ms - meter->work_made_ms) / 1e3 : NAN);
     metrics_write(text, "shoal_work_behind_seconds",
                   "Time since a new block appeared that has no work yet; 0 if there is work.",
-                  is_behind ? (double)(now_ms - work->stale_since.ms) / 1e3 : 0);
+                  (double)work.behind_ms / 1e3);
 }
 
 static void write_ready(const struct backend_view *view, const char *name, const char *help,
@@ -168,17 +168,18 @@ static void write_blocks(struct ledger_list blocks, const char *const metrics[2]
 static void write_self_check(const struct report_sources *sources, enum coin coin,
                              const char *const metrics[3][2], struct metrics_text *text)
 {
-    const struct self_check_result *check = &sources->self_checks[coin];
-    int64_t age_ms = net_loop_now(sources->loop).wall.ms - check->checked_at.ms;
+    struct view_self_check check = view_self_check(sources->view, coin);
+    int64_t age_ms = net_loop_now(sources->loop).wall.ms - check.checked_at.ms;
     metrics_begin(text, metrics[0][0], metrics[0][1], "state");
-    for (enum self_check_state state = SELF_CHECK_NOT_YET; state <= SELF_CHECK_UNSUPPORTED; state++)
-        metrics_add(text, report_judged_state_text(state), check->state == state ? 1 : 0);
+    for (size_t i = 0; i < VIEW_SELF_CHECK_STATES_COUNT; i++)
+        metrics_add(text, view_self_check_states[i],
+                    check.state == view_self_check_states[i] ? 1 : 0);
     metrics_write(text, metrics[1][0], metrics[1][1],
-                  check->state == SELF_CHECK_NOT_YET ? NAN : (double)age_ms / 1e3);
+                  check.is_answered ? (double)age_ms / 1e3 : NAN);
     metrics_begin(text, metrics[2][0], metrics[2][1], "answer");
-    metrics_add(text, "valid", (double)check->valid_count);
-    metrics_add(text, "refused", (double)check->refused_count);
-    metrics_add(text, "inconclusive", (double)check->inconclusive_count);
+    metrics_add(text, "valid", (double)check.valid_count);
+    metrics_add(text, "refused", (double)check.refused_count);
+    metrics_add(text, "inconclusive", (double)check.inconclusive_count);
 }
 
 static void write_work(const struct meter *meter, struct metrics_text *text)
@@ -191,10 +192,10 @@ static void write_work(const struct meter *meter, struct metrics_text *text)
         {"shoal_self_check", "1 for the state of the self-check, 0 for the others."},
         {"shoal_self_check_age_seconds", "Time since its last result; NaN before the first."},
         {"shoal_self_check_answers_total", "Test blocks by the daemon's answer."}};
-    struct backend_view view = {.daemons_count = 0};
-    backend_get_view(meter->sources->daemons->backend, &view);
-    write_template(meter, &view, text);
-    write_daemons(&view, text);
+    struct view_daemons daemons;
+    view_daemons(meter->sources->view, COIN_OWN, &daemons);
+    write_template(meter, &daemons.backend, text);
+    write_daemons(&daemons.backend, text);
     write_blocks(ledger_found(meter->sources->ledger, COIN_OWN), metrics, text);
     write_self_check(meter->sources, COIN_OWN, checks, text);
 }
@@ -210,10 +211,11 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
         {"shoal_aux_self_check", "1 for the state of the auxiliary chain's self-check."},
         {"shoal_aux_self_check_age_seconds", "Time since its last result; NaN before the first."},
         {"shoal_aux_self_check_answers_total", "Test blocks by the auxiliary daemon's answer."}};
-    const struct block_template *newest = sources->merged->block_template;
-    const struct mint *mint = sources->work->mint;
-    struct backend_view view;
-    backend_get_view(sources->aux_daemons->backend, &view);
+    const struct block_template *newest = view_work(sources->view).templates[COIN_AUX];
+    struct view_next_block next = view_next_block(sources->view, COIN_AUX);
+    struct view_daemons daemons;
+    view_daemons(sources->view, COIN_AUX, &daemons);
+    const struct backend_view *view = &daemons.backend;
     metrics_write(text, "shoal_aux_template_height",
                   "Height of the next block of the auxiliary chain; NaN without a template.",
                   newest == NULL ? NAN : (double)newest->height);
@@ -222,15 +224,12 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
                   newest == NULL ? NAN : (double)newest->coinbase_value);
     metrics_write(text, "shoal_aux_template_age_seconds",
                   "Time since its template was requested; NaN without a template.",
-                  view.has_work ? (double)view.template_age_ms / 1e3 : NAN);
+                  view->has_work ? (double)view->template_age_ms / 1e3 : NAN);
     metrics_write(text, "shoal_aux_payouts", "Payouts of that block; NaN without work.",
-                  mint == NULL        ? NAN
-                  : mint->is_aux_solo ? 1
-                                      : (double)payout_plan_count(mint->aux_plan));
+                  next.has_work ? (double)next.outputs_count : NAN);
     metrics_write(text, "shoal_aux_daemons_ready", "Auxiliary daemons that can supply work.",
-                  (double)view.ready_count);
-    write_ready(&view, "shoal_aux_daemon_ready", "1 if the auxiliary daemon can supply work.",
-                text);
+                  (double)view->ready_count);
+    write_ready(view, "shoal_aux_daemon_ready", "1 if the auxiliary daemon can supply work.", text);
     metrics_write(text, "shoal_aux_blocks_found_total",
                   "Auxiliary blocks found by this node's miners, also before a restart.",
                   (double)ledger_count_found(sources->ledger, COIN_AUX, false));
@@ -260,7 +259,7 @@ static void write_chain(const struct meter *meter, struct metrics_text *text)
                   (double)meter->links_left);
     metrics_write(text, "shoal_store_committed_bytes_total",
                   "Data written to disk, without the overhead of database pages.",
-                  (double)meter->sources->stopwatch->committed_bytes);
+                  (double)view_times(sources->view).committed_bytes);
 }
 
 static void write_web(const struct http_server_counts *http, struct metrics_text *text)
@@ -322,7 +321,7 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
                   has_limit ? (double)limit.rlim_cur : NAN);
     metrics_write(text, "process_start_time_seconds",
                   "Start time of the process, in seconds since 1970.",
-                  (double)meter->sources->core->started.wall.ms / 1e3);
+                  (double)view_node(meter->sources->view).started.ms / 1e3);
     metrics_begin(text, "shoal_build_info", "1, with the version of the program as label.",
                   "version");
     metrics_add(text, SHOAL_VERSION, 1);
@@ -335,34 +334,32 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
 
 static void write_stages(const struct meter *meter, struct metrics_text *text)
 {
-    // In the order of enum stopwatch_stage. Stages with the same name are values of one label.
-    static const struct {
+    const struct view_times times = view_times(meter->sources->view);
+    // A stage without a name is a further value of the label before it.
+    const struct {
+        const struct metrics_histogram *histogram;
         const char *name, *help, *label, *value;
-    } stages[STAGES_COUNT] = {
-        [STAGE_SUBMIT] = {"shoal_submit_answer_seconds",
-                          "Time from receiving a submit to its answer, disk write included.", NULL,
-                          NULL},
-        [STAGE_WORK_MADE] = {"shoal_new_block_seconds",
-                             "Time from the daemon's report of a new block to each stage.", "stage",
-                             "work_made"},
-        [STAGE_FIRST_NOTIFIED] = {.value = "first_notified"},
-        [STAGE_LAST_NOTIFIED] = {.value = "last_notified"},
-        [STAGE_FIRST_PEER] = {"shoal_share_relay_seconds",
-                              "Time from a miner's share to its first and last peer.", "stage",
-                              "first_peer"},
-        [STAGE_LAST_PEER] = {.value = "last_peer"},
-        [STAGE_BLOCK] = {"shoal_block_answer_seconds",
-                         "Time from finding a block to the first daemon's answer.", NULL, NULL},
-        [STAGE_COMMIT] = {"shoal_store_commit_seconds", "Duration of a synced write to disk.", NULL,
-                          NULL},
-        [STAGE_TURN] = {"shoal_loop_turn_seconds",
-                        "Duration of one turn of the event loop; new events wait meanwhile.", NULL,
-                        NULL},
+    } stages[] = {
+        {times.submit, "shoal_submit_answer_seconds",
+         "Time from receiving a submit to its answer, disk write included.", NULL, NULL},
+        {times.work_made, "shoal_new_block_seconds",
+         "Time from the daemon's report of a new block to each stage.", "stage", "work_made"},
+        {times.first_notified, .value = "first_notified"},
+        {times.last_notified, .value = "last_notified"},
+        {times.first_peer, "shoal_share_relay_seconds",
+         "Time from a miner's share to its first and last peer.", "stage", "first_peer"},
+        {times.last_peer, .value = "last_peer"},
+        {times.block, "shoal_block_answer_seconds",
+         "Time from finding a block to the first daemon's answer.", NULL, NULL},
+        {times.commit, "shoal_store_commit_seconds", "Duration of a synced write to disk.", NULL,
+         NULL},
+        {times.turn, "shoal_loop_turn_seconds",
+         "Duration of one turn of the event loop; new events wait meanwhile.", NULL, NULL},
     };
-    for (size_t i = 0; i < STAGES_COUNT; i++) {
+    for (size_t i = 0; i < sizeof(stages) / sizeof(stages[0]); i++) {
         if (stages[i].name != NULL)
             metrics_begin_histogram(text, stages[i].name, stages[i].help, stages[i].label);
-        metrics_add_histogram(text, stages[i].value, &meter->sources->stopwatch->stages[i]);
+        metrics_add_histogram(text, stages[i].value, stages[i].histogram);
     }
 }
 

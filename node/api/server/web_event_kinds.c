@@ -1,7 +1,8 @@
 #include "node/api/server/web_event_kinds.h"
 
 #include "node/api/documents/report_parts.h"
-#include "node/mining/swarm/swarm.h"
+#include "node/view/view_network.h"
+#include "node/view/view_stratum.h"
 
 struct event_address {
     char text[ADDRESS_SIZE_MAX];
@@ -284,7 +285,7 @@ static void send_block(const struct event_target *to, const struct ledger_block 
         .block = *block,
         .address = address_of(to, &block->payout_script),
         .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
-        .state = report_maturity(to->sources, block).state,
+        .state = view_maturity(to->sources->view, block).state,
     };
     send_row(to, kind, &row, sizeof(row));
 }
@@ -368,21 +369,17 @@ void web_event_send_status(struct api_events *events, const struct report_source
 {
     const struct event_target to = {events, sources};
     struct link_view tip;
-    struct swarm_view swarm = {.network = NULL};
-    struct network_stats network = {.inbound = 0};
+    struct view_network network;
     if (!is_wanted(&to, API_EVENT_STATUS))
         return;
     sharechain_tip(sources->sharechain, &tip);
-    if (sources->swarm != NULL)
-        swarm_view(sources->swarm, &swarm);
-    if (swarm.network != NULL)
-        network_stats(swarm.network, &network);
+    view_network(sources->view, &network);
     struct status_event row = {
-        .pool_hashrate = report_pool_hashrate(sources, &tip),
+        .pool_hashrate = view_pool_hashrate(sources->view, &tip),
         .link_height = tip.height,
-        .peers_count = network.inbound + network.outbound,
+        .peers_count = network.peers,
         .template_height = daemons->template_height,
+        .totals = view_stratum_totals(sources->view),
     };
-    stratum_totals(sources->stratum, net_loop_now(sources->loop), &row.totals);
     send_row(&to, API_EVENT_STATUS, &row, sizeof(row));
 }

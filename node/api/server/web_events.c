@@ -5,7 +5,7 @@
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_event_kinds.h"
 #include "node/base/memory.h"
-#include "node/mining/daemons.h"
+#include "node/view/view_daemons.h"
 
 #define HISTORY_MAX       4096
 #define HISTORY_BYTES_MAX (2u << 20)
@@ -71,12 +71,13 @@ static void send_daemons(struct web_events *events, const struct backend_view *v
 static void on_timer(void *context, struct now now)
 {
     struct web_events *events = context;
-    struct backend_view view;
-    backend_get_view(events->dashboard->sources->aux_daemons->backend, &view);
-    send_daemons(events, &view, &events->aux_daemons);
-    backend_get_view(events->dashboard->sources->daemons->backend, &view);
-    send_daemons(events, &view, &events->daemons);
-    web_event_send_status(events->events, events->dashboard->sources, &view);
+    const struct report_sources *sources = events->dashboard->sources;
+    struct view_daemons daemons;
+    view_daemons(sources->view, COIN_AUX, &daemons);
+    send_daemons(events, &daemons.backend, &events->aux_daemons);
+    view_daemons(sources->view, COIN_OWN, &daemons);
+    send_daemons(events, &daemons.backend, &events->daemons);
+    web_event_send_status(events->events, sources, &daemons.backend);
     net_timer_start(events->timer, mono_after(now.mono, STATUS_MS));
 }
 

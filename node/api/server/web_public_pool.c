@@ -10,6 +10,8 @@
 #include "node/coin/pow/target.h"
 #include "node/api/documents/report_parts.h"
 #include "node/base/text/calendar.h"
+#include "node/view/view_stratum.h"
+#include "node/view/view_work.h"
 
 #define LIFE_MS     1000 // of an answer in the cache
 #define WORKERS_MAX 2000 // of a farm; workersCount counts all
@@ -111,15 +113,13 @@ static void answer_pool(void *context, const struct api_call *call, struct http_
 {
     const struct report_sources *sources = context;
     struct link_view tip;
-    struct stratum_totals totals;
     struct json_writer writer;
     sharechain_tip(sources->sharechain, &tip);
-    stratum_totals(sources->stratum, call->now, &totals);
-    const struct mint *mint = sources->work->mint;
+    const struct mint *mint = view_work(sources->view).mint;
     begin(&writer, call, reply);
-    json_write_estimate(&writer, "totalHashRate", report_forecast_hashrate(sources));
+    json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view));
     json_write_i64(&writer, "blockHeight", mint != NULL ? mint->height - 1 : tip.tip_height);
-    json_write_u64(&writer, "totalMiners", totals.sessions_authorized);
+    json_write_u64(&writer, "totalMiners", view_stratum_totals(sources->view).sessions_authorized);
     write_blocks(&writer, sources);
     json_write_u64(&writer, "fee", 0);
     json_end_object(&writer);
@@ -129,7 +129,7 @@ static void answer_network(void *context, const struct api_call *call, struct ht
 {
     const struct report_sources *sources = context;
     const struct chain_params *chain = sources->pool->chain;
-    const struct block_template *work = sources->work->block_template;
+    const struct block_template *work = view_work(sources->view).templates[COIN_OWN];
     struct json_writer writer;
     struct u256 target;
     if (work == NULL || !target_expand(work->bits, &target)) {

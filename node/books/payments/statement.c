@@ -4,9 +4,8 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/base/u256.h"
+#include "node/books/miners/worker_group.h"
 
-// The characters that end the name of a group, as in the lists of workers.
-#define SEPARATORS  "-_./:# "
 #define AMOUNT_MAX  9e18
 #define WEIGHT_BITS 62
 
@@ -35,18 +34,6 @@ double statement_take(double *left, double shares)
     return part;
 }
 
-// The beginning that all names have in common cannot tell groups apart.
-static size_t common_size(const struct statement_row *rows, size_t count)
-{
-    const char *first = rows[0].name, *last = rows[count - 1].name;
-    size_t size = 0;
-    while (first[size] != '\0' && first[size] == last[size])
-        size++;
-    while (size > 0 && strchr(SEPARATORS, first[size - 1]) == NULL)
-        size--;
-    return size;
-}
-
 static int compare_names(const void *a, const void *b)
 {
     const struct statement_row *left = a, *right = b;
@@ -55,9 +42,11 @@ static int compare_names(const void *a, const void *b)
 
 size_t statement_group(struct statement_row *rows, size_t count)
 {
-    size_t common = count < 2 ? 0 : common_size(rows, count), groups = 0;
+    size_t groups = 0;
+    size_t common =
+        count < 2 ? 0 : worker_group_common(rows[0].name, rows[count - 1].name, SIZE_MAX);
     for (size_t i = 0; i < count; i++) {
-        size_t size = common + strcspn(rows[i].name + common, SEPARATORS);
+        size_t size = worker_group_size(rows[i].name, common);
         memset(rows[i].name + size, 0, sizeof(rows[i].name) - size);
     }
     if (count > 0) // "ana2-1" is between "ana-1" and "ana_2"

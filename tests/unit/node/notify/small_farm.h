@@ -179,10 +179,10 @@ static inline double farm_block_difficulty(void *context)
     return 1e14;
 }
 
-static inline struct notify_market farm_market(void *context)
+static inline struct view_market farm_market(void *context)
 {
     const struct farm *farm = context;
-    return (struct notify_market){
+    return (struct view_market){
         {0.01, 0.01 * farm->aux_yield}, {farm->income, farm->aux_income}, 1000.0 / 24};
 }
 

@@ -12,6 +12,7 @@
 #include "node/mining/swarm/swarm.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
+#include "node/view/view_network.h"
 
 // Blocks go on while the pool has found no link yet, or none for long.
 static void status_tells_a_new_pool_from_one_without_links_for_long(void **state)
@@ -100,17 +101,17 @@ static void miners_without_work_wait_only_for_a_fall_back_pool(void **state)
 
 static void banner_says_how_far_the_sync_is(void **state)
 {
-    char text[REPORT_PROGRESS_SIZE];
+    char text[VIEW_PROGRESS_SIZE];
     struct sync_stats sync = {.phase = SYNC_ALONE};
     (void)state;
-    report_sync_progress(&sync, text);
+    view_sync_progress(&sync, text);
     assert_string_equal(text, "");
     sync = (struct sync_stats){.phase = SYNC_PROVING, .is_behind = true, .remaining_ms = -1};
-    report_sync_progress(&sync, text);
+    view_sync_progress(&sync, text);
     assert_string_equal(text, "0 % done. ");
     sync = (struct sync_stats){
         .phase = SYNC_FETCHING, .is_behind = true, .done_permille = 429, .remaining_ms = 44001};
-    report_sync_progress(&sync, text);
+    view_sync_progress(&sync, text);
     assert_string_equal(text, "42 % done, about 45 s left. ");
     // A node that is behind is never reported as done.
     sync = (struct sync_stats){.phase = SYNC_DONE, .is_behind = true, .done_permille = 1000};

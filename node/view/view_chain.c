@@ -1,0 +1,122 @@
+#include "node/view/view_chain.h"
+#include <math.h>
+#include <stdlib.h>
+#include "node/base/memory.h"
+#include "node/io/pool/pool_coins.h"
+#include "node/view/view_state.h"
+
+#define SPACING_BLOCKS 100 // over which the pace of a chain for development is measured
+#define RATE_LINKS     60  // over which the hashrate of the pool is measured
+
+// The tip of the chain that miners work on.
+static const struct header_node *find_tip(const struct view *view)
+{
+    struct header_chain *headers = sharechain_headers(view->core->sharechain);
+    const struct header_node *tip = view->mining->work.mint != NULL
+                                        ? header_chain_find(headers, &view->mining->work.mint->prev)
+                                        : NULL;
+    return tip != NULL ? tip : header_chain_best(headers);
+}
+
+int64_t view_spacing(const struct view *view, enum coin coin)
+{
+    int64_t usual = pool_coins_chain(view->pool, coin)->spacing;
+    const struct header_node *tip = find_tip(view);
+    // The anchor can be much older than the blocks after it.
+    int64_t low = header_chain_anchor(sharechain_headers(view->core->sharechain))->height + 1;
+    int64_t first = tip->height - SPACING_BLOCKS > low ? tip->height - SPACING_BLOCKS : low;
+    if (coin == COIN_AUX || !chain_is_toy(view->pool->chain) || first >= tip->height)
+        return usual;
+    int64_t passed_s = (int64_t)tip->time - header_node_ancestor(tip, first)->time;
+    int64_t measured = passed_s > 0 ? passed_s / (tip->height - first) : 0;
+    return measured < usual ? measured : usual;
+}
+
+double view_pool_hashrate(const struct view *view, const struct link_view *tip)
+{
+    // The links after this one took the time since it. The duration of link 1 is unknown, because
+    // link 0 has the time of the pool file.
+    uint32_t first = tip->height > RATE_LINKS ? tip->height - RATE_LINKS : 1;
+    struct link_view link;
+    double work = 0;
+    for (uint32_t height = tip->height; height > first; height--) {
+        if (sharechain_link_at(view->core->sharechain, height, &link))
+            work += u256_to_double(&link.credits);
+    }
+    bool has_first = sharechain_link_at(view->core->sharechain, first, &link);
+    return has_first && tip->time > link.time ? work / (tip->time - link.time) : 0;
+}
+
+double view_forecast_hashrate(const struct view *view)
+{
+    struct link_view tip;
+    struct stratum_totals totals;
+    sharechain_tip(view->core->sharechain, &tip);
+    stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
+    return fmax(view_pool_hashrate(view, &tip), totals.pool_hashrate_10m);
+}
+
+struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height)
+{
+    if (coin >= COINS_COUNT)
+        return (struct view_maturity){"mature", pool_coins_chain(view->pool, coin)->maturity, 0};
+    int64_t depth = ledger_tip_height(view->books->ledger, coin) - height + 1;
+    int64_t confirmations = depth > 1 ? depth : 1;
+    int64_t missing = ledger_maturity(view->books->ledger, coin) - confirmations;
+    if (missing <= 0)
+        return (struct view_maturity){"mature", confirmations, 0};
+    return (struct view_maturity){"in_chain", confirmations, missing * view_spacing(view, coin)};
+}
+
+struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block)
+{
+    if (!block_is_paying(block)) {
+        bool is_orphan = block->state == BLOCK_ORPHANED && !ledger_is_unseen(block);
+        return (struct view_maturity){is_orphan ? "orphaned" : NULL, 0, -1};
+    }
+    struct view_maturity maturity = view_paid_maturity(view, block->coin, block->height);
+    // The tip of a daemon that has not answered yet, or is catching up, is too low.
+    int64_t needed = ledger_maturity(view->books->ledger, block->coin);
+    if (block->state == BLOCK_MATURE && maturity.confirmations < needed)
+        return (struct view_maturity){"mature", needed, 0};
+    return maturity;
+}
+
+// The last link with height(tip) <= height(prev) - 6 (docs/protocol.md, section 8).
+struct hash256 view_epoch(const struct view *view)
+{
+    const struct mint *mint = view->mining->work.mint;
+    struct link_view link;
+    bool is_found =
+        mint != NULL && sharechain_link(view->core->sharechain, &mint->info.anchor, &link);
+    while (is_found && link.height > 0 && link.tip_height > mint->height - 1 - VIEW_EPOCH_BLOCKS) {
+        struct hash256 anchor = link.anchor;
+        is_found = sharechain_link(view->core->sharechain, &anchor, &link);
+    }
+    return is_found ? link.id : view->pool->id;
+}
+
+static void add_payee(void *context, const struct script *script, const struct u256 *weight)
+{
+    struct view_payees *payees = context;
+    payees->items =
+        memory_grow(payees->items, payees->count, &payees->capacity, sizeof(*payees->items));
+    payees->items[payees->count++] = (struct payout_weight){*script, *weight};
+}
+
+// Most work first, then by script: the order in which payouts are computed.
+static int compare_payees(const void *a, const void *b)
+{
+    const struct payout_weight *left = a, *right = b;
+    int order = u256_compare(&right->weight, &left->weight);
+    return order != 0 ? order : script_compare(&left->script, &right->script);
+}
+
+void view_payees_read(const struct view *view, const struct hash256 *epoch, enum coin coin,
+                      struct view_payees *payees)
+{
+    *payees = (struct view_payees){0};
+    sharechain_window_weights(view->core->sharechain, epoch, coin, add_payee, payees);
+    if (payees->count > 0)
+        qsort(payees->items, payees->count, sizeof(payees->items[0]), compare_payees);
+}

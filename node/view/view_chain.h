@@ -1,0 +1,42 @@
+// The chains as miners see them: the pace of blocks and links, when coins can be spent, and the
+// payout window of the next block.
+#ifndef SHOAL_NODE_VIEW_VIEW_CHAIN_H
+#define SHOAL_NODE_VIEW_VIEW_CHAIN_H
+
+#include "node/books/payments/ledger.h"
+#include "node/view/view.h"
+#include "sharechain/sharechain.h"
+
+// Blocks until credits count for payouts (docs/protocol.md, section 8).
+#define VIEW_EPOCH_BLOCKS 6
+
+// Time between blocks of a coin in seconds; on chains for development that of the newest ones.
+int64_t view_spacing(const struct view *view, enum coin coin);
+// The hashrate of the whole pool in hashes per second, from the credits of the newest links; 0
+// while there are too few.
+double view_pool_hashrate(const struct view *view, const struct link_view *tip);
+// The same for forecasts: at least that of this node's miners, as a new pool has too few links.
+double view_forecast_hashrate(const struct view *view);
+
+// Where a block stands in its coin's chain.
+struct view_maturity {
+    const char *state; // "in_chain", "mature" or "orphaned"; NULL while unknown
+    int64_t confirmations;
+    int64_t spendable_in_s; // -1 unless the block is in the chain
+};
+struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
+// The same for a block of any age that is in the coin's chain.
+struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height);
+
+// The link whose window the next block pays (E in docs/protocol.md); the pool's id without work.
+struct hash256 view_epoch(const struct view *view);
+// Payees of the payout window that ends with this link, those with most work first. The caller
+// frees the items.
+struct view_payees {
+    struct payout_weight *items;
+    size_t count, capacity;
+};
+void view_payees_read(const struct view *view, const struct hash256 *epoch, enum coin coin,
+                      struct view_payees *payees);
+
+#endif

@@ -1,0 +1,145 @@
+#include "node/view/view_connect.h"
+#include <assert.h>
+#include <string.h>
+#include <strings.h>
+#include "node/coin/address_typed.h"
+#include "node/io/net/interfaces.h"
+#include "node/mining/miners_tls.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_state.h"
+
+#define REFUSAL_SHOWN_MS 900000 // a refused miner tries again within ten minutes
+static_assert(VIEW_CERTIFICATE_SIZE >= MINERS_TLS_PEM_SIZE, "the certificate must fit");
+
+static const char *coin_name(const struct chain_params *params)
+{
+    return params->title != NULL ? params->title : params->name;
+}
+
+// False without a valid address. The text is never repeated: it may be a private key.
+static bool read_address(const struct chain_params *params, const char *given,
+                         struct script *script, struct error *why)
+{
+    struct address_typed typed;
+    if (given == NULL)
+        return false;
+    address_typed_read(given, strlen(given), &typed);
+    if (address_decode(params, typed.text, typed.size, script) == ADDRESS_OK)
+        return true;
+    address_typed_explain(params, given, why);
+    return false;
+}
+
+static void check_addresses(const struct pool *pool, struct view_connect *page)
+{
+    struct script aux;
+    page->coin_name = coin_name(pool->chain);
+    page->address_beginnings = pool->chain->address_beginnings;
+    if (read_address(pool->chain, page->question->address, &page->payout, &page->address_problem))
+        address_encode(pool->chain, &page->payout, page->address);
+    if (pool->aux_chain == NULL)
+        return;
+    const struct chain_params *params = &pool->aux_chain->params;
+    page->has_aux = true;
+    page->aux_name = coin_name(params);
+    page->aux_beginnings = params->address_beginnings;
+    page->aux_key = pool->aux_chain->password_key;
+    if (read_address(params, page->question->aux_address, &aux, &page->aux_problem) &&
+        address_typed_check_aux(params, &page->payout, &aux, &page->aux_problem))
+        address_encode(params, &aux, page->aux_address);
+}
+
+// The IP address of "IP:PORT"; family IP_NONE for a Unix socket.
+static struct ip ip_of(const char *address)
+{
+    struct ip ip;
+    const char *colon = strrchr(address, ':');
+    return colon != NULL && ip_parse_host(address, (size_t)(colon - address), &ip)
+               ? ip
+               : (struct ip){.family = IP_NONE};
+}
+
+static void find_own_ip(const struct view *view, struct view_connect *page)
+{
+    const struct config_list *addresses = &view->config->stratum_listen;
+    struct ip ip = {.family = IP_NONE};
+    for (size_t i = 0; i < addresses->count && (ip.family == IP_NONE || ip_is_loopback(&ip)); i++) {
+        struct ip bound = ip_of(addresses->items[i]);
+        ip = bound.family != IP_NONE ? bound : ip;
+    }
+    page->is_local_only = ip_is_loopback(&ip) && view->config->stratum_listen_proxied.count == 0;
+    if (ip_equal(&ip, &(struct ip){.family = ip.family})) // all addresses
+        ip = net_interfaces_own_ip(view->core->loop);
+    // A node behind a proxy may keep its public address from visitors.
+    if (page->question->is_private || ip_is_home(&ip))
+        ip_to_text(&ip, page->own_ip);
+}
+
+// A miner with a wrong user name can be told from those of strangers only by its network.
+static bool is_of_client(const struct ip *miner, const struct ip *client)
+{
+    return ip_is_same_host(miner, client) || (ip_is_home(miner) && ip_is_home(client));
+}
+
+static void add_refusal(void *context, const struct stratum_refused_device *device)
+{
+    struct view_connect *page = context;
+    size_t size = strlen(page->address);
+    struct view_refusal row = {
+        .device = *device,
+        .ip = ip_of(device->address),
+        .is_private = page->question->is_private,
+        .has_address = size > 0 && strncasecmp(device->user, page->address, size) == 0,
+    };
+    if (page->now.wall.ms - device->time.ms > REFUSAL_SHOWN_MS ||
+        !(row.is_private || row.has_address || is_of_client(&row.ip, &page->question->client)))
+        return;
+    // Keeps the newest ones, and prefers those with the address.
+    size_t place = page->refusals_count;
+    if (place < VIEW_REFUSALS_MAX)
+        page->refusals_count++;
+    else if (!row.has_address || page->refusals[--place].has_address)
+        return;
+    page->refusals[place] = row;
+}
+
+static void add_session(void *context, const struct stratum_session_view *session)
+{
+    struct view_connect *page = context;
+    const char *worker = page->question->worker;
+    if (!session->is_authorized)
+        return;
+    for (size_t i = 0; i < page->refusals_count; i++) {
+        struct view_refusal *refusal = &page->refusals[i];
+        if (session->connected_at.ms < refusal->device.time.ms ||
+            strcmp(session->user_agent, refusal->device.user_agent) != 0)
+            continue;
+        struct ip ip = ip_of(session->address);
+        refusal->is_solved |= ip_equal(&ip, &refusal->ip);
+    }
+    if (page->address[0] == '\0' || !script_equal(session->payout, &page->payout) ||
+        (worker != NULL && strcmp(worker, session->worker) != 0))
+        return;
+    page->connections++;
+    page->shares += session->shares[STRATUM_ACCEPTED];
+}
+
+void view_connect(const struct view *view, const struct connect_question *question,
+                  struct view_connect *page)
+{
+    const struct node_miners *miners = &view->mining->miners;
+    const struct node_merged *merged = &view->mining->merged;
+    *page = (struct view_connect){.algorithm = pow_algorithm(view->pool->chain->pow)->name,
+                                  .has_aux_daemon = view_has_daemon(view, COIN_AUX),
+                                  .is_aux_refused =
+                                      !merged_has_work(merged) && merged_is_required(merged),
+                                  .question = question,
+                                  .now = view_now(view)};
+    if (miners->certificate == NULL && miners->tls != NULL)
+        miners_tls_certificate(miners->tls, page->certificate);
+    check_addresses(view->pool, page);
+    find_own_ip(view, page);
+    stratum_each_refused(miners->stratum, add_refusal, page);
+    if (page->address[0] != '\0' || page->refusals_count > 0)
+        stratum_each_session(miners->stratum, page->now, add_session, page);
+}

@@ -1,0 +1,52 @@
+// What the owner of a miner needs for its settings. Checks addresses as a login does, and tells
+// whether miners with them are connected or refused.
+#ifndef SHOAL_NODE_VIEW_VIEW_CONNECT_H
+#define SHOAL_NODE_VIEW_VIEW_CONNECT_H
+
+#include "node/base/error.h"
+#include "node/base/ip.h"
+#include "node/coin/address.h"
+#include "node/view/view.h"
+#include "stratum/stratum.h"
+
+#define VIEW_REFUSALS_MAX     3
+#define VIEW_CERTIFICATE_SIZE 16384
+
+struct connect_question {
+    const char *address, *aux_address, *worker; // as typed; NULL: not given
+    struct ip client;                           // of the one that asks
+    bool is_private; // it may see the miners of others, and the node's public address
+};
+
+struct view_refusal {
+    struct stratum_refused_device device;
+    struct ip ip;
+    bool is_private;  // as in the question
+    bool has_address; // its user name begins with the address of the question
+    bool is_solved;   // the miner has connected since
+};
+
+// Texts are empty where they do not apply.
+struct view_connect {
+    char address[ADDRESS_SIZE_MAX];
+    struct error address_problem;
+    char aux_address[ADDRESS_SIZE_MAX];
+    struct error aux_problem;
+    const char *algorithm, *coin_name, *address_beginnings;
+    const char *aux_name, *aux_beginnings, *aux_key;
+    char own_ip[IP_TEXT_SIZE];
+    bool has_aux, has_aux_daemon, is_aux_refused, is_local_only;
+    char certificate[VIEW_CERTIFICATE_SIZE]; // the self-signed one, if miners get it
+    uint64_t connections, shares;
+    size_t refusals_count;
+    struct view_refusal refusals[VIEW_REFUSALS_MAX];
+    // Private
+    const struct connect_question *question;
+    struct now now;
+    struct script payout;
+};
+
+void view_connect(const struct view *view, const struct connect_question *question,
+                  struct view_connect *page);
+
+#endif

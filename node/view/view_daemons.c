@@ -1,0 +1,69 @@
+#include "node/view/view_daemons.h"
+#include <stdio.h>
+#include "node/base/text/text.h"
+#include "node/io/pool/pool_coins.h"
+#include "node/view/view_state.h"
+
+static struct backend *backend_of(const struct view *view, enum coin coin)
+{
+    return (coin == COIN_AUX ? &view->mining->aux_daemons : &view->mining->daemons)->backend;
+}
+
+bool view_has_daemon(const struct view *view, enum coin coin)
+{
+    return backend_of(view, coin) != NULL;
+}
+
+void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)
+{
+    daemons->active = daemons->warning = NULL;
+    backend_get_view(backend_of(view, coin), &daemons->backend);
+    for (size_t i = 0; i < daemons->backend.daemons_count; i++) {
+        const struct daemon_view *daemon = &daemons->backend.daemons[i];
+        if (daemon->is_active)
+            daemons->active = daemon->url;
+        if (daemons->warning == NULL && error_is_set(&daemon->warning))
+            daemons->warning = daemon->warning.text;
+    }
+}
+
+void view_quote(const char *foreign, char *out, size_t size)
+{
+    struct buffer safe;
+    buffer_init(&safe, SIZE_MAX);
+    text_write_safe(&safe, foreign);
+    write_u8(&safe, 0);
+    size_t end = safe.size < size ? safe.size - 1 : size - 1;
+    while (end > 0 && (safe.data[end] & 0xc0) == 0x80) // inside a character of UTF-8
+        end--;
+    snprintf(out, size, "%.*s", (int)end, (const char *)safe.data);
+    buffer_clear(&safe);
+}
+
+const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT] = {
+    [SELF_CHECK_NOT_YET] = "not_yet",         [SELF_CHECK_VALID] = "valid",
+    [SELF_CHECK_REFUSED] = "refused",         [SELF_CHECK_STOPPED] = "stopped",
+    [SELF_CHECK_UNSUPPORTED] = "unsupported",
+};
+
+struct view_self_check view_self_check(const struct view *view, enum coin coin)
+{
+    const struct self_check_result *result = &view->mining->self_checks[coin];
+    const struct chain_params *chain = pool_coins_chain(view->pool, coin);
+    struct view_self_check check = {
+        .state = view_self_check_states[result->state],
+        .program = chain->daemon_name,
+        .is_answered = result->state != SELF_CHECK_NOT_YET,
+        .checked_at = result->checked_at,
+        .daemon = result->daemon,
+        .user = result->user,
+        .height = result->height,
+        .payouts_count = result->payouts_count,
+        .is_solo = result->is_solo,
+        .valid_count = result->valid_count,
+        .refused_count = result->refused_count,
+        .inconclusive_count = result->inconclusive_count,
+    };
+    view_quote(result->reason, check.reason, sizeof(check.reason));
+    return check;
+}

@@ -1,0 +1,43 @@
+// The coin daemons of each coin, and their judgement of the blocks of this node.
+#ifndef SHOAL_NODE_VIEW_VIEW_DAEMONS_H
+#define SHOAL_NODE_VIEW_VIEW_DAEMONS_H
+
+#include "node/io/daemon/backend.h"
+#include "node/view/view.h"
+
+// False for the auxiliary coin while the node has no daemon of its chain.
+bool view_has_daemon(const struct view *view, enum coin coin);
+
+// The texts point into the struct.
+struct view_daemons {
+    struct backend_view backend; // all zero without a daemon
+    const char *active;          // URL of the daemon whose templates are in use, or NULL
+    const char *warning;         // of the first daemon that is too old, or NULL
+};
+void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons);
+
+#define VIEW_REASON_SIZE             128
+#define VIEW_SELF_CHECK_STATES_COUNT 5
+extern const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT];
+
+// The last test block that a daemon has checked (docs/daemons.md, The self-check).
+struct view_self_check {
+    const char *state;   // one of view_self_check_states
+    const char *program; // usual name of the daemon
+    bool is_answered;    // else the members below are empty
+    struct wall_time checked_at;
+    const char *daemon; // its URL
+    const char *user;   // of the share's miner; empty for the block of a fresh job
+    char reason[VIEW_REASON_SIZE];
+    int64_t height;
+    size_t payouts_count;
+    bool is_solo;
+    uint64_t valid_count, refused_count, inconclusive_count; // answers since the start
+};
+struct view_self_check view_self_check(const struct view *view, enum coin coin);
+
+// Copies a text that a daemon or a miner has chosen. It gets no control characters into a message,
+// and no more room than `size`.
+void view_quote(const char *foreign, char *out, size_t size);
+
+#endif

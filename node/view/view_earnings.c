@@ -1,0 +1,282 @@
+#include "node/view/view_earnings.h"
+#include <math.h>
+#include "node/coin/pow/target.h"
+#include "node/view/view_chain.h"
+#include "node/view/view_state.h"
+
+#define DAY_S   86400.0
+#define YEAR_S  (365.25 * DAY_S)
+#define MONTH_S (YEAR_S / 12)
+
+// The average number of hashes for the block of a coin; 0 if there is no work for it.
+static double block_work(const struct view *view, enum coin coin)
+{
+    const struct mint *mint = view->mining->work.mint;
+    return ledger_block_work(mint == NULL       ? 0
+                             : coin == COIN_AUX ? mint->aux_work.bits
+                                                : mint->header_bits);
+}
+
+static double block_value(const struct mint *mint, enum coin coin)
+{
+    return (double)(coin == COIN_AUX ? mint->aux_work.value : mint->coinbase_value);
+}
+
+// True while a block pays only the miner that finds it.
+static bool is_unshared(const struct mint *mint, enum coin coin)
+{
+    return coin == COIN_AUX ? mint->is_aux_solo : mint->is_solo;
+}
+
+double view_network_difficulty(const struct view *view)
+{
+    const struct mint *mint = view->mining->work.mint;
+    struct u256 target;
+    if (mint == NULL || !target_expand(mint->header_bits, &target))
+        return 0;
+    return target_to_difficulty(&target, pow_algorithm(view->pool->chain->pow));
+}
+
+// The part of an address in the pool's hashrate.
+static double hashrate_part(const struct view *view, const struct script *script)
+{
+    struct now now = view_now(view);
+    struct miner_view miner;
+    if (!miner_book_find(view->books->miner_book, script, now, &miner))
+        return 0;
+    double own = miner.figures.hashrates[RATE_10M] *
+                 (1 - miner_book_solo_part(view->books->miner_book, script, now));
+    return own > 0 ? own / fmax(own, view_forecast_hashrate(view)) : 0;
+}
+
+double view_sats_per_day(const struct view *view, enum coin coin, double hashrate)
+{
+    const struct mint *mint = view->mining->work.mint;
+    double work = block_work(view, coin);
+    if (!(work > 0))
+        return NAN;
+    return block_value(mint, coin) * hashrate * DAY_S / work;
+}
+
+double view_aux_part(const struct view *view, const struct script *payout)
+{
+    return view->pool->aux_chain == NULL ? 0 : aux_book_paid_part(view->books->aux_book, payout);
+}
+
+// Time until new work counts for payouts.
+static double counting_s(const struct view *view)
+{
+    return (double)(VIEW_EPOCH_BLOCKS * view_spacing(view, COIN_OWN));
+}
+
+// What a small device computes.
+static double usual_hashrate(const struct chain_params *chain)
+{
+    return chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;
+}
+
+struct view_income view_income(const struct view *view)
+{
+    double hashrate = usual_hashrate(view->pool->chain), pool = view_forecast_hashrate(view);
+    double pool_s = block_work(view, COIN_OWN) / pool;
+    return (struct view_income){
+        .hashrate = hashrate,
+        .sats_per_day = view_sats_per_day(view, COIN_OWN, hashrate),
+        .aux_sats_per_day = view_sats_per_day(view, COIN_AUX, hashrate),
+        .has_aux = view->pool->aux_chain != NULL,
+        .pool_hashrate = pool,
+        .counts_after_s = counting_s(view),
+        .first_payment_s = pool_s > 0 ? counting_s(view) + pool_s : NAN,
+    };
+}
+
+// The part of the address in the newest credited work: its chance to find the next block.
+static double part_of_newest(const struct view *view, const struct script *script)
+{
+    struct link_view tip;
+    struct script_weights weights;
+    sharechain_tip(view->core->sharechain, &tip);
+    struct window_view window = {.epoch = tip.id};
+    sharechain_window(view->core->sharechain, &tip.id, &window);
+    sharechain_script_weights(view->core->sharechain, script, &tip.id, &weights);
+    double sum = u256_to_double(&window.sum);
+    return sum > 0 ? u256_to_double(&weights.window) / sum : hashrate_part(view, script);
+}
+
+static struct view_outlook make_outlook(const struct view *view, const struct script *script,
+                                        double part)
+{
+    const struct mint *mint = view->mining->work.mint;
+    if (mint == NULL)
+        return (struct view_outlook){
+            .explanation =
+                "No work yet: the node waits for a block template, or is still syncing."};
+    double value = (double)mint->coinbase_value;
+    struct view_outlook outlook = {.expected_sats = (uint64_t)(part * value)};
+    if (mint->is_alone) {
+        outlook.explanation = "Miners mine solo until this node has synced with a peer: a block "
+                              "pays only the miner that finds it.";
+        return outlook;
+    }
+    if (mint->is_solo) {
+        outlook.expected_sats = (uint64_t)(part_of_newest(view, script) * value);
+        outlook.explanation =
+            mint->is_detached
+                ? "The pool records no work at the moment: a block pays only the miner that finds "
+                  "it."
+                : "Shared payouts have not started: a block pays only the miner that finds it.";
+        return outlook;
+    }
+    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
+    size_t count = mint_outputs(mint, COIN_OWN, NULL, outputs), index = 0;
+    while (index < count && !script_equal(&outputs[index].script, script))
+        index++;
+    bool is_paid = index < count;
+    outlook.drawn_sats = is_paid ? outputs[index].amount : 0;
+    outlook.is_exact = is_paid && index < payout_plan_exact(mint->plan);
+    outlook.is_decided = part > 0;
+    if (part <= 0 && miner_book_solo_part(view->books->miner_book, script, view_now(view)) >= 1)
+        outlook.explanation = "All miners of this address mine solo: only a block that they find "
+                              "pays it, and pays it alone.";
+    else if (part <= 0)
+        outlook.explanation = "No work of this address counts for the pool's next block. New work "
+                              "counts after about six blocks of the coin.";
+    else if (outlook.is_exact)
+        outlook.explanation = "Every block of the pool pays exactly this part.";
+    else if (is_paid)
+        outlook.explanation = "This part is too small for a payout from every block, so payouts "
+                              "are drawn by lot. On average they equal the part. The next block "
+                              "pays this address.";
+    else
+        outlook.explanation = "This part is too small for a payout from every block, so payouts "
+                              "are drawn by lot. On average they equal the part. The next block "
+                              "does not pay this address.";
+    return outlook;
+}
+
+struct view_outlook view_outlook(const struct view *view, const struct script *payout)
+{
+    struct hash256 epoch = view_epoch(view);
+    struct window_view window = {.epoch = epoch};
+    struct script_weights weights;
+    sharechain_window(view->core->sharechain, &epoch, &window);
+    sharechain_script_weights(view->core->sharechain, payout, &epoch, &weights);
+    double sum = u256_to_double(&window.sum);
+    double part = sum > 0 ? u256_to_double(&weights.window) / sum : 0;
+    struct view_outlook outlook = make_outlook(view, payout, part);
+    outlook.weights = weights;
+    outlook.part = part;
+    return outlook;
+}
+
+// The part of a block that a payout drawn by lot receives (docs/protocol.md, section 8). Every
+// block pays addresses with a larger part of the work.
+static double lot_part(const struct view *view, enum coin coin)
+{
+    const struct mint *mint = view->mining->work.mint;
+    const struct pool *pool = view->pool;
+    bool is_aux = coin == COIN_AUX;
+    double part = is_aux
+                      ? (double)pool->aux_chain->min_payout / (double)pool->aux_chain->nominal_value
+                      : (double)pool->min_payout / (double)chain_subsidy(pool->chain, mint->height);
+    const struct payout_plan *plan = is_aux ? mint->aux_plan : mint->plan;
+    if (is_unshared(mint, coin) || payout_plan_count(plan) == payout_plan_exact(plan))
+        return fmin(part, 1);
+    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
+    size_t exact = payout_plan_exact(plan);
+    if (mint_outputs(mint, coin, NULL, outputs) > exact)
+        part = (double)outputs[exact].amount / block_value(mint, coin);
+    return fmin(part, 1);
+}
+
+// part: of the address in the payout window. hashrate: of its miners here, for the pool.
+static struct view_prospect make_prospect(const struct view *view, enum coin coin, double part,
+                                          double hashrate)
+{
+    const struct mint *mint = view->mining->work.mint;
+    double work = block_work(view, coin);
+    double pool = fmax(view_forecast_hashrate(view), hashrate);
+    if (!(work > 0) || !(pool > 0))
+        return (struct view_prospect){.wait_s = INFINITY};
+    bool is_counted = part > 0 && !is_unshared(mint, coin);
+    // By the time that a slow pool finds a block, the window has only work of the current hashrate.
+    double window_s = (double)view->pool->window_blocks * view->pool->chain->spacing;
+    if (!is_counted || work / pool > window_s)
+        part = fmax(is_counted ? part : 0, hashrate / pool);
+    double lot = lot_part(view, coin);
+    struct view_prospect prospect = {.sats = fmax(part, lot) * block_value(mint, coin),
+                                     .work_part = part,
+                                     .blocks_part = fmin(part / lot, 1)};
+    prospect.wait_s = (is_counted ? 0 : counting_s(view)) + work / pool / prospect.blocks_part;
+    // Until shared payouts start, a block of its own miners can come first.
+    if (is_unshared(mint, coin) && work / hashrate < prospect.wait_s) {
+        prospect.wait_s = work / hashrate;
+        prospect.sats = block_value(mint, coin);
+        prospect.blocks_part = part;
+    }
+    return prospect;
+}
+
+// The chance of at least one event in a period.
+static double chance(double period_s, double average_s)
+{
+    return -expm1(-period_s / average_s);
+}
+
+// The hashrate of the miner for the pool, averaged over an hour.
+static double shared_hashrate(const struct view *view, const struct miner_view *miner)
+{
+    return miner->figures.hashrates[RATE_1H] *
+           (1 - miner_book_solo_part(view->books->miner_book, &miner->payout, view_now(view)));
+}
+
+struct view_prospect view_prospect(const struct view *view, enum coin coin,
+                                   const struct miner_view *miner, double part)
+{
+    double paid_part = coin == COIN_AUX ? view_aux_part(view, &miner->payout) : 1;
+    struct view_prospect prospect =
+        make_prospect(view, coin, part, shared_hashrate(view, miner) * paid_part);
+    prospect.is_expected = isfinite(prospect.wait_s);
+    prospect.chance_month = chance(MONTH_S, prospect.wait_s);
+    prospect.chance_year = chance(YEAR_S, prospect.wait_s);
+    return prospect;
+}
+
+static struct view_solo make_solo(const struct view *view, double hashrate)
+{
+    const struct mint *mint = view->mining->work.mint;
+    double block_s = block_work(view, COIN_OWN) / hashrate;
+    return (struct view_solo){
+        .hashrate = hashrate,
+        .value_sats = mint->coinbase_value,
+        .aux_value_sats = mint->aux_work.value,
+        .has_aux = view->pool->aux_chain != NULL,
+        .block_s = block_s,
+        .block_chance_day = chance(DAY_S, block_s),
+        .block_chance_year = chance(YEAR_S, block_s),
+    };
+}
+
+struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,
+                                   double part)
+{
+    double all = miner->figures.hashrates[RATE_1H], best = miner->figures.best_difficulty;
+    double hashrate = shared_hashrate(view, miner);
+    double aux_hashrate = hashrate * view_aux_part(view, &miner->payout);
+    double work = block_work(view, COIN_OWN), difficulty = view_network_difficulty(view);
+    struct view_prospect payment = view_prospect(view, COIN_OWN, miner, part);
+    struct view_earnings earnings = {
+        .hashrate = hashrate,
+        .sats_per_day = view_sats_per_day(view, COIN_OWN, hashrate),
+        .aux_sats_per_day = view_sats_per_day(view, COIN_AUX, aux_hashrate),
+        .has_aux = view->pool->aux_chain != NULL,
+        .has_solo = view->mining->work.mint != NULL && all > hashrate,
+        .payment = payment,
+        .payment_chance_day = work > 0 ? chance(DAY_S, payment.wait_s) : NAN,
+        .block_chance_year = work > 0 ? chance(YEAR_S, work / all) : NAN,
+        .best_part = difficulty > 0 && best > 0 ? best / difficulty : NAN,
+    };
+    if (earnings.has_solo)
+        earnings.solo = make_solo(view, all - hashrate);
+    return earnings;
+}

@@ -1,0 +1,68 @@
+// What mining earns. All figures are averages at the current difficulty: luck decides about each
+// block. Unknown ones are NaN, hashrates are hashes per second, and parts go from 0 to 1.
+#ifndef SHOAL_NODE_VIEW_VIEW_EARNINGS_H
+#define SHOAL_NODE_VIEW_VIEW_EARNINGS_H
+
+#include "node/books/miners/miner_book.h"
+#include "node/view/view.h"
+#include "sharechain/sharechain.h"
+
+// Difficulty of the block being mined, on the scale of shares; 0 without work.
+double view_network_difficulty(const struct view *view);
+// Average income of a hashrate.
+double view_sats_per_day(const struct view *view, enum coin coin, double hashrate);
+// The part of an address's work that also earns the auxiliary coin.
+double view_aux_part(const struct view *view, const struct script *payout);
+
+// What any miner earns with the hashrate of a small device.
+struct view_income {
+    double hashrate, sats_per_day, aux_sats_per_day;
+    bool has_aux;
+    double pool_hashrate, counts_after_s, first_payment_s;
+};
+struct view_income view_income(const struct view *view);
+
+// How the next block pays an address: exactly, or by lot (docs/protocol.md, section 8).
+struct view_outlook {
+    struct script_weights weights;
+    double part;     // of the work in the paying window
+    bool is_decided; // the block has a list of payees that includes the address
+    bool is_exact;
+    uint64_t drawn_sats; // payout from the next block; 0 for none
+    uint64_t expected_sats;
+    const char *explanation;
+};
+struct view_outlook view_outlook(const struct view *view, const struct script *payout);
+
+// The next payment to an address.
+struct view_prospect {
+    bool is_expected;
+    double wait_s; // infinite unless it is expected
+    double sats, work_part, blocks_part;
+    double chance_month, chance_year;
+};
+// part: of the miner in the payout window of that coin.
+struct view_prospect view_prospect(const struct view *view, enum coin coin,
+                                   const struct miner_view *miner, double part);
+
+// The chances of the miners of an address that mine solo.
+struct view_solo {
+    double hashrate;
+    uint64_t value_sats, aux_value_sats;
+    bool has_aux;
+    double block_s, block_chance_day, block_chance_year;
+};
+
+struct view_earnings {
+    double hashrate; // for the pool, averaged over an hour
+    double sats_per_day, aux_sats_per_day;
+    bool has_aux, has_solo;
+    struct view_prospect payment;
+    struct view_solo solo;
+    double payment_chance_day, block_chance_year, best_part;
+};
+// part: that of view_outlook.
+struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,
+                                   double part);
+
+#endif

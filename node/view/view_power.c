@@ -1,0 +1,100 @@
+#include "node/view/view_power.h"
+#include <math.h>
+#include "node/base/memory.h"
+#include "node/mining/devices/devices.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_earnings.h"
+#include "node/view/view_state.h"
+
+struct view_device view_device(const struct view *view, const struct view_worker *worker,
+                               struct now now)
+{
+    const struct devices *devices = view->mining->miners.devices;
+    struct ip address = devices_address(devices, worker->payout, worker->book.name);
+    struct device_figures figures;
+    if (!devices_find(devices, worker->payout, worker->book.name, now, &figures))
+        return (struct view_device){address, false, NAN, NAN};
+    return (struct view_device){address, true, figures.watts, figures.temperature_c};
+}
+
+struct view_market view_market(const struct view *view)
+{
+    const struct config *config = view->config;
+    double aux_sats = view_has_daemon(view, COIN_AUX) ? view_sats_per_day(view, COIN_AUX, 1) : 0;
+    return (struct view_market){
+        .coins_per_day = {view_sats_per_day(view, COIN_OWN, 1) / 1e8, aux_sats / 1e8},
+        .coin_prices = {config->coin_price, config->aux_coin_price},
+        .power_price = config->power_price,
+    };
+}
+
+struct margin view_margin_of(const struct efficiency *efficiency, const struct view_market *market)
+{
+    const double parts[] = {[COIN_OWN] = 1, [COIN_AUX] = efficiency->aux_part};
+    struct margin margin = {.cost = efficiency->watts / 1000 * 24 * market->power_price};
+    for (enum coin coin = COIN_OWN; coin <= COIN_AUX; coin++) {
+        double coins = efficiency->hashrate * parts[coin] * market->coins_per_day[coin];
+        bool is_earned = coin == COIN_OWN || (parts[coin] > 0 && market->coins_per_day[coin] != 0);
+        if (is_earned)
+            margin.income +=
+                market->coin_prices[coin] > 0 ? coins * market->coin_prices[coin] : NAN;
+    }
+    return margin.cost > 0 && !isnan(margin.income) ? margin : (struct margin){0, 0};
+}
+
+static struct view_margin make_margin(const struct efficiency *efficiency, struct margin day)
+{
+    return (struct view_margin){
+        .joules_per_th = efficiency->watts / (efficiency->hashrate / 1e12),
+        .income = day.income,
+        .cost = isnan(day.income) ? NAN : day.cost,
+        .margin = day.income - day.cost,
+    };
+}
+
+struct power_sum {
+    const struct view *view;
+    struct view_market market;
+    struct view_power power;
+    size_t capacity;
+    struct efficiency efficiency;
+    struct margin day;
+};
+
+static void add_device(void *context, const struct view_worker *worker)
+{
+    struct power_sum *sum = context;
+    struct view_power *power = &sum->power;
+    struct view_device device = view_device(sum->view, worker, view_now(sum->view));
+    if (!worker->is_online || !device.is_known)
+        return;
+    struct efficiency now = {worker->book.figures.hashrates[RATE_1H], device.watts,
+                             sum->efficiency.aux_part};
+    struct margin day = view_margin_of(&now, &sum->market);
+    day.income = day.cost > 0 ? day.income : NAN;
+    power->devices =
+        memory_grow(power->devices, power->count, &sum->capacity, sizeof(*power->devices));
+    power->devices[power->count++] =
+        (struct view_device_margin){worker->book.name, device, make_margin(&now, day)};
+    if (isnan(device.watts))
+        return;
+    sum->efficiency.watts += now.watts;
+    sum->efficiency.hashrate += now.hashrate;
+    sum->day.income += day.income;
+    sum->day.cost += day.cost;
+}
+
+struct view_power view_power(const struct view *view, const struct script *payout)
+{
+    struct power_sum sum = {view, view_market(view),
+                            .power.is_enabled = view->mining->miners.devices != NULL};
+    if (payout != NULL) {
+        sum.efficiency.aux_part = view_aux_part(view, payout);
+        view_each_worker(view, payout, view_now(view), add_device, &sum);
+    }
+    if (sum.efficiency.watts == 0)
+        sum.efficiency.watts = sum.day.income = NAN;
+    sum.power.watts = sum.efficiency.watts;
+    sum.power.margin = make_margin(&sum.efficiency, sum.day);
+    return sum.power;
+}

@@ -1,0 +1,61 @@
+// Power, temperature and margin of mining devices. Income is the average at the current difficulty.
+#ifndef SHOAL_NODE_VIEW_VIEW_POWER_H
+#define SHOAL_NODE_VIEW_VIEW_POWER_H
+
+#include "node/base/coin.h"
+#include "node/base/ip.h"
+#include "node/view/view_workers.h"
+
+// The machine behind a worker.
+struct view_device {
+    struct ip address;           // at which the node reads it; IP_NONE: it does not
+    bool is_known;               // it has answered in the last ten minutes
+    double watts, temperature_c; // NaN: unknown
+};
+struct view_device view_device(const struct view *view, const struct view_worker *worker,
+                               struct now now);
+
+// The arrays have an item for each enum coin.
+struct view_market {
+    double coins_per_day[2]; // for one hash a second; 0: not mined here; NaN: unknown for now
+    double coin_prices[2];   // 0: unknown
+    double power_price;      // of a kilowatt-hour
+};
+struct view_market view_market(const struct view *view);
+
+// What a machine does while it mines. All 0: unknown.
+struct efficiency {
+    double hashrate, watts;
+    double aux_part; // of the hashrate, which also earns the auxiliary coin
+};
+
+// A day, in the currency of the prices. Both 0: unknown.
+struct margin {
+    double income, cost;
+};
+// Unknown without the price of power, or of a coin that the machine earns.
+struct margin view_margin_of(const struct efficiency *efficiency, const struct view_market *market);
+
+// The same by the hashrate of the last hour, with NaN for unknown values.
+struct view_margin {
+    double joules_per_th, income, cost, margin;
+};
+
+struct view_device_margin {
+    const char *name; // of the worker
+    struct view_device device;
+    struct view_margin margin;
+};
+
+// The connected workers of an address whose devices are known. The caller frees `devices`.
+struct view_power {
+    bool is_enabled; // the node reads devices
+    struct view_device_margin *devices;
+    size_t count;
+    double watts; // of those that report it together, as the margin
+    struct view_margin margin;
+};
+// payout: NULL for an answer without devices.
+struct view_power view_power(const struct view *view, const struct script *payout);
+
+#endif

@@ -1,0 +1,103 @@
+#include "node/view/view_stratum.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/mining/handshakes.h"
+#include "node/mining/upstream/feeds.h"
+#include "node/view/view_state.h"
+#include "node/view/view_upstream.h"
+
+struct stratum_totals view_stratum_totals(const struct view *view)
+{
+    struct stratum_totals totals;
+    stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
+    return totals;
+}
+
+bool view_is_serving(const struct view *view)
+{
+    return !view_stratum_totals(view).is_paused && !view->core->is_stopping &&
+           work_drain_reason(&view->mining->work) == NULL;
+}
+
+void view_stratum(const struct view *view, struct view_stratum *stratum)
+{
+    const struct node_miners *miners = &view->mining->miners;
+    struct error wrong;
+    *stratum = (struct view_stratum){
+        .totals = view_stratum_totals(view),
+        .pause_effect = view_pause_effect(view),
+        .is_drained = work_drain_reason(&view->mining->work) != NULL,
+        .workers = miner_book_count_workers(view->books->miner_book, NULL, view_now(view)),
+        .authority_key = handshakes_authority(miners->handshakes),
+    };
+    for (size_t i = 0; i < miners->listeners_count; i++) {
+        uint16_t port = net_listener_port(miners->listeners[i]);
+        if (port != 0) // else a Unix socket
+            stratum->ports[stratum->ports_count++] = port;
+    }
+    (void)host_port_parse_partly(view->config->stratum_address, stratum->host, &stratum->port,
+                                 &wrong);
+    if (stratum->port == 0)
+        stratum->port = stratum->ports[0];
+}
+
+struct session_list {
+    struct stratum_session_view *items;
+    size_t count, capacity;
+    // Filters; NULL for none.
+    const struct script *payout;
+    const char *worker;
+};
+
+static void add_session(void *context, const struct stratum_session_view *session)
+{
+    struct session_list *list = context;
+    bool is_wanted = (list->worker == NULL || strcmp(list->worker, session->worker) == 0) &&
+                     (list->payout == NULL ||
+                      (session->payout != NULL && script_equal(list->payout, session->payout)));
+    if (list->count < list->capacity && is_wanted)
+        list->items[list->count++] = *session;
+}
+
+// Largest first. Equal ones: the oldest connection first.
+static int compare_sessions(const void *a, const void *b)
+{
+    const struct stratum_session_view *left = a, *right = b;
+    double difference = right->hashrate_10m - left->hashrate_10m;
+    if (difference < 0 || difference > 0)
+        return difference > 0 ? 1 : -1;
+    return left->session > right->session ? 1 : -1;
+}
+
+struct view_sessions view_sessions(const struct view *view, const struct script *payout,
+                                   const char *worker)
+{
+    size_t most = view_stratum_totals(view).sessions;
+    struct session_list list = {memory_new(most, sizeof(*list.items)), 0, most, payout, worker};
+    stratum_each_session(view->mining->miners.stratum, view_now(view), add_session, &list);
+    qsort(list.items, list.count, sizeof(*list.items), compare_sessions);
+    return (struct view_sessions){list.items, list.count};
+}
+
+struct view_connection view_connection(const struct view *view,
+                                       const struct stratum_session_view *session)
+{
+    return (struct view_connection){
+        .session = *session,
+        .upstream = upstreams_url_of(feeds_upstreams(view->mining->miners.feeds), session),
+        .aux_payout = session->aux_payout != NULL ? *session->aux_payout : (struct script){0},
+    };
+}
+
+void view_each_refused(const struct view *view,
+                       void (*visit)(void *context, const struct stratum_refused_device *device),
+                       void *context)
+{
+    stratum_each_refused(view->mining->miners.stratum, visit, context);
+}
+
+void view_each_miner_ban(const struct view *view, view_ban_visit *visit, void *context)
+{
+    stratum_each_ban(view->mining->miners.stratum, view_now(view), visit, context);
+}

@@ -1,0 +1,53 @@
+// The connections of miners: all together, each one, and those that were refused or banned.
+#ifndef SHOAL_NODE_VIEW_VIEW_STRATUM_H
+#define SHOAL_NODE_VIEW_VIEW_STRATUM_H
+
+#include "node/books/miners/miner_book.h"
+#include "node/config/config.h"
+#include "node/config/host_port.h"
+#include "node/view/view.h"
+#include "stratum/stratum.h"
+
+struct stratum_totals view_stratum_totals(const struct view *view);
+// False while the node itself keeps miners away: no work, drained, or stopping.
+bool view_is_serving(const struct view *view);
+
+struct view_stratum {
+    struct stratum_totals totals;
+    const char *pause_effect; // what miners do while they are not served
+    bool is_drained;
+    struct worker_counts workers;
+    // Where miners connect
+    uint16_t ports[2 * CONFIG_LIST_MAX];
+    size_t ports_count;
+    char host[CONFIG_HOST_SIZE]; // "" unless it is configured
+    uint16_t port;               // the configured one, else the first; 0: none
+    const char *authority_key;   // of Stratum V2
+};
+void view_stratum(const struct view *view, struct view_stratum *stratum);
+
+// The highest hashrate first. The caller frees the items.
+struct view_sessions {
+    struct stratum_session_view *items;
+    size_t count;
+};
+// Those with this address and worker name; NULL stands for any.
+struct view_sessions view_sessions(const struct view *view, const struct script *payout,
+                                   const char *worker);
+
+// A session with what only the rows of a page need.
+struct view_connection {
+    struct stratum_session_view session;
+    const char *upstream;     // URL of the fall-back pool that it works for, or NULL
+    struct script aux_payout; // empty without one
+};
+struct view_connection view_connection(const struct view *view,
+                                       const struct stratum_session_view *session);
+
+// Visits the miners that were refused last, the newest first.
+void view_each_refused(const struct view *view,
+                       void (*visit)(void *context, const struct stratum_refused_device *device),
+                       void *context);
+void view_each_miner_ban(const struct view *view, view_ban_visit *visit, void *context);
+
+#endif

@@ -1,0 +1,93 @@
+#include "node/view/view_upstream.h"
+#include <stdio.h>
+#include <string.h>
+#include "node/config/pool_url.h"
+#include "node/mining/upstream/feeds.h"
+#include "node/view/view_state.h"
+
+// The port is part of the name, because one host can have several pools.
+static void write_host(const char *url, char host[VIEW_HOST_SIZE])
+{
+    struct pool_url pool;
+    struct error wrong;
+    if (!pool_url_parse(url, &pool, &wrong) || pool.is_own_pool)
+        snprintf(host, VIEW_HOST_SIZE, "another node of this pool");
+    else if (strchr(pool.host, ':') != NULL)
+        snprintf(host, VIEW_HOST_SIZE, "[%s]:%u", pool.host, (unsigned)pool.port);
+    else
+        snprintf(host, VIEW_HOST_SIZE, "%s:%u", pool.host, (unsigned)pool.port);
+}
+
+bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE])
+{
+    struct feeds_view feeds;
+    feeds_view(view->mining->miners.feeds, &feeds);
+    if (feeds.miners == 0 || feeds.pool[0] == '\0')
+        return false;
+    write_host(feeds.pool, host);
+    return true;
+}
+
+bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
+                             const char **reason)
+{
+    struct upstreams_view upstreams;
+    upstreams_view(feeds_upstreams(view->mining->miners.feeds), &upstreams);
+    for (size_t i = 0; i < upstreams.pools_count; i++) {
+        if (upstreams.pools[i].is_suspended) {
+            write_host(upstreams.pools[i].url, host);
+            *reason = upstreams.pools[i].error;
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *view_pause_effect(const struct view *view)
+{
+    struct feeds_view feeds;
+    feeds_view(view->mining->miners.feeds, &feeds);
+    return feeds.is_waiting ? "Miners stay connected and wait for work of a fall-back pool."
+                            : "Miners switch to their backup pool, if they have one, and return by "
+                              "themselves.";
+}
+
+// The problem is the failure of the preferred pool. For the warning, the pool in use comes first.
+static void find_troubles(const struct upstreams_view *upstreams, struct view_upstream *upstream)
+{
+    for (size_t i = 0; i < upstreams->pools_count; i++) {
+        const struct upstreams_pool *pool = &upstreams->pools[i];
+        if (upstream->pool[0] == '\0' && pool->error[0] != '\0' && upstream->problem[0] == '\0')
+            snprintf(upstream->problem, sizeof(upstream->problem), "%s: %s", pool->url,
+                     pool->error);
+        if (pool->warning[0] != '\0' && (upstream->warning[0] == '\0' || pool->is_current))
+            snprintf(upstream->warning, sizeof(upstream->warning), "%s: %s", pool->url,
+                     pool->warning);
+    }
+}
+
+bool view_upstream(const struct view *view, struct view_upstream *upstream)
+{
+    struct feeds_view feeds;
+    struct upstreams_view upstreams;
+    feeds_view(view->mining->miners.feeds, &feeds);
+    upstreams_view(feeds_upstreams(view->mining->miners.feeds), &upstreams);
+    *upstream = (struct view_upstream){
+        .is_away = feeds.is_away,
+        .reason = feeds.reason,
+        .pool = feeds.pool,
+        .miners = feeds.miners,
+        .back_s = feeds.back_ms < 0 ? -1 : feeds.back_ms / 1000,
+        .shares_sent = feeds.shares.sent,
+        .shares_lost = feeds.shares.lost,
+        .pools_count = upstreams.pools_count,
+    };
+    for (size_t i = 0; i < upstreams.pools_count; i++) {
+        const struct upstreams_pool *pool = &upstreams.pools[i];
+        upstream->pools[i] = (struct view_upstream_pool){pool->url, pool->is_in_use, pool->error,
+                                                         pool->accepted, pool->rejected};
+    }
+    if (feeds.is_away)
+        find_troubles(&upstreams, upstream);
+    return feeds.is_configured;
+}
