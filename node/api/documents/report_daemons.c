@@ -26,27 +26,6 @@ static const struct column summary_columns[] = {
 };
 const struct schema report_daemons_summary_schema = SCHEMA(view_daemons, summary_columns);
 
-static void put_summary(struct sink *sink, enum coin coin)
-{
-    const struct report_sources *sources = sink->context;
-    struct view_daemons daemons;
-    view_daemons(sources->view, coin, &daemons);
-    if (view_has_daemon(sources->view, coin))
-        SINK_PUT(sink, &daemons);
-}
-
-void report_put_daemons_summary(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    put_summary(sink, COIN_OWN);
-}
-
-void report_put_aux_daemons_summary(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    put_summary(sink, COIN_AUX);
-}
-
 static const struct column self_check_columns[] = {
     COLUMN(
         "state", view_self_check, state, TEXT,

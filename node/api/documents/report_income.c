@@ -27,14 +27,6 @@ static const struct column income_columns[] = {
 };
 const struct schema report_income_schema = SCHEMA(view_income, income_columns);
 
-void report_put_income(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    const struct report_sources *sources = sink->context;
-    struct view_income income = view_income(sources->view);
-    SINK_PUT(sink, &income);
-}
-
 static const struct column prospect_columns[] = {
     COLUMN("wait_s", view_prospect, wait_s, ESTIMATE,
            "Average time until the payment, in seconds."),

@@ -45,12 +45,3 @@ static const struct column job_columns[] = {
            .omit = UNLESS(view_job, has_aux)),
 };
 const struct schema report_job_schema = SCHEMA(view_job, job_columns);
-
-void report_put_job(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    const struct report_sources *sources = sink->context;
-    struct view_job job;
-    if (view_job(sources->view, &job))
-        SINK_PUT(sink, &job);
-}

@@ -36,15 +36,6 @@ static const struct column network_columns[] = {
 };
 const struct schema report_network_schema = SCHEMA(view_network, network_columns);
 
-void report_put_network(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    const struct report_sources *sources = sink->context;
-    struct view_network row;
-    view_network(sources->view, &row);
-    SINK_PUT(sink, &row);
-}
-
 static const struct column sync_columns[] = {
     COLUMN("phase", view_network, phase_text, TEXT,
            "One of: not begun, alone, comparing, proving, fetching, done."),

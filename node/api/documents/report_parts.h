@@ -131,12 +131,11 @@ void report_put_aux_paid(struct sink *sink, const struct script *payout,
 extern const struct schema report_aux_earnings_schema;
 void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner);
 
-// Members of the document "status". Their functions use only the sink's context.
+// Members of the document "status". Their rows are the structs of the view with the same names.
 extern const struct schema report_banner_schema, report_job_schema, report_income_schema,
     report_daemons_summary_schema, report_network_schema, report_stratum_schema,
     report_upstream_schema, report_self_check_schema;
-column_source report_put_banner, report_put_job, report_put_income, report_put_daemons_summary,
-    report_put_aux_daemons_summary, report_put_network, report_put_stratum, report_put_upstream;
+column_source report_put_banner;
 
 // The columns of a struct view_upgrade.
 extern const struct schema report_upgrade_schema;

@@ -3,6 +3,10 @@
 #include "node/view/view_daemons.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_node.h"
+#include "node/view/view_network.h"
+#include "node/view/view_stratum.h"
+#include "node/view/view_upstream.h"
+#include "node/view/view_work.h"
 
 struct pool_row {
     const char *name;
@@ -201,7 +205,13 @@ struct status_page {
     double network_difficulty;
     struct aux_tips aux_tips;
     struct view_self_check self_check, aux_self_check;
-    bool has_aux_daemon;
+    struct view_daemons daemons, aux_daemons;
+    struct view_job job;
+    struct view_income income;
+    struct view_network network;
+    struct view_stratum stratum;
+    struct view_upstream upstream;
+    bool has_aux_daemon, has_job, has_upstream;
     struct store_row store;
     struct view_upgrade upgrade;
     enum api_role role; // of the caller
@@ -236,8 +246,8 @@ static const struct column status_columns[] = {
                             "Hashrate of the whole pool, from the newest links.")),
     NESTED("counts", status_page, counts, counts_schema, "Size of the share-chain here."),
     NESTED("found", status_page, found, found_schema, "What miners of this node found."),
-    NESTED_BY("job", report_put_job, report_job_schema, "What miners work on; null: no work yet.",
-              .null = IF_UNSET),
+    NESTED("job", status_page, job, report_job_schema, "What miners work on; null: no work yet.",
+           .null = UNLESS(status_page, has_job)),
     COLUMN("network_difficulty", status_page, network_difficulty, NUMBER,
            "Difficulty of the block being mined, on the scale of `best_difficulty`; for scrypt, "
            "that is 65536 times the daemon's number; null: no work yet.",
@@ -245,38 +255,40 @@ static const struct column status_columns[] = {
            .metric = METRIC(
                "shoal_network_difficulty",
                "Difficulty of the block being mined, on the scale of shares; NaN if unknown.")),
-    NESTED_BY("income", report_put_income, report_income_schema,
-              "What miners of the pool earn on average at the current difficulty."),
+    NESTED("income", status_page, income, report_income_schema,
+           "What miners of the pool earn on average at the current difficulty."),
     NESTED("aux_tips", status_page, aux_tips, aux_tips_schema,
            "Work of the newest links by the auxiliary tip that it builds on; fractions from 0 to "
            "1, all 0 while unknown; only in pools with an auxiliary chain.",
            .omit = UNLESS(status_page, pool.has_aux)),
-    NESTED_BY("daemons", report_put_daemons_summary, report_daemons_summary_schema,
-              "Coin daemons together; the document `daemons` has each."),
-    NESTED_BY("aux_daemons", report_put_aux_daemons_summary, report_daemons_summary_schema,
-              "The same for the auxiliary chain; absent if none is configured.", .omit = IF_UNSET),
+    NESTED("daemons", status_page, daemons, report_daemons_summary_schema,
+           "Coin daemons together; the document `daemons` has each."),
+    NESTED("aux_daemons", status_page, aux_daemons, report_daemons_summary_schema,
+           "The same for the auxiliary chain; absent if none is configured.",
+           .omit = UNLESS(status_page, has_aux_daemon)),
     NESTED("self_check", status_page, self_check, report_self_check_schema,
            "The self-check of the pool's own coin."),
     NESTED("aux_self_check", status_page, aux_self_check, report_self_check_schema,
            "The same for the auxiliary chain; absent without a daemon for it.",
            .omit = UNLESS(status_page, has_aux_daemon)),
-    NESTED_BY("network", report_put_network, report_network_schema,
-              "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
+    NESTED("network", status_page, network, report_network_schema,
+           "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
     NESTED("store", status_page, store, store_schema, "Database of the node."),
-    NESTED_BY("stratum", report_put_stratum, report_stratum_schema,
-              "Miners of this node together; counters begin with the start."),
+    NESTED("stratum", status_page, stratum, report_stratum_schema,
+           "Miners of this node together; counters begin with the start."),
     NESTED_BY("notifications", put_delivery, report_delivery_schema, "Delivery of notifications."),
     NESTED("upgrade", status_page, upgrade, report_upgrade_schema, NULL),
-    NESTED_BY("upstream", report_put_upstream, report_upstream_schema,
-              "Fall-back pools for times without own work; null: none is configured.",
-              .null = IF_UNSET),
+    NESTED("upstream", status_page, upstream, report_upstream_schema,
+           "Fall-back pools for times without own work; null: none is configured.",
+           .null = UNLESS(status_page, has_upstream)),
 };
 static const struct schema status_schema = SCHEMA(status_page, status_columns, .name = "Status");
 
 static void put_status(const struct report_sources *sources, struct report_call *call,
                        struct sink *sink)
 {
-    struct view_node node = view_node(sources->view);
+    const struct view *view = sources->view;
+    struct view_node node = view_node(view);
     struct status_page page = {
         .version = SHOAL_VERSION,
         .role = call->role,
@@ -288,19 +300,26 @@ static void put_status(const struct report_sources *sources, struct report_call 
                   .solo_blocks = ledger_count_found(sources->ledger, COIN_OWN, true),
                   .rejected_blocks = report_judged_count_rejected(sources, false),
                   .rejected_solo_blocks = report_judged_count_rejected(sources, true)},
-        .network_difficulty = view_network_difficulty(sources->view),
-        .self_check = view_self_check(sources->view, COIN_OWN),
-        .has_aux_daemon = view_has_daemon(sources->view, COIN_AUX),
+        .network_difficulty = view_network_difficulty(view),
+        .self_check = view_self_check(view, COIN_OWN),
+        .has_aux_daemon = view_has_daemon(view, COIN_AUX),
+        .income = view_income(view),
         .store = make_store(sources->store),
-        .upgrade = view_upgrade(sources->view),
+        .upgrade = view_upgrade(view),
     };
     sharechain_tip(sources->sharechain, &page.tip);
     sharechain_counts(sources->sharechain, &page.counts);
-    page.pool_hashrate = view_pool_hashrate(sources->view, &page.tip);
+    page.pool_hashrate = view_pool_hashrate(view, &page.tip);
     if (page.pool.has_aux)
         page.aux_tips = aux_book_tips(sources->aux_book);
+    page.has_job = view_job(view, &page.job);
+    page.has_upstream = view_upstream(view, &page.upstream);
+    view_network(view, &page.network);
+    view_stratum(view, &page.stratum);
+    view_daemons(view, COIN_OWN, &page.daemons);
+    view_daemons(view, COIN_AUX, &page.aux_daemons);
     if (page.has_aux_daemon)
-        page.aux_self_check = view_self_check(sources->view, COIN_AUX);
+        page.aux_self_check = view_self_check(view, COIN_AUX);
     SINK_PUT(sink, &page);
 }
 

@@ -114,12 +114,3 @@ static const struct column stratum_columns[] = {
     LIST("closes", put_closes, close_schema, "Ended connections by reason."),
 };
 const struct schema report_stratum_schema = SCHEMA(view_stratum, stratum_columns);
-
-void report_put_stratum(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    const struct report_sources *sources = sink->context;
-    struct view_stratum stratum;
-    view_stratum(sources->view, &stratum);
-    SINK_PUT(sink, &stratum);
-}

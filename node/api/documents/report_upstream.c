@@ -55,12 +55,3 @@ static const struct column upstream_columns[] = {
          .has_metrics = true),
 };
 const struct schema report_upstream_schema = SCHEMA(view_upstream, upstream_columns);
-
-void report_put_upstream(struct sink *sink, const void *parent)
-{
-    (void)parent;
-    const struct report_sources *sources = sink->context;
-    struct view_upstream upstream;
-    if (view_upstream(sources->view, &upstream))
-        SINK_PUT(sink, &upstream);
-}

@@ -16,6 +16,7 @@
 #include "node/api/metrics/meter.h"
 #include "node/api/documents/report_parts.h"
 #include "stratum/stratum.h"
+#include "node/view/view_stratum.h"
 
 #define WORKERS_LIFE_MS 1000
 
@@ -132,7 +133,7 @@ static void answer_openapi(void *context, const struct api_call *call, struct ht
 // Why miners are not served; NULL while they are.
 static const char *not_ready(const struct node_dashboard *dashboard, struct stratum_totals *totals)
 {
-    stratum_totals(dashboard->sources->stratum, net_loop_now(dashboard->loop), totals);
+    *totals = view_stratum_totals(dashboard->sources->view);
     return totals->is_paused ? totals->pause_reason : NULL;
 }
 
