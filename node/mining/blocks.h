@@ -1,17 +1,24 @@
-// Connects the ledger of one coin with its daemons. Records the results of blocks found here and
-// submits them again if needed; takes the ledger's questions to the daemon in use, and brings it
-// blocks from any daemon that has them.
+// The blocks of one coin that were found here: records the daemons' results in the ledger, and
+// submits a block again until a daemon's chain has it. chain_reader.h reports the states.
+//
+// The *fate* of a find is the best result that any daemon has given. A submission that times out is
+// repeated by node/io/daemon/submit.c, which at last reports "unreachable". If the block then shows
+// up in the chain, its fate becomes "known".
+//
+// The block's bytes stay in the store until every daemon has refused it, or it is as deep as a
+// mature one. Until then it is submitted again (enum block_offer):
+//
+//   - after a restart or a change of daemons, if no daemon has accepted it;
+//   - at a new tip, unless it was refused: if the daemon's chain ends below it, if it has just left
+//     that chain, or if it is outside the chain and no daemon was reachable.
+//
+// If the read of the bytes is late, it is repeated at each turn of the loop.
 #ifndef SHOAL_NODE_MINING_BLOCKS_H
 #define SHOAL_NODE_MINING_BLOCKS_H
 
-#include "node/books/books.h"
-#include "node/mining/core.h"
+#include "node/mining/chain_reader.h"
 
-struct node_daemons;
 struct stopwatch;
-
-// Why the ledger wants a block, the most urgent reason first.
-enum block_need { NEED_SCAN, NEED_UNREAD, NEED_TXID };
 
 struct node_blocks {
     // Borrowed
@@ -21,28 +28,8 @@ struct node_blocks {
     const struct node_daemons *daemons; // of the same coin
     enum coin coin;
     // State
-    bool has_due; // at least one find is_due
-    struct net_timer *timer;
-    struct watch_tip tip;
-    struct mono_time tip_at;       // when it was first seen
-    struct mono_time behind_since; // of the ledger's scan; 0: it is not behind
-    struct mono_time ask_at;       // no request before
-    size_t unanswered;             // questions of the last request
-    // The next block to read
-    enum block_need need;
-    int64_t wanted_height; // 0: none
-    struct hash256 wanted; // zero until the daemon has named it
-    size_t daemon;         // that is asked for it
-    unsigned refusers;     // a bit for each daemon that has not supplied it
-    unsigned tries;        // at that daemon
-    struct mono_time requested_at, read_at;
-    // Old blocks
-    size_t old_daemon;        // has supplied the last one
-    struct mono_time seek_at; // no step for transaction ids before
-    uint64_t arrivals;        // watch_arrivals at the last look
-    bool has_refused;         // since the last retry
-    int64_t retry_ms;
-    struct mono_time retry_at;
+    bool has_due; // at least one offer waits for the disk
+    struct chain_reader reader;
 };
 
 void blocks_open(struct node_blocks *blocks);
@@ -57,13 +44,12 @@ void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const v
 // Submits a block of the pool's own coin that a peer has relayed.
 void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id, const void *bytes,
                            size_t size);
-// The daemons, if they and the books are open, get those blocks again that none has accepted.
+// Call when the daemons or the books have been opened. Once both are, it submits the kept blocks
+// that no daemon has accepted.
 void blocks_resume(struct node_blocks *blocks);
 // Call at the end of each turn of the loop. is_synced: the share-chain has the pool's shares.
 void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now now);
-// Events of the daemons; the context is the struct node_blocks.
+// An event of the daemons; the context is the struct node_blocks.
 void blocks_result(void *context, const struct block_report *report);
-void blocks_answered(void *context, const struct watch_question *question,
-                     const struct hash256 *id);
 
 #endif

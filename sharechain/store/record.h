@@ -32,14 +32,14 @@ enum record_kind {
     RECORD_BLOCK,           // the same
     RECORD_AUX_BLOCK,       // the same
     RECORD_SCAN,            // the same
-    RECORD_GAPS,            // books/payments/gaps.c
+    RECORD_GAPS,            // the same
     RECORD_PAYMENT,         // books/payments/payments.h
     RECORD_PAIR,            // the same
     RECORD_REVERSE_PAIR,    // the same
     RECORD_UNPAIRED,        // the same
     RECORD_COINBASE,        // books/payments/coinbases.h
     RECORD_COINBASE_SEARCH, // the same
-    RECORD_UNREAD,          // books/payments/unread.h
+    RECORD_UNREAD,          // books/payments/ledger_store.c
     RECORD_RULES,           // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c

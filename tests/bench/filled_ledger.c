@@ -51,7 +51,7 @@ static void add_block(struct filling *filling, struct ledger_block facts)
     filling->env.random(filling->env.context, &facts.txid, sizeof facts.txid);
     struct ledger_block *block = ledger_add(filling->ledger, &facts);
     block->state = BLOCK_MATURE;
-    ledger_pay_out(filling->ledger, block);
+    ledger_pay_out(filling->ledger, block, false);
     while (ledger_trim(filling->ledger, &filling->ledger->books[facts.coin]))
         continue;
 }
@@ -108,7 +108,7 @@ void filled_ledger_make(const struct filled_spec *spec, const char *grown)
     // release.
     struct coin_book *aux_book = &filling.ledger->books[COIN_AUX];
     aux_book->scan.height = ((int64_t)spec->days + 1) * AUX_BLOCKS_A_DAY;
-    ledger_store_scan(filling.ledger, aux_book);
+    ledger_store_progress(filling.ledger, aux_book, PROGRESS_SCAN);
     settle(&filling);
     ledger_free(filling.ledger);
     sharechain_free(filling.chain);

@@ -3,9 +3,11 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
 
+#include "node/base/coin.h"
 #include "node/books/payments/gaps.h"
 #include "node/coin/script.h"
 #include "sharechain/pool.h"
+#include "sharechain/store/record.h"
 
 struct earlier_book {
     // By the numbers of node/io/pool/pool_coins.h

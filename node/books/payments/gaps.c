@@ -2,8 +2,7 @@
 #include <string.h>
 #include "node/base/codec.h"
 
-#define VERSION         1
-#define RECORD_SIZE_MAX (2 + GAPS_MAX * (1 + 3 * 8))
+#define VERSION 1
 
 static const struct {
     const char *word, *text;
@@ -94,33 +93,4 @@ void gaps_fields(struct codec *codec, struct gaps *gaps)
         codec_i64(codec, "until", &gap->until_s);
         codec_i64(codec, "height", &gap->height);
     }
-}
-
-enum found gaps_load(struct gaps *gaps, struct store *store, enum coin coin)
-{
-    const uint8_t key = (uint8_t)coin;
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    *gaps = (struct gaps){.count = 0};
-    enum found found = record_get(store, RECORD_GAPS, (struct bytes_view){&key, 1}, &value);
-    if (found != FOUND_YES)
-        return found;
-    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    gaps_fields(&codec, gaps);
-    if (!codec_is_done(&codec))
-        gaps->count = 0;
-    return FOUND_YES;
-}
-
-void gaps_save(struct gaps *gaps, struct store *store, enum coin coin)
-{
-    const uint8_t key = (uint8_t)coin;
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    gaps_fields(&codec, gaps);
-    record_put(store, RECORD_GAPS, (struct bytes_view){&key, 1},
-               (struct bytes_view){value.data, value.size});
 }

@@ -1,12 +1,10 @@
 // Times in which the records of payments may be incomplete, because the node could not find out
-// what the pool's blocks paid. The ledger adds them, and documents state them. Each coin has one
-// record: RECORD_GAPS, with the coin as its key.
+// what the pool's blocks paid. The ledger adds and stores them, and documents state them. A full
+// list joins its closest gaps, so it may overstate these times but never omits one.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 
 #include "node/base/codec.h"
-#include "node/base/coin.h"
-#include "sharechain/store/record.h"
 
 #define GAPS_MAX 32 // of a coin; beyond that, the two closest become one
 
@@ -46,7 +44,5 @@ void gaps_add(struct gaps *gaps, const struct gap *gap);
 bool gaps_remove(struct gaps *gaps, int64_t height);
 
 void gaps_fields(struct codec *codec, struct gaps *gaps);
-MUST_USE enum found gaps_load(struct gaps *gaps, struct store *store, enum coin coin);
-void gaps_save(struct gaps *gaps, struct store *store, enum coin coin);
 
 #endif

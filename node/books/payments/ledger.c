@@ -1,13 +1,106 @@
-// Adds blocks to the ledger, saves their payments, and removes old records from memory.
+// The life of a block in memory: it is added, checked with the daemon, paid out, and at last
+// removed. ledger.h describes the states. Once the ledger is loaded, only this file changes them.
 #include "node/books/payments/ledger.h"
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
 
-// Blocks that were never in the chain, of a coin. A share can claim any auxiliary block at no cost.
+// The most blocks of a coin that are only in memory. A share can claim any auxiliary block at no
+// cost, so such claims must neither fill the memory nor displace a real block.
 #define CLAIMS_MAX 500
-#define PAIRS_MAX  4096
+// Pairs of addresses that are remembered as saved, so that not every share causes a put.
+#define PAIRS_MAX 4096
+// The most blocks of one request whose payments may have to be written. Each has up to a thousand,
+// and the answers are handled in one turn of the event loop.
+#define PAYING_AT_ONCE 4
+// An auxiliary block may still be on its way to the daemon. It counts as unseen only after the
+// daemon has lacked it at this many tips.
+#define MISSES_MAX 3
+
+static bool is_lower(const void *block, const void *height)
+{
+    return (*(struct ledger_block *const *)block)->height < *(const int64_t *)height;
+}
+
+size_t coin_book_index(const struct coin_book *book, int64_t height)
+{
+    return sorted_index(&height, book->blocks.items, book->blocks.count,
+                        sizeof(struct ledger_block *), is_lower);
+}
+
+static void insert(struct block_array *array, size_t i, struct ledger_block *block)
+{
+    const size_t size = sizeof(struct ledger_block *);
+    array->items = memory_grow(array->items, array->count, &array->capacity, size);
+    memmove(&array->items[i + 1], &array->items[i], (array->count++ - i) * size);
+    array->items[i] = block;
+}
+
+// Returns the record with this id. A new one is pending, and has only coin, id and height.
+static struct ledger_block *get_block(struct ledger *ledger, enum coin coin,
+                                      const struct hash256 *id, int64_t height)
+{
+    struct coin_book *book = &ledger->books[coin];
+    struct ledger_block *block = map_find(book->by_id, id);
+    if (block != NULL)
+        return block;
+    block = memory_new(1, sizeof(*block));
+    *block = (struct ledger_block){.coin = coin,
+                                   .id = *id,
+                                   .height = height,
+                                   .state = BLOCK_PENDING,
+                                   .upkeep.arrival = ++ledger->arrivals};
+    map_set(book->by_id, id, block);
+    insert(&book->blocks, coin_book_index(book, height + 1), block);
+    book->wants_trim = true;
+    book->has_questions = true;
+    return block;
+}
+
+static void set_outputs(struct ledger_block *block, const struct coinbase_output *outputs,
+                        size_t count)
+{
+    if (block->outputs != NULL || count == 0)
+        return;
+    block->outputs = memory_copy(outputs, count * sizeof(outputs[0]));
+    block->outputs_count = count;
+    block->value_sats = 0;
+    for (size_t i = 0; i < count; i++)
+        block->value_sats += outputs[i].amount;
+}
+
+// Lists a block whose find has a number. A solo block gets its one output from the find.
+static void list_found(struct coin_book *book, struct ledger_block *block)
+{
+    const struct coinbase_output output = {
+        block->value_sats, block->coin == COIN_AUX ? block->find.aux_script : block->payout_script};
+    insert(&book->found, book->found.count, block);
+    if (block->time == 0)
+        block->time = (uint32_t)block->find.found_at;
+    if (block->is_solo)
+        set_outputs(block, &output, 1);
+}
+
+// Frees the record at this index. The list of finds must no longer be used if it has the block.
+static void remove_block(struct coin_book *book, size_t i)
+{
+    struct ledger_block **items = book->blocks.items;
+    map_remove(book->by_id, &items[i]->id);
+    free(items[i]->outputs);
+    free(items[i]);
+    memmove(&items[i], &items[i + 1], (--book->blocks.count - i) * sizeof(struct ledger_block *));
+}
+
+void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
+{
+    block->upkeep.asked = 0;
+    block->upkeep.checked = 0;
+    block->upkeep.is_settled = false;
+    book->has_questions = true;
+}
 
 struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struct store *store,
                           int64_t now_s)
@@ -25,7 +118,7 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
     ledger->is_loaded =
         ledger_load(ledger) && earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
-    // Until the daemons answer.
+    // Documents count confirmations from these heights until the daemons report their tips.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;
     ledger->books[COIN_AUX].tip.height = ledger->books[COIN_AUX].scan.height;
     return ledger;
@@ -38,9 +131,9 @@ void ledger_free(struct ledger *ledger)
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_book *book = &ledger->books[coin];
         while (book->blocks.count > 0)
-            coin_book_remove(book, book->blocks.count - 1);
-        for (size_t i = 0; i < STRANGERS_MAX; i++)
-            free(book->strangers[i].outputs);
+            remove_block(book, book->blocks.count - 1);
+        for (size_t i = 0; i < CANDIDATES_MAX; i++)
+            free(book->candidates[i].outputs);
         free(book->blocks.items);
         free(book->found.items);
         map_free(book->by_id);
@@ -55,6 +148,41 @@ bool ledger_is_loaded(const struct ledger *ledger)
     return ledger->is_loaded;
 }
 
+void ledger_restore_block(struct ledger *ledger, const struct ledger_block *read)
+{
+    struct ledger_block *block = get_block(ledger, read->coin, &read->id, read->height);
+    struct block_upkeep upkeep = {.arrival = block->upkeep.arrival, .is_stored = true};
+    *block = *read;
+    block->state = BLOCK_PENDING; // the record of its state follows, if there is one
+    block->upkeep = upkeep;
+    block->outputs = NULL;
+    set_outputs(block, read->outputs, read->outputs_count);
+    if (read->coin == COIN_OWN && read->link_height != 0)
+        block->share = read->id;
+}
+
+void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read)
+{
+    struct ledger_block *block = get_block(ledger, read->coin, &read->id, read->height);
+    block->find = read->find;
+    block->share = read->coin == COIN_AUX ? read->share : read->id;
+    block->payout_script = read->payout_script;
+    block->is_link = read->is_link;
+    block->is_solo = read->is_solo;
+    block->value_sats = read->value_sats;
+    // 7ad9790 saved no payments. A mature block usually gets no further check that would add them,
+    // so a find that is mature only by this record returns to the chain for one more check.
+    bool needs_check = block->upkeep.is_stored && read->state == BLOCK_MATURE;
+    if (block->state == BLOCK_PENDING)
+        block->state = needs_check ? BLOCK_IN_CHAIN : read->state;
+    // A mature block of the pool without outputs was paid before ledger_trim removed them. The next
+    // check must not state a gap for it. If its share brings the outputs again, they are compared
+    // with the payments as usual.
+    if (block->state == BLOCK_MATURE && !block->is_solo && block->outputs == NULL)
+        block->upkeep.payments = PAYMENTS_CURRENT;
+    list_found(&ledger->books[read->coin], block);
+}
+
 int64_t ledger_last_time(const struct ledger *ledger)
 {
     struct header header;
@@ -64,80 +192,101 @@ int64_t ledger_last_time(const struct ledger *ledger)
     return (header.time > link.time ? header.time : link.time) + DISORDER_S;
 }
 
-const struct earlier_book *ledger_earlier(const struct ledger *ledger)
-{
-    return &ledger->earlier;
-}
-
-void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)
-{
-    gaps_add(&ledger->books[coin].gaps, gap);
-    gaps_save(&ledger->books[coin].gaps, ledger->store, coin);
-}
-
-// Earlier releases saved payments without a record of the block's state. False if a read is late.
+// The store can have the payments of a block without its record: ledger_trim has removed that, or
+// an earlier release saved none. The block then was in the chain, and takes the time of its
+// payments, which may be in a tax file already. False if a read is late.
 static bool adopt_payments(struct ledger *ledger, struct ledger_block *block)
 {
     enum found paid = payments_find(ledger->store, block, &block->time);
-    block->upkeep.may_be_paid = paid == FOUND_LATER;
-    if (paid == FOUND_YES && block->state == BLOCK_PENDING)
+    if (paid != FOUND_YES)
+        return paid == FOUND_NO;
+    if (block->state == BLOCK_PENDING)
         block->state = BLOCK_IN_CHAIN;
-    if (paid == FOUND_YES && block->upkeep.is_stored)
+    if (block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    return paid != FOUND_LATER;
+    return true;
 }
 
-static void wait_for_disk(struct ledger *ledger, struct ledger_block *block)
+static bool is_waiting_for_disk(const struct ledger_block *block)
 {
-    block->upkeep.is_paid_out = false;
-    block->upkeep.waits_for_disk = ledger->books[block->coin].waits_for_disk = true;
+    return block->upkeep.payments == PAYMENTS_LATE ||
+           block->upkeep.payments == PAYMENTS_LATE_LOOKUP;
 }
 
-void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
+// A block that waits for the disk stays as it is, because its retry compares the payments anyway.
+static void doubt_payments(struct ledger_block *block)
 {
-    struct gaps *gaps = &ledger->books[block->coin].gaps;
-    if (block->upkeep.may_be_paid && !adopt_payments(ledger, block)) {
-        wait_for_disk(ledger, block);
-        return;
-    }
-    bool is_paying = block_is_paying(block);
-    if (block->state == BLOCK_PENDING || block->upkeep.is_paid_out)
-        return;
-    block->upkeep.is_paid_out = true;
-    if (is_paying && block->outputs == NULL) {
-        // The scan supplies the outputs, unless it has passed the block before its share came.
-        if (block->link_height != 0 && block->height <= ledger->books[block->coin].scan.height)
+    if (block->upkeep.payments == PAYMENTS_CURRENT)
+        block->upkeep.payments = PAYMENTS_UNCHECKED;
+}
+
+// Saves the payments of a block in the chain, or removes those of an orphan. False if a read is
+// late.
+static bool write_payments(struct ledger *ledger, struct ledger_block *block)
+{
+    struct coin_book *book = &ledger->books[block->coin];
+    if (!block_is_paying(block))
+        return payments_set(ledger->store, block, false);
+    if (block->outputs == NULL) {
+        // The scan supplies the outputs when it reaches the block. If it had passed the block
+        // before the share arrived, they stay unknown, and the records must say so.
+        if (block->link_height != 0 && block->height <= book->scan.height)
             ledger_add_gap(ledger, block->coin,
                            &(struct gap){GAP_NO_SHARES, block->time, block->time, block->height});
-        return;
+        return true;
     }
-    if (is_paying && !block->is_solo && !block->upkeep.is_stored)
+    // The outputs are stored first: only they lead to the payments if the block is orphaned after
+    // a restart. The one output of a solo block is part of its find.
+    if (!block->is_solo && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    if ((is_paying && !ledger_want_txid(ledger, block)) ||
-        !payments_set(ledger->store, block, is_paying)) {
-        wait_for_disk(ledger, block);
-        return;
-    }
-    if (is_paying && gaps_remove(gaps, block->height))
-        gaps_save(gaps, ledger->store, block->coin);
+    if (!ledger_want_txid(ledger, block) || !payments_set(ledger->store, block, true))
+        return false;
+    if (gaps_remove(&book->gaps, block->height))
+        ledger_store_progress(ledger, book, PROGRESS_GAPS);
+    return true;
 }
 
-bool ledger_pay_out_waiting(struct ledger *ledger, struct coin_book *book)
+static enum payments_state update_payments(struct ledger *ledger, struct ledger_block *block,
+                                           bool may_be_paid)
+{
+    enum payments_state payments = block->upkeep.payments;
+    if ((may_be_paid || payments == PAYMENTS_LATE_LOOKUP) && !adopt_payments(ledger, block))
+        return PAYMENTS_LATE_LOOKUP;
+    if (block->state == BLOCK_PENDING)
+        return PAYMENTS_UNCHECKED;
+    if (payments == PAYMENTS_CURRENT || write_payments(ledger, block))
+        return PAYMENTS_CURRENT;
+    return PAYMENTS_LATE;
+}
+
+void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid)
+{
+    struct coin_book *book = &ledger->books[block->coin];
+    bool has_waited = is_waiting_for_disk(block);
+    block->upkeep.payments = update_payments(ledger, block, may_be_paid);
+    if (is_waiting_for_disk(block))
+        book->waits_for_disk = true;
+    else if (has_waited)
+        coin_book_recheck(book, block); // the wait may have kept it from becoming final
+}
+
+// Repeats the pay-out of one block that waits for the disk. True if there may be more. A question
+// to the daemon could not serve as this retry: it would need a daemon, and would either wait for
+// the next tip or be repeated without a pause for as long as the disk hangs.
+static bool retry_late_payments(struct ledger *ledger, struct coin_book *book)
 {
     for (size_t i = 0; book->waits_for_disk && i < book->blocks.count; i++) {
-        struct ledger_block *block = book->blocks.items[i];
-        if (!block->upkeep.waits_for_disk)
-            continue;
-        block->upkeep.waits_for_disk = false;
-        ledger_pay_out(ledger, block);
-        if (!block->upkeep.waits_for_disk)
-            coin_book_recheck(book, block); // it may be final by now
-        return true;
+        if (is_waiting_for_disk(book->blocks.items[i])) {
+            ledger_pay_out(ledger, book->blocks.items[i], false);
+            return true;
+        }
     }
     book->waits_for_disk = false;
     return false;
 }
 
+// Several shares can prove one auxiliary block. A block found here keeps the share of its own
+// miner.
 static void copy_share(struct ledger_block *block, const struct ledger_block *facts)
 {
     if (!block_is_found_here(block)) {
@@ -151,11 +300,12 @@ static void copy_share(struct ledger_block *block, const struct ledger_block *fa
     block->work_done = facts->work_done;
 }
 
-// Without the store, so that a found block reaches the peers before the disk is read.
+// Adds the facts that the record lacks, and sets *is_news if there were any. It does not use the
+// store, so that a found block reaches the peers before the disk is read.
 static struct ledger_block *merge(struct ledger *ledger, const struct ledger_block *facts,
                                   bool *is_news)
 {
-    struct ledger_block *block = coin_book_get(ledger, facts->coin, &facts->id, facts->height);
+    struct ledger_block *block = get_block(ledger, facts->coin, &facts->id, facts->height);
     bool has_outputs = block->outputs == NULL && facts->outputs_count > 0;
     bool has_share = block->link_height == 0 && facts->link_height != 0;
     bool has_txid = hash_is_zero(&block->txid) && !hash_is_zero(&facts->txid);
@@ -166,8 +316,8 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
     if (has_share)
         copy_share(block, facts);
     if (has_outputs) {
-        coin_book_set_outputs(block, facts->outputs, facts->outputs_count);
-        block->upkeep.is_paid_out = false;
+        set_outputs(block, facts->outputs, facts->outputs_count);
+        doubt_payments(block);
     }
     *is_news = has_outputs || has_share || has_txid;
     return block;
@@ -181,8 +331,7 @@ struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block
         return block;
     if (block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    block->upkeep.may_be_paid |= !block->is_solo && !block->upkeep.is_stored;
-    ledger_pay_out(ledger, block);
+    ledger_pay_out(ledger, block, !block->is_solo && !block->upkeep.is_stored);
     return block;
 }
 
@@ -201,7 +350,7 @@ struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger
     block->is_link = facts->is_link;
     block->is_solo = facts->is_solo;
     block->value_sats = facts->value_sats;
-    coin_book_add_found(book, block);
+    list_found(book, block);
     coinbases_save(ledger->store, block);
     ledger_save_fate(ledger, block);
     return block;
@@ -214,26 +363,138 @@ void ledger_save_fate(struct ledger *ledger, struct ledger_block *block)
     store_flush(ledger->store);
 }
 
-void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
+void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_tip *tip)
 {
-    struct hash256 key;
-    if (payee->aux.size == 0)
+    struct coin_book *book = &ledger->books[coin];
+    bool is_new = tip != NULL && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id));
+    book->has_tip = tip != NULL;
+    if (!is_new)
         return;
-    sha256d(payee, sizeof(*payee), &key);
-    if (hash_set_has(&ledger->pairs, &key))
-        return;
-    hash_set_add(&ledger->pairs, &key);
-    payments_add_pair(ledger->store, payee);
-    ledger->are_pairs_checked = false;
+    book->tip = *tip;
+    book->serial++;
+    book->has_questions = true;
+    ledger_scan_plan(ledger, book);
 }
 
-bool ledger_check_pairs(struct ledger *ledger)
+// True if the daemon has to be asked about the block at this tip. Called from the highest block
+// down. A reorganisation that takes any mature block also takes the highest one, so only that is
+// checked; if it has left the chain, the next one is the highest.
+static bool is_due(const struct coin_book *book, const struct ledger_block *block,
+                   bool *has_met_mature)
 {
-    if (ledger->are_pairs_checked)
-        return false;
-    enum found paired = payments_check_pair(ledger->store, &ledger->paired);
-    ledger->are_pairs_checked = paired == FOUND_NO;
-    return paired == FOUND_YES;
+    bool is_above = block->height > book->tip.height;
+    bool is_open = !block->upkeep.is_settled;
+    if (block->state == BLOCK_MATURE) {
+        is_open = !is_above && !*has_met_mature;
+        *has_met_mature |= is_open;
+    } else if (block->state != BLOCK_IN_CHAIN && is_above) {
+        // The answer is known to be "none". It is of use only for a find with its bytes, which the
+        // caller then submits again.
+        is_open = block->find.is_kept;
+    }
+    return is_open && block->upkeep.checked != book->serial;
+}
+
+// True for an auxiliary block of which only a share tells. It may be an invention.
+static bool may_be_unseen(const struct ledger_block *block)
+{
+    return block->coin == COIN_AUX && !block->upkeep.is_received && !block->upkeep.is_stored &&
+           !block_is_found_here(block) && !block_is_paying(block);
+}
+
+bool ledger_is_unseen(const struct ledger_block *block)
+{
+    return may_be_unseen(block) && block->upkeep.misses >= MISSES_MAX;
+}
+
+size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_question *questions,
+                        size_t max)
+{
+    struct coin_book *book = &ledger->books[coin];
+    size_t count = 0, paying = 0;
+    bool has_met_mature = false;
+    if (!book->has_tip || !book->has_questions)
+        return 0;
+    for (size_t i = book->blocks.count; i > 0 && count < max && paying < PAYING_AT_ONCE; i--) {
+        struct ledger_block *block = book->blocks.items[i - 1];
+        struct block_upkeep *upkeep = &block->upkeep;
+        if (is_due(book, block, &has_met_mature)) {
+            questions[count++] = (struct watch_question){.height = block->height};
+            upkeep->asked = book->serial;
+            paying += upkeep->payments == PAYMENTS_CURRENT ? 0 : 1;
+        } else if (may_be_unseen(block) && upkeep->misses < MISSES_MAX &&
+                   upkeep->missed_at != book->serial) {
+            questions[count++] = (struct watch_question){.is_by_id = true, .id = block->id};
+        }
+    }
+    book->has_questions = count > 0;
+    return count;
+}
+
+// id: of the block that the daemon has at this height; NULL: none.
+static enum block_state next_state(const struct ledger_block *block, const struct hash256 *id,
+                                   bool is_deep)
+{
+    if (id != NULL && hash_equal(id, &block->id))
+        return is_deep || block->state == BLOCK_MATURE ? BLOCK_MATURE : BLOCK_IN_CHAIN;
+    // Only another block at the same height makes an orphan. A daemon whose chain ends below the
+    // block is catching up, reindexes, or has lost its last blocks.
+    if (id == NULL)
+        return block->state;
+    // A block that the daemons have refused was never in the chain, so it is not called an orphan.
+    return block_is_refused(block) && !block_is_paying(block) ? block->state : BLOCK_ORPHANED;
+}
+
+static void check(struct ledger *ledger, struct ledger_block *block,
+                  const struct ledger_answer *answer)
+{
+    struct coin_book *book = &ledger->books[block->coin];
+    struct block_upkeep *upkeep = &block->upkeep;
+    enum block_state before = block->state;
+    bool was_paying = block_is_paying(block);
+    // The depth counts only if the tip is still that of the question. Otherwise an answer from one
+    // branch and the height of another could make the block final.
+    bool is_deep = upkeep->asked == book->serial && answer->id != NULL &&
+                   book->tip.height - block->height + 1 >= ledger_maturity(ledger, block->coin);
+    enum block_state next = next_state(block, answer->id, is_deep);
+    upkeep->checked = upkeep->asked;
+    upkeep->asked = 0;
+    // A final block gets no further checks and may leave memory. It therefore becomes final, in
+    // memory and in the store, only after its payments are written.
+    block->state = next == BLOCK_MATURE && before != BLOCK_MATURE ? BLOCK_IN_CHAIN : next;
+    if (block_is_paying(block) != was_paying)
+        doubt_payments(block);
+    ledger_pay_out(ledger, block, false);
+    bool may_be_final = !is_waiting_for_disk(block);
+    if (may_be_final && next == BLOCK_MATURE)
+        block->state = BLOCK_MATURE;
+    upkeep->is_settled = may_be_final && is_deep && !block_is_paying(block);
+    if (block->state != before)
+        ledger_store_state(ledger, block);
+    book->wants_trim = true;
+    if (block_is_found_here(block) && answer->checked != NULL)
+        answer->checked(answer->context, block, before, answer->id == NULL);
+}
+
+void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer)
+{
+    struct coin_book *book = &ledger->books[coin];
+    const struct watch_question *question = answer->question;
+    if (question->is_by_id) {
+        struct ledger_block *block = ledger_find(ledger, coin, &question->id);
+        if (block == NULL)
+            return;
+        block->upkeep.is_received = answer->id != NULL;
+        block->upkeep.missed_at = book->serial;
+        block->upkeep.misses++;
+        return;
+    }
+    for (size_t i = coin_book_index(book, question->height);
+         i < book->blocks.count && book->blocks.items[i]->height == question->height; i++) {
+        // A block that was added or changed since the question was sent needs a newer answer.
+        if (book->blocks.items[i]->upkeep.asked != 0)
+            check(ledger, book->blocks.items[i], answer);
+    }
 }
 
 static bool is_final(const struct ledger_block *block)
@@ -241,13 +502,13 @@ static bool is_final(const struct ledger_block *block)
     return block->state == BLOCK_MATURE || block->upkeep.is_settled;
 }
 
-// Its payments stay, and so does its find.
+// Removes the record of a final block. Its payments stay in the store, and so does its find.
 static void forget_outputs(struct ledger *ledger, struct coin_book *book, size_t i)
 {
     struct ledger_block *block = book->blocks.items[i];
     ledger_unstore_block(ledger, block);
     if (!block_is_found_here(block)) {
-        coin_book_remove(book, i);
+        remove_block(book, i);
         return;
     }
     free(block->outputs);
@@ -270,15 +531,135 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
             (claims++ == 0 || upkeep->arrival < items[oldest]->upkeep.arrival))
             oldest = i;
     }
+    // Without the floor, the shares of removed blocks would add them again after each restart.
     if (stored >= stored_max && is_final(items[lowest]))
         book->floor = items[lowest]->height;
     if (stored > stored_max && is_final(items[lowest])) {
         forget_outputs(ledger, book, lowest);
     } else if (claims > CLAIMS_MAX) {
+        // Without a daemon, no answer has separated the real blocks from the claims yet.
         book->has_dropped |= !book->has_tip;
-        coin_book_remove(book, oldest);
+        remove_block(book, oldest);
     } else {
         book->wants_trim = false;
     }
     return book->wants_trim;
+}
+
+void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
+{
+    struct hash256 key;
+    if (payee->aux.size == 0)
+        return;
+    sha256d(payee, sizeof(*payee), &key);
+    if (hash_set_has(&ledger->pairs, &key))
+        return;
+    hash_set_add(&ledger->pairs, &key);
+    payments_add_pair(ledger->store, payee);
+    ledger->are_pairs_checked = false;
+}
+
+// Takes a step towards removing the mark of payments without pairs (payments.h). True if there is
+// more to do.
+static bool check_pairs(struct ledger *ledger)
+{
+    if (ledger->are_pairs_checked)
+        return false;
+    enum found paired = payments_check_pair(ledger->store, &ledger->paired);
+    ledger->are_pairs_checked = paired == FOUND_NO;
+    return paired == FOUND_YES;
+}
+
+bool ledger_follow(struct ledger *ledger)
+{
+    uint64_t replacements = sharechain_changes(ledger->chain).replacements;
+    struct link_view tip;
+    bool has_more = false;
+    sharechain_tip(ledger->chain, &tip);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_book *book = &ledger->books[coin];
+        // The cursor belongs to a share-chain that has been replaced.
+        if (replacements != ledger->replacements)
+            book->next_share = 0;
+        // A new link can bring the first shares of the miners that a candidate pays.
+        if (!hash_equal(&tip.id, &ledger->link))
+            book->candidates_due = book->candidates_ring.count;
+        has_more |= ledger_review_candidate(ledger, book);
+        has_more |= retry_late_payments(ledger, book);
+        has_more |= ledger_trim(ledger, book);
+        has_more |= ledger_follow_shares(ledger, book);
+    }
+    // With a new link, aux_book.c may save the pairs that were missing.
+    ledger->are_pairs_checked &= hash_equal(&tip.id, &ledger->link);
+    has_more |= check_pairs(ledger);
+    ledger->replacements = replacements;
+    ledger->link = tip.id;
+    return has_more;
+}
+
+int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin)
+{
+    const struct coin_book *book = &ledger->books[coin];
+    // After an outage, peers may still bring the shares of the blocks that the scan has passed. The
+    // scan reads only while the share-chain is synced, so its first block ends that doubt.
+    if (!book->has_tip || book->has_questions || !book->has_read_shares ||
+        unread_has_open_outage(&book->unread))
+        return -1;
+    return book->scan.height < book->tip.height ? book->scan.height : book->tip.height;
+}
+
+struct ledger_block *ledger_find(const struct ledger *ledger, enum coin coin,
+                                 const struct hash256 *id)
+{
+    return map_find(ledger->books[coin].by_id, id);
+}
+
+struct ledger_list ledger_blocks(const struct ledger *ledger, enum coin coin)
+{
+    const struct block_array *blocks = &ledger->books[coin].blocks;
+    return (struct ledger_list){blocks->items, blocks->count};
+}
+
+struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin)
+{
+    const struct block_array *found = &ledger->books[coin].found;
+    return (struct ledger_list){found->items, found->count};
+}
+
+size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo)
+{
+    const struct block_array *found = &ledger->books[coin].found;
+    size_t count = 0;
+    for (size_t i = 0; i < found->count; i++)
+        count += found->items[i]->is_solo == is_solo ? 1 : 0;
+    return count;
+}
+
+// A find that was carried over from an earlier pool counts only if this pool has its share, too.
+bool ledger_is_pool_block(const struct ledger_block *block)
+{
+    return block->upkeep.is_stored && block->payout_script.size > 0 &&
+           (!block->find.is_carried || block->link_height != 0);
+}
+
+int64_t ledger_maturity(const struct ledger *ledger, enum coin coin)
+{
+    const struct pool *pool = sharechain_pool(ledger->chain);
+    const struct aux_chain *aux = pool->aux_chain;
+    return coin == COIN_AUX && aux != NULL ? aux->params.maturity : pool->chain->maturity;
+}
+
+bool ledger_has_tip(const struct ledger *ledger, enum coin coin)
+{
+    return ledger->books[coin].has_tip;
+}
+
+int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin)
+{
+    return ledger->books[coin].tip.height;
+}
+
+const struct earlier_book *ledger_earlier(const struct ledger *ledger)
+{
+    return &ledger->earlier;
 }

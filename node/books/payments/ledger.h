@@ -1,12 +1,59 @@
 // The ledger: the blocks of the pool on both chains, this node's solo blocks, and their payments.
 //
-// A block comes from a miner of this node, from a share (ledger_shares.c) or from the daemon's
-// chain (ledger_scan.c), in any order and any number of times. Its state comes only from the
-// answers of the node's own daemon (ledger_check.c). The outputs of a block in that chain are
-// saved by address for good; payments.h reads them. Memory holds the newest blocks of the pool, and
-// all that were found here.
+// A block comes from a miner of this node (a *find*), from a share (ledger_shares.c) or from the
+// scan of the daemon's chain (ledger_scan.c), in any order and any number of times. At each new
+// tip, the ledger asks the node's own daemon for the id at the height of each block that can still
+// change. It does no network I/O: node/mining/chain_reader.c carries questions and answers.
 //
-// The ledger does no network I/O: node/mining/blocks.c takes its questions to the daemons.
+// The state of a block:
+//
+//   (new) -> PENDING               it has no payments yet
+//   PENDING, ORPHANED -> IN_CHAIN  the daemon names this block; its outputs are saved as payments
+//   PENDING -> IN_CHAIN            also if the store turns out to have its payments already
+//   IN_CHAIN -> MATURE             the daemon names it, and it has the confirmations to be spent
+//   any -> ORPHANED                the daemon names another block; the payments are removed. A
+//                                  pending find that the daemons have refused stays pending
+//   no change                      the daemon's chain ends below the block, or no answer arrives
+//
+// A block is *final* if it is mature, or *settled*: outside the chain and as deep as a mature one.
+// The state of its payments (enum payments_state):
+//
+//   UNCHECKED -> CURRENT   they were compared with the block's state, and saved or removed
+//   CURRENT -> UNCHECKED   the block enters or leaves the chain, or its outputs become known
+//   any -> LATE(_LOOKUP)   a read of the store was late; no payment has changed
+//   LATE -> CURRENT        a later attempt has succeeded; UNCHECKED if the block is still pending
+//
+// Invariants:
+//
+//   - Unless they are late, a block has payments exactly if it is IN_CHAIN or MATURE and its
+//     outputs are known. The time of payments that may be missing is stated as a gap (gaps.h).
+//   - Saved payments keep their time and amount.
+//   - A block becomes final only after its payments agree with its state.
+//   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its
+//     outputs once it is final. Its payments then stay for good, whatever the chain does.
+//
+// What happens after:
+//
+//   a reorganisation  At the new tip, each replaced block becomes ORPHANED and loses its payments.
+//                     That includes mature ones: the highest is always checked, and if it has left
+//                     the chain, the next one. An orphan that returns gets its payments again. A
+//                     settled one is checked again only when the scan meets it, or after a restart.
+//                     A reorganisation of the share-chain removes no block and no payment.
+//   a slow disk       Writes never wait. After a late read, the state still follows the daemon, but
+//                     the block does not become final, and its payments stay as they were. Each
+//                     ledger_follow tries again, also without a daemon. After it has succeeded, the
+//                     block is checked once more. The scan and the walk over shares repeat the
+//                     block whose read was late.
+//   a time-out        Nothing changes without an answer, and the question is repeated. No answer
+//                     depends on an earlier one. While no daemon works, the time since the last
+//                     block read is stated as a gap, which closes when the scan has caught up.
+//   a restart         The store has all finds, the blocks that were seen in the chain, their states
+//                     and payments, and the scan's position. Other blocks return with their shares.
+//                     At the first tip, the open and settled blocks and the highest mature one are
+//                     checked, so a reorganisation during the outage is handled as above.
+//   a crash           Finds and their fates are committed at once, the rest within 30 s. Lost work
+//                     is repeated: the scan resumes at its saved position, and the check at the
+//                     first tip completes payments that were saved or removed in part.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 
@@ -62,12 +109,15 @@ void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_ti
 size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_question *questions,
                         size_t max);
 
+// Called for each block found here that an answer is about. is_above_chain: the daemon's chain ends
+// below it.
+typedef void ledger_checked(void *context, struct ledger_block *block, enum block_state before,
+                            bool is_above_chain);
+
 struct ledger_answer {
     const struct watch_question *question;
     const struct hash256 *id; // NULL: the daemon has no such block
-    // Called for each block found here that the answer is about. May be NULL.
-    void (*checked)(void *context, struct ledger_block *block, enum block_state before,
-                    bool is_above_chain);
+    ledger_checked *checked;  // may be NULL
     void *context;
 };
 void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer);

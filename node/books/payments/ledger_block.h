@@ -6,12 +6,21 @@
 #include "node/coin/coinbase.h"
 #include "node/io/daemon/backend.h"
 
-// Where a block stands in the chain of the node's own daemon. The numbers are stored.
+// Where a block stands in the chain of the node's own daemon; ledger.h has the transitions. The
+// numbers are stored.
 enum block_state {
     BLOCK_IN_CHAIN,
     BLOCK_ORPHANED,
     BLOCK_MATURE,
     BLOCK_PENDING, // that chain has not reached its height, or the daemon has not answered
+};
+
+// Whether a kept block is being submitted again (node/mining/blocks.c).
+enum block_offer {
+    OFFER_NONE,
+    OFFER_DUE_UNACCEPTED, // no daemon has accepted it; it waits for its bytes from the disk
+    OFFER_DUE_MISSING,    // the daemon's chain lacks it; it waits in the same way
+    OFFER_SENT,           // no daemon has reported a result since
 };
 
 // What the node of the finder knows in addition.
@@ -23,25 +32,32 @@ struct block_find {
     bool has_fate;            // a daemon has reported a final result
     enum block_fate fate;
     char reason[128];
-    uint64_t found_ns;      // of net_clock_ns; 0: found before this start
-    bool is_carried;        // it comes from the store of an earlier pool
-    bool is_kept;           // the whole block is in the store, to be submitted again
-    const char *due_reason; // for offering it once the disk has supplied its bytes; NULL: none
-    bool is_offered;        // submitted again, and without a result since
+    uint64_t found_ns; // of net_clock_ns; 0: found before this start
+    bool is_carried;   // it comes from the store of an earlier pool
+    bool is_kept;      // the whole block is in the store, to be submitted again
+    enum block_offer offer;
+};
+
+// Whether the records of payments.h agree with the state of a block.
+enum payments_state {
+    PAYMENTS_UNCHECKED,   // not compared since the block was added, loaded or changed
+    PAYMENTS_CURRENT,     // they agree; for an orphan this means that there are none
+    PAYMENTS_LATE,        // the read for the comparison was late
+    PAYMENTS_LATE_LOOKUP, // the read for payments that are older than this record was late
 };
 
 // Private to the ledger.
 struct block_upkeep {
-    uint64_t asked, checked; // serial numbers of the daemon's tips; 0: none
-    uint64_t arrival;        // order in which the blocks were added
-    uint64_t missed_at;      // serial number of the last tip at which the daemon lacked it
-    unsigned misses;
-    bool is_received;    // the daemon has it, on any branch
-    bool is_settled;     // not in the chain, and too deep to return
-    bool is_stored;      // its outputs are, in a record of their own
-    bool is_paid_out;    // payments.h agrees with its state
-    bool waits_for_disk; // to find out whether it does
-    bool may_be_paid;    // by a record that has left memory; the store has not been read for that
+    enum payments_state payments;
+    bool is_stored;   // the store has a record of the block with its outputs
+    bool is_settled;  // it is not in the chain, and too deep to return
+    uint64_t arrival; // order in which the blocks were added
+    // The serial numbers of the daemon's tips at the open question and at the last answered one.
+    uint64_t asked, checked; // 0: none
+    // For ledger_is_unseen
+    bool is_received;   // the daemon has it, on any branch
+    unsigned misses;    // tips at which the daemon lacked it
+    uint64_t missed_at; // serial number of the last of them
 };
 
 struct ledger_block {

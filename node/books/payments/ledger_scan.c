@@ -1,19 +1,25 @@
-// Reads each block of the daemon's chain once, for blocks of the pool whose share never reaches
-// this node: no link credited it while the node was away or cut off, or peers have pruned it.
-// The scan follows the tip. Blocks that it has to pass are read later (unread.h).
+// Chooses the blocks of the daemon's chain to read, and states the times of unread ones as gaps.
 //
-// A coinbase shows that a shoal pool made it, but not which one. It counts if most of its value
-// goes to miners of this pool. So a recorded payment is always one that the chain has made.
-#include <stdlib.h>
+// The scan finds the blocks of the pool whose share never reaches this node: no link credited it
+// while the node was away or cut off, or peers have pruned it. ledger_recognise.c judges each
+// block; reading one twice is harmless. Every height up to the scan's position is one of these:
+//
+//   read        The scan follows the tip, one block after another.
+//   unread      The scan has passed it, because no daemon supplied it, or to reach the newest
+//               blocks first when it was more than a day behind. It is part of a range (unread.h),
+//               which is read later and is a gap until then.
+//   never read  It was more than a week old at the node's first start. That gap stays.
+//
+// The scan keeps a *mark*, four bytes of the id, for each of its last 256 blocks. If the next block
+// does not build on the marked one, a reorganisation has replaced that, and the scan steps back.
 #include <string.h>
-#include "node/base/memory.h"
 #include "node/books/payments/ledger_state.h"
-#include "node/coin/block_payouts.h"
 
 #define FIRST_BACK_S (INT64_C(7) * 86400) // how far a node looks back at its first start
-// Blocks that stay unread for longer are a gap at once after a start.
+// If the node starts with a scan that is older than this, the time since is a gap at once.
 #define UNREAD_MAX_S (INT64_C(2) * 3600)
-// A scan that is further behind than the first time continues with the blocks of the second.
+// A scan that is more than BEHIND_MAX_S behind continues with the blocks of the last NEWEST_S, so
+// that new payments do not wait for old blocks.
 #define BEHIND_MAX_S INT64_C(86400)
 #define NEWEST_S     (INT64_C(2) * 3600)
 
@@ -46,9 +52,9 @@ static bool pass(struct ledger *ledger, struct coin_book *book, int64_t height,
         scan->marks[at % SCAN_MARKS] = 0;
     scan->height = height;
     scan->has_skipped = false;
-    // In this order, a crash in between loses no range.
-    unread_save(&book->unread, ledger->store, book->coin);
-    ledger_store_scan(ledger, book);
+    // The range is saved first, so that a crash between the two puts skips no block.
+    ledger_store_progress(ledger, book, PROGRESS_UNREAD);
+    ledger_store_progress(ledger, book, PROGRESS_SCAN);
     return begins_gap;
 }
 
@@ -73,17 +79,20 @@ static void return_to_tip(struct ledger *ledger, struct coin_book *book)
         scan->height = -1; // the first start is repeated
     for (size_t i = 0; i < book->blocks.count; i++)
         coin_book_recheck(book, book->blocks.items[i]);
-    // In this order, a crash in between loses no range.
-    ledger_store_scan(ledger, book);
-    unread_save(unread, ledger->store, book->coin);
+    // The lower position is saved first, so that a crash between the two puts skips no block.
+    ledger_store_progress(ledger, book, PROGRESS_SCAN);
+    ledger_store_progress(ledger, book, PROGRESS_UNREAD);
 }
 
 void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
 {
     int64_t spacing = spacing_s(ledger, book->coin), lowest = lowest_height(ledger, book->coin);
+    // A first tip that proves far too high is replaced, or all new blocks would count as older than
+    // this start.
     if (book->serial == 1 || book->start_height > book->tip.height + SCAN_MARKS)
         book->start_height = book->tip.height;
-    // The marks repair a smaller step back when the chain has grown again.
+    // A smaller step back needs no action: the marks reveal replaced blocks when the chain has
+    // grown again.
     if (book->scan.height > book->tip.height + SCAN_MARKS && book->scan.height > lowest)
         return_to_tip(ledger, book);
     if (book->scan.height < 0) {
@@ -96,6 +105,7 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
         pass(ledger, book, book->tip.height - NEWEST_S / spacing, GAP_NO_DAEMON);
 }
 
+// Adds an unread range of which only the times are known. until_s: 0 if it has no end yet.
 static void add_by_times(struct ledger *ledger, struct coin_book *book, int64_t since_s,
                          int64_t until_s)
 {
@@ -131,9 +141,9 @@ void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book)
         add_by_times(ledger, book, scan->until_s, 0);
     gaps->count = kept;
     scan->has_skipped &= !is_open;
-    unread_save(&book->unread, ledger->store, book->coin);
-    gaps_save(gaps, ledger->store, book->coin);
-    ledger_store_scan(ledger, book);
+    ledger_store_progress(ledger, book, PROGRESS_UNREAD);
+    ledger_store_progress(ledger, book, PROGRESS_GAPS);
+    ledger_store_progress(ledger, book, PROGRESS_SCAN);
 }
 
 bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *height)
@@ -143,138 +153,37 @@ bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *he
     return book->has_tip && book->has_read_shares && *height <= book->tip.height;
 }
 
-static bool pays_our_miners(const struct ledger *ledger, const struct ledger_block *block)
-{
-    uint64_t ours = 0, others = 0;
-    for (size_t i = 0; i < block->outputs_count; i++) {
-        const struct coinbase_output *output = &block->outputs[i];
-        bool is_ours = sharechain_has_payee(ledger->chain, block->coin, &output->script);
-        *(is_ours ? &ours : &others) += output->amount;
-    }
-    return ours > others;
-}
-
-// True if this node cannot know the miners that a block of the pool would have paid. A detached
-// share pays only its finder. That miner needs no other share.
-static bool is_in_doubt(const struct ledger *ledger, const struct ledger_block *block)
-{
-    const struct coin_book *book = &ledger->books[block->coin];
-    const struct script *first = &block->outputs[0].script;
-    uint32_t known_from = sharechain_whole_from(ledger->chain);
-    uint32_t root = sharechain_root_height(ledger->chain);
-    struct link_view oldest = {.time = 0}, newest;
-    sharechain_tip(ledger->chain, &newest);
-    known_from = known_from > root ? known_from : root;
-    if (known_from > 0)
-        sharechain_link_at(ledger->chain, known_from, &oldest);
-    return block->time >= sharechain_pool(ledger->chain)->genesis_time &&
-           (block->height <= book->start_height || block->time <= book->start_time) &&
-           script_kind(first->bytes, first->size) != SCRIPT_OTHER &&
-           (block->outputs_count == 1 || block->time <= oldest.time || block->time > newest.time);
-}
-
-// Stored at once, because this block is not read again after a restart.
-static void adopt(struct ledger *ledger, const struct ledger_block *facts)
-{
-    struct ledger_block *block = ledger_add(ledger, facts);
-    if (!block->upkeep.is_stored)
-        ledger_store_block(ledger, block);
-}
-
-// Its miners may have joined while this node was away or cut off. Their shares arrive later.
-static void keep_stranger(struct coin_book *book, const struct ledger_block *facts)
-{
-    struct ledger_block *slot = &book->strangers[ring_push(&book->strangers_ring, STRANGERS_MAX)];
-    free(slot->outputs);
-    *slot = *facts;
-    slot->outputs = memory_copy(facts->outputs, facts->outputs_count * sizeof(facts->outputs[0]));
-}
-
-bool ledger_scan_strangers(struct ledger *ledger, struct coin_book *book)
-{
-    if (book->strangers_due == 0)
-        return false;
-    struct ledger_block *stranger = &book->strangers[--book->strangers_due];
-    if (stranger->outputs != NULL && pays_our_miners(ledger, stranger)) {
-        adopt(ledger, stranger);
-        free(stranger->outputs);
-        stranger->outputs = NULL;
-    }
-    return book->strangers_due > 0;
-}
-
-// False if a read is late.
-static bool add_block(struct ledger *ledger, struct coin_book *book,
-                      const struct ledger_block *facts)
-{
-    struct ledger_block *known = ledger_find(ledger, facts->coin, &facts->id);
-    uint32_t time;
-    if (known != NULL && !block_is_paying(known))
-        coin_book_recheck(book, known);
-    if (facts->outputs_count == 0)
-        return true;
-    enum found ours = known != NULL || pays_our_miners(ledger, facts)
-                          ? FOUND_YES
-                          : payments_find(ledger->store, facts, &time);
-    if (ours == FOUND_YES)
-        adopt(ledger, facts);
-    if (ours != FOUND_NO)
-        return ours == FOUND_YES;
-    if (facts->height > book->scan.height || book->strangers_ring.count < STRANGERS_MAX)
-        keep_stranger(book, facts); // an old block displaces no newer one
-    if (is_in_doubt(ledger, facts))
-        ledger_add_gap(ledger, facts->coin,
-                       &(struct gap){GAP_NO_SHARES, facts->time, facts->time, facts->height});
-    return true;
-}
-
+// A mark is never 0, which stands for an unknown block.
 static uint32_t mark_of(const struct hash256 *id)
 {
     struct reader reader = reader_init(id->bytes, sizeof(id->bytes));
     return read_u32(&reader) | 1;
 }
 
-// Adds the block if it is the pool's, and sets *mark. False if a read is late.
-static bool examine(struct ledger *ledger, struct coin_book *book, int64_t height,
-                    struct bytes_view block, uint32_t *mark)
+static uint32_t mark_of_block(struct bytes_view block)
 {
-    bool is_aux = book->coin == COIN_AUX;
-    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    struct header header;
-    struct link_view newest;
-    header_decode(block.data, &header);
-    struct ledger_block facts = {.coin = book->coin,
-                                 .height = height,
-                                 .time = header.time,
-                                 .outputs = outputs,
-                                 .outputs_count =
-                                     block_payouts_read(block.data, block.size, is_aux, outputs)};
-    header_id(block.data, &facts.id);
-    block_payouts_txid(block.data, block.size, is_aux, &facts.txid);
-    sharechain_tip(ledger->chain, &newest);
-    if (book->start_time == 0)
-        book->start_time = newest.time;
-    *mark = mark_of(&facts.id);
-    return add_block(ledger, book, &facts);
+    struct hash256 id;
+    header_id(block.data, &id);
+    return mark_of(&id);
 }
 
 static void read_next(struct ledger *ledger, struct coin_book *book, struct bytes_view block)
 {
     struct scan *scan = &book->scan;
     struct header header;
-    uint32_t mark;
     header_decode(block.data, &header);
     uint32_t *last = &scan->marks[scan->height % SCAN_MARKS];
-    if (*last != 0 && *last != mark_of(&header.prev)) { // a reorganisation has replaced that block
+    // If a reorganisation has replaced the previous block, the scan reads that height again.
+    if (*last != 0 && *last != mark_of(&header.prev)) {
         *last = 0;
         scan->height--;
         return;
     }
-    if (!examine(ledger, book, scan->height + 1, block, &mark))
+    if (!ledger_recognise(ledger, book, scan->height + 1, block))
         return;
-    scan->marks[++scan->height % SCAN_MARKS] = mark;
+    scan->marks[++scan->height % SCAN_MARKS] = mark_of_block(block);
     if (unread_end(&book->unread, header.time))
-        unread_save(&book->unread, ledger->store, book->coin);
+        ledger_store_progress(ledger, book, PROGRESS_UNREAD);
     if (scan->has_skipped && header.time > scan->until_s)
         ledger_add_gap(ledger, book->coin,
                        &(struct gap){scan->cause, scan->until_s, header.time, 0});
@@ -289,7 +198,7 @@ bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
     if (bytes == NULL)
         return pass(ledger, book, book->scan.height + 1, GAP_NO_BLOCKS);
     read_next(ledger, book, (struct bytes_view){bytes, size});
-    ledger_store_scan(ledger, book);
+    ledger_store_progress(ledger, book, PROGRESS_SCAN);
     return false;
 }
 
@@ -300,7 +209,8 @@ bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height
            book->has_read_shares;
 }
 
-// The block with this header was the lowest one that has been read of the range.
+// Removes the range if it has no more blocks to read. `header` is that of the block just read, the
+// lowest one so far. A range also ends when its blocks are older than the pool.
 static void end_if_read(struct ledger *ledger, struct coin_book *book, struct unread_range *range,
                         const struct header *header)
 {
@@ -328,15 +238,15 @@ static void read_unread(struct ledger *ledger, struct coin_book *book, struct un
                         int64_t height, struct bytes_view block)
 {
     struct header header;
-    uint32_t mark;
     header_decode(block.data, &header);
-    if (unread_seek(range, header.time) || !examine(ledger, book, height, block, &mark))
+    if (unread_seek(range, header.time) || !ledger_recognise(ledger, book, height, block))
         return;
-    // A reorganisation can reach this deep. A mark that the scan has set stays for comparison.
+    // The scan needs a mark here if a reorganisation reaches this deep. An existing mark stays: if
+    // it differs, it is the evidence of a reorganisation that the scan has yet to notice.
     uint32_t *place = &book->scan.marks[height % SCAN_MARKS];
     if (height > book->scan.height - SCAN_MARKS && height <= book->scan.height && *place == 0) {
-        *place = mark;
-        ledger_store_scan(ledger, book);
+        *place = mark_of_block(block);
+        ledger_store_progress(ledger, book, PROGRESS_SCAN);
     }
     if (unread_take(&book->unread, range, header.time))
         end_if_read(ledger, book, range, &header);
@@ -351,7 +261,7 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
     if (bytes != NULL)
         read_unread(ledger, book, range, height, (struct bytes_view){bytes, size});
     if (bytes != NULL || begins_gap)
-        unread_save(&book->unread, ledger->store, coin);
+        ledger_store_progress(ledger, book, PROGRESS_UNREAD);
     return begins_gap;
 }
 
@@ -372,13 +282,32 @@ void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled)
     ledger->books[coin].is_stalled = is_stalled;
 }
 
+void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)
+{
+    gaps_add(&ledger->books[coin].gaps, gap);
+    ledger_store_progress(ledger, &ledger->books[coin], PROGRESS_GAPS);
+}
+
+// is_behind: the blocks above the last one read count as a gap until now_s.
+static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t now_s,
+                         struct gaps *gaps)
+{
+    const struct scan *scan = &book->scan;
+    *gaps = book->gaps;
+    unread_add_gaps(&book->unread, now_s, gaps);
+    if (scan->has_skipped || is_behind)
+        gaps_add(gaps, &(struct gap){.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,
+                                     .since_s = scan->until_s,
+                                     .until_s = now_s > scan->until_s ? now_s : scan->until_s});
+}
+
 static void list_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
 {
     const struct coin_book *book = &ledger->books[coin];
     const struct scan *scan = &book->scan;
     bool was_away = scan->height >= 0 && scan->until_s < ledger->started_s - UNREAD_MAX_S &&
                     ledger_scan_is_behind(ledger, coin);
-    coin_book_gaps(book, book->is_stalled || was_away, now_s, gaps);
+    collect_gaps(book, book->is_stalled || was_away, now_s, gaps);
 }
 
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
@@ -387,4 +316,13 @@ void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, str
     if (coin < COINS_COUNT)
         list_gaps(ledger, coin, now_s, gaps);
     earlier_book_add_gaps(&ledger->earlier, coin, now_s, gaps);
+}
+
+enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, struct gaps *gaps)
+{
+    struct coin_book book = {.coin = coin, .scan.height = -1};
+    if (!ledger_load_progress(store, &book))
+        return FOUND_LATER;
+    collect_gaps(&book, false, now_s, gaps);
+    return gaps->count > 0 ? FOUND_YES : FOUND_NO;
 }

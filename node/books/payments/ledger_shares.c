@@ -1,10 +1,12 @@
-// The walk over the share-chain, the same for both coins: every valid share that meets the target
-// of a block, from the root on, whether a link credits it or not.
+// Finds the pool's blocks in the share-chain, in the same way for both coins: every valid share
+// that meets the target of a block counts, whether a link credits it or not. The walk is not saved.
+// It begins at the root after each start, and skips the blocks that the ledger already has.
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 
-// Shares of known blocks that one call reads.
+// The most shares that one call reads. It ends earlier after a new block, whose payout list takes
+// long to compute.
 #define SHARES_AT_ONCE 8
 
 double ledger_block_work(uint32_t bits)
@@ -56,7 +58,8 @@ static double work_since_last(const struct ledger *ledger, const struct ledger_b
     return sharechain_root_height(ledger->chain) == 0 ? u256_to_double(&until) : -1;
 }
 
-// False if the header before it is missing.
+// Fills in what the share says of its block. False if the header of the previous block is missing,
+// so that the height is unknown.
 static bool describe(const struct ledger *ledger, const struct share *share,
                      struct ledger_block *block)
 {
@@ -85,6 +88,7 @@ static bool describe(const struct ledger *ledger, const struct share *share,
     return true;
 }
 
+// True if the ledger has read this share before, or if its block is too old to keep.
 static bool is_known(const struct coin_book *book, const struct ledger_block *facts)
 {
     for (size_t i = coin_book_index(book, facts->height);
@@ -154,7 +158,8 @@ static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *
     return FOUND_YES;
 }
 
-// FOUND_YES: that took the computation of a payout list. Adds nothing with FOUND_LATER.
+// FOUND_YES: a payout list was computed, which is enough work for one turn. FOUND_NO: the share was
+// skipped. FOUND_LATER: nothing was added, and the share has to be read again.
 static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *book,
                                      const struct hash256 *id)
 {
@@ -168,8 +173,9 @@ static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *bo
         return found;
     if (!describe(ledger, &share, &facts) || is_known(book, &facts))
         return FOUND_NO;
-    // The window of one of a new node's first shares lies below the root. The daemon's chain
-    // supplies such outputs.
+    // A new node cannot compute the outputs of its first shares, because their windows reach below
+    // its root. The scan supplies those. An auxiliary block's id depends on its outputs, so such a
+    // block is left to the scan altogether.
     found = sharechain_share_outputs(ledger->chain, id, book->coin, outputs, &facts.outputs_count);
     if (book->coin == COIN_AUX && found == FOUND_YES) {
         make_aux_block(&facts, &share, header);
@@ -183,14 +189,16 @@ static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *bo
         (found == FOUND_YES && find_txid(ledger, &share, &facts) == FOUND_LATER))
         return FOUND_LATER;
     struct ledger_block *block = ledger_add(ledger, &facts);
+    // The headers prove that the block was in the chain. It is stored now, because its share may be
+    // pruned before a daemon answers.
     if (on_best == FOUND_YES && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
     return FOUND_YES;
 }
 
-// True if the next call should follow soon.
-static bool follow_shares(struct ledger *ledger, struct coin_book *book)
+bool ledger_follow_shares(struct ledger *ledger, struct coin_book *book)
 {
+    // Blocks that were dropped for lack of a daemon are read again, now that they can be checked.
     if (book->has_dropped && book->has_tip) {
         book->has_dropped = false;
         book->next_share = 0;
@@ -214,28 +222,4 @@ static bool follow_shares(struct ledger *ledger, struct coin_book *book)
             break;
     }
     return true;
-}
-
-bool ledger_follow(struct ledger *ledger)
-{
-    uint64_t replacements = sharechain_changes(ledger->chain).replacements;
-    struct link_view tip;
-    bool has_more = false;
-    sharechain_tip(ledger->chain, &tip);
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct coin_book *book = &ledger->books[coin];
-        if (replacements != ledger->replacements)
-            book->next_share = 0;
-        if (!hash_equal(&tip.id, &ledger->link))
-            book->strangers_due = book->strangers_ring.count;
-        has_more |= ledger_scan_strangers(ledger, book);
-        has_more |= ledger_pay_out_waiting(ledger, book);
-        has_more |= ledger_trim(ledger, book);
-        has_more |= follow_shares(ledger, book);
-    }
-    ledger->are_pairs_checked &= hash_equal(&tip.id, &ledger->link); // links bring pairs
-    has_more |= ledger_check_pairs(ledger);
-    ledger->replacements = replacements;
-    ledger->link = tip.id;
-    return has_more;
 }

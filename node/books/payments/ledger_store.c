@@ -1,10 +1,13 @@
-// The records of the ledger in the store. Numbers in keys are big-endian.
+// Writes the ledger's records, and loads them at the start, those of earlier releases included.
+// Numbers in keys are big-endian.
 //
 //   RECORD_BLOCK, RECORD_AUX_BLOCK   height || id  -> a block of the pool, with its outputs
 //                                    the same || 0 -> its state
-//   RECORD_SCAN                      coin          -> how far the daemon's chain has been read
 //   RECORD_FIND                      number        -> a block found here, with fate and state
 //                                    the same || 0 -> its bytes
+//   RECORD_SCAN                      coin          -> how far the daemon's chain has been read
+//   RECORD_UNREAD                    coin          -> the ranges that the scan has passed
+//   RECORD_GAPS                      coin          -> the gaps that no unread range explains
 #include <stdlib.h>
 #include "node/base/codec.h"
 #include "node/base/log.h"
@@ -16,20 +19,24 @@
 #define KEY_SIZE_MAX   48
 
 #define FIND_OWN      1 // first byte of a find
-#define FIND_AUX      2 // the same, and the share at the end
+#define FIND_AUX      2 // that of an auxiliary find, which ends with its share
 #define FIND_SIZE_MAX 512
 #define FIND_KEY_SIZE 8
-// Flags of a find. Only the first is known to earlier versions, which take any for it.
+// Flags of a find. Earlier releases know only the first, and read any other flag as that one.
 #define FLAG_LINK    1
 #define FLAG_SOLO    2
 #define FLAG_CARRIED 4
 
-#define SCAN_SIZE_MAX (32 + 4 * SCAN_MARKS)
+#define PROGRESS_SIZE_MAX 2048 // the unread ranges are the largest record, with 1,474 bytes
 
 static const enum record_kind block_kinds[COINS_COUNT] = {
     [COIN_OWN] = RECORD_BLOCK, [COIN_AUX] = RECORD_AUX_BLOCK};
+static const enum record_kind progress_kinds[] = {[PROGRESS_SCAN] = RECORD_SCAN,
+                                                  [PROGRESS_UNREAD] = RECORD_UNREAD,
+                                                  [PROGRESS_GAPS] = RECORD_GAPS};
 
-// The key of the record that follows another one is one zero byte longer.
+// The state of a block and the bytes of a find have the key of their main record and a zero byte
+// (name_after). A walk therefore visits them right after it.
 struct record_key {
     uint8_t bytes[KEY_SIZE_MAX];
     size_t size;
@@ -65,11 +72,6 @@ static struct record_key find_key(const struct ledger_block *block)
     return key;
 }
 
-static struct record_key scan_key(enum coin coin)
-{
-    return (struct record_key){{(uint8_t)coin}, 1};
-}
-
 // Height and id are in the key.
 void ledger_block_fields(struct codec *codec, struct ledger_block *block)
 {
@@ -95,7 +97,8 @@ void ledger_block_fields(struct codec *codec, struct ledger_block *block)
         codec_hash(codec, "share", &block->share);
 }
 
-// A pending block is saved as one in the chain without confirmations.
+// The format is older than BLOCK_PENDING. A pending block is therefore saved as one in the chain
+// without confirmations.
 static void find_state_fields(struct codec *codec, struct ledger_block *block)
 {
     bool is_pending = block->state == BLOCK_PENDING;
@@ -195,15 +198,30 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
                (struct bytes_view){value.data, value.size});
 }
 
-void ledger_store_scan(struct ledger *ledger, struct coin_book *book)
+static void progress_fields(struct codec *codec, struct coin_book *book, enum progress part)
 {
-    struct record_key key = scan_key(book->coin);
-    uint8_t bytes[SCAN_SIZE_MAX];
+    switch (part) {
+    case PROGRESS_SCAN:
+        scan_fields(codec, &book->scan);
+        break;
+    case PROGRESS_UNREAD:
+        unread_fields(codec, &book->unread);
+        break;
+    case PROGRESS_GAPS:
+        gaps_fields(codec, &book->gaps);
+        break;
+    }
+}
+
+void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress part)
+{
+    const uint8_t key = (uint8_t)book->coin;
+    uint8_t bytes[PROGRESS_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
-    scan_fields(&codec, &book->scan);
-    record_put(ledger->store, RECORD_SCAN, name_of(&key),
+    progress_fields(&codec, book, part);
+    record_put(ledger->store, progress_kinds[part], (struct bytes_view){&key, 1},
                (struct bytes_view){value.data, value.size});
 }
 
@@ -244,6 +262,7 @@ static bool load_block(void *context, struct bytes_view key, struct bytes_view v
     struct ledger_block read = {.coin = loading->coin, .height = read_u32_be(&names)};
     read_bytes(&names, read.id.bytes, sizeof(read.id.bytes));
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    // The longer key is that of the state of the block before it.
     if (!reader_is_done(&names)) {
         struct ledger_block *block = ledger_find(loading->ledger, read.coin, &read.id);
         if (block != NULL)
@@ -251,39 +270,10 @@ static bool load_block(void *context, struct bytes_view key, struct bytes_view v
         return true;
     }
     ledger_block_fields(&codec, &read);
-    if (codec_is_done(&codec)) {
-        struct ledger_block *block =
-            coin_book_get(loading->ledger, read.coin, &read.id, read.height);
-        struct block_upkeep upkeep = {.arrival = block->upkeep.arrival, .is_stored = true};
-        *block = read;
-        block->state = BLOCK_PENDING;
-        block->upkeep = upkeep;
-        block->outputs = NULL;
-        coin_book_set_outputs(block, read.outputs, read.outputs_count);
-        if (read.coin == COIN_OWN && read.link_height != 0)
-            block->share = read.id;
-    }
+    if (codec_is_done(&codec))
+        ledger_restore_block(loading->ledger, &read);
     free(read.outputs);
     return true;
-}
-
-static void add_find(struct ledger *ledger, const struct ledger_block *read)
-{
-    struct ledger_block *block = coin_book_get(ledger, read->coin, &read->id, read->height);
-    block->find = read->find;
-    block->share = read->coin == COIN_AUX ? read->share : read->id;
-    block->payout_script = read->payout_script;
-    block->is_link = read->is_link;
-    block->is_solo = read->is_solo;
-    block->value_sats = read->value_sats;
-    // The first release saved no payments. A check adds them, and mature blocks get none.
-    bool needs_check = block->upkeep.is_stored && read->state == BLOCK_MATURE;
-    if (block->state == BLOCK_PENDING)
-        block->state = needs_check ? BLOCK_IN_CHAIN : read->state;
-    // Its outputs have left memory, or its share brings them again.
-    block->upkeep.is_paid_out =
-        block->state == BLOCK_MATURE && !block->is_solo && block->outputs == NULL;
-    coin_book_add_found(&ledger->books[read->coin], block);
 }
 
 static bool load_find(void *context, struct bytes_view key, struct bytes_view value)
@@ -303,7 +293,7 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     ledger_find_fields(&codec, &read);
     if (reader_is_done(&reader) && codec_is_done(&codec))
-        add_find(ledger, &read);
+        ledger_restore_find(ledger, &read);
     else
         log_event(ledger->env->log, LOG_WARN, "blocks",
                   "record of a found block is damaged, skipped",
@@ -311,25 +301,28 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
     return true;
 }
 
-// This function and the following ones return false if the disk has failed.
-static bool load_scan(struct store *store, enum coin coin, struct scan *loaded)
+// This function and the following ones return false if the disk has failed. A record that is absent
+// or damaged leaves the book as it is.
+static bool load_part(struct store *store, struct coin_book *book, enum progress part)
 {
-    struct record_key key = scan_key(coin);
-    uint8_t bytes[SCAN_SIZE_MAX];
+    const uint8_t key = (uint8_t)book->coin;
+    uint8_t bytes[PROGRESS_SIZE_MAX];
     struct buffer value;
-    struct scan scan = {.height = 0};
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    enum found found = record_get(store, RECORD_SCAN, name_of(&key), &value);
+    enum found found =
+        record_get(store, progress_kinds[part], (struct bytes_view){&key, 1}, &value);
     if (found != FOUND_YES)
         return found == FOUND_NO;
+    struct coin_book read = *book;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    scan_fields(&codec, &scan);
+    progress_fields(&codec, &read, part);
     if (codec_is_done(&codec))
-        *loaded = scan;
+        *book = read;
     return true;
 }
 
-// Earlier releases saved no state of the pool's blocks, but the payments of those in the chain.
+// A pending block with payments was in the chain. Earlier releases saved no state of the pool's
+// blocks, and a crash can come between the payments and the state.
 static bool derive_states(struct ledger *ledger, struct coin_book *book)
 {
     for (size_t i = 0; i < book->blocks.count; i++) {
@@ -363,6 +356,8 @@ static bool derive_pairs(struct ledger *ledger)
     return has_paid != FOUND_LATER;
 }
 
+// A find has only the time at which it was found. The time in the header of a solo block, which its
+// payment gets, is in the record of its coinbase.
 static bool load_solo_times(struct ledger *ledger, const struct coin_book *book)
 {
     for (size_t i = 0; i < book->found.count; i++) {
@@ -390,27 +385,17 @@ static bool list_mature_blocks(struct ledger *ledger, const struct coin_book *bo
     return true;
 }
 
-static bool load_progress(struct store *store, struct coin_book *book)
+bool ledger_load_progress(struct store *store, struct coin_book *book)
 {
-    return load_scan(store, book->coin, &book->scan) &&
-           gaps_load(&book->gaps, store, book->coin) != FOUND_LATER &&
-           unread_load(&book->unread, store, book->coin) != FOUND_LATER;
-}
-
-enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, struct gaps *gaps)
-{
-    struct coin_book book = {.coin = coin, .scan.height = -1};
-    if (!load_progress(store, &book))
-        return FOUND_LATER;
-    coin_book_gaps(&book, false, now_s, gaps);
-    return gaps->count > 0 ? FOUND_YES : FOUND_NO;
+    return load_part(store, book, PROGRESS_SCAN) && load_part(store, book, PROGRESS_GAPS) &&
+           load_part(store, book, PROGRESS_UNREAD);
 }
 
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s)
 {
-    struct scan scan = {.until_s = *until_s};
-    bool is_read = load_scan(store, coin, &scan);
-    *until_s = scan.until_s;
+    struct coin_book book = {.coin = coin, .scan.until_s = *until_s};
+    bool is_read = load_part(store, &book, PROGRESS_SCAN);
+    *until_s = book.scan.until_s;
     return is_read;
 }
 
@@ -423,7 +408,7 @@ bool ledger_load(struct ledger *ledger)
         const struct record_walk blocks = {
             .kind = block_kinds[coin], .visitor = load_block, .context = &loading};
         if (record_each(ledger->store, &blocks) == FOUND_LATER || !derive_states(ledger, book) ||
-            !load_progress(ledger->store, book))
+            !ledger_load_progress(ledger->store, book))
             return false;
         ledger_scan_migrate(ledger, book);
     }
@@ -434,6 +419,7 @@ bool ledger_load(struct ledger *ledger)
         if (!load_solo_times(ledger, book) || !list_mature_blocks(ledger, book))
             return false;
     }
-    // Earlier releases did not scan.
+    // The releases that saved no pairs did not scan either, so a store without a scan may be
+    // theirs.
     return ledger->books[COIN_AUX].scan.height >= 0 || derive_pairs(ledger);
 }

@@ -2,8 +2,7 @@
 #include <string.h>
 #include "node/base/codec.h"
 
-#define VERSION         1
-#define RECORD_SIZE_MAX (2 + UNREAD_MAX * (5 * 8 + 1 + 4 + 1))
+#define VERSION 1
 
 void unread_remove(struct unread *unread, struct unread_range *range)
 {
@@ -169,7 +168,7 @@ void unread_add_gaps(const struct unread *unread, int64_t now_s, struct gaps *ga
     }
 }
 
-static void unread_fields(struct codec *codec, struct unread *unread)
+void unread_fields(struct codec *codec, struct unread *unread)
 {
     codec_version(codec, VERSION);
     codec_count(codec, "count", &unread->count, UNREAD_MAX);
@@ -184,33 +183,4 @@ static void unread_fields(struct codec *codec, struct unread *unread)
         codec_bool(codec, "is_first", &range->is_first);
         codec_i64(codec, "stop", &range->stop_s);
     }
-}
-
-enum found unread_load(struct unread *unread, struct store *store, enum coin coin)
-{
-    const uint8_t key = (uint8_t)coin;
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    *unread = (struct unread){.count = 0};
-    enum found found = record_get(store, RECORD_UNREAD, (struct bytes_view){&key, 1}, &value);
-    if (found != FOUND_YES)
-        return found;
-    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    unread_fields(&codec, unread);
-    if (!codec_is_done(&codec))
-        unread->count = 0;
-    return FOUND_YES;
-}
-
-void unread_save(struct unread *unread, struct store *store, enum coin coin)
-{
-    const uint8_t key = (uint8_t)coin;
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    unread_fields(&codec, unread);
-    record_put(store, RECORD_UNREAD, (struct bytes_view){&key, 1},
-               (struct bytes_view){value.data, value.size});
 }

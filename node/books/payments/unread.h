@@ -1,6 +1,6 @@
 // The blocks of a coin's chain that the scan has passed without reading them, as ranges of heights.
-// They are read later, the newest first, and are stated as gaps until then. ledger_scan.c examines
-// the blocks. Each coin has one record: RECORD_UNREAD, with the coin as its key.
+// They are read later, the newest first, and are stated as gaps until then. This file only keeps
+// the ranges: ledger_scan.c reads their blocks, and ledger_store.c saves them.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_UNREAD_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_UNREAD_H
 
@@ -60,7 +60,6 @@ void unread_retry(struct unread *unread);
 // Adds the times of all ranges. One without an end lasts until now_s.
 void unread_add_gaps(const struct unread *unread, int64_t now_s, struct gaps *gaps);
 
-MUST_USE enum found unread_load(struct unread *unread, struct store *store, enum coin coin);
-void unread_save(struct unread *unread, struct store *store, enum coin coin);
+void unread_fields(struct codec *codec, struct unread *unread);
 
 #endif

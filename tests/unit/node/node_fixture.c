@@ -214,7 +214,7 @@ static bool answer_by_headers(struct idle_node *node)
         struct hash256 id;
         bool has_id = header_chain_id_at(headers, header_chain_best(headers), questions[i].height,
                                          &id) == FOUND_YES;
-        blocks_answered(&node->mining.blocks, &questions[i], has_id ? &id : NULL);
+        chain_reader_answered(&node->mining.blocks.reader, &questions[i], has_id ? &id : NULL);
     }
     return count > 0;
 }
@@ -244,8 +244,9 @@ void node_fixture_place(struct node_fixture *fixture, const struct ledger_block 
     ledger_set_tip(node->books.ledger, block->coin, NULL);
     ledger_set_tip(node->books.ledger, block->coin, &tip);
     ledger_questions(node->books.ledger, block->coin, questions, WATCH_QUESTIONS_MAX);
-    blocks_answered(block->coin == COIN_AUX ? &node->mining.aux_blocks : &node->mining.blocks,
-                    &question, confirmations < 0 ? &other : &block->id);
+    chain_reader_answered(block->coin == COIN_AUX ? &node->mining.aux_blocks.reader
+                                                  : &node->mining.blocks.reader,
+                          &question, confirmations < 0 ? &other : &block->id);
 }
 
 void node_fixture_reopen_ledger(struct node_fixture *fixture)

@@ -70,7 +70,7 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
         ledger_set_tip(ledger, COIN_OWN,
                        &(struct watch_tip){{{(uint8_t)(1 + i)}}, block->height - 1});
         assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
-        blocks_answered(&fixture->node.mining.blocks, &question, NULL);
+        chain_reader_answered(&fixture->node.mining.blocks.reader, &question, NULL);
         assert_int_equal(block->state, BLOCK_IN_CHAIN);
         assert_int_equal(submissions(fixture), 1);
     }

@@ -267,10 +267,11 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
     const struct ledger_block *missing = blocks.items[0], *orphan = blocks.items[1];
     struct script finder = missing->payout_script;
     for (int tips = 0; tips < 3; tips++) {
-        blocks_answered(&node->mining.aux_blocks,
-                        &(struct watch_question){.is_by_id = true, .id = missing->id}, NULL);
-        blocks_answered(&node->mining.aux_blocks,
-                        &(struct watch_question){.is_by_id = true, .id = orphan->id}, &orphan->id);
+        chain_reader_answered(&node->mining.aux_blocks.reader,
+                              &(struct watch_question){.is_by_id = true, .id = missing->id}, NULL);
+        chain_reader_answered(&node->mining.aux_blocks.reader,
+                              &(struct watch_question){.is_by_id = true, .id = orphan->id},
+                              &orphan->id);
     }
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value unseen = json_get(json_get(answer.root, "aux"), "unseen");

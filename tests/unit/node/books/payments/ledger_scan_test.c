@@ -343,7 +343,13 @@ static void put_released_scan(const struct test *test, int64_t height, int64_t l
 static void put_released_gap(const struct test *test, int64_t since, int64_t until)
 {
     struct gaps gaps = {{{GAP_NO_BLOCKS, time_at(test, since), time_at(test, until), 0}}, 1};
-    gaps_save(&gaps, test->node.store, COIN_AUX);
+    uint8_t bytes[64];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    gaps_fields(&codec, &gaps);
+    record_put(test->node.store, RECORD_GAPS, (struct bytes_view){(const uint8_t *)"\1", 1},
+               (struct bytes_view){value.data, value.size});
 }
 
 static void released_gaps_are_found_by_their_times(void **state)
@@ -529,7 +535,7 @@ static void solo_payment_has_the_time_of_its_header_also_after_a_restart(void **
     assert_txids_from(test, 1);
 }
 
-static void late_read_makes_no_paid_block_a_stranger(void **state)
+static void late_read_does_not_hide_a_block_that_has_payments(void **state)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -567,7 +573,7 @@ int main(void)
         SCAN_TEST(blocks_saved_after_the_search_are_listed_too),
         SCAN_TEST(rare_payments_have_their_transaction_ids),
         SCAN_TEST(solo_payment_has_the_time_of_its_header_also_after_a_restart),
-        SCAN_TEST(late_read_makes_no_paid_block_a_stranger),
+        SCAN_TEST(late_read_does_not_hide_a_block_that_has_payments),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
