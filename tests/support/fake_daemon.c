@@ -479,6 +479,7 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     const char *wanted = daemon->settings.authorization;
     daemon->requests_count++;
     if (wanted != NULL && strcmp(wanted, request->authorization) != 0) {
+        daemon->settings.refused_logins++;
         fake_http_answer(exchange, 401, "", 0);
         return;
     }

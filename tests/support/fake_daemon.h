@@ -34,6 +34,7 @@ struct fake_daemon_settings {
     bool tells_no_chainwork;
     bool template_is_stuck;    // templates keep the tip of the time when this was set
     const char *authorization; // required value of the header field; NULL = any
+    size_t refused_logins;     // requests without it
     int status;                // HTTP status to return instead of an answer; 0 = none
     const char *status_text;   // body of that answer; NULL = none
     const char *submit_result; // JSON; NULL = "null"

@@ -162,6 +162,11 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
                   url, name);
         return true;
     }
+    if (answer->status == 413) {
+        error_set(error, "the request is too large (HTTP 413): allow 32 MB in the proxy at %s",
+                  url);
+        return true;
+    }
     if (answer->status >= 300 && answer->status < 400) {
         error_set(error, "%s sent a redirect (HTTP %d): use the RPC address of %s itself", url,
                   answer->status, name);

@@ -67,7 +67,8 @@ struct proposal *proposal_new(const struct backend *backend)
     // The credentials are those that have just worked, so the cookie file is not needed.
     proposal->client = (struct daemon_client){.params = client->params,
                                               .connect_timeout_ms = client->connect_timeout_ms,
-                                              .url = client->url};
+                                              .url = client->url,
+                                              .skips_keys = client->skips_keys};
     memcpy(proposal->client.shown, client->shown, sizeof(client->shown));
     return proposal;
 }
@@ -117,6 +118,8 @@ static enum proposal_verdict judge_word(const char *word)
         // The tip has changed: the words of BIP 22 and of btcd.
         {"stale", PROPOSAL_INCONCLUSIVE},
         {"bad-prevblk", PROPOSAL_INCONCLUSIVE},
+        // The address leads to several daemons, and this one lacks the tip.
+        {"prev-blk-not-found", PROPOSAL_INCONCLUSIVE},
         // The clock of the miner or of the daemon is wrong. The block becomes valid with time.
         {"time-too-new", PROPOSAL_INCONCLUSIVE},
         // The daemon demands a proof of work, which a proposal does not have.
@@ -161,7 +164,9 @@ static void on_answer(void *context, const struct daemon_answer *answer)
     struct rpc_reply reply;
     proposal->daemon->proposal_until.ms = 0;
     if (answer->body == NULL) {
-        settle(proposal, PROPOSAL_INCONCLUSIVE, answer->error->text);
+        // A found block has the same size, and would not reach the daemon either.
+        settle(proposal, answer->status == 413 ? PROPOSAL_REFUSED : PROPOSAL_INCONCLUSIVE,
+               answer->error->text);
         return;
     }
     if (answer->status == 200 && answer->body->size > VERDICT_SIZE_MAX) {

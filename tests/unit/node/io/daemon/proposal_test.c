@@ -1,0 +1,96 @@
+// The verdict that each answer to a proposal gives.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/io/daemon/proposal.h"
+#include "tests/unit/node/io/daemon/harness.h"
+
+#define RESULT(json)  "{\"result\":" json ",\"error\":null,\"id\":1}"
+#define FAILURE(code) "{\"result\":null,\"error\":{\"code\":" #code ",\"message\":\"no\"},\"id\":1}"
+
+static struct proposal *proposal; // conditions have no argument for it
+
+static bool has_verdict(struct world *world)
+{
+    (void)world;
+    return proposal_verdict(proposal) != PROPOSAL_PENDING;
+}
+
+// Starts the world, and runs it until the daemon has answered a proposal with this.
+static void propose(struct world *world, int status, const char *body)
+{
+    struct fake_daemon_settings *settings = fake_daemon_settings(world->daemons[0]);
+    uint8_t block[100];
+    world_start(world);
+    world_run_until(world, has_work);
+    settings->recorded_method = "getblocktemplate";
+    settings->recorded_status = status;
+    settings->recorded_body = body;
+    settings->refused_logins = 0;
+    world_make_block(world, block);
+    proposal = proposal_new(world->backend);
+    proposal_write(proposal, block, sizeof(block));
+    proposal_send(proposal, world->backend);
+    world_run_until(world, has_verdict);
+}
+
+static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
+{
+    static const struct {
+        int status;
+        const char *body;
+        enum proposal_verdict verdict;
+        const char *reason;
+    } rows[] = {
+        {200, RESULT("null"), PROPOSAL_VALID, ""},
+        {200, RESULT("\"mweb-missing\""), PROPOSAL_REFUSED, "mweb-missing"},
+        {200, RESULT("\"prev-blk-not-found\""), PROPOSAL_INCONCLUSIVE, "prev-blk-not-found"},
+        {200, RESULT("true"), PROPOSAL_UNSUPPORTED, "ignores the proposal mode"},
+        {404, FAILURE(-32601), PROPOSAL_UNSUPPORTED, "no"},
+        {200, FAILURE(-32602), PROPOSAL_UNSUPPORTED, "no"},
+        {500, FAILURE(-28), PROPOSAL_INCONCLUSIVE, "is starting"},
+        {200, "{}", PROPOSAL_INCONCLUSIVE, "not JSON-RPC"},
+        {502, "<html>Bad Gateway</html>", PROPOSAL_INCONCLUSIVE, "HTTP 502"},
+        {413, "<html>Too Large</html>", PROPOSAL_REFUSED, "allow 32 MB"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct world world;
+        world_init(&world, 1);
+        propose(&world, rows[i].status, rows[i].body);
+        if (proposal_verdict(proposal) != rows[i].verdict ||
+            strstr(proposal_reason(proposal), rows[i].reason) == NULL)
+            fail_msg("%s: %d, %s", rows[i].body, (int)proposal_verdict(proposal),
+                     proposal_reason(proposal));
+        proposal_free(proposal);
+        world_clear(&world);
+    }
+}
+
+static void pasted_login_is_sent_in_the_form_that_has_worked(void **state)
+{
+    struct world world;
+    (void)state;
+    world_init(&world, 1);
+    struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+    settings->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ=="; // alice:opensesame
+    world.config.daemons[0].user = "alice";
+    world.config.daemons[0].password = "rpcpassword=opensesame";
+    propose(&world, 200, RESULT("null"));
+    assert_int_equal(proposal_verdict(proposal), PROPOSAL_VALID);
+    assert_int_equal(settings->refused_logins, 0);
+    proposal_free(proposal);
+    world_clear(&world);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_an_answer_about_the_block_is_a_verdict_on_it),
+        cmocka_unit_test(pasted_login_is_sent_in_the_form_that_has_worked),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
