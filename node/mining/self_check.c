@@ -390,17 +390,21 @@ static void watch_tips(struct self_check *check, struct now now)
     }
 }
 
-// Nothing is known of another daemon's templates. If the one before was left for a refusal, or
-// this one was, the check does not wait for a share.
+// Nothing is known of another daemon's templates, or of any after a start. Shares may never come:
+// miners have left if the work was stopped before the start. If the daemon before was left for a
+// refusal, or this one was, the check does not wait for a share at all.
 static void watch_daemon(struct self_check *check, struct now now)
 {
     const char *daemon = proposal_daemon(check->daemons->backend);
-    if (daemon[0] == '\0' || strcmp(daemon, check->daemon) == 0)
+    bool has_served = check->work->mint != NULL;
+    if (!has_served || daemon[0] == '\0' || strcmp(daemon, check->daemon) == 0)
         return;
     snprintf(check->daemon, sizeof(check->daemon), "%s", daemon);
     want_shares_at(check, now.mono);
-    if (is_refusal_open(check, now) && !check->is_stopped)
-        check->fresh_at = now.mono;
+    if (check->is_stopped)
+        return;
+    int64_t wait_ms = is_refusal_open(check, now) ? 0 : PATIENCE_MS;
+    check->fresh_at = mono_min(check->fresh_at, mono_after(now.mono, wait_ms));
 }
 
 static bool is_quiet(const struct self_check *check, struct now now)
@@ -471,6 +475,7 @@ void self_check_daemons_changed(struct self_check *check)
     check->refusal_until = now.mono;
     check->suspicion.state = SELF_CHECK_NOT_YET;
     check->passed = (struct self_check_result){.state = SELF_CHECK_NOT_YET};
+    check->daemon[0] = '\0'; // the same URL may now have another login
     want_shares_at(check, now.mono);
     set_stopped(check, check->is_stopped && has_daemon);
     check->fresh_at = check->is_stopped ? now.mono : MONO_NEVER;

@@ -9,6 +9,9 @@
 //   built     The same wait again.
 //   asking    The daemon has the block. Its verdict ends the check.
 //
+// No result is stored. So a fresh job is checked if no share comes soon after the first work, or
+// after a change of daemon, and a stop returns by itself after a restart or a live upgrade.
+//
 // A new block, another daemon, or a found block during the call ends a check without a verdict.
 //
 //   verdict on    share                                 fresh job

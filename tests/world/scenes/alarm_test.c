@@ -131,14 +131,14 @@ WORLD_TEST(stopped_work_is_one_message_and_only_a_valid_block_solves_it)
     world_advance(world, 3 * MINUTE);
 
     shoal_stop(scene.node);
+    coin_daemon_script_proposals(scene.daemon, // no verdict for three minutes
+                                 (struct proposal_script){.count = 4, .text = "inconclusive"});
     shoal_start(scene.node);
-    world_advance(world, 3 * MINUTE);
+    world_advance(world, 4 * MINUTE);
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "self_check.state"), "stopped");
     assert_int_equal(inbox_attempts(hook), 1);
     coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
-    coin_daemon_mine(scene.daemon, 1);
-    world_advance(world, 6 * SECOND);
-    offer(world, rig_start(scene.node, "ben"));
-    world_until(world, inbox_count(hook, SOLVED) > 0, 2 * MINUTE);
+    world_until(world, inbox_count(hook, SOLVED) > 0, 4 * MINUTE);
     assert_string_equal(text_at(only_message(hook, SOLVED), "title"),
                         "Solved: The devchain daemon refuses the blocks of this node");
 }

@@ -1,4 +1,5 @@
 // The self-check: a coin's daemon judges a block of the node before one is found.
+#include <string.h>
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
 
@@ -72,7 +73,7 @@ static void overpay(struct scene *scene, struct coin_daemon *daemon)
 WORLD_TEST(first_share_is_checked_and_then_one_an_hour)
 {
     struct scene scene = begin(world);
-    world_advance(world, MINUTE);
+    world_advance(world, 20 * SECOND);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
     offer(world, scene.rig);
     assert_int_equal(shoal_logged(scene.node, VALID), 1);
@@ -82,6 +83,61 @@ WORLD_TEST(first_share_is_checked_and_then_one_an_hour)
     mine_for(world, scene.rig, 6 * MINUTE);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 2);
     assert_int_equal(shoal_logged(scene.node, VALID), 2);
+}
+
+WORLD_TEST(fresh_job_is_checked_if_no_share_comes_and_the_first_share_still_is)
+{
+    struct scene scene = scene_prepare_merged(world);
+    start(&scene);
+    world_until(world, shoal_logged(scene.node, VALID) == 2, 30 * SECOND);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(shoal_logged(scene.node, VALID), 2);
+    offer(world, scene.rig);
+    assert_int_equal(shoal_logged(scene.node, VALID), 4);
+}
+
+WORLD_TEST(node_that_has_never_had_work_checks_nothing)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "seed = %s:%d", host_ip(world_host(world, "absent")),
+                    SHOAL_PEER_PORT);
+    shoal_configure(scene.node, "first-node = 0");
+    shoal_start(scene.node);
+    world_advance(world, 2 * MINUTE);
+    assert_false(has_work(scene.node));
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
+}
+
+WORLD_TEST(stop_returns_without_a_share_after_a_restart_and_after_an_upgrade)
+{
+    struct scene scene = scene_prepare(world);
+    overpay(&scene, scene.daemon);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_until(world, strcmp(state_of(scene.node), "stopped") == 0, 40 * SECOND);
+    assert_true(shoal_upgrade(scene.node));
+    world_until(world, strcmp(state_of(scene.node), "stopped") == 0, 40 * SECOND);
+    assert_false(has_work(scene.node));
+}
+
+WORLD_TEST(stop_of_dogecoin_returns_without_a_share_after_an_upgrade)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "aux-required = 0");
+    overpay(&scene, scene.aux_daemon);
+    assert_true(shoal_upgrade(scene.node));
+    world_until(world, shoal_logged(scene.node, "no work of the auxiliary chain while") == 2,
+                40 * SECOND);
+    assert_true(rig_is_connected(scene.rig));
+}
+
+WORLD_TEST(daemon_with_a_new_login_is_checked_without_a_share)
+{
+    struct scene scene = begin(world);
+    offer(world, scene.rig);
+    shoal_configure(scene.node, "daemon-user = ana\ndaemon-password = new");
+    shoal_reload(scene.node);
+    world_until(world, shoal_logged(scene.node, VALID) == 2, 40 * SECOND);
 }
 
 WORLD_TEST(first_shared_payouts_and_first_solo_share_are_checked)
@@ -324,7 +380,8 @@ WORLD_TEST(share_of_a_miner_that_has_left_is_not_checked)
 WORLD_TEST(check_waits_for_a_template_and_skips_the_empty_block_before_it)
 {
     struct scene scene = begin(world);
-    world_advance(world, 20 * SECOND);
+    offer_solo(world, rig_start_with(scene.node, "ben", RIG_V1, "solo")); // in place of a fresh job
+    world_advance(world, 19 * SECOND);
     coin_daemon_break(scene.daemon, FAULT_SLOW, "getblocktemplate");
     world_advance(world, 6 * SECOND); // the node has asked for its next template
     offer(world, scene.rig);
@@ -333,7 +390,7 @@ WORLD_TEST(check_waits_for_a_template_and_skips_the_empty_block_before_it)
     offer(world, scene.rig);
     coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
     world_advance(world, 10 * SECOND);
-    assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 1);
 }
 
 // Dogecoin Core would pass this proposal, and refuse the found block.
@@ -466,11 +523,12 @@ WORLD_TEST(share_goes_only_to_the_daemon_of_its_template)
     coin_daemon_stop(scene.daemon);
     world_advance(world, 10 * SECOND);
     assert_string_equal(rig_send(scene.rig, &share), "accepted");
-    world_advance(world, 40 * SECOND);
+    world_advance(world, 10 * SECOND);
     assert_int_equal(coin_daemon_proposals(second), 0);
+    world_advance(world, 30 * SECOND); // a fresh job is checked, and the miner gets a new job
     offer(world, scene.rig);
-    assert_int_equal(coin_daemon_proposals(second), 1);
-    assert_int_equal(shoal_logged(scene.node, VALID), 1);
+    assert_int_equal(coin_daemon_proposals(second), 2);
+    assert_int_equal(shoal_logged(scene.node, VALID), 2);
 }
 
 WORLD_TEST(newly_configured_daemon_is_checked_at_once)
