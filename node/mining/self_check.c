@@ -64,7 +64,7 @@ struct self_check {
     struct self_check_result refusal;
     struct mono_time refusal_until;
     struct mono_time calm_until; // no refused share opens a refusal before this time
-    bool has_failed_over;        // since the last valid block
+    bool has_failed_over;        // and the next daemon has not answered yet
     bool is_stopped;
 };
 
@@ -195,6 +195,14 @@ static bool ends_refusal(const struct self_check *check, const struct self_check
             (valid->user[0] != '\0' && valid->is_solo == refusal->is_solo));
 }
 
+// The daemon that has taken over does not refuse the block, so the next refusal is a first one.
+static void end_fail_over(struct self_check *check)
+{
+    if (check->has_failed_over) // miners still have jobs on the template of the former daemon
+        work_want(check->work);
+    check->has_failed_over = false;
+}
+
 static void take_valid(struct self_check *check, const struct self_check_result *verdict,
                        struct now now)
 {
@@ -206,10 +214,7 @@ static void take_valid(struct self_check *check, const struct self_check_result 
               LOG_BOOL("solo", verdict->is_solo));
     if (ends_refusal(check, verdict))
         check->refusal_until = now.mono;
-    if (check->has_failed_over) // miners still have jobs on the template of the former daemon
-        work_want(check->work);
     check->passed = *verdict;
-    check->has_failed_over = false;
     check->fresh_at = MONO_NEVER;
     set_stopped(check, false);
     if (sample->is_fresh)
@@ -256,7 +261,7 @@ static void take_inconclusive(struct self_check *check, const char *reason, stru
     check->fresh_at = mono_min(check->fresh_at, mono_after(now.mono, PATIENCE_MS));
 }
 
-// No later check could end a stop or a refusal, so they end now.
+// No later check could end a stop, or a refusal by this daemon, so they end now.
 static void take_unsupported(struct self_check *check, const struct self_check_result *verdict,
                              struct now now)
 {
@@ -265,7 +270,8 @@ static void take_unsupported(struct self_check *check, const struct self_check_r
                   LOG_TEXT("chain", chain_name(check)), LOG_TEXT("daemon", verdict->daemon),
                   LOG_TEXT("reason", verdict->reason));
     check->passed = *verdict;
-    check->refusal_until = now.mono;
+    if (strcmp(check->refusal.daemon, verdict->daemon) == 0)
+        check->refusal_until = now.mono;
     check->fresh_at = MONO_NEVER;
     want_shares_at(check, mono_after(now.mono, RETRY_MOST_MS));
     set_stopped(check, false);
@@ -309,6 +315,8 @@ static void conclude(struct self_check *check, enum proposal_verdict verdict, co
         take_unsupported(check, &facts, now);
         break;
     }
+    if (verdict == PROPOSAL_VALID || strcmp(facts.daemon, check->refusal.daemon) != 0)
+        end_fail_over(check);
     if (sample->is_fresh)
         report_suspicion(check, now);
     end_attempt(check);

@@ -501,6 +501,32 @@ WORLD_TEST(second_daemon_takes_over_from_one_that_refuses_its_own_template)
     assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
 }
 
+WORLD_TEST(second_daemon_without_the_mode_keeps_the_work_and_the_problem_of_the_first)
+{
+    struct scene scene = scene_prepare(world);
+    struct coin_daemon *second = add_second_daemon(&scene);
+    coin_daemon_script_proposals(second, (struct proposal_script){.ignores_mode = true});
+    overpay(&scene, scene.daemon);
+    assert_int_equal(shoal_logged(scene.node, UNABLE), 1);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    assert_int_equal(coin_daemon_height(second), 1);
+    assert_string_equal(state_of(scene.node), "refused");
+    mine_for(world, scene.rig, 8 * MINUTE); // the preferred daemon gets a new try
+    assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
+}
+
+WORLD_TEST(second_daemon_that_gives_no_verdict_keeps_the_work)
+{
+    struct scene scene = scene_prepare(world);
+    struct coin_daemon *second = add_second_daemon(&scene);
+    answer_next(second, 100, "inconclusive");
+    overpay(&scene, scene.daemon);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    assert_int_equal(coin_daemon_height(second), 1);
+    mine_for(world, scene.rig, 8 * MINUTE);
+    assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
+}
+
 WORLD_TEST(work_stops_if_both_daemons_refuse_and_returns_with_either)
 {
     struct scene scene = scene_prepare(world);
