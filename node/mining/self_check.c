@@ -1,4 +1,5 @@
 #include "node/mining/self_check.h"
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -353,10 +354,10 @@ static void build(void *data, struct net_call *call)
     struct buffer block;
     (void)call;
     buffer_init(&block, LIMIT_RPC_REPLY_SIZE);
-    if (!share_block_write(&attempt->sample->share, attempt->coin, &block))
-        attempt->fault = "the block is too large";
-    else if (is_aux_block)
-        // Dogecoin Core skips the AuxPoW of a proposal. A hash of zero meets every target.
+    bool is_written = share_block_write(&attempt->sample->share, attempt->coin, &block);
+    assert(is_written); // its transactions came in a reply of this limit, as hex
+    // Dogecoin Core skips the AuxPoW of a proposal. A hash of zero meets every target.
+    if (is_aux_block)
         attempt->fault = aux_block_fault(block.data, block.size, &(struct hash256){{0}});
     if (attempt->fault == NULL)
         proposal_write(attempt->proposal, block.data, block.size);

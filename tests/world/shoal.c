@@ -359,6 +359,12 @@ void shoal_hold_tasks(struct shoal *shoal, bool is_held)
     lanes_resume(running(shoal)->loop);
 }
 
+void shoal_exhaust(struct shoal *shoal, enum resource resource)
+{
+    running(shoal)->loop->lacks_threads = resource == RESOURCE_THREADS;
+    running(shoal)->loop->lacks_http_clients = resource == RESOURCE_HTTP_CLIENTS;
+}
+
 struct world *shoal_world(const struct shoal *shoal)
 {
     return shoal->world;

@@ -60,6 +60,9 @@ void shoal_hold_disk(struct shoal *shoal, bool is_held);
 void shoal_delay_reads(struct shoal *shoal, uint64_t seed);
 // While held, no background task of the node (hashes, files, mail) runs.
 void shoal_hold_tasks(struct shoal *shoal, bool is_held);
+// From now on the system refuses the node this resource, and no other.
+enum resource { RESOURCE_NONE, RESOURCE_THREADS, RESOURCE_HTTP_CLIENTS };
+void shoal_exhaust(struct shoal *shoal, enum resource resource);
 
 struct world *shoal_world(const struct shoal *shoal);
 struct host *shoal_host(const struct shoal *shoal);

@@ -117,6 +117,8 @@ void http_exchange_cancel(struct http_exchange *exchange)
 
 struct http_client *http_client_new(struct net_loop *loop)
 {
+    if (loop->lacks_http_clients)
+        return NULL;
     struct http_client *client = memory_new(1, sizeof(*client));
     client->loop = loop;
     return client;

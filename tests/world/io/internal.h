@@ -68,6 +68,7 @@ struct net_loop {
     // The process has ended. Its parts are being freed, but nothing leaves them any more.
     bool is_dead;
     bool are_tasks_held, is_disk_held;
+    bool lacks_threads, lacks_http_clients;
 };
 
 enum binding_kind { BINDING_STREAM, BINDING_HTTP, BINDING_DATAGRAM };

@@ -128,7 +128,8 @@ struct net_lane *net_lane_new(const struct net_lane_options *options)
 bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
 {
     size_t load = task->load > 0 ? task->load : 1;
-    if (lane->load + load > lane->options.load_max)
+    const struct net_loop *loop = lane->options.loop;
+    if (lane->load + load > lane->options.load_max || (loop != NULL && loop->lacks_threads))
         return false;
     struct net_call *call = memory_new(1, sizeof(*call));
     call->task = *task;

@@ -140,6 +140,39 @@ WORLD_TEST(daemon_with_a_new_login_is_checked_without_a_share)
     world_until(world, shoal_logged(scene.node, VALID) == 2, 40 * SECOND);
 }
 
+// A sanitizer sees the faults that this test is for.
+WORLD_TEST(reload_upgrade_and_stop_end_a_check_that_is_under_way)
+{
+    struct scene scene = scene_prepare_merged(world);
+    start(&scene);
+    coin_daemon_script_proposals(scene.daemon, (struct proposal_script){.is_held = true});
+    coin_daemon_script_proposals(scene.aux_daemon, (struct proposal_script){.is_held = true});
+    offer(world, scene.rig);
+    shoal_configure(scene.node, "daemon-password = new\naux-daemon =");
+    shoal_reload(scene.node);
+    world_advance(world, 45 * SECOND); // the block of a fresh job is with the daemon
+    assert_int_equal(shoal_logged(scene.node, "block check without a result"), 0);
+    assert_true(shoal_upgrade(scene.node));
+    world_advance(world, 10 * SECOND);
+    shoal_hold_tasks(scene.node, true);
+    world_advance(world, 25 * SECOND); // the next one waits for its thread
+    shoal_stop(scene.node);
+}
+
+WORLD_TEST(check_survives_a_system_without_threads_or_http_clients)
+{
+    struct scene scene = begin(world);
+    shoal_exhaust(scene.node, RESOURCE_THREADS);
+    offer(world, scene.rig);
+    world_advance(world, 5 * SECOND);
+    shoal_exhaust(scene.node, RESOURCE_HTTP_CLIENTS);
+    assert_int_equal(shoal_logged(scene.node, "block check without a result"), 0);
+    world_until(world, shoal_logged(scene.node, "lacks resources") == 1, 2 * SECOND);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
+    shoal_exhaust(scene.node, RESOURCE_NONE);
+    world_until(world, shoal_logged(scene.node, VALID) == 1, 40 * SECOND);
+}
+
 WORLD_TEST(first_shared_payouts_and_first_solo_share_are_checked)
 {
     struct scene scene = begin(world);
