@@ -253,6 +253,8 @@ static void take_inconclusive(struct self_check *check, const char *reason, stru
     log_event(check->core->log, LOG_INFO, "check", "block check without a result, trying again",
               LOG_TEXT("chain", chain_name(check)), LOG_TEXT("daemon", check->daemon),
               LOG_TEXT("reason", reason));
+    if (check->passed.state == SELF_CHECK_NOT_YET)
+        snprintf(check->passed.reason, sizeof(check->passed.reason), "%s", reason);
     if (check->attempt.sample->is_fresh) {
         check->fresh_at =
             check->is_stopped ? mono_after(now.mono, STOPPED_EVERY_MS) : next_retry(check, now);

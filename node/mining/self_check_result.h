@@ -21,7 +21,8 @@ enum self_check_state {
 
 struct self_check_result {
     enum self_check_state state;
-    // The check that has led to the state; all zero while the state is SELF_CHECK_NOT_YET.
+    // The check that has led to the state. SELF_CHECK_NOT_YET has at most the reason why the last
+    // try had no result.
     struct wall_time checked_at;
     char daemon[SELF_CHECK_TEXT_SIZE]; // its URL, without user and password
     char reason[SELF_CHECK_TEXT_SIZE]; // the daemon's words, on one line; empty for a valid block

@@ -59,7 +59,9 @@ function selfCheckRows(check, chain, now) {
     const { state, program, reason } = check;
     if (state === 'not_yet')
         return [{ label, tone: 'idle', words: 'not yet',
-                  note: `${program} checks a block of this node after the first share` }];
+                  note: reason === null ?
+                      `${program} checks a block of this node after the first share` :
+                      `the last try had no result (${reason})` }];
     if (state === 'unsupported')
         return [{ label, tone: 'idle', words: 'not checked',
                   note: `this ${program} has no proposal mode (${reason ?? ''})` }];

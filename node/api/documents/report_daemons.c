@@ -40,7 +40,7 @@ static const struct column self_check_columns[] = {
     COLUMN("daemon", view_self_check, daemon, TEXT,
            "URL of the daemon that answered; null: none yet.", .null = IF_ZERO),
     COLUMN("reason", view_self_check, reason, TEXT,
-           "Why the daemon has refused the block, or cannot check it; null: no reason.",
+           "Why the daemon has refused the block, or has not checked it; null: no reason.",
            .null = IF_ZERO),
     COLUMN("user", view_self_check, user, TEXT,
            "User name of the miner whose share made the block; null: it had no share.",

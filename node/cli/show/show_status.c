@@ -250,7 +250,9 @@ static void show_self_check(struct json_value document, const char *name, const 
     struct show_text program = show_get_text(check, "program");
     struct show_text reason = show_get_text(check, "reason");
     struct show_text ago = show_get_ago(check, "checked_at", show_get_number(document, "now"));
-    if (json_text_equals(state, "not_yet"))
+    if (json_text_equals(state, "not_yet") && json_is_text(json_get(check, "reason")))
+        show_line(out, label, "not yet: the last try had no result (%s)", reason.value);
+    else if (json_text_equals(state, "not_yet"))
         show_line(out, label, "not yet: %s checks a block of this node after the first share",
                   program.value);
     else if (json_text_equals(state, "unsupported"))

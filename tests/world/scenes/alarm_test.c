@@ -116,6 +116,18 @@ WORLD_TEST(status_and_metrics_show_the_self_check_of_each_coin)
     assert_int_equal(inbox_attempts(hook), 0);
 }
 
+WORLD_TEST(status_says_why_the_first_check_has_no_result)
+{
+    struct scene scene = scene_prepare(world);
+    coin_daemon_script_proposals(
+        scene.daemon, (struct proposal_script){.count = 1, .text = "disk failed", .code = -25});
+    start_with_hook(&scene);
+    offer(world, scene.rig);
+    const char *status = shoal_run(scene.node, "status --check");
+    assert_contains(status, "not yet: the last try had no result");
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "self_check.reason"), "disk failed");
+}
+
 WORLD_TEST(stopped_work_is_one_message_and_only_a_valid_block_solves_it)
 {
     struct inbox *hook = inbox_new(world, "hook");
