@@ -14,6 +14,7 @@
 #include "node/base/text/text.h"
 
 #define VARIABLE_PREFIX "SHOAL_"
+#define COOKIE_USER     "__cookie__:"
 #define HELP_SIZE_MAX   4096 // of one key
 #define HINT_SIZE       256  // for an unknown key
 
@@ -56,6 +57,11 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
 {
     char note[PLAIN_TEXT_NOTE_SIZE], shown[128] = "the value";
     struct error wrong;
+    // As a path, this password would be in the log and in the public list of the daemons' errors.
+    if (row->kind == CONFIG_PATH && strncmp(value, COOKIE_USER, sizeof(COOKIE_USER) - 1) == 0)
+        return config_reader_fail(reader,
+                                  "%s: the value (%s) is the content of a cookie file; must be %s",
+                                  row->name, where, row->range);
     if (config_row_set(row, value, reader->config, &wrong))
         return true;
     if (config_row_is_ambiguous(row, value)) {
@@ -70,7 +76,8 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
     if (row->kind == CONFIG_URLS && (strcmp(value, "0") == 0 || strcmp(value, "1") == 0))
         error_set(&wrong, "is a setting of the coin daemon, not of shoal");
     plain_text_note(text_span_of(value), note);
-    if (!config_row_is_secret_value(row, text_span_of(value)))
+    bool has_setting = row->kind == CONFIG_URLS && strchr(value, '=') != NULL; // rpcpassword=TEXT
+    if (!has_setting && !config_row_is_secret_value(row, text_span_of(value)))
         snprintf(shown, sizeof(shown), "\"%.120s\"", value);
     return config_reader_fail(reader, "%s: %s (%s) %s%smust be %s%s", row->name, shown, where,
                               wrong.text, !error_is_set(&wrong) ? "" : "; ", row->range, note);
