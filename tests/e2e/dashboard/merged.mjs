@@ -48,6 +48,47 @@ async function judgeEarlierCoin(watched, scene) {
     });
 }
 
+// Each state of the self-check has its row, and each refusal its alarm, also behind another one.
+async function judgeSelfCheck(watched) {
+    const reason = '<b>bad-cb-amount</b>';
+    const problem = (code, level, text) => ({ code, level, text, advice: `Reason: ${reason}.` });
+    const problems = [problem('aux_work_refused', 'error', 'The daemon refuses. Work has stopped.'),
+                      problem('block_rejected', 'error', 'The daemon rejected block 7.'),
+                      problem('share_refused', 'warning', 'A test block was refused.')];
+    const cases = [
+        { own: { state: 'valid', payouts: 48 }, aux: { state: 'unsupported', reason },
+          words: ['valid, 48\u00a0payouts', 'not checked', `no proposal mode (${reason})`] },
+        { own: { state: 'not_yet', reason: null }, aux: { state: 'not_yet', reason },
+          words: ['after the first share', `had no result (${reason})`] },
+        { own: { state: 'refused', user: 'ana', reason }, aux: { state: 'stopped', reason },
+          words: ['a block of a miner', 'refused, work stopped'], problems },
+    ];
+    let shown = cases[0];
+    const change = (document) => {
+        if (document.document !== 'status')
+            return;
+        Object.assign(document.self_check, shown.own);
+        Object.assign(document.aux_self_check, shown.aux);
+        document.block_problems = shown.problems ?? [];
+        document.banner = shown.problems?.[0] ?? null;
+    };
+    await watched.whileChanged(change, async () => {
+        await watched.goTo('');
+        await watched.unfold('health');
+        for (shown of cases) {
+            for (const words of shown.words)
+                await watched.waitForText('#health', words);
+            check(`the self-checks are shown as ${shown.own.state} and ${shown.aux.state}`, true);
+        }
+        await watched.waitForText('#alarms', 'A test block was refused');
+        const alarms = await watched.text('#alarms');
+        check('each refusal has one alarm, with its reason as text',
+              alarms.split(reason).length - 1 === problems.length, alarms);
+        check('a rejected block leads to the blocks',
+              await watched.page.locator('#alarms a[href="#/blocks"]').count() === 1);
+    });
+}
+
 // The payments of an auxiliary address, and the file that the browser saves.
 async function judgePayments(watched, scene) {
     const address = scene.auxAddress('ana');
@@ -153,6 +194,7 @@ export async function judgeMerged(browser) {
     await part('words', () => judgeWords(watched, scene));
     await part('payments', () => judgePayments(watched, scene));
     await part('an earlier coin', () => judgeEarlierCoin(watched, scene));
+    await part('the self-check', () => judgeSelfCheck(watched));
     await part('commands', () => judgeCommands(scene));
     const { aux: { blocks: [block] } } = await scene.node.ask('blocks');
     for (const name of ['', 'miners', 'pool', 'blocks', `block/${block.id}`,
