@@ -1,6 +1,13 @@
 // A coin daemon for tests that runs on the test's loop: a chain of headers that the test extends
 // and reorganises, the RPC that a pool needs, and configurable faults. Does not check proof of
 // work. Two daemons with the same branches have the same chain.
+//
+// It is for tests of the HTTP client side of node/io/daemon, which need what a correct daemon does
+// not do: broken HTTP (fake_daemon_http.h), the answers of other implementations, recorded answers,
+// a stuck template, a header with an invalid time, and a count of each call. It has only headers,
+// and accepts any bytes as a block. testnet/devchain validates blocks and could hold neither such a
+// chain nor such blocks; tests/world runs it, but has no HTTP on the wire. Test there whatever
+// depends on transactions, payouts or validity.
 #ifndef SHOAL_TESTS_SUPPORT_FAKE_DAEMON_H
 #define SHOAL_TESTS_SUPPORT_FAKE_DAEMON_H
 

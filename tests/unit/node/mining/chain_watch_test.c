@@ -8,33 +8,19 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/log.h"
+#include "tests/support/test_log.h"
 
-struct lines {
+struct told {
+    struct test_log lines;
     struct event event; // the last one
     size_t events_count;
-    char last[512];
-    size_t count;
 };
-
-static void note_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    (void)level;
-    struct lines *lines = context;
-    snprintf(lines->last, sizeof(lines->last), "%.*s", (int)size, line);
-    lines->count++;
-}
-
-static struct wall_time log_time(void *context)
-{
-    (void)context;
-    return (struct wall_time){0};
-}
 
 static void note_event(void *context, const struct event *event)
 {
-    struct lines *lines = context;
-    lines->event = *event;
-    lines->events_count++;
+    struct told *told = context;
+    told->event = *event;
+    told->events_count++;
 }
 
 static void look(struct chain_watch *watch, struct swarm_progress progress, int64_t seconds)
@@ -45,46 +31,44 @@ static void look(struct chain_watch *watch, struct swarm_progress progress, int6
 static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state)
 {
     (void)state;
-    struct lines lines = {.count = 0};
-    struct node_core core = {.log = log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines),
-                             .publish = note_event,
-                             .context = &lines};
+    struct told told = {.events_count = 0};
+    struct node_core core = {
+        .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
     struct chain_watch watch = {.core = &core};
     struct swarm_progress behind = {.is_behind = true, .done_percent = 42, .remaining_s = 90};
     look(&watch, behind, 1);
     look(&watch, (struct swarm_progress){.is_behind = false}, 2);
-    assert_int_equal(lines.count, 0);
+    assert_int_equal(test_log_count(&told.lines, ""), 0);
     for (int64_t second = 100; second < 130; second++)
         look(&watch, behind, second);
-    assert_int_equal(lines.count, 3);
-    assert_non_null(strstr(lines.last, "done_percent=42 remaining_s=90"));
+    assert_int_equal(test_log_count(&told.lines, ""), 3);
+    assert_non_null(strstr(told.lines.last, "done_percent=42 remaining_s=90"));
     look(&watch, (struct swarm_progress){.is_behind = false}, 130);
-    assert_non_null(strstr(lines.last, "catching up has ended"));
+    assert_non_null(strstr(told.lines.last, "catching up has ended"));
     log_free(core.log);
 }
 
 static void each_deep_fork_is_reported_once(void **state)
 {
     (void)state;
-    struct lines lines = {.count = 0};
-    struct node_core core = {.log = log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines),
-                             .publish = note_event,
-                             .context = &lines};
+    struct told told = {.events_count = 0};
+    struct node_core core = {
+        .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
     struct chain_watch watch = {.core = &core};
     struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);
-    assert_int_equal(lines.count, 1);
-    assert_non_null(strstr(lines.last, "deep fork links_left=500"));
-    assert_int_equal(lines.events_count, 1);
-    assert_true(lines.event.kind == EVENT_DEEP_FORK && lines.event.links_left == 500);
+    assert_int_equal(test_log_count(&told.lines, ""), 1);
+    assert_non_null(strstr(told.lines.last, "deep fork links_left=500"));
+    assert_int_equal(told.events_count, 1);
+    assert_true(told.event.kind == EVENT_DEEP_FORK && told.event.links_left == 500);
     progress.deep_forks = 2;
     look(&watch, progress, 3);
-    assert_int_equal(lines.count, 2);
+    assert_int_equal(test_log_count(&told.lines, ""), 2);
     progress.replacements = 1;
     look(&watch, progress, 4);
-    assert_int_equal(lines.events_count, 3);
-    assert_int_equal(lines.event.kind, EVENT_CHAIN_REPLACED);
+    assert_int_equal(told.events_count, 3);
+    assert_int_equal(told.event.kind, EVENT_CHAIN_REPLACED);
     log_free(core.log);
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/base/log.h"
+#include "tests/support/test_folder.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 
 #define HASHES_MAX 100000
@@ -18,7 +19,7 @@ struct fixture {
     struct daemon_options options;
     struct daemon *daemon;
     struct now now;
-    char directory[64];
+    struct test_folder directory;
 };
 
 static void open_daemon(struct fixture *f)
@@ -31,7 +32,7 @@ static void open_daemon(struct fixture *f)
 
 static void set_up(struct fixture *f, bool is_on_disk)
 {
-    *f = (struct fixture){.directory = "/tmp/shoal-daemon-test-XXXXXX"};
+    *f = (struct fixture){0};
     test_chain_open(&f->test);
     f->env = f->test.env;
     f->env.log = log_new_silent();
@@ -42,21 +43,17 @@ static void set_up(struct fixture *f, bool is_on_disk)
                                          .spacing = 5,
                                          .transactions = 10};
     if (is_on_disk) {
-        assert_non_null(mkdtemp(f->directory));
-        f->options.directory = f->directory;
+        f->directory = test_folder_new();
+        f->options.directory = f->directory.path;
     }
     open_daemon(f);
 }
 
 static void tear_down(struct fixture *f)
 {
-    char path[96];
     daemon_free(f->daemon);
-    snprintf(path, sizeof path, "%s/blocks.dat", f->directory);
-    if (f->options.directory != NULL) {
-        unlink(path);
-        rmdir(f->directory);
-    }
+    if (f->options.directory != NULL)
+        test_folder_remove(&f->directory);
     log_free(f->env.log);
     test_chain_close(&f->test);
 }
@@ -165,7 +162,7 @@ static void torn_last_block_costs_only_that_block(void **state)
     generate(&f);
     size_t size = chain_tip(f.daemon->chain)->block.size;
     daemon_free(f.daemon);
-    snprintf(path, sizeof path, "%s/blocks.dat", f.directory);
+    snprintf(path, sizeof path, "%s/blocks.dat", f.directory.path);
     FILE *file = fopen(path, "rb");
     fseek(file, 0, SEEK_END);
     long whole = ftell(file);

@@ -81,7 +81,7 @@ static void poll_finds_a_new_block_where_there_is_no_long_poll(void **state)
     fake_daemon_mine(world.daemons[0], 1, 1);
     world_run_until(&world, has_height_12);
     assert_false(world_daemon_view(&world, 0).has_longpoll);
-    assert_int_equal(world_log_count(&world, "long-poll not available"), 1);
+    assert_int_equal(test_log_count(&world.lines, "long-poll not available"), 1);
     assert_int_equal(world.unsafe_count, 0);
     world_clear(&world);
 }
@@ -128,7 +128,7 @@ static void long_poll_that_never_waits_is_given_up(void **state)
     world_run_until(&world, has_no_longpoll);
     size_t calls = fake_daemon_calls(world.daemons[0], "getblocktemplate");
     assert_true(calls >= 4 && calls < 40);
-    assert_int_equal(world_log_count(&world, "it answers at once"), 1);
+    assert_int_equal(test_log_count(&world.lines, "it answers at once"), 1);
     fake_daemon_mine(world.daemons[0], 1, 1);
     world_run_until(&world, has_height_12);
     world_clear(&world);
@@ -287,7 +287,7 @@ static void killed_daemon_is_failed_over_and_returned_to_after_good_minutes(void
     world_run_for(&world, 300);
     assert_int_equal(world.unsafe_count, 0);
     assert_int_equal(world.new_blocks_count, 2); // one per block, none for changing daemons
-    assert_int_equal(world_log_count(&world, "coin daemon works again"), 1);
+    assert_int_equal(test_log_count(&world.lines, "coin daemon works again"), 1);
     world_clear(&world);
 }
 
@@ -299,7 +299,7 @@ static void preferred_daemon_is_waited_for_at_the_start(void **state)
     world_start(&world);
     world_run_until(&world, has_work);
     assert_int_equal(world_active(&world), 0);
-    assert_int_equal(world_log_count(&world, "using this coin daemon for"), 1);
+    assert_int_equal(test_log_count(&world.lines, "using this coin daemon for"), 1);
     world_clear(&world);
 }
 
@@ -381,7 +381,7 @@ static void daemon_that_still_downloads_is_used_only_for_want_of_another(void **
     world_start(&world);
     world_run_until(&world, has_work);
     assert_int_equal(world_active(&world), 1);
-    assert_int_equal(world_log_count(&world, "still downloading the chain"), 1);
+    assert_int_equal(test_log_count(&world.lines, "still downloading the chain"), 1);
     world_kill(&world, 1);
     world_run_until(&world, is_first_active);
     world_clear(&world);
@@ -403,11 +403,11 @@ static void trouble_is_logged_once_not_at_every_try(void **state)
     world_kill(&world, 0);
     world_run_until(&world, is_unsafe);
     world_run_until(&world, has_failed_often);
-    size_t logged = world_log_count(&world, "coin daemon not usable");
+    size_t logged = test_log_count(&world.lines, "coin daemon not usable");
     assert_true(logged >= 1 && logged <= 2); // the interrupted call, then "connection refused"
     world_revive(&world, 0, 10, 1);
     world_run_until(&world, has_work);
-    assert_int_equal(world_log_count(&world, "coin daemon works again"), 1);
+    assert_int_equal(test_log_count(&world.lines, "coin daemon works again"), 1);
     world_clear(&world);
 }
 
@@ -423,7 +423,7 @@ static void daemon_that_gives_no_template_is_chosen_without_a_word(void **state)
     settings->error_method = "getblocktemplate";
     world_start(&world);
     world_run_until(&world, has_failed_often);
-    assert_int_equal(world_log_count(&world, "using this coin daemon for templates"), 1);
+    assert_int_equal(test_log_count(&world.lines, "using this coin daemon for templates"), 1);
     world_clear(&world);
 }
 

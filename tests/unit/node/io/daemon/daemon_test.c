@@ -91,9 +91,9 @@ static void user_and_password_are_taken_from_the_url_and_never_shown(void **stat
     assert_string_equal(view.url, wanted);
     assert_null(strstr(view.error.text, "opensesame"));
     assert_null(strstr(world.unsafe_reason, "opensesame"));
-    assert_int_equal(world_log_count(&world, "opensesame"), 0);
-    assert_int_equal(world_log_count(&world, "alice"), 0);
-    assert_true(world_log_count(&world, wanted) > 0);
+    assert_int_equal(test_log_count(&world.lines, "opensesame"), 0);
+    assert_int_equal(test_log_count(&world.lines, "alice"), 0);
+    assert_true(test_log_count(&world.lines, wanted) > 0);
     world_clear(&world);
 }
 
@@ -216,7 +216,7 @@ static void file_that_is_no_cookie_is_told(void **state)
     world_run_until(&world, has_error);
     assert_non_null(
         strstr(world_daemon_view(&world, 0).error.text, "does not contain user:password"));
-    assert_int_equal(world_log_count(&world, "no colon here"), 0); // it may be a secret
+    assert_int_equal(test_log_count(&world.lines, "no colon here"), 0); // it may be a secret
     assert_int_equal(fake_daemon_requests(world.daemons[0]), 0);
     unlink(path);
     world_clear(&world);

@@ -6,15 +6,9 @@
 #include <string.h>
 #include <cmocka.h>
 #include "tests/support/simulated_time.h"
+#include "tests/support/test_loop.h"
 
 #define GIVE_UP_MS 8000
-
-static void keep_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    struct world *world = context;
-    (void)level;
-    write_bytes(&world->log_text, line, size);
-}
 
 static void on_template(void *context, struct block_template *block_template, bool is_new_block)
 {
@@ -110,31 +104,14 @@ static void on_result(void *context, const struct block_report *report)
     world->reports[world->reports_count++] = *report;
 }
 
-static void on_turn_ended(void *context, struct now now)
-{
-    struct world *world = context;
-    world->was_met = world->condition != NULL && world->condition(world);
-    if (world->was_met || now.mono.ms >= world->give_up_at.ms)
-        net_loop_stop(world->loop);
-}
-
-static void on_give_up(void *context, struct now now)
-{
-    (void)context; // the end of this turn stops the loop
-    (void)now;
-}
-
 void world_init(struct world *world, size_t daemons_count)
 {
     memset(world, 0, sizeof(*world));
     simulated_time_start();
-    buffer_init(&world->log_text, 1 << 20);
     world->loop = net_loop_new();
-    world->log = log_new(LOG_INFO, LOG_FORM_TEXT, keep_line, net_wall_clock, world);
+    world->log = test_log_new(&world->lines, LOG_INFO);
     assert_true(net_env_init(&world->env, world->log));
     world->headers = map_new(&world->env);
-    world->give_up = net_timer_new(world->loop, on_give_up, world);
-    net_loop_each_turn(world->loop, on_turn_ended, world);
     world->template_height = -1;
     world->daemons_count = daemons_count;
     world->config = (struct backend_config){
@@ -185,11 +162,9 @@ void world_clear(struct world *world)
     backend_free(world->backend);
     for (size_t i = 0; i < world->daemons_count; i++)
         fake_daemon_free(world->daemons[i]);
-    net_timer_free(world->give_up);
     net_loop_free(world->loop);
     map_free(world->headers);
     log_free(world->log);
-    buffer_clear(&world->log_text);
 }
 
 void world_kill(struct world *world, size_t i)
@@ -204,27 +179,26 @@ void world_revive(struct world *world, size_t i, size_t blocks, uint32_t branch)
     fake_daemon_mine(world->daemons[i], blocks, branch);
 }
 
-static void run(struct world *world, bool (*condition)(struct world *world), int64_t ms)
+struct awaited {
+    struct world *world;
+    bool (*condition)(struct world *world);
+};
+
+static bool is_met(void *context)
 {
-    struct mono_time now = net_loop_now(world->loop).mono;
-    world->condition = condition;
-    world->give_up_at = (struct mono_time){now.ms + ms};
-    net_timer_start(world->give_up, world->give_up_at);
-    net_loop_run(world->loop);
+    const struct awaited *awaited = context;
+    return awaited->condition(awaited->world);
 }
 
 void world_run_until(struct world *world, bool (*condition)(struct world *world))
 {
-    run(world, condition, GIVE_UP_MS);
-    if (!world->was_met) {
-        write_u8(&world->log_text, 0);
-        fail_msg("waited in vain; log:\n%s", (const char *)world->log_text.data);
-    }
+    if (!test_loop_run_until(world->loop, is_met, &(struct awaited){world, condition}, GIVE_UP_MS))
+        fail_msg("waited in vain; log:\n%s", world->lines.text);
 }
 
 void world_run_for(struct world *world, int64_t ms)
 {
-    run(world, NULL, ms);
+    test_loop_run_for(world->loop, ms);
 }
 
 struct daemon_view world_daemon_view(struct world *world, size_t i)
@@ -242,21 +216,6 @@ size_t world_active(struct world *world)
             return i;
     }
     return SIZE_MAX;
-}
-
-size_t world_log_count(const struct world *world, const char *part)
-{
-    size_t count = 0;
-    const char *text = (const char *)world->log_text.data;
-    size_t left = world->log_text.size;
-    while (left > 0) {
-        const char *end = memchr(text, '\n', left);
-        size_t size = end != NULL ? (size_t)(end - text) + 1 : left;
-        count += memmem(text, size, part, strlen(part)) != NULL ? 1 : 0;
-        text += size;
-        left -= size;
-    }
-    return count;
 }
 
 struct hash256 world_make_block_on(struct hash256 prev, uint8_t block[100])

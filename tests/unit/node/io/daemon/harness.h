@@ -6,6 +6,7 @@
 #include "node/io/daemon/backend.h"
 #include "node/base/map.h"
 #include "tests/support/fake_daemon.h"
+#include "tests/support/test_log.h"
 
 #define WORLD_DAEMONS     3
 #define WORLD_REPORTS_MAX 64
@@ -15,17 +16,13 @@ struct world {
     struct net_loop *loop;
     struct env env;
     struct log *log;
-    struct buffer log_text;
+    struct test_log lines;
     struct fake_daemon *daemons[WORLD_DAEMONS];
     uint16_t ports[WORLD_DAEMONS];
     size_t daemons_count;
     struct backend_config config; // changed by a test between world_init and world_start
     char urls[WORLD_DAEMONS][96];
     struct backend *backend;
-    struct net_timer *give_up;
-    bool (*condition)(struct world *world);
-    struct mono_time give_up_at;
-    bool was_met;
 
     size_t templates_count;
     size_t new_blocks_count;
@@ -72,7 +69,6 @@ void world_run_for(struct world *world, int64_t ms);
 
 size_t world_active(struct world *world); // SIZE_MAX if none
 struct daemon_view world_daemon_view(struct world *world, size_t i);
-size_t world_log_count(const struct world *world, const char *part); // lines that contain it
 void world_know_header(struct world *world, const struct hash256 *id);
 // Creates a block on the tip of the last daemon or of another one. The fake daemons ignore the
 // bytes after the header.

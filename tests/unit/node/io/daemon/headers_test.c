@@ -120,7 +120,7 @@ static void daemons_without_batches_are_asked_singly(void **state)
         start_fetching(&world);
         world_run_until(&world, is_finished);
         assert_fetched(&world, 280);
-        assert_int_equal(world_log_count(&world, "cannot fetch headers"), 0);
+        assert_int_equal(test_log_count(&world.lines, "cannot fetch headers"), 0);
         world_clear(&world);
     }
 }
@@ -136,8 +136,8 @@ static void batch_that_lacks_a_reply_is_tried_again_later(void **state)
     start_fetching(&world);
     world_run_for(&world, 200);
     assert_int_equal(world.headers_finished_count, 0);
-    assert_int_equal(world_log_count(&world, "cannot fetch headers"), 1);
-    assert_int_equal(world_log_count(&world, "is incomplete"), 1);
+    assert_int_equal(test_log_count(&world.lines, "cannot fetch headers"), 1);
+    assert_int_equal(test_log_count(&world.lines, "is incomplete"), 1);
     fake_daemon_settings(world.daemons[0])->batch = BATCH_TAKEN;
     world_run_until(&world, is_finished);
     assert_fetched(&world, 80);

@@ -110,9 +110,9 @@ static void longpolls_that_take_the_last_thread_pause_longer_each_time(void **st
     world.config.longpoll_left_ms = 50;
     world_start(&world);
     take_the_last_thread(&world);
-    assert_int_equal(world_log_count(&world, "raise rpcthreads of the daemon"), 0);
+    assert_int_equal(test_log_count(&world.lines, "raise rpcthreads of the daemon"), 0);
     take_the_last_thread(&world);
-    assert_int_equal(world_log_count(&world, "raise rpcthreads of the daemon"), 1);
+    assert_int_equal(test_log_count(&world.lines, "raise rpcthreads of the daemon"), 1);
     size_t begun = fake_daemon_longpolls_begun(world.daemons[0]);
     world_run_for(&world, world.config.return_after_ms * 3 / 2);
     assert_int_equal(world.template_height, 13);
@@ -145,7 +145,7 @@ static void longpoll_is_not_to_blame_for_a_daemon_that_hangs(void **state)
     world_run_until(&world, has_longpoll_waiting);
     assert_true(fake_daemon_longpolls_begun(world.daemons[0]) > begun);
     assert_true(world_daemon_view(&world, 0).has_longpoll);
-    assert_int_equal(world_log_count(&world, "raise rpcthreads of the daemon"), 0);
+    assert_int_equal(test_log_count(&world.lines, "raise rpcthreads of the daemon"), 0);
     world_clear(&world);
 }
 

@@ -119,7 +119,7 @@ static void passing_words_are_asked_about_again(void **state)
         world_run_until(&world, has_report);
         assert_int_equal(world.reports[0].fate, cases[i].fate);
         assert_string_equal(world.reasons[0], cases[i].reason);
-        assert_int_equal(world_log_count(&world, "found block not accepted yet"), 2);
+        assert_int_equal(test_log_count(&world.lines, "found block not accepted yet"), 2);
         world_clear(&world);
     }
 }
@@ -204,7 +204,7 @@ static void faults_delay_a_block_but_do_not_lose_it(void **state)
         world_run_until(&world, has_report);
         assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
         assert_true(hash_equal(&world.reports[0].hash, &id));
-        assert_int_equal(world_log_count(&world, "found block not accepted yet"), 1);
+        assert_int_equal(test_log_count(&world.lines, "found block not accepted yet"), 1);
         world_clear(&world);
     }
 }

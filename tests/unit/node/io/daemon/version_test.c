@@ -85,7 +85,7 @@ static void only_releases_without_the_newest_rule_get_a_warning(void **state)
         else
             assert_non_null(strstr(view.warning.text, cases[i].warning));
     }
-    assert_int_equal(world_log_count(&world, "coin daemon is too old"), 3);
+    assert_int_equal(test_log_count(&world.lines, "coin daemon is too old"), 3);
     world_clear(&world);
 }
 

@@ -12,13 +12,14 @@
 #include <cmocka.h>
 #include "node/io/net/loop.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/test_log.h"
 
 struct fixture {
     struct test_folder folder;
     char path[128];
     struct identity identity;
     struct error error;
-    char logged[512];
+    struct test_log logged;
 };
 
 static int set_up(void **state)
@@ -45,20 +46,15 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void keep_line(void *context, enum log_level level, const char *line, size_t size)
-{
-    struct fixture *fixture = context;
-    assert_int_equal(level, LOG_WARN);
-    snprintf(fixture->logged, sizeof(fixture->logged), "%.*s", (int)size, line);
-}
-
 static enum identity_file read_file(struct fixture *fixture, unsigned bits, struct identity *read)
 {
     fixture->error.text[0] = '\0';
-    struct log *log = log_new(LOG_INFO, LOG_FORM_TEXT, keep_line, net_wall_clock, fixture);
+    struct log *log = test_log_new(&fixture->logged, LOG_INFO);
     enum identity_file result =
         identity_file_read(fixture->folder.path, log, bits, read, &fixture->error);
     log_free(log);
+    assert_int_equal(test_log_count(&fixture->logged, " warn "),
+                     test_log_count(&fixture->logged, ""));
     return result;
 }
 
@@ -91,8 +87,8 @@ static void file_is_for_its_user_alone(void **state)
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
     assert_int_equal(stat(fixture->path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
-    assert_non_null(strstr(fixture->logged, fixture->path));
-    assert_non_null(strstr(fixture->logged, "mode=0660"));
+    assert_non_null(strstr(fixture->logged.last, fixture->path));
+    assert_non_null(strstr(fixture->logged.last, "mode=0660"));
 }
 
 static void mode_of_a_linked_file_is_not_changed(void **state)

@@ -9,9 +9,10 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/io/net/tcp.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/stratum/rig.h"
 
-#define GUARD_MS   120000
+#define LIMIT_MS   120000
 #define POOLS_MAX  3
 #define CLIENTS    64
 #define SCRIPT     "00140102030405060708090a0b0c0d0e0f1011121314"
@@ -34,7 +35,6 @@ struct mock {
 struct world {
     struct net_loop *loop;
     struct env env;
-    struct net_timer *guard;
     struct config config;
     struct mock mocks[POOLS_MAX];
     struct upstreams *upstreams;
@@ -153,13 +153,6 @@ static bool find_node(void *context, char *host, uint16_t *port)
     return world->has_node;
 }
 
-static void on_guard(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-    fail_msg("the test hangs");
-}
-
 static bool is_done(struct world *world)
 {
     struct upstreams_view view;
@@ -199,10 +192,8 @@ static void set_urls(struct world *world, size_t count)
 static int set_up(void **state)
 {
     struct world *world = calloc(1, sizeof(*world));
-    world->loop = net_loop_new();
+    world->loop = test_loop_new(LIMIT_MS);
     assert_true(net_env_init(&world->env, log_new_silent()));
-    world->guard = net_timer_new(world->loop, on_guard, NULL);
-    net_timer_start(world->guard, mono_after(net_loop_now(world->loop).mono, GUARD_MS));
     net_loop_each_turn(world->loop, on_turn, world);
     for (size_t i = 0; i < POOLS_MAX; i++)
         open_mock(world, i);
@@ -233,8 +224,7 @@ static int tear_down(void **state)
     rig_free(world->rig);
     for (size_t i = 0; i < POOLS_MAX; i++)
         close_mock(&world->mocks[i]);
-    net_timer_free(world->guard);
-    net_loop_free(world->loop);
+    test_loop_free(world->loop);
     log_free(world->env.log);
     free(world);
     return 0;
