@@ -58,14 +58,14 @@ static void write_message(struct v2_miner *miner, const struct v2_message *messa
         abort();
 }
 
-static void flush(struct world *world, struct v2_miner *miner)
+static void flush(struct bench_engine *engine, struct v2_miner *miner)
 {
-    stratum_receive(world->stratum, miner->session, miner->out.data, miner->out.size, world->now);
+    stratum_receive(engine->stratum, miner->session, miner->out.data, miner->out.size, engine->now);
     buffer_reset(&miner->out);
 }
 
 // The handshake is not measured here (v2_bench), so its keys are zeros.
-static void connect_miner(struct world *world, struct v2_miner *miner)
+static void connect_miner(struct bench_engine *engine, struct v2_miner *miner)
 {
     static const uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81};
     static const uint8_t answer[V2_NOISE_ANSWER_SIZE];
@@ -73,84 +73,89 @@ static void connect_miner(struct world *world, struct v2_miner *miner)
     const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}};
     *miner = (struct v2_miner){.session = 0};
     buffer_init(&miner->out, 1 << 20);
-    if (stratum_connected(world->stratum, &peer, world->now, &miner->session) != STRATUM_CONNECTED)
+    if (stratum_connected(engine->stratum, &peer, engine->now, &miner->session) !=
+        STRATUM_CONNECTED)
         abort();
-    stratum_receive(world->stratum, miner->session, hello, sizeof hello, world->now);
-    stratum_handshaken(world->stratum, miner->session, answer, &keys, world->now);
+    stratum_receive(engine->stratum, miner->session, hello, sizeof hello, engine->now);
+    stratum_handshaken(engine->stratum, miner->session, answer, &keys, engine->now);
     v2_frame_cipher_init(&miner->cipher, keys.to_server);
     v2_frame_reader_init(&miner->reader, keys.to_client, V2_FRAME_PAYLOAD_MAX);
 }
 
-static void set_up(struct world *world, struct v2_miner *miner)
+static void set_up(struct bench_engine *engine, struct v2_miner *miner)
 {
     const struct v2_message message = {
         .type = V2_SETUP_CONNECTION,
         .setup_connection = {.min_version = 2, .max_version = 2, .vendor = v2_text("bench")}};
     write_message(miner, &message);
-    flush(world, miner);
+    flush(engine, miner);
 }
 
-static void open_channel(struct world *world, struct v2_miner *miner, enum v2_message_type type)
+static void open_channel(struct bench_engine *engine, struct v2_miner *miner,
+                         enum v2_message_type type)
 {
-    const struct v2_message open = {.type = type,
-                                    .open_channel = {.user_identity = v2_text(WORLD_ADDRESS ".rig"),
-                                                     .nominal_hash_rate = 1e12,
-                                                     .max_target = u256_max(),
-                                                     .min_extranonce_size = 2}};
+    const struct v2_message open = {
+        .type = type,
+        .open_channel = {.user_identity = v2_text(ENGINE_ADDRESS ".rig"),
+                         .nominal_hash_rate = 1e12,
+                         .max_target = u256_max(),
+                         .min_extranonce_size = 2}};
     write_message(miner, &open);
-    flush(world, miner);
+    flush(engine, miner);
 }
 
-static void open_miner(struct world *world, struct v2_miner *miner, enum v2_message_type type)
+static void open_miner(struct bench_engine *engine, struct v2_miner *miner,
+                       enum v2_message_type type)
 {
-    connect_miner(world, miner);
-    world->v2 = miner;
-    set_up(world, miner);
-    open_channel(world, miner, type);
-    world->v2 = NULL;
+    connect_miner(engine, miner);
+    engine->v2 = miner;
+    set_up(engine, miner);
+    open_channel(engine, miner, type);
+    engine->v2 = NULL;
 }
 
-static void close_miner(struct world *world, struct v2_miner *miner)
+static void close_miner(struct bench_engine *engine, struct v2_miner *miner)
 {
-    stratum_disconnected(world->stratum, miner->session, world->now);
+    stratum_disconnected(engine->stratum, miner->session, engine->now);
     v2_frame_reader_clear(&miner->reader);
     buffer_clear(&miner->out);
 }
 
-static void write_share(struct world *world, struct v2_miner *miner)
+static void write_share(struct bench_engine *engine, struct v2_miner *miner)
 {
     static const uint8_t extranonce[32];
     const struct v2_message share = {.type = miner->rolled == 0 ? V2_SUBMIT_STANDARD
                                                                 : V2_SUBMIT_EXTENDED,
                                      .submit = {.channel_id = miner->channel,
                                                 .job_id = miner->job,
-                                                .nonce = world->nonce++,
-                                                .ntime = world->work.time,
-                                                .version = world->work.version,
+                                                .nonce = engine->nonce++,
+                                                .ntime = engine->work.time,
+                                                .version = engine->work.version,
                                                 .extranonce = {extranonce, miner->rolled}}};
     write_message(miner, &share);
 }
 
-static double submit_v1_ns(struct world *world)
+static double submit_v1_ns(struct bench_engine *engine)
 {
     double passed = 0;
     for (size_t i = 0; i < SUBMITS; i++) {
-        world_write_nonce(world);
+        engine_write_nonce(engine);
         double begin = bench_now_ns();
-        stratum_receive(world->stratum, world->session, world->line, world->line_size, world->now);
+        stratum_receive(engine->stratum, engine->session, engine->line, engine->line_size,
+                        engine->now);
         passed += bench_now_ns() - begin;
     }
     return passed / SUBMITS;
 }
 
-static double submit_v2_ns(struct world *world, struct v2_miner *miner)
+static double submit_v2_ns(struct bench_engine *engine, struct v2_miner *miner)
 {
     double passed = 0;
     for (size_t i = 0; i < SUBMITS; i++) {
-        write_share(world, miner);
+        write_share(engine, miner);
         double begin = bench_now_ns();
-        stratum_receive(world->stratum, miner->session, miner->out.data, miner->out.size,
-                        world->now);
+        stratum_receive(engine->stratum, miner->session, miner->out.data, miner->out.size,
+                        engine->now);
         passed += bench_now_ns() - begin;
         buffer_reset(&miner->out);
     }
@@ -158,22 +163,22 @@ static double submit_v2_ns(struct world *world, struct v2_miner *miner)
 }
 
 // The V1 device gets the extranonce at the same place of the coinbase as an extended channel.
-static void run_submits(struct bench *bench, struct world *world, const char *what,
+static void run_submits(struct bench *bench, struct bench_engine *engine, const char *what,
                         enum v2_message_type type)
 {
     double ours[BENCH_ROUNDS_MAX], baseline[BENCH_ROUNDS_MAX];
     const char *v1_agent = type == V2_OPEN_EXTENDED_CHANNEL ? "ESP-Miner" : "bench/1";
     struct v2_miner miner;
-    world->is_listening = true;
-    world->session = world_open_session(world, v1_agent);
-    world->is_listening = false;
-    open_miner(world, &miner, type);
-    size_t accepted = world->accepted;
+    engine->is_listening = true;
+    engine->session = engine_open_session(engine, v1_agent);
+    engine->is_listening = false;
+    open_miner(engine, &miner, type);
+    size_t accepted = engine->accepted;
     for (size_t i = 0; i < bench->rounds; i++) {
-        baseline[i] = submit_v1_ns(world);
-        ours[i] = submit_v2_ns(world, &miner);
+        baseline[i] = submit_v1_ns(engine);
+        ours[i] = submit_v2_ns(engine, &miner);
     }
-    if (world->accepted != accepted + 2 * SUBMITS * bench->rounds)
+    if (engine->accepted != accepted + 2 * SUBMITS * bench->rounds)
         abort();
     struct bench_row row = {.what = what,
                             .unit = "ns",
@@ -181,22 +186,22 @@ static void run_submits(struct bench *bench, struct world *world, const char *wh
                             .baseline_name = "Stratum V1",
                             .baseline = bench_median(baseline, bench->rounds)};
     bench_row_print(bench, &row);
-    close_miner(world, &miner);
-    stratum_disconnected(world->stratum, world->session, world->now);
+    close_miner(engine, &miner);
+    stratum_disconnected(engine->stratum, engine->session, engine->now);
 }
 
-static double new_block_ms(struct world *world)
+static double new_block_ms(struct bench_engine *engine)
 {
     double begin = bench_cpu_ns();
-    world_send_work(world);
+    engine_send_work(engine);
     return (bench_cpu_ns() - begin) / 1e6;
 }
 
-static double new_blocks_ms(const struct bench *bench, struct world *world)
+static double new_blocks_ms(const struct bench *bench, struct bench_engine *engine)
 {
     double times[BENCH_ROUNDS_MAX];
     for (size_t i = 0; i < bench->rounds; i++)
-        times[i] = new_block_ms(world);
+        times[i] = new_block_ms(engine);
     return bench_median(times, bench->rounds);
 }
 
@@ -211,13 +216,13 @@ static void print_block(struct bench *bench, const char *what, double ms, double
     bench_row_print(bench, &row);
 }
 
-static double v1_blocks_ms(const struct bench *bench, struct world *world)
+static double v1_blocks_ms(const struct bench *bench, struct bench_engine *engine)
 {
-    for (size_t i = 0; i < WORLD_MINERS; i++)
-        world->sessions[i] = world_open_session(world, "bench/1");
-    double ms = new_blocks_ms(bench, world);
-    for (size_t i = 0; i < WORLD_MINERS; i++)
-        stratum_disconnected(world->stratum, world->sessions[i], world->now);
+    for (size_t i = 0; i < ENGINE_MINERS; i++)
+        engine->sessions[i] = engine_open_session(engine, "bench/1");
+    double ms = new_blocks_ms(bench, engine);
+    for (size_t i = 0; i < ENGINE_MINERS; i++)
+        stratum_disconnected(engine->stratum, engine->sessions[i], engine->now);
     return ms;
 }
 
@@ -234,51 +239,53 @@ static void print_memory(struct bench *bench, const char *what, double bytes, do
 }
 
 // As many miners as for V1, each with a connection.
-static void run_connections(struct bench *bench, struct world *world, double v1_ms)
+static void run_connections(struct bench *bench, struct bench_engine *engine, double v1_ms)
 {
-    struct v2_miner *miners = calloc(WORLD_MINERS, sizeof *miners);
+    struct v2_miner *miners = calloc(ENGINE_MINERS, sizeof *miners);
     assert(miners != NULL);
     double before = heap_used();
-    for (size_t i = 0; i < WORLD_MINERS; i++) {
-        open_miner(world, &miners[i], V2_OPEN_STANDARD_CHANNEL);
+    for (size_t i = 0; i < ENGINE_MINERS; i++) {
+        open_miner(engine, &miners[i], V2_OPEN_STANDARD_CHANNEL);
         buffer_clear(&miners[i].out);
     }
     print_memory(bench, "Stratum V2: memory of a connection with a channel",
-                 (heap_used() - before) / WORLD_MINERS, CONNECTION_BAR);
-    print_block(bench, "Stratum V2: new block for 1000 connections", new_blocks_ms(bench, world),
+                 (heap_used() - before) / ENGINE_MINERS, CONNECTION_BAR);
+    print_block(bench, "Stratum V2: new block for 1000 connections", new_blocks_ms(bench, engine),
                 v1_ms);
-    for (size_t i = 0; i < WORLD_MINERS; i++)
-        close_miner(world, &miners[i]);
+    for (size_t i = 0; i < ENGINE_MINERS; i++)
+        close_miner(engine, &miners[i]);
     free(miners);
 }
 
 // A proxy with as many channels.
-static void run_channels(struct bench *bench, struct world *world, double v1_ms)
+static void run_channels(struct bench *bench, struct bench_engine *engine, double v1_ms)
 {
     struct v2_miner miner;
-    open_miner(world, &miner, V2_OPEN_STANDARD_CHANNEL);
+    open_miner(engine, &miner, V2_OPEN_STANDARD_CHANNEL);
     double before = heap_used();
-    for (size_t i = 1; i < WORLD_MINERS; i++)
-        open_channel(world, &miner, V2_OPEN_STANDARD_CHANNEL);
+    for (size_t i = 1; i < ENGINE_MINERS; i++)
+        open_channel(engine, &miner, V2_OPEN_STANDARD_CHANNEL);
     double with_job = heap_used();
-    print_block(bench, "Stratum V2: new block for 1000 channels", new_blocks_ms(bench, world),
+    print_block(bench, "Stratum V2: new block for 1000 channels", new_blocks_ms(bench, engine),
                 v1_ms);
     for (size_t i = 0; i < JOBS_MORE; i++)
-        new_block_ms(world);
-    double job = (heap_used() - with_job) / WORLD_MINERS / JOBS_MORE;
+        new_block_ms(engine);
+    double job = (heap_used() - with_job) / ENGINE_MINERS / JOBS_MORE;
     print_memory(bench, "Stratum V2: memory of a further channel",
-                 (with_job - before) / (WORLD_MINERS - 1) - job, CHANNEL_BAR);
+                 (with_job - before) / (ENGINE_MINERS - 1) - job, CHANNEL_BAR);
     print_memory(bench, "Stratum V2: memory of each of its jobs", job, JOB_BAR);
-    close_miner(world, &miner);
+    close_miner(engine, &miner);
 }
 
-void v2_contests_run(struct bench *bench, struct world *world)
+void v2_contests_run(struct bench *bench, struct bench_engine *engine)
 {
     if (sodium_init() < 0) // selects its implementations, as in the node
         abort();
-    run_submits(bench, world, "submit over Stratum V2, standard channel", V2_OPEN_STANDARD_CHANNEL);
-    run_submits(bench, world, "submit over Stratum V2, extended channel", V2_OPEN_EXTENDED_CHANNEL);
-    double v1_ms = v1_blocks_ms(bench, world);
-    run_connections(bench, world, v1_ms);
-    run_channels(bench, world, v1_ms);
+    run_submits(bench, engine, "submit over Stratum V2, standard channel",
+                V2_OPEN_STANDARD_CHANNEL);
+    run_submits(bench, engine, "submit over Stratum V2, extended channel",
+                V2_OPEN_EXTENDED_CHANNEL);
+    double v1_ms = v1_blocks_ms(bench, engine);
+    run_connections(bench, engine, v1_ms);
+    run_channels(bench, engine, v1_ms);
 }

@@ -25,7 +25,7 @@ struct object {
 };
 
 // What is made once, before the first input: the same for all of them.
-struct world {
+struct material {
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -43,60 +43,60 @@ struct trial {
 };
 
 // One pool has version 1, the other version 3.
-static struct world *the_world(size_t i)
+static struct material *the_material(size_t i)
 {
-    static struct world worlds[2];
-    return &worlds[i % 2];
+    static struct material materials[2];
+    return &materials[i % 2];
 }
 
-static void make_block(struct world *world, struct sharechain *chain, const struct header_node *on,
-                       uint32_t time)
+static void make_block(struct material *material, struct sharechain *chain,
+                       const struct header_node *on, uint32_t time)
 {
-    struct object *object = &world->objects[world->count++];
+    struct object *object = &material->objects[material->count++];
     object->is_header = true;
-    maker_header(chain, on, time, env_random_u64(&world->env), object->header);
+    maker_header(chain, on, time, env_random_u64(&material->env), object->header);
     sharechain_add_header(chain, object->header);
 }
 
-static void make_share(struct world *world, struct sharechain *chain, int64_t clock_s)
+static void make_share(struct material *material, struct sharechain *chain, int64_t clock_s)
 {
-    struct object *object = &world->objects[world->count];
+    struct object *object = &material->objects[material->count];
     struct maker_spec spec = {
         .prev = header_chain_best(sharechain_headers(chain))->id,
         .now = {clock_s * 1000},
-        .script = maker_script((uint32_t)env_random_below(&world->env, 5)),
-        .want = env_random_below(&world->env, 3) == 0 ? MAKER_LINK : MAKER_GRAIN,
-        .salt = env_random_u64(&world->env),
+        .script = maker_script((uint32_t)env_random_below(&material->env, 5)),
+        .want = env_random_below(&material->env, 3) == 0 ? MAKER_LINK : MAKER_GRAIN,
+        .salt = env_random_u64(&material->env),
     };
     if (!maker_share(chain, &spec, &object->share)) {
         spec.want = MAKER_LINK; // at the easiest target every grain is a link
         if (!maker_share(chain, &spec, &object->share))
             return;
     }
-    world->count++;
+    material->count++;
     maker_add(chain, &object->share, SHARECHAIN_OWN);
 }
 
 // Two nodes that hear of each other late, so that there are branches of blocks and of links.
-static void make_world(struct world *world)
+static void make_material(struct material *material)
 {
     struct sharechain *chains[2];
     size_t heard[2] = {0};
-    int64_t clock_s = world->pool.genesis_time + 100;
+    int64_t clock_s = material->pool.genesis_time + 100;
     for (size_t i = 0; i < 2; i++)
-        chains[i] = sharechain_new(&world->env, &world->pool, NULL, NULL);
+        chains[i] = sharechain_new(&material->env, &material->pool, NULL, NULL);
     for (size_t step = 0; step < STEPS; step++) {
-        struct sharechain *chain = chains[env_random_below(&world->env, 2)];
-        clock_s += (int64_t)env_random_below(&world->env, 4);
+        struct sharechain *chain = chains[env_random_below(&material->env, 2)];
+        clock_s += (int64_t)env_random_below(&material->env, 4);
         bool is_paused = step >= PAUSE_STEP && step < PAUSE_STEP + PAUSE_BLOCKS;
-        if (env_random_below(&world->env, 9) == 0 || is_paused)
-            make_block(world, chain, header_chain_best(sharechain_headers(chain)),
+        if (env_random_below(&material->env, 9) == 0 || is_paused)
+            make_block(material, chain, header_chain_best(sharechain_headers(chain)),
                        (uint32_t)clock_s);
         else
-            make_share(world, chain, clock_s);
-        size_t at = (size_t)env_random_below(&world->env, 12);
-        while (at < 2 && heard[at] < world->count) {
-            struct object *object = &world->objects[heard[at]++];
+            make_share(material, chain, clock_s);
+        size_t at = (size_t)env_random_below(&material->env, 12);
+        while (at < 2 && heard[at] < material->count) {
+            struct object *object = &material->objects[heard[at]++];
             if (object->is_header)
                 sharechain_add_header(chains[at], object->header);
             else
@@ -115,29 +115,29 @@ static void add_object(struct sharechain *chain, const struct object *object, ui
         maker_add(chain, &object->share, source);
 }
 
-static struct sharechain *chain_new(const struct world *world, struct store *store)
+static struct sharechain *chain_new(const struct material *material, struct store *store)
 {
-    struct sharechain *chain = sharechain_new(&world->env, &world->pool, store, NULL);
+    struct sharechain *chain = sharechain_new(&material->env, &material->pool, store, NULL);
     assert(chain != NULL);
     return chain;
 }
 
-static void world_init(struct world *world, uint8_t version)
+static void material_init(struct material *material, uint8_t version)
 {
     struct pool_error error;
-    maker_env_init(&world->env, &world->random, 2024);
-    maker_pool(&world->pool, 10, 4);
-    world->pool.version = version;
-    bool is_good = pool_finish(&world->pool, &error);
+    maker_env_init(&material->env, &material->random, 2024);
+    maker_pool(&material->pool, 10, 4);
+    material->pool.version = version;
+    bool is_good = pool_finish(&material->pool, &error);
     assert(is_good);
-    make_world(world);
-    struct sharechain *chain = chain_new(world, NULL);
-    for (size_t i = 0; i < world->count; i++)
-        add_object(chain, &world->objects[i], SHARECHAIN_OWN);
+    make_material(material);
+    struct sharechain *chain = chain_new(material, NULL);
+    for (size_t i = 0; i < material->count; i++)
+        add_object(chain, &material->objects[i], SHARECHAIN_OWN);
     struct link_view tip;
     sharechain_tip(chain, &tip);
     assert(tip.height > 20);
-    world->work = tip.work;
+    material->work = tip.work;
     sharechain_free(chain);
 }
 
@@ -145,8 +145,8 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
     (void)argc;
     (void)argv;
-    world_init(the_world(0), 1);
-    world_init(the_world(1), 3);
+    material_init(the_material(0), 1);
+    material_init(the_material(1), 3);
     return 0;
 }
 
@@ -259,13 +259,13 @@ static void check_window(struct sharechain *chain, const struct hash256 *id)
     assert(is_here && u256_compare(&sum, &window.sum) == 0);
 }
 
-static void mint(struct trial *trial, const struct world *world)
+static void mint(struct trial *trial, const struct material *material)
 {
     const struct header_node *prev = header_chain_best(sharechain_headers(trial->chain));
     struct mint_spec spec = {
         .prev = prev->id,
-        .now = {(int64_t)(world->pool.genesis_time + 1000) * 1000},
-        .coinbase_value = chain_subsidy(world->pool.chain, prev->height + 1),
+        .now = {(int64_t)(material->pool.genesis_time + 1000) * 1000},
+        .coinbase_value = chain_subsidy(material->pool.chain, prev->height + 1),
     };
     struct mint *made;
     enum mint_result result = sharechain_mint(trial->chain, &spec, &made);
@@ -273,7 +273,7 @@ static void mint(struct trial *trial, const struct world *world)
     mint_release(made);
 }
 
-static void perform(struct trial *trial, const struct world *world, uint8_t operation,
+static void perform(struct trial *trial, const struct material *material, uint8_t operation,
                     const struct step *step)
 {
     switch (operation % 10) {
@@ -297,7 +297,7 @@ static void perform(struct trial *trial, const struct world *world, uint8_t oper
         sharechain_forget_source(trial->chain, step->source);
         return;
     case 7:
-        mint(trial, world);
+        mint(trial, material);
         return;
     case 8:
         flood(trial, step);
@@ -350,9 +350,9 @@ static void check_state(struct sharechain *chain)
 }
 
 // A restart says the same of everything.
-static void check_restart(const struct trial *trial, const struct world *world)
+static void check_restart(const struct trial *trial, const struct material *material)
 {
-    struct sharechain *again = chain_new(world, trial->store);
+    struct sharechain *again = chain_new(material, trial->store);
     struct error error;
     bool is_read = sharechain_load(again, &error);
     assert(is_read);
@@ -369,44 +369,44 @@ static void check_restart(const struct trial *trial, const struct world *world)
     sharechain_free(again);
 }
 
-static void check_world(const struct trial *trial, const struct world *world)
+static void check_material(const struct trial *trial, const struct material *material)
 {
     struct link_view tip;
-    for (size_t i = 0; i < world->count; i++)
-        add_object(trial->chain, &world->objects[i], SHARECHAIN_OWN);
-    for (size_t i = 0; i < world->count; i++) {
-        const struct made_share *share = &world->objects[i].share;
-        assert(world->objects[i].is_header ||
+    for (size_t i = 0; i < material->count; i++)
+        add_object(trial->chain, &material->objects[i], SHARECHAIN_OWN);
+    for (size_t i = 0; i < material->count; i++) {
+        const struct made_share *share = &material->objects[i].share;
+        assert(material->objects[i].is_header ||
                sharechain_share_verdict(trial->chain, &share->id, share->bytes, share->size) ==
                    VERDICT_VALID);
     }
     sharechain_tip(trial->chain, &tip);
-    assert(u256_compare(&tip.work, &world->work) >= 0);
+    assert(u256_compare(&tip.work, &material->work) >= 0);
     check_state(trial->chain);
-    check_restart(trial, world);
+    check_restart(trial, material);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const struct world *world = the_world(size);
+    const struct material *material = the_material(size);
     struct trial trial = {.store = store_memory_new()};
-    trial.chain = chain_new(world, trial.store);
+    trial.chain = chain_new(material, trial.store);
     for (size_t i = 0; size > 0 && i < OPERATIONS_MAX; i++) {
         uint8_t operation = next_byte(&data, &size);
         struct step step = {.source = 1 + operation / 10u % SOURCES};
-        step.object = &world->objects[next_byte(&data, &size) % world->count];
+        step.object = &material->objects[next_byte(&data, &size) % material->count];
         if (operation % 10 == 3)
-            step.other = &world->objects[next_byte(&data, &size) % world->count];
+            step.other = &material->objects[next_byte(&data, &size) % material->count];
         else
             step.other = step.object;
         step.position = next_byte(&data, &size) * 3u;
         step.bits = (uint8_t)(1u << (step.position % 8));
         if (operation > 200)
             step.bits = 0xff;
-        perform(&trial, world, operation, &step);
+        perform(&trial, material, operation, &step);
     }
     check_state(trial.chain);
-    check_world(&trial, world);
+    check_material(&trial, material);
     sharechain_free(trial.chain);
     store_close(trial.store);
     return 0;

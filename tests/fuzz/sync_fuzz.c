@@ -18,7 +18,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 #define END_MS        3000000
 #define MEMORY_EXTRA  (4u << 20)
 
-struct world {
+struct two_chains {
     struct toy_chain good;  // heaviest
     struct toy_chain other; // lighter, of other links
 };
@@ -42,29 +42,29 @@ struct trial {
     size_t asked_count;
 };
 
-static struct world *the_world(void)
+static struct two_chains *the_chains(void)
 {
-    static struct world world;
-    return &world;
+    static struct two_chains chains;
+    return &chains;
 }
 
 int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
     (void)argc;
     (void)argv;
-    struct world *world = the_world();
+    struct two_chains *chains = the_chains();
     struct toy_growth common = {.links = 12, .grains = 2, .work = 10, .lost_every = 5};
-    toy_init(&world->good, 1);
-    toy_init(&world->other, 2);
-    toy_grow(&world->good, &common);
-    toy_copy(&world->good, &world->other);
+    toy_init(&chains->good, 1);
+    toy_init(&chains->other, 2);
+    toy_grow(&chains->good, &common);
+    toy_copy(&chains->good, &chains->other);
     common.salt = 1;
     common.has_stale_headers = true;
     common.links = 30;
-    toy_grow(&world->good, &common);
+    toy_grow(&chains->good, &common);
     common.salt = 2;
     common.work = 8;
-    toy_grow(&world->other, &common);
+    toy_grow(&chains->other, &common);
     return 0;
 }
 
@@ -196,7 +196,7 @@ static void send_junk(struct trial *trial, uint32_t peer, const uint8_t *data, s
 static void give_orphan(struct trial *trial, uint32_t peer, uint8_t which)
 {
     const struct toy_share *link =
-        toy_link_at(&the_world()->good, 1 + which % (uint32_t)the_world()->good.best_count);
+        toy_link_at(&the_chains()->good, 1 + which % (uint32_t)the_chains()->good.best_count);
     struct share_arrival arrival = {.source = peer, .bytes = link->bytes, .size = link->size};
     trial->table.add_share(&trial->own, &arrival, now_of(trial));
     sync_poke(trial->sync, now_of(trial));
@@ -211,10 +211,10 @@ static void pass_time(struct trial *trial, int64_t ms)
 
 static void perform(struct trial *trial, uint8_t operation, uint8_t value)
 {
-    struct world *world = the_world();
+    struct two_chains *chains = the_chains();
     size_t place = value % PEERS;
     uint32_t peer = trial->peers[place];
-    struct toy_chain *toy = operation & 0x80 ? &world->other : &world->good;
+    struct toy_chain *toy = operation & 0x80 ? &chains->other : &chains->good;
     switch (operation % 8) {
     case 0:
         come_or_go(trial, place);
@@ -247,8 +247,8 @@ static void perform(struct trial *trial, uint8_t operation, uint8_t value)
 
 static void expect_convergence(struct trial *trial)
 {
-    struct world *world = the_world();
-    struct chain_tip good = toy_tip(&world->good);
+    struct two_chains *chains = the_chains();
+    struct chain_tip good = toy_tip(&chains->good);
     trial->is_full = false;
     for (size_t i = 0; i < PEERS; i++) {
         if (trial->peers[i] != 0)
@@ -258,13 +258,13 @@ static void expect_convergence(struct trial *trial)
     assert(phase_of(trial) == SYNC_ALONE && trial->own.proofs <= 1);
     bool is_taken = sync_peer_opened(trial->sync, HONEST, now_of(trial));
     assert(is_taken);
-    greet(trial, HONEST, &world->good, 0);
+    greet(trial, HONEST, &chains->good, 0);
     int64_t until = trial->ms + END_MS;
     struct chain_tip own = toy_tip(&trial->own);
     while (u256_compare(&own.work, &good.work) < 0) {
         assert(trial->ms < until);
         if (trial->asked_count > 0)
-            answer(trial, 0, &world->good, 0);
+            answer(trial, 0, &chains->good, 0);
         int64_t wait = sync_next_deadline(trial->sync).ms - trial->ms;
         pass_time(trial, wait < 0 ? 0 : wait > 1000 ? 1000 : wait);
         own = toy_tip(&trial->own);

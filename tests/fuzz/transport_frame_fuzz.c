@@ -74,7 +74,7 @@ static void constant_random(void *context, void *out, size_t size)
 }
 
 // Two nodes, made anew for every input: nothing may be left of the last.
-struct world {
+struct two_nodes {
     uint8_t random[2];
     struct env envs[2];
     struct membership membership;
@@ -83,54 +83,54 @@ struct world {
     struct now now;
 };
 
-static void open_world(struct world *world)
+static void open_pair(struct two_nodes *pair)
 {
-    memset(world, 0, sizeof *world);
-    world->membership.puzzle_bits = 0;
-    world->now.wall.ms = 1700000000000;
+    memset(pair, 0, sizeof *pair);
+    pair->membership.puzzle_bits = 0;
+    pair->now.wall.ms = 1700000000000;
     struct log *log = log_new_silent();
     for (unsigned i = 0; i < 2; i++) {
-        world->random[i] = (uint8_t)(i + 1);
-        world->envs[i] = (struct env){constant_random, &world->random[i], log};
-        identity_begin(&world->identities[i], &world->envs[i]);
-        identity_search(&world->identities[i], 0, 1);
+        pair->random[i] = (uint8_t)(i + 1);
+        pair->envs[i] = (struct env){constant_random, &pair->random[i], log};
+        identity_begin(&pair->identities[i], &pair->envs[i]);
+        identity_search(&pair->identities[i], 0, 1);
     }
     struct node_record record;
     uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer out;
-    record_init(&record, &world->identities[0], &world->membership, 1, world->now.wall);
-    record_sign(&record, &world->identities[0]);
+    record_init(&record, &pair->identities[0], &pair->membership, 1, pair->now.wall);
+    record_sign(&record, &pair->identities[0]);
     buffer_init_fixed(&out, bytes, sizeof bytes);
     record_encode(&record, &out);
     for (unsigned i = 0; i < 2; i++) {
         const struct transport_config config = {
-            .env = &world->envs[i],
-            .membership = &world->membership,
-            .identity = &world->identities[i],
-            .peer = i == 0 ? &world->identities[1].transport_key : NULL,
+            .env = &pair->envs[i],
+            .membership = &pair->membership,
+            .identity = &pair->identities[i],
+            .peer = i == 0 ? &pair->identities[1].transport_key : NULL,
             .record = bytes,
             .record_size = out.size,
             .events = &events,
-            .context = &world->owners[i],
+            .context = &pair->owners[i],
         };
-        world->owners[i].link = transport_new(&config, world->now);
-        assert(world->owners[i].link != NULL);
+        pair->owners[i].link = transport_new(&config, pair->now);
+        assert(pair->owners[i].link != NULL);
     }
 }
 
-static void close_world(struct world *world)
+static void close_pair(struct two_nodes *pair)
 {
     for (unsigned i = 0; i < 2; i++)
-        transport_free(world->owners[i].link);
-    log_free(world->envs[0].log);
+        transport_free(pair->owners[i].link);
+    log_free(pair->envs[0].log);
 }
 
-static void carry(struct world *world, unsigned from)
+static void carry(struct two_nodes *pair, unsigned from)
 {
     struct buffer out;
     buffer_init(&out, 1 << 20);
-    transport_pull(world->owners[from].link, &out, SIZE_MAX, world->now);
-    transport_receive(world->owners[1 - from].link, out.data, out.size, world->now);
+    transport_pull(pair->owners[from].link, &out, SIZE_MAX, pair->now);
+    transport_receive(pair->owners[1 - from].link, out.data, out.size, pair->now);
     buffer_clear(&out);
 }
 
@@ -142,18 +142,18 @@ static void check_memory(const struct owner *owner)
     assert(stats.memory <= MEMORY_MAX + TRANSPORT_QUEUE_BYTES + 2 * owner->announced);
 }
 
-static void feed(struct world *world, struct owner *owner, const uint8_t *data, size_t size,
+static void feed(struct two_nodes *pair, struct owner *owner, const uint8_t *data, size_t size,
                  size_t piece)
 {
     for (size_t at = 0; at < size; at += piece) {
         size_t left = size - at;
-        transport_receive(owner->link, data + at, left < piece ? left : piece, world->now);
+        transport_receive(owner->link, data + at, left < piece ? left : piece, pair->now);
         check_memory(owner);
     }
 }
 
 // The keys of the caller, as the two links have them: made again by hand.
-static void derive_sender(const struct world *world, struct frame_cipher *sender)
+static void derive_sender(const struct two_nodes *pair, struct frame_cipher *sender)
 {
     struct noise_handshake sides[2];
     uint8_t prologue[39] = "shoal/1";
@@ -163,23 +163,23 @@ static void derive_sender(const struct world *world, struct frame_cipher *sender
     uint8_t lengths[2][32];
     struct node_record record;
     struct buffer out;
-    memcpy(prologue + 7, world->membership.pool_id.bytes, 32);
+    memcpy(prologue + 7, pair->membership.pool_id.bytes, 32);
     for (unsigned i = 0; i < 2; i++) {
         uint8_t ephemeral[32];
-        memset(ephemeral, world->random[i], sizeof ephemeral);
+        memset(ephemeral, pair->random[i], sizeof ephemeral);
         const struct noise_config config = {
             .role = (enum noise_role)i,
             .prologue = prologue,
             .prologue_size = sizeof prologue,
-            .static_secret = world->identities[i].transport_secret,
-            .static_key = world->identities[i].transport_key.bytes,
+            .static_secret = pair->identities[i].transport_secret,
+            .static_key = pair->identities[i].transport_key.bytes,
             .ephemeral_secret = ephemeral,
-            .remote_static = world->identities[1].transport_key.bytes,
+            .remote_static = pair->identities[1].transport_key.bytes,
         };
         noise_init(&sides[i], &config);
     }
-    record_init(&record, &world->identities[0], &world->membership, 1, world->now.wall);
-    record_sign(&record, &world->identities[0]);
+    record_init(&record, &pair->identities[0], &pair->membership, 1, pair->now.wall);
+    record_sign(&record, &pair->identities[0]);
     buffer_init_fixed(&out, payload + 1, 255);
     record_encode(&record, &out);
     payload[0] = (uint8_t)out.size;
@@ -198,15 +198,15 @@ static void derive_sender(const struct world *world, struct frame_cipher *sender
 
 // Frames of a member who breaks rules: type, u16 size, as many of the bytes that follow, and zeros
 // if they are too few.
-static void feed_frames(struct world *world, const uint8_t *data, size_t size, size_t piece)
+static void feed_frames(struct two_nodes *pair, const uint8_t *data, size_t size, size_t piece)
 {
     struct frame_cipher sender;
-    struct owner *owner = &world->owners[1];
+    struct owner *owner = &pair->owners[1];
     struct reader reader = reader_init(data, size);
     struct buffer out;
     uint8_t *payload = malloc(FRAME_PAYLOAD_MAX);
     assert(payload != NULL);
-    derive_sender(world, &sender);
+    derive_sender(pair, &sender);
     buffer_init(&out, FRAME_SIZE_MAX);
     for (unsigned i = 0; i < 600 && reader.left > 0; i++) {
         uint8_t type = read_u8(&reader);
@@ -220,11 +220,11 @@ static void feed_frames(struct world *world, const uint8_t *data, size_t size, s
         buffer_reset(&out);
         bool is_sealed = frame_seal(&sender, type, &parts, &out);
         assert(is_sealed);
-        feed(world, owner, out.data, out.size, piece * 64);
+        feed(pair, owner, out.data, out.size, piece * 64);
         // Rightly sealed: whatever is wrong with it is not the tag.
         enum transport_close reason = owner->reason;
         assert(reason != TRANSPORT_CLOSE_TAMPERED && reason != TRANSPORT_CLOSE_OVERSIZE);
-        carry(world, 1);
+        carry(pair, 1);
     }
     buffer_clear(&out);
     free(payload);
@@ -232,30 +232,30 @@ static void feed_frames(struct world *world, const uint8_t *data, size_t size, s
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct world world;
+    struct two_nodes pair;
     if (size < 2 || sodium_init() < 0)
         return 0;
     unsigned mode = data[0] % 4;
     size_t piece = 1 + (size_t)data[1] * 3;
-    open_world(&world);
+    open_pair(&pair);
     if (mode >= 2) {
-        carry(&world, 0);
-        carry(&world, 1);
+        carry(&pair, 0);
+        carry(&pair, 1);
         struct buffer out;
         buffer_init(&out, TRANSPORT_HANDSHAKE_3);
-        transport_pull(world.owners[0].link, &out, 1, world.now); // without the ping
-        transport_receive(world.owners[1].link, out.data, out.size, world.now);
+        transport_pull(pair.owners[0].link, &out, 1, pair.now); // without the ping
+        transport_receive(pair.owners[1].link, out.data, out.size, pair.now);
         buffer_clear(&out);
-        assert(world.owners[1].opened == 1);
+        assert(pair.owners[1].opened == 1);
     }
-    struct owner *owner = &world.owners[mode == 1 ? 0 : 1];
+    struct owner *owner = &pair.owners[mode == 1 ? 0 : 1];
     if (mode == 3)
-        feed_frames(&world, data + 2, size - 2, piece);
+        feed_frames(&pair, data + 2, size - 2, piece);
     else
-        feed(&world, owner, data + 2, size - 2, piece);
+        feed(&pair, owner, data + 2, size - 2, piece);
     assert(owner->opened == (mode >= 2));
-    world.now.mono.ms += TRANSPORT_PING_MS;
-    transport_tick(owner->link, world.now);
-    close_world(&world);
+    pair.now.mono.ms += TRANSPORT_PING_MS;
+    transport_tick(owner->link, pair.now);
+    close_pair(&pair);
     return 0;
 }

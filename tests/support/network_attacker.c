@@ -1,8 +1,8 @@
-// The attacker of network_world.h. Its data arrives without delay.
+// The attacker of network_toynet.h. Its data arrives without delay.
 #include <assert.h>
 #include <string.h>
 #include "dht/gossip/peer_message.h"
-#include "tests/support/network_world.h"
+#include "tests/support/network_toynet.h"
 
 static void on_opened(void *context, const struct node_record *record, struct now now)
 {
@@ -40,7 +40,7 @@ void net_attacker_write(struct net_attacker *attacker, const void *data, size_t 
 {
     if (attacker->stream != 0 && size > 0)
         network_received(attacker->victim->network, attacker->stream, data, size,
-                         attacker->world->now);
+                         attacker->toynet->now);
 }
 
 // Exchanges data until neither side has more.
@@ -49,7 +49,7 @@ static void flush(struct net_attacker *attacker)
     while (transport_has_output(attacker->transport) && attacker->stream != 0) {
         struct buffer out;
         buffer_init(&out, 16u << 20);
-        transport_pull(attacker->transport, &out, 1u << 16, attacker->world->now);
+        transport_pull(attacker->transport, &out, 1u << 16, attacker->toynet->now);
         net_attacker_write(attacker, out.data, out.size);
         buffer_clear(&out);
     }
@@ -58,16 +58,16 @@ static void flush(struct net_attacker *attacker)
 static void make_transport(struct net_attacker *attacker)
 {
     static const struct transport_events events = {on_opened, on_received, on_admits, on_closed};
-    struct net_world *world = attacker->world;
+    struct network_toynet *toynet = attacker->toynet;
     struct node_record record;
     uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer out;
     record_init(&record, &attacker->identity, &attacker->membership,
-                (uint64_t)wall_seconds(world->now.wall), world->now.wall);
+                (uint64_t)wall_seconds(toynet->now.wall), toynet->now.wall);
     record_sign(&record, &attacker->identity);
     buffer_init_fixed(&out, bytes, sizeof bytes);
     record_encode(&record, &out);
-    const struct transport_config config = {.env = &world->env,
+    const struct transport_config config = {.env = &toynet->env,
                                             .membership = &attacker->membership,
                                             .identity = &attacker->identity,
                                             .peer = &attacker->victim->identity.transport_key,
@@ -76,28 +76,28 @@ static void make_transport(struct net_attacker *attacker)
                                             .queue_bytes_max = 32u << 20,
                                             .events = &events,
                                             .context = attacker};
-    attacker->transport = transport_new(&config, world->now);
+    attacker->transport = transport_new(&config, toynet->now);
     assert(attacker->transport != NULL);
 }
 
 struct net_attacker *net_attack(struct net_node *victim, const struct membership *membership,
                                 const struct endpoint *from)
 {
-    struct net_world *world = victim->world;
+    struct network_toynet *toynet = victim->toynet;
     struct net_attacker *attacker = calloc(1, sizeof *attacker);
-    assert(attacker != NULL && world->attackers_count < NET_NODES_MAX);
-    size_t index = world->attackers_count++;
-    world->attackers[index] = attacker;
-    attacker->world = world;
+    assert(attacker != NULL && toynet->attackers_count < NET_NODES_MAX);
+    size_t index = toynet->attackers_count++;
+    toynet->attackers[index] = attacker;
+    attacker->toynet = toynet;
     attacker->victim = victim;
-    attacker->membership = membership != NULL ? *membership : world->membership;
+    attacker->membership = membership != NULL ? *membership : toynet->membership;
     attacker->reads = true;
     uint8_t ipv4[4] = {30, (uint8_t)index, 1, 1};
     attacker->endpoint =
         from != NULL ? *from : (struct endpoint){ip_v4(ipv4), (uint16_t)(50000 + index)};
-    simulated_identity(&attacker->identity, &world->env);
+    simulated_identity(&attacker->identity, &toynet->env);
     make_transport(attacker);
-    attacker->stream = network_accepted(victim->network, &attacker->endpoint, world->now);
+    attacker->stream = network_accepted(victim->network, &attacker->endpoint, toynet->now);
     flush(attacker);
     return attacker;
 }
@@ -130,5 +130,5 @@ void net_attacker_leave(struct net_attacker *attacker)
     uint32_t stream = attacker->stream;
     attacker->stream = 0;
     if (stream != 0)
-        network_closed(attacker->victim->network, stream, attacker->world->now);
+        network_closed(attacker->victim->network, stream, attacker->toynet->now);
 }

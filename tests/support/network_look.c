@@ -1,17 +1,17 @@
-// Queries of a network_world, for tests.
+// Queries of a network_toynet, for tests.
 #include <string.h>
-#include "tests/support/network_world.h"
+#include "tests/support/network_toynet.h"
 
 struct hash256 net_mine(struct net_node *node, bool is_link)
 {
-    return plain_chain_mine(&node->chain, is_link, (uint32_t)seeded_u64(&node->world->seeded));
+    return plain_chain_mine(&node->chain, is_link, (uint32_t)seeded_u64(&node->toynet->seeded));
 }
 
-size_t net_count_having(const struct net_world *world, const struct hash256 *id)
+size_t net_count_having(const struct network_toynet *toynet, const struct hash256 *id)
 {
     size_t count = 0;
-    for (size_t i = 0; i < world->nodes_count; i++)
-        count += plain_chain_has(&world->nodes[i].chain, id);
+    for (size_t i = 0; i < toynet->nodes_count; i++)
+        count += plain_chain_has(&toynet->nodes[i].chain, id);
     return count;
 }
 

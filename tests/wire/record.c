@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "tests/support/network_world.h"
+#include "tests/support/network_toynet.h"
 
 #define NODES         6 // one more than are pushed shares: some are choked
 #define SHARES_BEFORE 900
@@ -53,13 +53,13 @@ static void watch(size_t from, size_t to, const size_t *pipe, const void *data, 
     printf("\n");
 }
 
-static void print_keys(const struct net_world *world)
+static void print_keys(const struct network_toynet *toynet)
 {
     printf("pool");
-    print_hex(world->membership.pool_id.bytes, 32);
+    print_hex(toynet->membership.pool_id.bytes, 32);
     printf("\n");
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        const struct identity *identity = &world->nodes[i].identity;
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        const struct identity *identity = &toynet->nodes[i].identity;
         printf("keys %zu", i);
         print_hex(identity->transport_secret, sizeof identity->transport_secret);
         print_hex(identity->dht_secret, sizeof identity->dht_secret);
@@ -68,11 +68,11 @@ static void print_keys(const struct net_world *world)
 }
 
 // The first nodes take turns.
-static void mine(struct net_world *world, size_t nodes, unsigned shares)
+static void mine(struct network_toynet *toynet, size_t nodes, unsigned shares)
 {
     for (unsigned i = 0; i < shares; i++) {
-        net_mine(&world->nodes[i % nodes], i % 3 != 0);
-        net_run(world, 500);
+        net_mine(&toynet->nodes[i % nodes], i % 3 != 0);
+        net_run(toynet, 500);
     }
 }
 
@@ -103,28 +103,28 @@ int main(void)
 {
     if (sodium_init() < 0)
         return 1;
-    struct net_world *world = net_world_new(1);
+    struct network_toynet *toynet = network_toynet_new(1);
     for (size_t i = 0; i < NODES; i++)
-        net_add(world);
-    print_keys(world);
-    world->env.random = draw;
-    world->watch = watch;
-    net_start(&world->nodes[0]);
-    net_start(&world->nodes[1]);
-    net_run(world, 5000);
-    mine(world, 2, SHARES_BEFORE);
-    const struct network_seed without_key = {.endpoint = world->nodes[0].endpoint};
-    world->nodes[NODES - 1].config.seeds = &without_key;
-    world->nodes[NODES - 1].config.seeds_count = 1;
+        net_add(toynet);
+    print_keys(toynet);
+    toynet->env.random = draw;
+    toynet->watch = watch;
+    net_start(&toynet->nodes[0]);
+    net_start(&toynet->nodes[1]);
+    net_run(toynet, 5000);
+    mine(toynet, 2, SHARES_BEFORE);
+    const struct network_seed without_key = {.endpoint = toynet->nodes[0].endpoint};
+    toynet->nodes[NODES - 1].config.seeds = &without_key;
+    toynet->nodes[NODES - 1].config.seeds_count = 1;
     for (size_t i = 2; i < NODES; i++)
-        net_start(&world->nodes[i]);
-    net_run(world, 30000);
-    mine(world, NODES, SHARES_AFTER);
-    find_block(&world->nodes[2]);
-    net_run(world, 10000);
-    network_stop(world->nodes[1].network, net_now(&world->nodes[1]));
+        net_start(&toynet->nodes[i]);
+    net_run(toynet, 30000);
+    mine(toynet, NODES, SHARES_AFTER);
+    find_block(&toynet->nodes[2]);
+    net_run(toynet, 10000);
+    network_stop(toynet->nodes[1].network, net_now(&toynet->nodes[1]));
     for (size_t i = 0; i < NODES; i++)
-        print_counts(&world->nodes[i]);
-    net_world_free(world);
+        print_counts(&toynet->nodes[i]);
+    network_toynet_free(toynet);
     return 0;
 }

@@ -17,21 +17,21 @@ static int64_t ahead_ms(const struct net_node *node)
 
 static void only_whose_clock_is_wrong_is_told(int64_t error_ms)
 {
-    struct net_world *world = net_world_new(31);
-    net_fill(world, NODES - 1);
-    struct net_node *node = net_add(world);
+    struct network_toynet *toynet = network_toynet_new(31);
+    net_fill(toynet, NODES - 1);
+    struct net_node *node = net_add(toynet);
     node->clock_error_ms = error_ms;
     net_start(node);
-    net_run(world, RUN_MS);
+    net_run(toynet, RUN_MS);
     assert_in_range(ahead_ms(node) - error_ms + 2000, 0, 4000);
     assert_in_range(node->clock_wrong, 2, 3); // repeated while it lasts
     for (size_t i = 0; i < NODES - 1; i++) {
-        assert_int_equal(ahead_ms(&world->nodes[i]), 0);
-        assert_int_equal(world->nodes[i].clock_wrong, 0);
+        assert_int_equal(ahead_ms(&toynet->nodes[i]), 0);
+        assert_int_equal(toynet->nodes[i].clock_wrong, 0);
     }
     node->clock_error_ms = 5000; // the clock is corrected
     assert_int_equal(ahead_ms(node), 0);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void clock_ten_minutes_ahead_is_said(void **state)
@@ -49,10 +49,10 @@ static void clock_ten_minutes_behind_is_said(void **state)
 static void it_takes_three_peers_to_raise_an_alarm(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(32);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(32);
+    struct net_node *node = &toynet->nodes[0];
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
-    hello.time = (uint32_t)wall_seconds(world->now.wall) + WRONG / 1000;
+    hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
     for (unsigned i = 0; i < 2; i++) {
         net_attacker_say(net_attack(node, NULL, NULL), &hello);
         assert_int_equal(ahead_ms(node), 0);
@@ -64,7 +64,7 @@ static void it_takes_three_peers_to_raise_an_alarm(void **state)
     assert_int_equal(ahead_ms(node), 0);
     net_attacker_say(net_attack(node, NULL, NULL), &hello);
     assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // The clock of a suspended virtual machine stands still until it is set, and its connections seem
@@ -72,40 +72,40 @@ static void it_takes_three_peers_to_raise_an_alarm(void **state)
 static void machine_that_slept_raises_no_alarm(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(34);
-    net_fill(world, NODES);
-    net_run(world, NETWORK_CLOCK_LOG_MS);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = network_toynet_new(34);
+    net_fill(toynet, NODES);
+    net_run(toynet, NETWORK_CLOCK_LOG_MS);
+    struct net_node *node = &toynet->nodes[0];
     node->clock_error_ms = -WRONG;
-    net_mine(&world->nodes[1], true); // all nodes say HELLO again
-    net_run(world, 15000);
+    net_mine(&toynet->nodes[1], true); // all nodes say HELLO again
+    net_run(toynet, 15000);
     assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
     node->clock_error_ms = 0;
     assert_int_equal(ahead_ms(node), 0);
-    net_run(world, NETWORK_CLOCK_LOG_MS);
+    net_run(toynet, NETWORK_CLOCK_LOG_MS);
     assert_int_equal(node->clock_wrong, 0);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void strangers_who_come_cannot_raise_an_alarm(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(33);
-    net_fill(world, NODES);
-    net_run(world, 120000);
+    struct network_toynet *toynet = network_toynet_new(33);
+    net_fill(toynet, NODES);
+    net_run(toynet, 120000);
     size_t index = 0;
-    while (index < NODES && stats_of(&world->nodes[index]).outbound < 3)
+    while (index < NODES && stats_of(&toynet->nodes[index]).outbound < 3)
         index++;
     assert_true(index < NODES);
-    struct net_node *node = &world->nodes[index];
+    struct net_node *node = &toynet->nodes[index];
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
-    hello.time = (uint32_t)wall_seconds(world->now.wall) + WRONG / 1000;
+    hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
     for (unsigned i = 0; i < LIARS; i++)
         net_attacker_say(net_attack(node, NULL, NULL), &hello);
-    net_run(world, 1000);
+    net_run(toynet, 1000);
     assert_true(stats_of(node).inbound >= LIARS);
     assert_int_equal(ahead_ms(node), 0);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 int main(void)

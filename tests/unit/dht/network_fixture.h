@@ -2,7 +2,7 @@
 #ifndef SHOAL_TESTS_UNIT_DHT_NETWORK_FIXTURE_H
 #define SHOAL_TESTS_UNIT_DHT_NETWORK_FIXTURE_H
 
-#include "tests/support/network_world.h"
+#include "tests/support/network_toynet.h"
 
 #define UNKNOWN_TYPE 200
 
@@ -13,15 +13,15 @@ static inline struct network_stats stats_of(const struct net_node *node)
     return stats;
 }
 
-// A world with node 0 only.
-static inline struct net_world *lonely_world(uint64_t seed)
+// A toynet with node 0 only.
+static inline struct network_toynet *lonely_toynet(uint64_t seed)
 {
-    struct net_world *world = net_world_new(seed);
-    struct net_node *node = net_add(world);
+    struct network_toynet *toynet = network_toynet_new(seed);
+    struct net_node *node = net_add(toynet);
     node->config.public_ipv4 = node->endpoint;
     net_start(node);
-    net_run(world, 1000);
-    return world;
+    net_run(toynet, 1000);
+    return toynet;
 }
 
 static inline struct net_attacker *greeted(struct net_node *victim)

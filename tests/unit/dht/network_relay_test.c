@@ -52,69 +52,69 @@ static void answer_pings(struct net_attacker *peer)
 static void valid_shares_of_several_peers_cause_no_points(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(1);
-    world->is_crowded = true;
-    net_fill(world, 3);
-    net_run(world, 20000);
+    struct network_toynet *toynet = network_toynet_new(1);
+    toynet->is_crowded = true;
+    net_fill(toynet, 3);
+    net_run(toynet, 20000);
     for (uint32_t i = 0; i < 3; i++)
-        send_grains(greeted(&world->nodes[0]), 1300 * i, 1300);
-    net_run(world, 50000);
+        send_grains(greeted(&toynet->nodes[0]), 1300 * i, 1300);
+    net_run(toynet, 50000);
     for (size_t i = 0; i < 3; i++) {
-        assert_int_equal(points_at(&world->nodes[i]), 0);
-        assert_int_equal(world->nodes[i].chain.count, 3900);
+        assert_int_equal(points_at(&toynet->nodes[i]), 0);
+        assert_int_equal(toynet->nodes[i].chain.count, 3900);
     }
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void relay_stays_below_the_limit_of_the_release(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(2);
-    struct net_attacker *receiver = greeted(&world->nodes[0]);
+    struct network_toynet *toynet = lonely_toynet(2);
+    struct net_attacker *receiver = greeted(&toynet->nodes[0]);
     struct token_bucket bucket = {0};
     unsigned counted = 0;
     for (uint32_t i = 0; i < 2; i++)
-        send_grains(greeted(&world->nodes[0]), 1500 * i, 1500);
+        send_grains(greeted(&toynet->nodes[0]), 1500 * i, 1500);
     for (unsigned i = 0; i < 400; i++) {
         unsigned count = receiver->messages[PEER_SHARE] - counted;
-        assert_true(token_bucket_take(&bucket, &released_shares, count, world->now.mono));
+        assert_true(token_bucket_take(&bucket, &released_shares, count, toynet->now.mono));
         counted += count;
         answer_pings(receiver);
-        net_run(world, 100);
+        net_run(toynet, 100);
     }
     assert_int_equal(counted, 3000);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // Everything that is sent during a stall can arrive in the same instant.
 static void stalled_connection_gets_one_burst(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(3);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(3);
+    struct net_node *node = &toynet->nodes[0];
     struct net_attacker *receiver = greeted(node);
     struct net_attacker *sender = greeted(node);
     for (uint32_t i = 0; i < 25; i++) {
         send_grains(sender, 60 * i, 60);
-        net_run(world, 1000);
+        net_run(toynet, 1000);
     }
     unsigned count = receiver->messages[PEER_SHARE];
     assert_in_range(count, 500, released_shares.burst);
     net_mine(node, false); // own shares have a reserve
-    net_run(world, 1);
+    net_run(toynet, 1);
     assert_int_equal(receiver->messages[PEER_SHARE], count + 1);
     answer_pings(receiver);
-    net_run(world, 1000);
+    net_run(toynet, 1000);
     send_grains(sender, 2000, 1);
     assert_int_equal(receiver->messages[PEER_SHARE], count + 2);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void links_and_own_shares_overtake_waiting_grains(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(4);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(4);
+    struct net_node *node = &toynet->nodes[0];
     struct net_attacker *receiver = greeted(node);
     struct net_attacker *sender = greeted(node);
     send_grains(sender, 0, 2500); // more than the node takes from one peer
@@ -123,18 +123,18 @@ static void links_and_own_shares_overtake_waiting_grains(void **state)
     send_link(sender, 1, &node->chain.pool_id);
     assert_int_equal(receiver->messages[PEER_LINK], 1);
     net_mine(node, false);
-    network_flush(node->network, world->now);
+    network_flush(node->network, toynet->now);
     assert_int_equal(receiver->messages[PEER_SHARE], count + 1);
     assert_int_equal(points_at(node), 0);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void many_large_blocks_are_neither_sent_nor_a_fault(void **state)
 {
     (void)state;
     static uint8_t block[20000];
-    struct net_world *world = lonely_world(5);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(5);
+    struct net_node *node = &toynet->nodes[0];
     struct net_attacker *receiver = greeted(node);
     struct net_attacker *sender = greeted(node);
     uint8_t bytes[PLAIN_SHARE_SIZE];
@@ -144,55 +144,55 @@ static void many_large_blocks_are_neither_sent_nor_a_fault(void **state)
         plain_share_make(bytes, false, 1, &node->chain.pool_id, i);
         memcpy(block, bytes + 1, CHAIN_HEADER_SIZE);
         net_attacker_say(sender, &message);
-        net_run(world, 20);
+        net_run(toynet, 20);
     }
     assert_int_equal(points_at(node), 0);
     assert_in_range(receiver->messages[PEER_BLOCK], 10, RELEASED_BLOCKS / 2);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // What a node of the release sends in a busy minute, delivered at once.
 static void announcements_after_a_stall_cost_no_points(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(6);
-    struct net_attacker *peer = greeted(&world->nodes[0]);
+    struct network_toynet *toynet = lonely_toynet(6);
+    struct net_attacker *peer = greeted(&toynet->nodes[0]);
     for (unsigned i = 0; i < 9000; i++) {
-        const struct hash256 id = seeded_hash(&world->seeded);
+        const struct hash256 id = seeded_hash(&toynet->seeded);
         const struct peer_message message = {.type = i % 2 == 0 ? PEER_HAVE : PEER_WANT,
                                              .ids = {id.bytes, sizeof id.bytes}};
         net_attacker_say(peer, &message);
     }
-    assert_int_equal(points_at(&world->nodes[0]), 0);
-    net_world_free(world);
+    assert_int_equal(points_at(&toynet->nodes[0]), 0);
+    network_toynet_free(toynet);
 }
 
 static void more_gossip_than_any_node_relays_is_a_flood(void **state)
 {
     (void)state;
     static const uint8_t ids[PEER_IDS_MAX * 32];
-    struct net_world *world = lonely_world(7);
-    struct net_attacker *attacker = greeted(&world->nodes[0]);
+    struct network_toynet *toynet = lonely_toynet(7);
+    struct net_attacker *attacker = greeted(&toynet->nodes[0]);
     const struct peer_message have = {.type = PEER_HAVE, .ids = {ids, sizeof ids}};
     unsigned sent = 0;
     for (; !attacker->is_closed && sent < 200000; sent += PEER_IDS_MAX)
         net_attacker_say(attacker, &have);
     assert_in_range(sent, 100000, 101000);
-    assert_string_equal(world->nodes[0].reason, "sent too many messages");
-    net_world_free(world);
+    assert_string_equal(toynet->nodes[0].reason, "sent too many messages");
+    network_toynet_free(toynet);
 }
 
 static void parent_of_a_waiting_link_is_requested_at_once(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(8);
-    struct net_attacker *peer = greeted(&world->nodes[0]);
-    const struct hash256 parent = seeded_hash(&world->seeded);
-    net_run(world, 5000);
+    struct network_toynet *toynet = lonely_toynet(8);
+    struct net_attacker *peer = greeted(&toynet->nodes[0]);
+    const struct hash256 parent = seeded_hash(&toynet->seeded);
+    net_run(toynet, 5000);
     send_link(peer, 2, &parent);
-    net_run(world, 200);
+    net_run(toynet, 200);
     assert_int_equal(peer->messages[PEER_GET_SHARES], 1);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 int main(void)

@@ -20,12 +20,12 @@ struct answer {
     size_t size;
 };
 
-// A mainline DHT beside the world.
+// A mainline DHT beside the toynet.
 struct rig {
-    struct net_world *world;
+    struct network_toynet *toynet;
     struct mainline_model model;
-    void (*send_to_world)(void *context, const struct endpoint *to, const uint8_t *data,
-                          size_t size);
+    void (*send_to_toynet)(void *context, const struct endpoint *to, const uint8_t *data,
+                           size_t size);
     struct answer *answers;
     size_t answers_count;
     size_t answers_capacity;
@@ -39,10 +39,10 @@ static const struct hash256 block = {{1}};
 static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
 {
     struct net_node *node = context;
-    struct rig *rig = node->world->context;
-    const struct model_arrival arrival = {node->endpoint, {data, size}, rig->world->now.mono};
+    struct rig *rig = node->toynet->context;
+    const struct model_arrival arrival = {node->endpoint, {data, size}, rig->toynet->now.mono};
     rig->private_datagrams += !ip_is_public(&to->address);
-    rig->send_to_world(context, to, data, size);
+    rig->send_to_toynet(context, to, data, size);
     for (size_t i = 0; i < DHT_NODES; i++) {
         struct buffer out;
         if (!endpoint_equal(&rig->model.nodes[i].node.endpoint, to))
@@ -62,7 +62,7 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
 static void on_bootstrap_wanted(void *context, struct now now)
 {
     const struct net_node *node = context;
-    struct rig *rig = node->world->context;
+    struct rig *rig = node->toynet->context;
     (void)now;
     rig->wants_bootstrap[node->index] = true;
     rig->resolutions++;
@@ -71,9 +71,9 @@ static void on_bootstrap_wanted(void *context, struct now now)
 static struct rig *begin(enum model_role role)
 {
     struct rig *rig = memory_new(1, sizeof *rig);
-    rig->world = net_world_new(1);
-    rig->world->context = rig;
-    mainline_model_init(&rig->model, &rig->world->env, DHT_NODES);
+    rig->toynet = network_toynet_new(1);
+    rig->toynet->context = rig;
+    mainline_model_init(&rig->model, &rig->toynet->env, DHT_NODES);
     for (size_t i = 0; i < DHT_NODES; i++) {
         const struct endpoint endpoint = public_endpoint(5000 + i);
         mainline_model_add(&rig->model, &endpoint, role, true);
@@ -85,15 +85,15 @@ static struct rig *begin(enum model_role role)
 static void end(struct rig *rig)
 {
     mainline_model_clear(&rig->model);
-    net_world_free(rig->world);
+    network_toynet_free(rig->toynet);
     free(rig->answers);
     free(rig);
 }
 
 static struct net_node *add(struct rig *rig, bool is_reachable)
 {
-    struct net_node *node = net_add(rig->world);
-    rig->send_to_world = node->config.events.send_datagram;
+    struct net_node *node = net_add(rig->toynet);
+    rig->send_to_toynet = node->config.events.send_datagram;
     node->config.events.send_datagram = on_send;
     node->config.events.bootstrap_wanted = on_bootstrap_wanted;
     node->config.has_rendezvous = true;
@@ -107,7 +107,7 @@ static struct net_node *add(struct rig *rig, bool is_reachable)
 // Without a seed, unlike net_start.
 static struct net_node *start(struct net_node *node)
 {
-    node->network = network_new(&node->world->env, &node->config, net_now(node));
+    node->network = network_new(&node->toynet->env, &node->config, net_now(node));
     network_set_topic_block(node->network, &block, NULL);
     return node;
 }
@@ -115,9 +115,9 @@ static struct net_node *start(struct net_node *node)
 static void run(struct rig *rig, int64_t ms)
 {
     for (; ms > 0; ms -= STEP_MS) {
-        net_run(rig->world, STEP_MS);
-        for (size_t i = 0; i < rig->world->nodes_count; i++) {
-            const struct net_node *node = &rig->world->nodes[i];
+        net_run(rig->toynet, STEP_MS);
+        for (size_t i = 0; i < rig->toynet->nodes_count; i++) {
+            const struct net_node *node = &rig->toynet->nodes[i];
             if (rig->wants_bootstrap[i])
                 network_add_bootstrap(node->network, &rig->model.nodes[0].node.endpoint,
                                       net_now(node));
@@ -162,7 +162,7 @@ static void node_searches_until_it_has_dialled_three_networks(void **state)
         start(add(rig, true));
         run(rig, 5000);
     }
-    assert_true(view_of(&rig->world->nodes[2]).is_searching);
+    assert_true(view_of(&rig->toynet->nodes[2]).is_searching);
     const struct net_node *last = start(add(rig, false));
     run(rig, 5000);
     assert_int_equal(stats_of(last).outbound, 3);

@@ -9,14 +9,14 @@
 #include "tests/sim/crypto_model.h"
 #include "tests/unit/dht/network_fixture.h"
 
-static struct net_node *join(struct net_world *world, const struct network_seed *seed)
+static struct net_node *join(struct network_toynet *toynet, const struct network_seed *seed)
 {
-    struct net_node *member = net_add(world);
+    struct net_node *member = net_add(toynet);
     member->is_closed_in = true;
     member->config.seeds = seed;
     member->config.seeds_count = 1;
     net_start(member);
-    net_run(world, 120000);
+    net_run(toynet, 120000);
     assert_int_equal(member->peers, 1);
     return member;
 }
@@ -25,28 +25,28 @@ static struct net_node *join(struct net_world *world, const struct network_seed 
 static void move(struct net_node *seed)
 {
     net_kill(seed);
-    net_run(seed->world, 600000);
+    net_run(seed->toynet, 600000);
     seed->endpoint.address.bytes[1] ^= 0x40;
     net_start(seed);
 }
 
 static void assert_follows(bool has_key, bool has_address)
 {
-    struct net_world *world = net_world_new(1);
-    struct net_node *seed = net_add(world);
+    struct network_toynet *toynet = network_toynet_new(1);
+    struct net_node *seed = net_add(toynet);
     struct network_seed given = {.endpoint = seed->endpoint};
     if (has_key)
         given.key = seed->identity.dht_key;
     if (has_address)
         seed->config.public_ipv4 = seed->endpoint;
     net_start(seed);
-    struct net_node *member = join(world, &given);
+    struct net_node *member = join(toynet, &given);
     move(seed);
     given.endpoint = seed->endpoint;
-    network_add_seed(member->network, &given, world->now);
-    net_run(world, 3000);
+    network_add_seed(member->network, &given, toynet->now);
+    net_run(toynet, 3000);
     assert_int_equal(member->peers, 1);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void seed_without_an_address_in_its_record_is_followed(void **state)
@@ -66,18 +66,18 @@ static void seed_whose_record_has_its_old_address_is_followed(void **state)
 static void seed_whose_record_has_its_new_address_is_followed(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(2);
-    struct net_node *seed = net_add(world);
+    struct network_toynet *toynet = network_toynet_new(2);
+    struct net_node *seed = net_add(toynet);
     struct network_seed given = {seed->endpoint, seed->identity.dht_key};
     net_start(seed);
-    struct net_node *member = join(world, &given);
+    struct net_node *member = join(toynet, &given);
     move(seed);
-    network_set_endpoint(seed->network, &seed->endpoint, world->now);
+    network_set_endpoint(seed->network, &seed->endpoint, toynet->now);
     given.endpoint = seed->endpoint;
-    network_add_seed(member->network, &given, world->now);
-    net_run(world, 3000);
+    network_add_seed(member->network, &given, toynet->now);
+    net_run(toynet, 3000);
     assert_int_equal(member->peers, 1);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 int main(void)

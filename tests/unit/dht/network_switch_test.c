@@ -12,7 +12,7 @@
 #define WAIT_MS   (3600000 + 60000)
 
 struct rig {
-    struct net_world *world;
+    struct network_toynet *toynet;
     struct net_node *node;
     uint32_t warned; // 0: no warning
 };
@@ -21,15 +21,15 @@ static void on_rules_change(void *context, uint32_t height, struct now now)
 {
     (void)now;
     const struct net_node *node = context;
-    struct rig *rig = node->world->context;
+    struct rig *rig = node->toynet->context;
     rig->warned = height;
 }
 
 static void begin(struct rig *rig, uint32_t own)
 {
-    *rig = (struct rig){.world = net_world_new(71)};
-    rig->world->context = rig;
-    rig->node = net_add(rig->world);
+    *rig = (struct rig){.toynet = network_toynet_new(71)};
+    rig->toynet->context = rig;
+    rig->node = net_add(rig->toynet);
     rig->node->chain.tip.blocks = BLOCKS;
     rig->node->config.switch_height = own;
     rig->node->config.switch_ahead_max = AHEAD_MAX;
@@ -41,7 +41,7 @@ static void begin(struct rig *rig, uint32_t own)
 static void join(struct rig *rig, size_t count, uint32_t height)
 {
     for (size_t i = 0; i < count; i++) {
-        struct net_node *peer = net_add(rig->world);
+        struct net_node *peer = net_add(rig->toynet);
         peer->config.switch_height = height;
         peer->is_closed_in = true;
         net_start(peer);
@@ -50,16 +50,16 @@ static void join(struct rig *rig, size_t count, uint32_t height)
 
 static void replace_peers(struct rig *rig, uint32_t height)
 {
-    for (size_t i = 1; i < rig->world->nodes_count; i++) {
-        if (rig->world->nodes[i].network != NULL)
-            net_stop(&rig->world->nodes[i]);
+    for (size_t i = 1; i < rig->toynet->nodes_count; i++) {
+        if (rig->toynet->nodes[i].network != NULL)
+            net_stop(&rig->toynet->nodes[i]);
     }
     join(rig, 3, height);
 }
 
 static uint32_t warned_after(struct rig *rig, int64_t ms)
 {
-    net_run(rig->world, ms);
+    net_run(rig->toynet, ms);
     return rig->warned;
 }
 
@@ -77,7 +77,7 @@ static void warning_needs_three_voters_that_are_a_majority_for_an_hour(void **st
     join(&rig, 1, 6000); // a still newer release knows the change, too
     assert_int_equal(warned_after(&rig, WAIT_MS - 120000), 0);
     assert_int_equal(warned_after(&rig, 120000), 5000);
-    net_world_free(rig.world);
+    network_toynet_free(rig.toynet);
 }
 
 static void one_peer_cannot_lower_the_height_that_two_others_name(void **state)
@@ -88,7 +88,7 @@ static void one_peer_cannot_lower_the_height_that_two_others_name(void **state)
     join(&rig, 2, 5000);
     join(&rig, 1, BLOCKS + 1);
     assert_int_equal(warned_after(&rig, WAIT_MS), 0);
-    net_world_free(rig.world);
+    network_toynet_free(rig.toynet);
 }
 
 static void height_of_inbound_peers_must_be_ahead_and_not_too_far(void **state)
@@ -102,7 +102,7 @@ static void height_of_inbound_peers_must_be_ahead_and_not_too_far(void **state)
     assert_int_equal(warned_after(&rig, WAIT_MS), 0);
     replace_peers(&rig, BLOCKS + AHEAD_MAX);
     assert_int_equal(warned_after(&rig, WAIT_MS), BLOCKS + AHEAD_MAX);
-    net_world_free(rig.world);
+    network_toynet_free(rig.toynet);
 }
 
 static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **state)
@@ -121,7 +121,7 @@ static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **
     rig.node->chain.tip.blocks = 5000;
     replace_peers(&rig, 0);
     assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
-    net_world_free(rig.world);
+    network_toynet_free(rig.toynet);
 }
 
 static enum verdict refuse_share(void *context, const struct share_arrival *arrival, struct now now)
@@ -133,10 +133,10 @@ static enum verdict refuse_share(void *context, const struct share_arrival *arri
 // Reachable peers have passed a change at block 900, and the last node knows nothing of it.
 static uint32_t warned_on_return(size_t peers_count, bool can_follow)
 {
-    struct rig rig = {.world = net_world_new(72)};
-    rig.world->context = &rig;
+    struct rig rig = {.toynet = network_toynet_new(72)};
+    rig.toynet->context = &rig;
     for (size_t i = 0; i <= peers_count; i++) {
-        struct net_node *node = net_add(rig.world);
+        struct net_node *node = net_add(rig.toynet);
         bool is_old = i == peers_count;
         for (uint32_t nonce = 0; nonce < 100 && !is_old && !can_follow; nonce++)
             plain_chain_mine(&node->chain, true, nonce);
@@ -149,9 +149,9 @@ static uint32_t warned_on_return(size_t peers_count, bool can_follow)
         node->config.events.rules_change = on_rules_change;
         node->is_closed_in = is_old;
         net_start(node);
-        net_run(rig.world, 30000);
+        net_run(rig.toynet, 30000);
     }
-    net_world_free(rig.world);
+    network_toynet_free(rig.toynet);
     return rig.warned;
 }
 

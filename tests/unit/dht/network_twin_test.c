@@ -14,7 +14,7 @@ static bool has_twin(const struct net_node *node)
 
 static struct net_node *add_twin(struct net_node *original)
 {
-    struct net_node *twin = net_add(original->world);
+    struct net_node *twin = net_add(original->toynet);
     twin->identity = original->identity;
     twin->is_closed_in = true;
     return twin;
@@ -24,20 +24,20 @@ static struct net_node *add_twin(struct net_node *original)
 static void twins_that_start_together_both_get_a_proof(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(1);
-    net_start(net_add(world));
-    struct net_node *original = net_add(world);
+    struct network_toynet *toynet = network_toynet_new(1);
+    net_start(net_add(toynet));
+    struct net_node *original = net_add(toynet);
     struct net_node *twin = add_twin(original);
     original->is_closed_in = true;
     net_start(original);
     net_start(twin);
-    net_run(world, 10000);
+    net_run(toynet, 10000);
     assert_true(has_twin(original) && has_twin(twin));
-    assert_false(has_twin(&world->nodes[0]));
+    assert_false(has_twin(&toynet->nodes[0]));
     net_kill(twin);
-    net_run(world, NETWORK_TWIN_MS);
+    net_run(toynet, NETWORK_TWIN_MS);
     assert_false(has_twin(original));
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // The peer keeps the connection that it has dialled, or the other one, by the order of the ids.
@@ -45,19 +45,19 @@ static void twin_is_reported_to_a_node_that_its_peer_has_dialled(void **state)
 {
     (void)state;
     for (uint64_t seed = 0; seed < 4; seed++) {
-        struct net_world *world = net_world_new(seed);
-        struct net_node *original = net_add(world), *peer = net_add(world);
+        struct network_toynet *toynet = network_toynet_new(seed);
+        struct net_node *original = net_add(toynet), *peer = net_add(toynet);
         struct net_node *twin = add_twin(original);
         const struct network_seed given = {peer->endpoint, peer->identity.dht_key};
         net_start(original);
         net_start(peer);
-        net_run(world, 300000);
+        net_run(toynet, 300000);
         twin->config.seeds = &given;
         twin->config.seeds_count = 1;
         net_start(twin);
-        net_run(world, 10000);
+        net_run(toynet, 10000);
         assert_true(has_twin(original));
-        net_world_free(world);
+        network_toynet_free(toynet);
     }
 }
 
@@ -81,24 +81,24 @@ static void notify(struct net_node *node, const struct node_record *record)
     struct net_attacker *peer = greeted(node);
     net_attacker_say(peer, &(struct peer_message){.type = PEER_PEERS, .items = {item, items.size}});
     net_attacker_say(peer, &(struct peer_message){.type = PEER_BYE, .bye = PEER_BYE_DUPLICATE});
-    net_run(node->world, 1000);
+    net_run(node->toynet, 1000);
 }
 
 // A node signs its record when another one asks for it.
 static void make_sign(struct net_node *node)
 {
-    struct net_node *asker = net_add(node->world);
+    struct net_node *asker = net_add(node->toynet);
     net_start(asker);
-    net_run(node->world, 300);
+    net_run(node->toynet, 300);
     net_kill(asker);
 }
 
 static void faulty_peer_proves_no_twin_by_old_or_forged_records(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(2);
-    struct net_node *node = &world->nodes[0];
-    net_run(world, 60000);
+    struct network_toynet *toynet = lonely_toynet(2);
+    struct net_node *node = &toynet->nodes[0];
+    net_run(toynet, 60000);
     const struct node_record of_earlier_run = record_of(node, 0);
     net_kill(node);
     node->clock_error_ms = -1800000; // until NTP sets the clock
@@ -116,14 +116,14 @@ static void faulty_peer_proves_no_twin_by_old_or_forged_records(void **state)
     const struct node_record of_twin = record_of(node, 5000);
     notify(node, &of_twin);
     assert_true(has_twin(node));
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void own_record_proves_no_twin_after_the_clock_was_set_back(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(3);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(3);
+    struct net_node *node = &toynet->nodes[0];
     node->clock_error_ms = 600000;
     const struct node_record own = record_of(node, 0);
     network_set_endpoint(node->network, &node->endpoint, net_now(node));
@@ -131,26 +131,26 @@ static void own_record_proves_no_twin_after_the_clock_was_set_back(void **state)
     node->clock_error_ms = 0;
     notify(node, &own);
     assert_false(has_twin(node));
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void simultaneous_dials_and_crashes_prove_no_twin(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(4);
+    struct network_toynet *toynet = network_toynet_new(4);
     for (size_t i = 0; i < 6; i++) {
-        struct net_node *node = net_add(world);
+        struct net_node *node = net_add(toynet);
         node->config.public_ipv4 = node->endpoint;
         net_start(node);
     }
     for (size_t i = 0; i < 18; i++) {
-        net_run(world, i % 3 == 0 ? 40000 : 500);
+        net_run(toynet, i % 3 == 0 ? 40000 : 500);
         for (size_t j = 0; j < 6; j++)
-            assert_false(has_twin(&world->nodes[j]));
-        net_kill(&world->nodes[1 + i % 5]);
-        net_start(&world->nodes[1 + i % 5]);
+            assert_false(has_twin(&toynet->nodes[j]));
+        net_kill(&toynet->nodes[1 + i % 5]);
+        net_start(&toynet->nodes[1 + i % 5]);
     }
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 int main(void)

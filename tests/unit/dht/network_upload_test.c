@@ -22,11 +22,11 @@ struct fetcher {
     unsigned asked;
 };
 
-static struct net_node *node_that_called(struct net_world *world, size_t count)
+static struct net_node *node_that_called(struct network_toynet *toynet, size_t count)
 {
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        if (stats_of(&world->nodes[i]).outbound >= count)
-            return &world->nodes[i];
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        if (stats_of(&toynet->nodes[i]).outbound >= count)
+            return &toynet->nodes[i];
     }
     return NULL;
 }
@@ -51,10 +51,10 @@ static void ask(struct fetcher *fetcher, const struct hash256 ids[PEER_GET_IDS_M
 static void strangers_who_are_late_do_not_slow_answers(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(41);
-    net_fill(world, NODES);
-    net_run(world, 120000);
-    struct net_node *node = node_that_called(world, 3);
+    struct network_toynet *toynet = network_toynet_new(41);
+    net_fill(toynet, NODES);
+    net_run(toynet, 120000);
+    struct net_node *node = node_that_called(toynet, 3);
     assert_non_null(node);
     for (unsigned i = 0; i < LATE; i++)
         greeted(node);
@@ -63,11 +63,11 @@ static void strangers_who_are_late_do_not_slow_answers(void **state)
     mine(node, ids);
     for (int64_t passed = 0; passed < FETCHING_MS; passed += TURN_MS) {
         ask(&fetcher, ids);
-        net_run(world, TURN_MS);
+        net_run(toynet, TURN_MS);
     }
     assert_true(fetcher.attacker->bytes_to_us > FETCHING_MS / 1000 << 20);
     assert_true(stats_of(node).inbound > LATE);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // Answers each ping; after HELD_TURNS only every second one.
@@ -93,8 +93,8 @@ static void answer_ping(struct radio_peer *peer)
 static void peer_who_is_late_now_and_then_does_not_slow_answers(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(43);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(43);
+    struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[PEER_GET_IDS_MAX];
     struct radio_peer peer = {.attacker = greeted(node)}; // there is no other witness
     struct fetcher fetcher = {.attacker = greeted(node)};
@@ -102,19 +102,19 @@ static void peer_who_is_late_now_and_then_does_not_slow_answers(void **state)
     for (int64_t passed = 0; passed < FETCHING_MS; passed += TURN_MS) {
         ask(&fetcher, ids);
         answer_ping(&peer);
-        net_run(world, TURN_MS);
+        net_run(toynet, TURN_MS);
     }
     assert_true(peer.pings > FETCHING_MS / 500);
     assert_true(fetcher.attacker->bytes_to_us > FETCHING_MS / 1000 << 20);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // A peer that follows the tip and lacks a share is served before the nodes that sync.
 static void who_asks_rarely_is_answered_first(void **state)
 {
     (void)state;
-    struct net_world *world = lonely_world(42);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = lonely_toynet(42);
+    struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[PEER_GET_IDS_MAX];
     struct fetcher crowd[CROWD] = {0};
     struct net_attacker *rare = NULL;
@@ -127,72 +127,72 @@ static void who_asks_rarely_is_answered_first(void **state)
     while (crowd[CROWD - 1].attacker->messages[PEER_SHARES] == 0) {
         for (size_t i = 0; i < CROWD; i++)
             ask(&crowd[i], ids);
-        net_run(world, 1);
+        net_run(toynet, 1);
     }
     const struct peer_message request = {.type = PEER_GET_SHARES, .ids = {ids[0].bytes, 32}};
     net_attacker_say(rare, &request);
-    net_run(world, ONE_ANSWER_MS);
+    net_run(toynet, ONE_ANSWER_MS);
     assert_int_equal(rare->messages[PEER_SHARES], 1);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 // A process that is about to be replaced gets no further tick.
 static void shares_wait_for_a_flush_or_the_next_tick(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(3);
-    struct net_node *node = &world->nodes[0];
-    world->is_crowded = true;
-    net_fill(world, 2);
-    net_run(world, 20000);
+    struct network_toynet *toynet = network_toynet_new(3);
+    struct net_node *node = &toynet->nodes[0];
+    toynet->is_crowded = true;
+    net_fill(toynet, 2);
+    net_run(toynet, 20000);
     uint64_t sent = stats_of(node).bytes_sent;
     net_mine(node, false);
     net_mine(node, false);
     assert_int_equal(stats_of(node).bytes_sent, sent);
-    assert_true(network_next_deadline(node->network).ms <= world->now.mono.ms);
-    network_flush(node->network, world->now);
+    assert_true(network_next_deadline(node->network).ms <= toynet->now.mono.ms);
+    network_flush(node->network, toynet->now);
     assert_true(stats_of(node).bytes_sent > sent);
-    assert_true(network_next_deadline(node->network).ms > world->now.mono.ms);
-    net_world_free(world);
+    assert_true(network_next_deadline(node->network).ms > toynet->now.mono.ms);
+    network_toynet_free(toynet);
 }
 
 static void answer_leaves_as_soon_as_the_disk_answers(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(45);
-    net_fill(world, 1);
-    struct net_node *node = &world->nodes[0];
+    struct network_toynet *toynet = network_toynet_new(45);
+    net_fill(toynet, 1);
+    struct net_node *node = &toynet->nodes[0];
     struct net_attacker *peer = greeted(node);
     const struct hash256 id = net_mine(node, false);
     const struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id.bytes, sizeof id}};
     for (unsigned i = 0; i < 2; i++) {
         node->chain.is_late = true;
         net_attacker_say(peer, &request);
-        net_run(world, 200);
+        net_run(toynet, 200);
         assert_int_equal(peer->messages[PEER_SHARES], i);
         node->chain.is_late = false;
         if (i == 0) // without this call, a timer repeats the read
-            network_disk_answered(node->network, world->now);
-        net_run(world, i == 0 ? 60 : 1000);
+            network_disk_answered(node->network, toynet->now);
+        net_run(toynet, i == 0 ? 60 : 1000);
         assert_int_equal(peer->messages[PEER_SHARES], i + 1);
     }
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 static void proven_work_is_seen_when_the_disk_answers(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(18);
-    struct net_node *a = net_add(world);
+    struct network_toynet *toynet = network_toynet_new(18);
+    struct net_node *a = net_add(toynet);
     a->config.public_ipv4 = a->endpoint;
     net_start(a);
-    net_run(world, 100);
-    net_fill(world, 1);
-    struct net_node *b = &world->nodes[1];
+    net_run(toynet, 100);
+    net_fill(toynet, 1);
+    struct net_node *b = &toynet->nodes[1];
     struct network_peer_view view;
     uint32_t cursor = 0;
     uint8_t salt[RECORD_SALT_SIZE] = {1};
-    net_run(world, 20000);
+    net_run(toynet, 20000);
     assert_true(network_next_peer(a->network, &cursor, &view));
     assert_false(view.peer.has_work);
     net_stop(b);
@@ -200,19 +200,19 @@ static void proven_work_is_seen_when_the_disk_answers(void **state)
     b->config.saved = b->saved;
     b->config.saved_size = b->saved_size;
     net_start(b);
-    network_set_work(b->network, &a->chain.working, salt, world->now);
+    network_set_work(b->network, &a->chain.working, salt, toynet->now);
     a->chain.is_late = true;
-    net_run(world, 60000);
+    net_run(toynet, 60000);
     cursor = 0;
     assert_true(network_next_peer(a->network, &cursor, &view));
     assert_false(view.peer.has_work);
     a->chain.is_late = false;
-    network_disk_answered(a->network, world->now);
+    network_disk_answered(a->network, toynet->now);
     cursor = 0;
     assert_true(network_next_peer(a->network, &cursor, &view));
     assert_true(view.is_open);
     assert_true(view.peer.has_work);
-    net_world_free(world);
+    network_toynet_free(toynet);
 }
 
 int main(void)

@@ -67,7 +67,7 @@ target_link_options(backup_replacement_test PRIVATE -Wl,--wrap=rename,--wrap=unl
 target_sources(config_invitation_text_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/sim/random.c)
 target_sources(coin_aux_check_test PRIVATE ../testnet/devchain/aux_maker.c)
 target_link_libraries(coin_aux_check_test PRIVATE devchain_core)
-target_sources(chain_port_hostile_peer_test PRIVATE ${support}/heap.c ${network_world})
+target_sources(chain_port_hostile_peer_test PRIVATE ${support}/heap.c ${network_toynet})
 target_link_options(chain_port_hostile_peer_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_compile_definitions(books_intake_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_compile_definitions(notify_kinds_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

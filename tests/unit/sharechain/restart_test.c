@@ -26,7 +26,7 @@ struct made {
     uint32_t due[2]; // round in which each node receives it
 };
 
-struct world {
+struct two_nodes {
     struct seeded random;
     struct pool pool;
     struct port_node nodes[2]; // the complete node, and the one that is killed
@@ -39,113 +39,113 @@ struct world {
                          // be missing
 };
 
-static uint64_t below(struct world *world, uint64_t bound)
+static uint64_t below(struct two_nodes *pair, uint64_t bound)
 {
-    return seeded_below(&world->random, bound);
+    return seeded_below(&pair->random, bound);
 }
 
-static void world_pool(struct world *world)
+static void pair_pool(struct two_nodes *pair)
 {
     static const uint32_t windows[] = {1000, 20000, 100000, 400000, 1500000};
     struct pool_error error;
-    port_pool(&world->pool);
-    world->pool.window_multiple = windows[below(world, 5)];
-    world->pool.horizon = (uint16_t)(5 + below(world, 60));
-    world->pool.window_blocks = below(world, 2) == 0 ? 1008 : (uint32_t)(8 + below(world, 20));
-    assert_true(pool_finish(&world->pool, &error));
+    port_pool(&pair->pool);
+    pair->pool.window_multiple = windows[below(pair, 5)];
+    pair->pool.horizon = (uint16_t)(5 + below(pair, 60));
+    pair->pool.window_blocks = below(pair, 2) == 0 ? 1008 : (uint32_t)(8 + below(pair, 20));
+    assert_true(pool_finish(&pair->pool, &error));
 }
 
-static void world_open(struct world *world, uint64_t seed, const struct test_folder *folder)
+static void pair_open(struct two_nodes *pair, uint64_t seed, const struct test_folder *folder)
 {
-    memset(world, 0, sizeof(*world));
-    world->random.state = seed * 1000003;
-    world->can_lose_disk = folder == NULL;
-    world->made = calloc(MADE_MAX, sizeof(*world->made));
-    assert_non_null(world->made);
-    world_pool(world);
-    world->clock_s = world->pool.genesis_time + 100;
+    memset(pair, 0, sizeof(*pair));
+    pair->random.state = seed * 1000003;
+    pair->can_lose_disk = folder == NULL;
+    pair->made = calloc(MADE_MAX, sizeof(*pair->made));
+    assert_non_null(pair->made);
+    pair_pool(pair);
+    pair->clock_s = pair->pool.genesis_time + 100;
     for (size_t i = 0; i < 2; i++)
-        port_node_open(&world->nodes[i], &world->pool, 2 * seed + i);
-    struct port_node *node = &world->nodes[1];
+        port_node_open(&pair->nodes[i], &pair->pool, 2 * seed + i);
+    struct port_node *node = &pair->nodes[1];
     struct store *first = node->store;
     node->store = killed_store_new(folder);
     port_node_restart(node);
     store_close(first);
 }
 
-static void world_close(struct world *world)
+static void pair_close(struct two_nodes *pair)
 {
     for (size_t i = 0; i < MADE_MAX; i++)
-        made_share_clear(&world->made[i].share);
-    free(world->made);
+        made_share_clear(&pair->made[i].share);
+    free(pair->made);
     for (size_t i = 0; i < 2; i++)
-        port_node_close(&world->nodes[i]);
+        port_node_close(&pair->nodes[i]);
 }
 
-static struct made *made_at(struct world *world, size_t back)
+static struct made *made_at(struct two_nodes *pair, size_t back)
 {
-    return &world->made[(world->made_count - 1 - back) % MADE_MAX];
+    return &pair->made[(pair->made_count - 1 - back) % MADE_MAX];
 }
 
-static size_t made_here(const struct world *world)
+static size_t made_here(const struct two_nodes *pair)
 {
-    return world->made_count < MADE_MAX ? world->made_count : MADE_MAX;
+    return pair->made_count < MADE_MAX ? pair->made_count : MADE_MAX;
 }
 
-static void give(struct world *world, size_t i, const struct made *made)
+static void give(struct two_nodes *pair, size_t i, const struct made *made)
 {
-    maker_add(world->nodes[i].chain, &made->share, SOURCE);
+    maker_add(pair->nodes[i].chain, &made->share, SOURCE);
 }
 
 // Shares due in this round or, after a restart, in recent ones.
-static void give_due(struct world *world, size_t i, bool is_restarted)
+static void give_due(struct two_nodes *pair, size_t i, bool is_restarted)
 {
-    for (size_t back = made_here(world); back-- > 0;) {
-        const struct made *made = made_at(world, back);
-        bool is_late = is_restarted && made->due[i] < world->round;
-        if (made->due[i] == world->round || is_late)
-            give(world, i, made);
+    for (size_t back = made_here(pair); back-- > 0;) {
+        const struct made *made = made_at(pair, back);
+        bool is_late = is_restarted && made->due[i] < pair->round;
+        if (made->due[i] == pair->round || is_late)
+            give(pair, i, made);
     }
 }
 
-static void mine_block(struct world *world)
+static void mine_block(struct two_nodes *pair)
 {
     uint8_t header[HEADER_SIZE];
-    struct sharechain *chain = world->nodes[0].chain;
+    struct sharechain *chain = pair->nodes[0].chain;
     const struct header_node *prev = header_chain_best(sharechain_headers(chain));
-    if (below(world, 8) == 0 && prev->parent != NULL)
+    if (below(pair, 8) == 0 && prev->parent != NULL)
         prev = prev->parent;
-    maker_header(chain, prev, (uint32_t)world->clock_s, seeded_u64(&world->random), header);
+    maker_header(chain, prev, (uint32_t)pair->clock_s, seeded_u64(&pair->random), header);
     for (size_t i = 0; i < 2; i++)
-        assert_int_equal(sharechain_add_header(world->nodes[i].chain, header), VERDICT_VALID);
+        assert_int_equal(sharechain_add_header(pair->nodes[i].chain, header), VERDICT_VALID);
 }
 
 // Most shares reach both nodes at once, some reach one of them later, and some grains reach both
 // late.
-static void mine_share(struct world *world, enum maker_want want)
+static void mine_share(struct two_nodes *pair, enum maker_want want)
 {
-    size_t miner = below(world, 2);
-    struct sharechain *chain = world->nodes[miner].chain;
-    struct made made = {.due = {world->round, world->round}};
+    size_t miner = below(pair, 2);
+    struct sharechain *chain = pair->nodes[miner].chain;
+    struct made made = {.due = {pair->round, pair->round}};
     struct maker_spec spec = {
         .prev = header_chain_best(sharechain_headers(chain))->id,
-        .now = {world->clock_s * 1000},
-        .script = maker_script((uint32_t)below(world, 9)),
+        .now = {pair->clock_s * 1000},
+        .script = maker_script((uint32_t)below(pair, 9)),
         .want = want,
-        .salt = seeded_u64(&world->random),
+        .salt = seeded_u64(&pair->random),
     };
     if (!maker_share(chain, &spec, &made.share))
         return; // at the easiest target every grain is a link
-    if (below(world, 4) == 0)
-        made.due[1 - miner] += (uint32_t)below(world, 6);
-    if (want == MAKER_GRAIN && below(world, 6) == 0) {
-        made.due[0] += (uint32_t)below(world, 2u * world->pool.horizon);
+    if (below(pair, 4) == 0)
+        made.due[1 - miner] += (uint32_t)below(pair, 6);
+    if (want == MAKER_GRAIN && below(pair, 6) == 0) {
+        made.due[0] += (uint32_t)below(pair, 2u * pair->pool.horizon);
         made.due[1] = made.due[0];
     }
-    struct made *place = &world->made[world->made_count % MADE_MAX];
+    struct made *place = &pair->made[pair->made_count % MADE_MAX];
     made_share_clear(&place->share);
     *place = made;
-    world->made_count++;
+    pair->made_count++;
 }
 
 // Record numbers are reused: leftovers of an old record would be assigned to another share.
@@ -161,10 +161,10 @@ static bool has_share(void *context, const void *key, size_t key_size, const voi
     return true;
 }
 
-static void kill_and_restart(struct world *world)
+static void kill_and_restart(struct two_nodes *pair)
 {
-    struct port_node *node = &world->nodes[1];
-    killed_store_kill(node->store, (size_t)below(world, LOST_MAX));
+    struct port_node *node = &pair->nodes[1];
+    killed_store_kill(node->store, (size_t)below(pair, LOST_MAX));
     port_node_restart(node);
     struct sharechain_counts counts;
     sharechain_counts(node->chain, &counts);
@@ -172,31 +172,31 @@ static void kill_and_restart(struct world *world)
     raw_each(node->store, STORE_BODIES, NULL, 0, has_share, node->store);
     raw_each(node->store, STORE_SKELETONS, NULL, 0, has_share, node->store);
     // Shares that did not reach the disk arrive from peers again.
-    port_node_give_headers(node, &world->nodes[0]);
-    give_due(world, 1, true);
+    port_node_give_headers(node, &pair->nodes[0]);
+    give_due(pair, 1, true);
 }
 
-static void begin_anew(struct world *world)
+static void begin_anew(struct two_nodes *pair)
 {
-    struct port_node *node = &world->nodes[1];
+    struct port_node *node = &pair->nodes[1];
     struct store *lost = node->store;
     struct port_sync sync = {
-        .from = &world->nodes[0], .to = node, .source = SOURCE, .clock_s = world->clock_s};
+        .from = &pair->nodes[0], .to = node, .source = SOURCE, .clock_s = pair->clock_s};
     node->store = killed_store_new(NULL);
     port_node_restart(node);
     store_close(lost);
-    port_node_give_headers(node, &world->nodes[0]);
+    port_node_give_headers(node, &pair->nodes[0]);
     port_sync_run(&sync);
-    give_due(world, 1, true);
-    world->has_begun_anew = true;
+    give_due(pair, 1, true);
+    pair->has_begun_anew = true;
 }
 
-static struct hash256 next_body(struct world *world, size_t i)
+static struct hash256 next_body(struct two_nodes *pair, size_t i)
 {
-    struct sharechain *chain = world->nodes[i].chain;
+    struct sharechain *chain = pair->nodes[i].chain;
     struct maker_spec spec = {
-        .prev = header_chain_best(sharechain_headers(world->nodes[0].chain))->id,
-        .now = {world->clock_s * 1000},
+        .prev = header_chain_best(sharechain_headers(pair->nodes[0].chain))->id,
+        .now = {pair->clock_s * 1000},
     };
     struct mint *mint = maker_mint(chain, &spec);
     assert_non_null(mint);
@@ -220,23 +220,23 @@ static struct hash256 skeletons_hash(struct sharechain *chain)
     return hash;
 }
 
-static bool is_past(struct world *world, const struct made_share *made)
+static bool is_past(struct two_nodes *pair, const struct made_share *made)
 {
     struct share share;
     struct link_view tip;
-    sharechain_tip(world->nodes[0].chain, &tip);
+    sharechain_tip(pair->nodes[0].chain, &tip);
     assert_true(
-        share_decode(sharechain_pool(world->nodes[0].chain), made->bytes, made->size, &share));
-    return share.info.link_height + world->pool.horizon <= tip.height;
+        share_decode(sharechain_pool(pair->nodes[0].chain), made->bytes, made->size, &share));
+    return share.info.link_height + pair->pool.horizon <= tip.height;
 }
 
-static void compare(struct world *world)
+static void compare(struct two_nodes *pair)
 {
-    struct port_node *a = &world->nodes[0];
-    struct port_node *b = &world->nodes[1];
-    for (size_t back = 0; back < made_here(world) && back < CHECKED_MAX; back++) {
-        const struct made_share *share = &made_at(world, back)->share;
-        if (world->has_begun_anew && is_past(world, share))
+    struct port_node *a = &pair->nodes[0];
+    struct port_node *b = &pair->nodes[1];
+    for (size_t back = 0; back < made_here(pair) && back < CHECKED_MAX; back++) {
+        const struct made_share *share = &made_at(pair, back)->share;
+        if (pair->has_begun_anew && is_past(pair, share))
             continue;
         assert_int_equal(sharechain_share_verdict(a->chain, &share->id, share->bytes, share->size),
                          sharechain_share_verdict(b->chain, &share->id, share->bytes, share->size));
@@ -244,63 +244,63 @@ static void compare(struct world *world)
                          sharechain_link_verdict(b->chain, &share->id, NULL));
     }
     port_assert_equal(a, b);
-    struct hash256 bodies[2] = {next_body(world, 0), next_body(world, 1)};
+    struct hash256 bodies[2] = {next_body(pair, 0), next_body(pair, 1)};
     assert_memory_equal(&bodies[0], &bodies[1], sizeof(bodies[0]));
 }
 
 // Twelve fast links make links harder than grains. After that they arrive at the pool's rate,
 // because their work would otherwise grow without limit.
-static void clock_move(struct world *world)
+static void clock_move(struct two_nodes *pair)
 {
     struct link_view tip;
-    sharechain_tip(world->nodes[0].chain, &tip);
-    int64_t due_s = world->pool.genesis_time + 100 + (int64_t)below(world, 25);
+    sharechain_tip(pair->nodes[0].chain, &tip);
+    int64_t due_s = pair->pool.genesis_time + 100 + (int64_t)below(pair, 25);
     if (tip.height > 12)
-        due_s += (int64_t)(tip.height - 12) * world->pool.link_spacing;
-    world->clock_s = due_s > world->clock_s ? due_s : world->clock_s + 1;
+        due_s += (int64_t)(tip.height - 12) * pair->pool.link_spacing;
+    pair->clock_s = due_s > pair->clock_s ? due_s : pair->clock_s + 1;
 }
 
-static void play_round(struct world *world)
+static void play_round(struct two_nodes *pair)
 {
-    clock_move(world);
-    if (below(world, 8) == 0)
-        mine_block(world);
-    for (size_t count = below(world, 4); count > 0; count--)
-        mine_share(world, MAKER_GRAIN);
-    for (size_t count = 1 + (below(world, 5) == 0 ? 1 : 0); count > 0; count--)
-        mine_share(world, MAKER_LINK);
+    clock_move(pair);
+    if (below(pair, 8) == 0)
+        mine_block(pair);
+    for (size_t count = below(pair, 4); count > 0; count--)
+        mine_share(pair, MAKER_GRAIN);
+    for (size_t count = 1 + (below(pair, 5) == 0 ? 1 : 0); count > 0; count--)
+        mine_share(pair, MAKER_LINK);
     for (size_t i = 0; i < 2; i++)
-        give_due(world, i, false);
-    while (below(world, 2) == 0 && sharechain_prune(world->nodes[1].chain, 40) > 0)
+        give_due(pair, i, false);
+    while (below(pair, 2) == 0 && sharechain_prune(pair->nodes[1].chain, 40) > 0)
         continue;
-    if (below(world, 25) == 0)
-        kill_and_restart(world);
-    if (world->can_lose_disk && below(world, 80) == 0)
-        begin_anew(world);
-    world->round++;
+    if (below(pair, 25) == 0)
+        kill_and_restart(pair);
+    if (pair->can_lose_disk && below(pair, 80) == 0)
+        begin_anew(pair);
+    pair->round++;
 }
 
 static void play(uint64_t seed, const struct test_folder *folder)
 {
-    struct world world;
-    world_open(&world, seed, folder);
-    while (world.round < ROUNDS) {
-        play_round(&world);
-        if (world.round % 20 != 0)
+    struct two_nodes pair;
+    pair_open(&pair, seed, folder);
+    while (pair.round < ROUNDS) {
+        play_round(&pair);
+        if (pair.round % 20 != 0)
             continue;
         // Only late grains are delayed.
         for (size_t i = 0; i < 6; i++) {
             for (size_t j = 0; j < 2; j++)
-                give_due(&world, j, false);
-            world.round++;
+                give_due(&pair, j, false);
+            pair.round++;
         }
-        compare(&world);
+        compare(&pair);
     }
     struct hash256 skeletons[2];
     for (size_t i = 0; i < 2; i++)
-        skeletons[i] = skeletons_hash(world.nodes[i].chain);
+        skeletons[i] = skeletons_hash(pair.nodes[i].chain);
     assert_memory_equal(&skeletons[0], &skeletons[1], sizeof(skeletons[0]));
-    world_close(&world);
+    pair_close(&pair);
 }
 
 static void killed_node_agrees_with_one_that_never_ended(void **state)

@@ -27,7 +27,7 @@ struct message {
     struct made_share share;
 };
 
-struct world {
+struct toynet {
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -52,35 +52,35 @@ static void peer_close(struct peer *peer)
     maker_env_clear(&peer->env);
 }
 
-static void world_open(struct world *world, uint64_t seed)
+static void toynet_open(struct toynet *toynet, uint64_t seed)
 {
-    memset(world, 0, sizeof(*world));
-    maker_pool(&world->pool, 10, 4);
-    maker_env_init(&world->env, &world->random, seed);
-    world->clock_s = world->pool.genesis_time + 100;
+    memset(toynet, 0, sizeof(*toynet));
+    maker_pool(&toynet->pool, 10, 4);
+    maker_env_init(&toynet->env, &toynet->random, seed);
+    toynet->clock_s = toynet->pool.genesis_time + 100;
     for (size_t i = 0; i < PEERS; i++)
-        peer_open(&world->peers[i], &world->pool, seed + i + 1);
+        peer_open(&toynet->peers[i], &toynet->pool, seed + i + 1);
 }
 
-static void world_close(struct world *world)
+static void toynet_close(struct toynet *toynet)
 {
-    for (size_t i = 0; i < world->messages_count; i++)
-        made_share_clear(&world->messages[i].share);
-    free(world->messages);
+    for (size_t i = 0; i < toynet->messages_count; i++)
+        made_share_clear(&toynet->messages[i].share);
+    free(toynet->messages);
     for (size_t i = 0; i < PEERS; i++)
-        peer_close(&world->peers[i]);
-    maker_env_clear(&world->env);
+        peer_close(&toynet->peers[i]);
+    maker_env_clear(&toynet->env);
 }
 
-static struct message *world_message(struct world *world)
+static struct message *toynet_message(struct toynet *toynet)
 {
-    if (world->messages_count == world->messages_capacity) {
-        world->messages_capacity = world->messages_capacity * 2 + 64;
-        world->messages =
-            realloc(world->messages, world->messages_capacity * sizeof(*world->messages));
-        assert_non_null(world->messages);
+    if (toynet->messages_count == toynet->messages_capacity) {
+        toynet->messages_capacity = toynet->messages_capacity * 2 + 64;
+        toynet->messages =
+            realloc(toynet->messages, toynet->messages_capacity * sizeof(*toynet->messages));
+        assert_non_null(toynet->messages);
     }
-    struct message *message = &world->messages[world->messages_count++];
+    struct message *message = &toynet->messages[toynet->messages_count++];
     memset(message, 0, sizeof(*message));
     return message;
 }
@@ -93,25 +93,25 @@ static void deliver(struct peer *peer, const struct message *message)
         assert_int_equal(maker_add(peer->chain, &message->share, 1) == VERDICT_INVALID, 0);
 }
 
-static void find_block(struct world *world, struct peer *peer)
+static void find_block(struct toynet *toynet, struct peer *peer)
 {
-    struct message *message = world_message(world);
+    struct message *message = toynet_message(toynet);
     message->is_header = true;
     struct header_chain *headers = sharechain_headers(peer->chain);
-    maker_header(peer->chain, header_chain_best(headers), (uint32_t)world->clock_s,
-                 env_random_u64(&world->env), message->header);
+    maker_header(peer->chain, header_chain_best(headers), (uint32_t)toynet->clock_s,
+                 env_random_u64(&toynet->env), message->header);
     assert_int_equal(sharechain_add_header(peer->chain, message->header), VERDICT_VALID);
 }
 
-static void find_share(struct world *world, struct peer *peer)
+static void find_share(struct toynet *toynet, struct peer *peer)
 {
-    struct message *message = world_message(world);
+    struct message *message = toynet_message(toynet);
     struct maker_spec spec = {
         .prev = header_chain_best(sharechain_headers(peer->chain))->id,
-        .now = {world->clock_s * 1000},
-        .script = maker_script((uint32_t)env_random_below(&world->env, 6)),
-        .want = env_random_below(&world->env, 3) == 0 ? MAKER_LINK : MAKER_GRAIN,
-        .salt = env_random_u64(&world->env),
+        .now = {toynet->clock_s * 1000},
+        .script = maker_script((uint32_t)env_random_below(&toynet->env, 6)),
+        .want = env_random_below(&toynet->env, 3) == 0 ? MAKER_LINK : MAKER_GRAIN,
+        .salt = env_random_u64(&toynet->env),
     };
     if (!maker_share(peer->chain, &spec, &message->share)) {
         spec.want = MAKER_LINK; // at the easiest target every grain is a link
@@ -122,33 +122,33 @@ static void find_share(struct world *world, struct peer *peer)
 }
 
 // Peers work for `steps` rounds and receive each other's shares after random delays.
-static void world_run(struct world *world, size_t steps)
+static void toynet_run(struct toynet *toynet, size_t steps)
 {
     size_t heard[PEERS] = {0};
     for (size_t step = 0; step < steps; step++) {
-        world->clock_s += (int64_t)env_random_below(&world->env, 3);
-        struct peer *peer = &world->peers[env_random_below(&world->env, PEERS)];
-        if (env_random_below(&world->env, 12) == 0)
-            find_block(world, peer);
+        toynet->clock_s += (int64_t)env_random_below(&toynet->env, 3);
+        struct peer *peer = &toynet->peers[env_random_below(&toynet->env, PEERS)];
+        if (env_random_below(&toynet->env, 12) == 0)
+            find_block(toynet, peer);
         else
-            find_share(world, peer);
-        size_t i = (size_t)env_random_below(&world->env, PEERS);
-        size_t until = heard[i] + (size_t)env_random_below(&world->env, 8);
-        for (; heard[i] < world->messages_count && heard[i] < until; heard[i]++)
-            deliver(&world->peers[i], &world->messages[heard[i]]);
+            find_share(toynet, peer);
+        size_t i = (size_t)env_random_below(&toynet->env, PEERS);
+        size_t until = heard[i] + (size_t)env_random_below(&toynet->env, 8);
+        for (; heard[i] < toynet->messages_count && heard[i] < until; heard[i]++)
+            deliver(&toynet->peers[i], &toynet->messages[heard[i]]);
     }
     for (size_t i = 0; i < PEERS; i++) {
-        for (; heard[i] < world->messages_count; heard[i]++)
-            deliver(&world->peers[i], &world->messages[heard[i]]);
+        for (; heard[i] < toynet->messages_count; heard[i]++)
+            deliver(&toynet->peers[i], &toynet->messages[heard[i]]);
     }
 }
 
-static void shuffle(struct world *world, size_t *order, size_t count)
+static void shuffle(struct toynet *toynet, size_t *order, size_t count)
 {
     for (size_t i = 0; i < count; i++)
         order[i] = i;
     for (size_t i = count; i > 1; i--) {
-        size_t j = (size_t)env_random_below(&world->env, i);
+        size_t j = (size_t)env_random_below(&toynet->env, i);
         size_t kept = order[i - 1];
         order[i - 1] = order[j];
         order[j] = kept;
@@ -156,7 +156,7 @@ static void shuffle(struct world *world, size_t *order, size_t count)
 }
 
 // All answers of a node: its links with their windows, and the verdict on each object.
-static void assert_same_state(struct world *world, struct sharechain *a, struct sharechain *b)
+static void assert_same_state(struct toynet *toynet, struct sharechain *a, struct sharechain *b)
 {
     struct link_view tip_a, tip_b;
     sharechain_tip(a, &tip_a);
@@ -169,9 +169,9 @@ static void assert_same_state(struct world *world, struct sharechain *a, struct 
     assert_int_equal(counts_a.links, counts_b.links);
     assert_int_equal(counts_a.headers, counts_b.headers);
     assert_int_equal(counts_a.loose, counts_b.loose);
-    for (size_t i = 0; i < world->messages_count; i++) {
-        const struct made_share *made = &world->messages[i].share;
-        if (world->messages[i].is_header)
+    for (size_t i = 0; i < toynet->messages_count; i++) {
+        const struct made_share *made = &toynet->messages[i].share;
+        if (toynet->messages[i].is_header)
             continue;
         assert_int_equal(sharechain_share_verdict(a, &made->id, made->bytes, made->size),
                          sharechain_share_verdict(b, &made->id, made->bytes, made->size));
@@ -188,54 +188,54 @@ static void peers_that_work_at_once_agree_when_they_have_heard_all(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 6; seed++) {
-        struct world world;
-        world_open(&world, seed * 1000);
-        world_run(&world, 400);
+        struct toynet toynet;
+        toynet_open(&toynet, seed * 1000);
+        toynet_run(&toynet, 400);
         struct link_view tip;
-        sharechain_tip(world.peers[0].chain, &tip);
+        sharechain_tip(toynet.peers[0].chain, &tip);
         assert_true(tip.height > 20);
-        assert_same_state(&world, world.peers[0].chain, world.peers[1].chain);
-        assert_same_state(&world, world.peers[0].chain, world.peers[2].chain);
-        world_close(&world);
+        assert_same_state(&toynet, toynet.peers[0].chain, toynet.peers[1].chain);
+        assert_same_state(&toynet, toynet.peers[0].chain, toynet.peers[2].chain);
+        toynet_close(&toynet);
     }
 }
 
 static void any_order_of_arrival_gives_the_same_state(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 77);
-    world_run(&world, 400);
-    size_t *order = calloc(world.messages_count, sizeof(*order));
+    struct toynet toynet;
+    toynet_open(&toynet, 77);
+    toynet_run(&toynet, 400);
+    size_t *order = calloc(toynet.messages_count, sizeof(*order));
     for (uint64_t round = 0; round < 4; round++) {
         struct peer late;
-        peer_open(&late, &world.pool, 5000 + round);
-        shuffle(&world, order, world.messages_count);
-        for (size_t i = 0; i < world.messages_count; i++)
-            deliver(&late, &world.messages[order[i]]);
-        assert_same_state(&world, world.peers[0].chain, late.chain);
+        peer_open(&late, &toynet.pool, 5000 + round);
+        shuffle(&toynet, order, toynet.messages_count);
+        for (size_t i = 0; i < toynet.messages_count; i++)
+            deliver(&late, &toynet.messages[order[i]]);
+        assert_same_state(&toynet, toynet.peers[0].chain, late.chain);
         struct sharechain_counts counts;
         sharechain_counts(late.chain, &counts);
         assert_int_equal(counts.waiting, 0);
         peer_close(&late);
     }
     free(order);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 static void restart_reads_the_same_chain_from_the_store(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 99);
-    world_run(&world, 400);
-    struct peer *peer = &world.peers[1];
-    struct sharechain *again = sharechain_new(&peer->env, &world.pool, peer->store, NULL);
+    struct toynet toynet;
+    toynet_open(&toynet, 99);
+    toynet_run(&toynet, 400);
+    struct peer *peer = &toynet.peers[1];
+    struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
     struct error error = {0};
     assert_true(sharechain_load(again, &error));
-    assert_same_state(&world, peer->chain, again);
+    assert_same_state(&toynet, peer->chain, again);
     sharechain_free(again);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 static void mine(struct peer *peer, enum maker_want want, int64_t clock_s, uint64_t salt)
@@ -257,35 +257,35 @@ static void mine(struct peer *peer, enum maker_want want, int64_t clock_s, uint6
 static void restart_finds_a_body_that_was_used_long_before(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 15);
-    struct peer *peer = &world.peers[0];
+    struct toynet toynet;
+    toynet_open(&toynet, 15);
+    struct peer *peer = &toynet.peers[0];
     for (uint64_t i = 0; i < 1100; i++) {
-        world.clock_s += 5;
-        mine(peer, MAKER_LINK, world.clock_s, i);
+        toynet.clock_s += 5;
+        mine(peer, MAKER_LINK, toynet.clock_s, i);
         if (i > 1 && i < 1098)
-            mine(peer, MAKER_GRAIN, world.clock_s, i);
+            mine(peer, MAKER_GRAIN, toynet.clock_s, i);
     }
     struct link_view before, after;
     sharechain_tip(peer->chain, &before);
     assert_int_equal(before.height, 1100);
     assert_int_equal(before.grains_count, 0);
-    struct sharechain *again = sharechain_new(&peer->env, &world.pool, peer->store, NULL);
+    struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
     struct error error = {0};
     assert_true(sharechain_load(again, &error));
     sharechain_tip(again, &after);
     assert_int_equal(after.height, before.height);
     sharechain_free(again);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
-static size_t complaints_of_load(struct world *world, struct peer *peer)
+static size_t complaints_of_load(struct toynet *toynet, struct peer *peer)
 {
     struct test_log lines;
     struct error error = {0};
     struct env env = peer->env;
     env.log = test_log_new(&lines, LOG_INFO);
-    struct sharechain *again = sharechain_new(&env, &world->pool, peer->store, NULL);
+    struct sharechain *again = sharechain_new(&env, &toynet->pool, peer->store, NULL);
     assert_true(sharechain_load(again, &error));
     sharechain_free(again);
     log_free(env.log);
@@ -307,38 +307,38 @@ static void damage_on_disk_is_said_aloud(void **state)
     (void)state;
     static const enum store_table tables[] = {STORE_HEADERS, STORE_SHARES};
     for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
-        struct world world;
-        world_open(&world, 98);
-        world_run(&world, 100);
-        struct peer *peer = &world.peers[1];
-        assert_int_equal(complaints_of_load(&world, peer), 0);
+        struct toynet toynet;
+        toynet_open(&toynet, 98);
+        toynet_run(&toynet, 100);
+        struct peer *peer = &toynet.peers[1];
+        assert_int_equal(complaints_of_load(&toynet, peer), 0);
         uint8_t key[64];
         struct buffer kept;
         buffer_init_fixed(&kept, key, sizeof(key));
         raw_each(peer->store, tables[i], NULL, 0, keep_first_key, &kept);
         assert_true(kept.size > 0);
         store_put(peer->store, tables[i], key, kept.size, "noise", 5);
-        assert_int_equal(complaints_of_load(&world, peer), 1);
-        world_close(&world);
+        assert_int_equal(complaints_of_load(&toynet, peer), 1);
+        toynet_close(&toynet);
     }
 }
 
 static void store_of_another_pool_is_refused(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 5);
+    struct toynet toynet;
+    toynet_open(&toynet, 5);
     struct error error = {0};
-    assert_true(sharechain_load(world.peers[0].chain, &error));
-    struct pool other = world.pool;
+    assert_true(sharechain_load(toynet.peers[0].chain, &error));
+    struct pool other = toynet.pool;
     other.link_spacing = 11;
     struct pool_error pool_error;
     assert_true(pool_finish(&other, &pool_error));
-    struct sharechain *chain = sharechain_new(&world.env, &other, world.peers[0].store, NULL);
+    struct sharechain *chain = sharechain_new(&toynet.env, &other, toynet.peers[0].store, NULL);
     assert_false(sharechain_load(chain, &error));
     assert_non_null(strstr(error.text, "another pool"));
     sharechain_free(chain);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 // Sums over whole chains: credits must equal the weights of the credited shares.
@@ -371,10 +371,10 @@ static void check_loose(void *context, const struct share_view *view)
 static void nothing_is_credited_twice_or_lost(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 31);
-    world_run(&world, 600);
-    struct sharechain *chain = world.peers[0].chain;
+    struct toynet toynet;
+    toynet_open(&toynet, 31);
+    toynet_run(&toynet, 600);
+    struct sharechain *chain = toynet.peers[0].chain;
     struct link_view tip, link;
     sharechain_tip(chain, &tip);
     struct u256 credits = u256_from_u64(0);
@@ -392,18 +392,18 @@ static void nothing_is_credited_twice_or_lost(void **state)
     struct loose_sum loose = {.chain = chain};
     sharechain_each_loose(chain, check_loose, &loose);
     assert_int_equal(loose.count, counts.loose);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 static void flood_of_unknown_shares_is_bounded_and_own_ones_stay(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 8);
-    struct peer *peer = &world.peers[0];
+    struct toynet toynet;
+    toynet_open(&toynet, 8);
+    struct peer *peer = &toynet.peers[0];
     struct maker_spec spec = {
         .prev = header_chain_best(sharechain_headers(peer->chain))->id,
-        .now = {world.clock_s * 1000},
+        .now = {toynet.clock_s * 1000},
         .script = maker_script(1),
         .want = MAKER_LINK,
     };
@@ -412,7 +412,7 @@ static void flood_of_unknown_shares_is_bounded_and_own_ones_stay(void **state)
     // The same share with an unknown anchor, repeatedly.
     for (uint32_t i = 0; i < 60000; i++) {
         struct share share;
-        assert_true(share_decode(&world.pool, made.bytes, made.size, &share));
+        assert_true(share_decode(&toynet.pool, made.bytes, made.size, &share));
         memcpy(share.info.anchor.bytes, &i, sizeof(i));
         uint8_t bytes[SHARE_SIZE_MAX];
         struct buffer buffer;
@@ -431,19 +431,19 @@ static void flood_of_unknown_shares_is_bounded_and_own_ones_stay(void **state)
     assert_int_equal(counts.waiting_bytes, 0);
     assert_int_equal(maker_add(peer->chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
     made_share_clear(&made);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 // The correct share arrives without its body, which arrived with an invalid copy.
 static void body_serves_a_link_whatever_copy_it_came_with(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 14);
-    struct sharechain *chain = world.peers[0].chain;
+    struct toynet toynet;
+    toynet_open(&toynet, 14);
+    struct sharechain *chain = toynet.peers[0].chain;
     struct maker_spec spec = {
         .prev = header_chain_anchor(sharechain_headers(chain))->id,
-        .now = {world.clock_s * 1000},
+        .now = {toynet.clock_s * 1000},
         .script = maker_script(1),
         .want = MAKER_LINK,
     };
@@ -462,23 +462,23 @@ static void body_serves_a_link_whatever_copy_it_came_with(void **state)
     assert_int_equal(sharechain_add_share(chain, &arrival), VERDICT_VALID);
     assert_int_equal(sharechain_link_verdict(chain, &made.id, NULL), VERDICT_VALID);
     made_share_clear(&made);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 static void mint_refuses_what_could_not_become_valid(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 12);
-    struct sharechain *chain = world.peers[0].chain;
+    struct toynet toynet;
+    toynet_open(&toynet, 12);
+    struct sharechain *chain = toynet.peers[0].chain;
     struct mint *mint = NULL;
-    struct mint_spec spec = {.prev = {{1}}, .now = {world.clock_s * 1000}};
+    struct mint_spec spec = {.prev = {{1}}, .now = {toynet.clock_s * 1000}};
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_PREV_UNKNOWN);
     spec.prev = header_chain_anchor(sharechain_headers(chain))->id;
     spec.coinbase_value = 50 * UINT64_C(100000000) - 1;
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_VALUE_BAD);
     spec.coinbase_value++;
-    spec.now.ms = ((int64_t)world.pool.genesis_time - 61) * 1000;
+    spec.now.ms = ((int64_t)toynet.pool.genesis_time - 61) * 1000;
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
     assert_null(mint);
     spec.now.ms += 1000 * 1;
@@ -487,40 +487,40 @@ static void mint_refuses_what_could_not_become_valid(void **state)
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_OK);
     assert_true(mint->is_solo);
     mint_release(mint);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 // No header time is late enough for the coin and early enough for the share.
 static void mint_refuses_a_clock_far_behind_the_coin(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 14);
-    struct sharechain *chain = world.peers[0].chain;
+    struct toynet toynet;
+    toynet_open(&toynet, 14);
+    struct sharechain *chain = toynet.peers[0].chain;
     struct mint *mint = NULL;
     struct mint_spec spec = {.coinbase_value = 50 * UINT64_C(100000000),
-                             .now = {world.clock_s * 1000}};
+                             .now = {toynet.clock_s * 1000}};
     const struct header_node *anchor = header_chain_anchor(sharechain_headers(chain));
     uint8_t header[HEADER_SIZE];
-    maker_header(chain, anchor, (uint32_t)world.clock_s + 7200, 1, header);
+    maker_header(chain, anchor, (uint32_t)toynet.clock_s + 7200, 1, header);
     assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
     header_id(header, &spec.prev);
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
     spec.now.ms += 1000;
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_OK);
     mint_release(mint);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 static void links_that_outrun_the_clock_do_not_stop_the_miners(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 13);
-    struct sharechain *chain = world.peers[0].chain;
+    struct toynet toynet;
+    toynet_open(&toynet, 13);
+    struct sharechain *chain = toynet.peers[0].chain;
     struct maker_spec spec = {
         .prev = header_chain_anchor(sharechain_headers(chain))->id,
-        .now = {world.clock_s * 1000},
+        .now = {toynet.clock_s * 1000},
         .script = maker_script(1),
         .want = MAKER_LINK,
     };
@@ -532,14 +532,14 @@ static void links_that_outrun_the_clock_do_not_stop_the_miners(void **state)
     }
     struct link_view tip;
     sharechain_tip(chain, &tip);
-    assert_int_equal(tip.time, world.clock_s + 60);
+    assert_int_equal(tip.time, toynet.clock_s + 60);
     struct mint *mint = NULL;
     struct mint_spec mint_spec = {.prev = spec.prev, .now = spec.now};
     mint_spec.coinbase_value = 50 * UINT64_C(100000000);
     assert_int_equal(sharechain_mint(chain, &mint_spec, &mint), MINT_OK);
-    assert_int_equal(mint->info.time, world.clock_s + 60);
+    assert_int_equal(mint->info.time, toynet.clock_s + 60);
     mint_release(mint);
-    world_close(&world);
+    toynet_close(&toynet);
 }
 
 // An impossible value must be refused because of the value. The payout list must therefore be exact

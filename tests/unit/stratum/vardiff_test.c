@@ -15,7 +15,7 @@
 #define STEP_MS               5
 #define REACTION_MS           200 // until the miner uses a new difficulty
 
-struct world {
+struct model_miner {
     struct vardiff vardiff;
     uint64_t seed;
     struct mono_time now;
@@ -34,97 +34,97 @@ struct world {
     size_t shares_this_second;
 };
 
-static double uniform(struct world *world)
+static double uniform(struct model_miner *miner)
 {
-    world->seed = world->seed * 6364136223846793005u + 1442695040888963407u;
-    return ((double)(world->seed >> 11) + 0.5) / 9007199254740992.0;
+    miner->seed = miner->seed * 6364136223846793005u + 1442695040888963407u;
+    return ((double)(miner->seed >> 11) + 0.5) / 9007199254740992.0;
 }
 
-static void world_init(struct world *world, const struct vardiff_start *start, double hashrate,
-                       uint64_t seed)
+static void miner_init(struct model_miner *miner, const struct vardiff_start *start,
+                       double hashrate, uint64_t seed)
 {
-    memset(world, 0, sizeof(*world));
-    world->seed = seed * 2654435761u + 1;
-    world->now.ms = 5000;
-    world->hashrate = hashrate;
-    vardiff_init(&world->vardiff, start, world->now);
+    memset(miner, 0, sizeof(*miner));
+    miner->seed = seed * 2654435761u + 1;
+    miner->now.ms = 5000;
+    miner->hashrate = hashrate;
+    vardiff_init(&miner->vardiff, start, miner->now);
     double difficulty = vardiff_round(start->difficulty, INFINITY, start->wants_powers_of_two);
-    vardiff_sent(&world->vardiff, difficulty, INFINITY, world->now);
-    world->job_difficulty = difficulty;
-    world->switch_at = MONO_NEVER;
-    world->hashes_left = -log(uniform(world));
+    vardiff_sent(&miner->vardiff, difficulty, INFINITY, miner->now);
+    miner->job_difficulty = difficulty;
+    miner->switch_at = MONO_NEVER;
+    miner->hashes_left = -log(uniform(miner));
 }
 
-static void check(struct world *world)
+static void check(struct model_miner *miner)
 {
     double wanted;
-    enum vardiff_change change = vardiff_check(&world->vardiff, world->now, &wanted);
+    enum vardiff_change change = vardiff_check(&miner->vardiff, miner->now, &wanted);
     if (change == VARDIFF_KEEP)
         return;
-    world->changes++;
-    world->cleans += change == VARDIFF_CHANGE_CLEAN ? 1 : 0;
-    vardiff_sent(&world->vardiff, wanted, INFINITY, world->now);
-    world->next_difficulty = wanted;
-    int64_t switch_ms = world->now.ms + REACTION_MS;
+    miner->changes++;
+    miner->cleans += change == VARDIFF_CHANGE_CLEAN ? 1 : 0;
+    vardiff_sent(&miner->vardiff, wanted, INFINITY, miner->now);
+    miner->next_difficulty = wanted;
+    int64_t switch_ms = miner->now.ms + REACTION_MS;
     if (change != VARDIFF_CHANGE_CLEAN)
-        switch_ms += world->finishes_ms;
-    if (switch_ms < world->switch_at.ms)
-        world->switch_at.ms = switch_ms;
+        switch_ms += miner->finishes_ms;
+    if (switch_ms < miner->switch_at.ms)
+        miner->switch_at.ms = switch_ms;
 }
 
-static void mine(struct world *world)
+static void mine(struct model_miner *miner)
 {
-    double done = world->hashrate * STEP_MS / 1000 / HASHES_PER_DIFFICULTY / world->job_difficulty;
-    while (world->hashes_left <= done) {
-        done -= world->hashes_left;
-        world->hashes_left = -log(uniform(world));
-        world->shares++;
-        world->shares_this_second++;
-        vardiff_add_share(&world->vardiff, world->job_difficulty, world->now);
-        check(world);
+    double done = miner->hashrate * STEP_MS / 1000 / HASHES_PER_DIFFICULTY / miner->job_difficulty;
+    while (miner->hashes_left <= done) {
+        done -= miner->hashes_left;
+        miner->hashes_left = -log(uniform(miner));
+        miner->shares++;
+        miner->shares_this_second++;
+        vardiff_add_share(&miner->vardiff, miner->job_difficulty, miner->now);
+        check(miner);
     }
-    world->hashes_left -= done;
+    miner->hashes_left -= done;
 }
 
-static void count_second(struct world *world)
+static void count_second(struct model_miner *miner)
 {
-    if (world->shares_this_second > world->shares_per_second_most)
-        world->shares_per_second_most = world->shares_this_second;
-    world->shares_this_second = 0;
-    double rate = world->hashrate / HASHES_PER_DIFFICULTY / world->job_difficulty;
-    world->off_seconds += rate > 4 * RATE_WANTED || rate < RATE_WANTED / 4 ? 1 : 0;
+    if (miner->shares_this_second > miner->shares_per_second_most)
+        miner->shares_per_second_most = miner->shares_this_second;
+    miner->shares_this_second = 0;
+    double rate = miner->hashrate / HASHES_PER_DIFFICULTY / miner->job_difficulty;
+    miner->off_seconds += rate > 4 * RATE_WANTED || rate < RATE_WANTED / 4 ? 1 : 0;
 }
 
-static void run(struct world *world, double seconds)
+static void run(struct model_miner *miner, double seconds)
 {
-    int64_t end = world->now.ms + (int64_t)(seconds * 1000);
-    while (world->now.ms < end) {
-        world->now.ms += STEP_MS;
-        if (world->switch_at.ms <= world->now.ms) {
-            world->job_difficulty = world->next_difficulty;
-            world->switch_at = MONO_NEVER;
+    int64_t end = miner->now.ms + (int64_t)(seconds * 1000);
+    while (miner->now.ms < end) {
+        miner->now.ms += STEP_MS;
+        if (miner->switch_at.ms <= miner->now.ms) {
+            miner->job_difficulty = miner->next_difficulty;
+            miner->switch_at = MONO_NEVER;
         }
-        mine(world);
-        if (vardiff_deadline(&world->vardiff).ms <= world->now.ms)
-            check(world);
-        if (world->now.ms % 1000 < STEP_MS)
-            count_second(world);
+        mine(miner);
+        if (vardiff_deadline(&miner->vardiff).ms <= miner->now.ms)
+            check(miner);
+        if (miner->now.ms % 1000 < STEP_MS)
+            count_second(miner);
     }
 }
 
-static void reset_scores(struct world *world)
+static void reset_scores(struct model_miner *miner)
 {
-    world->changes = 0;
-    world->cleans = 0;
-    world->shares = 0;
-    world->off_seconds = 0;
-    world->shares_per_second_most = 0;
+    miner->changes = 0;
+    miner->cleans = 0;
+    miner->shares = 0;
+    miner->off_seconds = 0;
+    miner->shares_per_second_most = 0;
 }
 
 // Shares per second at the miner's present difficulty, relative to the wanted rate.
-static double rate_error(const struct world *world)
+static double rate_error(const struct model_miner *miner)
 {
-    return world->hashrate / HASHES_PER_DIFFICULTY / world->job_difficulty / RATE_WANTED;
+    return miner->hashrate / HASHES_PER_DIFFICULTY / miner->job_difficulty / RATE_WANTED;
 }
 
 static void assert_between(double value, double low, double high)
@@ -149,16 +149,16 @@ static void constant_miner_is_left_alone(void **state)
     size_t changes = 0;
     double shares = 0;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 600);
-        reset_scores(&world);
-        run(&world, 3600);
-        changes += world.changes;
-        shares += (double)world.shares;
-        assert_between(rate_error(&world), 0.6, 1.67);
-        assert_between(world.off_seconds, 0, 60);
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 600);
+        reset_scores(&miner);
+        run(&miner, 3600);
+        changes += miner.changes;
+        shares += (double)miner.shares;
+        assert_between(rate_error(&miner), 0.6, 1.67);
+        assert_between(miner.off_seconds, 0, 60);
     }
     assert_between((double)changes / RUNS, 0, 1.5); // per hour
     assert_between(shares / RUNS / 900, 0.85, 1.15);
@@ -168,14 +168,14 @@ static void constant_miner_is_left_alone(void **state)
 static void assert_settles(double hashrate, double difficulty, double seconds, double off_max)
 {
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(difficulty, VARDIFF_GUESS);
-        world_init(&world, &start, hashrate, seed);
-        run(&world, seconds);
-        assert_between(rate_error(&world), 0.35, 2.9);
-        assert_between(world.off_seconds, 0, off_max);
-        run(&world, 600);
-        assert_between(rate_error(&world), 0.5, 2);
+        miner_init(&miner, &start, hashrate, seed);
+        run(&miner, seconds);
+        assert_between(rate_error(&miner), 0.35, 2.9);
+        assert_between(miner.off_seconds, 0, off_max);
+        run(&miner, 600);
+        assert_between(rate_error(&miner), 0.5, 2);
     }
 }
 
@@ -191,13 +191,13 @@ static void miner_that_finishes_its_work_first_is_not_taken_for_dead(void **stat
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(0.0186, VARDIFF_GUESS);
-        world_init(&world, &start, 1e6, seed);
-        world.finishes_ms = 60000;
-        run(&world, 60);
-        assert_between(rate_error(&world), 0.1, 20);
-        assert_between((double)world.shares_per_second_most, 1, 40);
+        miner_init(&miner, &start, 1e6, seed);
+        miner.finishes_ms = 60000;
+        run(&miner, 60);
+        assert_between(rate_error(&miner), 0.1, 20);
+        assert_between((double)miner.shares_per_second_most, 1, 40);
     }
 }
 
@@ -211,13 +211,13 @@ static void large_miner_on_tiny_difficulty_is_stopped_before_it_floods(void **st
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed); // 233 shares a second at first
-        run(&world, 30);
-        assert_between((double)world.shares_per_second_most, 0, 150);
-        assert_between(world.off_seconds, 0, 4);
-        assert_true(world.cleans >= 1);
+        miner_init(&miner, &start, 1e12, seed); // 233 shares a second at first
+        run(&miner, 30);
+        assert_between((double)miner.shares_per_second_most, 0, 150);
+        assert_between(miner.off_seconds, 0, 4);
+        assert_true(miner.cleans >= 1);
     }
 }
 
@@ -225,15 +225,15 @@ static void hundredfold_step_up_is_followed_within_seconds(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 900);
-        reset_scores(&world);
-        world.hashrate *= 100;
-        run(&world, 60);
-        assert_between(world.off_seconds, 0, 10);
-        assert_between(rate_error(&world), 0.4, 2.5);
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 900);
+        reset_scores(&miner);
+        miner.hashrate *= 100;
+        run(&miner, 60);
+        assert_between(miner.off_seconds, 0, 10);
+        assert_between(rate_error(&miner), 0.4, 2.5);
     }
 }
 
@@ -241,15 +241,15 @@ static void hundredfold_step_down_is_followed_within_minutes(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 900);
-        reset_scores(&world);
-        world.hashrate /= 100;
-        run(&world, 1200);
-        assert_between(world.off_seconds, 0, 700);
-        assert_between(rate_error(&world), 0.35, 2.9);
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 900);
+        reset_scores(&miner);
+        miner.hashrate /= 100;
+        run(&miner, 1200);
+        assert_between(miner.off_seconds, 0, 700);
+        assert_between(rate_error(&miner), 0.35, 2.9);
     }
 }
 
@@ -258,15 +258,15 @@ static void throttling_to_half_is_followed_calmly(void **state)
     (void)state;
     size_t changes = 0;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 900);
-        reset_scores(&world);
-        world.hashrate /= 2;
-        run(&world, 900);
-        changes += world.changes;
-        assert_between(rate_error(&world), 0.55, 1.8);
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 900);
+        reset_scores(&miner);
+        miner.hashrate /= 2;
+        run(&miner, 900);
+        changes += miner.changes;
+        assert_between(rate_error(&miner), 0.55, 1.8);
     }
     assert_between((double)changes / RUNS, 1, 4);
 }
@@ -275,17 +275,17 @@ static void dead_miner_is_not_hammered_with_jobs_and_welcomed_back(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 900);
-        reset_scores(&world);
-        world.hashrate = 0;
-        run(&world, 3600);
-        assert_between((double)world.changes, 1, 9);
-        world.hashrate = 1e12;
-        run(&world, 120);
-        assert_between(rate_error(&world), 0.35, 2.9);
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 900);
+        reset_scores(&miner);
+        miner.hashrate = 0;
+        run(&miner, 3600);
+        assert_between((double)miner.changes, 1, 9);
+        miner.hashrate = 1e12;
+        run(&miner, 120);
+        assert_between(rate_error(&miner), 0.35, 2.9);
     }
 }
 
@@ -295,18 +295,18 @@ static void silence_is_counted_once(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 150);
-        world.hashrate = 0;
-        int64_t changed_at = world.now.ms - 10000;
-        for (size_t changes = world.changes; world.now.ms < 500000; changes = world.changes) {
-            run(&world, 0.1);
-            if (world.changes == changes)
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 150);
+        miner.hashrate = 0;
+        int64_t changed_at = miner.now.ms - 10000;
+        for (size_t changes = miner.changes; miner.now.ms < 500000; changes = miner.changes) {
+            run(&miner, 0.1);
+            if (miner.changes == changes)
                 continue;
-            assert_true(world.changes == changes + 1 && world.now.ms - changed_at > 10000);
-            changed_at = world.now.ms;
+            assert_true(miner.changes == changes + 1 && miner.now.ms - changed_at > 10000);
+            changed_at = miner.now.ms;
         }
     }
 }
@@ -316,13 +316,13 @@ static void known_worker_begins_where_it_left_off(void **state)
     (void)state;
     size_t changes = 0;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start =
             start_at(1e12 / HASHES_PER_DIFFICULTY / RATE_WANTED, VARDIFF_KNOWN);
-        world_init(&world, &start, 1e12, seed);
-        run(&world, 300);
-        changes += world.changes;
-        assert_between(world.off_seconds, 0, 0);
+        miner_init(&miner, &start, 1e12, seed);
+        run(&miner, 300);
+        changes += miner.changes;
+        assert_between(miner.off_seconds, 0, 0);
     }
     assert_between((double)changes / RUNS, 0, 0.5);
 }
@@ -331,11 +331,11 @@ static void estimate_is_the_hashrate(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
-        struct world world;
+        struct model_miner miner;
         struct vardiff_start start = start_at(50, VARDIFF_GUESS);
-        world_init(&world, &start, 3e12, seed);
-        run(&world, 1200);
-        double estimate = vardiff_estimate(&world.vardiff, world.now) * HASHES_PER_DIFFICULTY;
+        miner_init(&miner, &start, 3e12, seed);
+        run(&miner, 1200);
+        double estimate = vardiff_estimate(&miner.vardiff, miner.now) * HASHES_PER_DIFFICULTY;
         assert_between(estimate / 3e12, 0.65, 1.5);
     }
 }
@@ -343,28 +343,28 @@ static void estimate_is_the_hashrate(void **state)
 static void fixed_difficulty_never_moves(void **state)
 {
     (void)state;
-    struct world world;
+    struct model_miner miner;
     struct vardiff_start start = start_at(1, VARDIFF_GUESS);
     start.is_fixed = true;
-    world_init(&world, &start, 1e11, 1);
-    run(&world, 120);
-    assert_int_equal(world.changes, 0);
-    assert_true(vardiff_deadline(&world.vardiff).ms == MONO_NEVER.ms);
-    assert_between(vardiff_estimate(&world.vardiff, world.now) * HASHES_PER_DIFFICULTY / 1e11, 0.9,
+    miner_init(&miner, &start, 1e11, 1);
+    run(&miner, 120);
+    assert_int_equal(miner.changes, 0);
+    assert_true(vardiff_deadline(&miner.vardiff).ms == MONO_NEVER.ms);
+    assert_between(vardiff_estimate(&miner.vardiff, miner.now) * HASHES_PER_DIFFICULTY / 1e11, 0.9,
                    1.1);
 }
 
 static void floor_is_kept_and_silence_at_it_costs_nothing(void **state)
 {
     (void)state;
-    struct world world;
+    struct model_miner miner;
     struct vardiff_start start = start_at(524288, VARDIFF_GUESS);
     start.floor = 524288;
-    world_init(&world, &start, 1e9, 1);
-    run(&world, 600);
-    assert_int_equal(world.changes, 0);
-    assert_true(vardiff_deadline(&world.vardiff).ms == MONO_NEVER.ms ||
-                vardiff_deadline(&world.vardiff).ms > world.now.ms);
+    miner_init(&miner, &start, 1e9, 1);
+    run(&miner, 600);
+    assert_int_equal(miner.changes, 0);
+    assert_true(vardiff_deadline(&miner.vardiff).ms == MONO_NEVER.ms ||
+                vardiff_deadline(&miner.vardiff).ms > miner.now.ms);
 }
 
 static void ceiling_wins_over_floor_and_wish(void **state)

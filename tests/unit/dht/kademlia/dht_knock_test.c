@@ -6,18 +6,18 @@
 #include <cmocka.h>
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
-#include "tests/support/dht_world.h"
+#include "tests/support/dht_toynet.h"
 
-// A node, and an address outside the world at which the test plays another one.
+// A node, and an address outside the toynet at which the test plays another one.
 struct door {
-    struct dht_world *world;
-    struct world_node *node;
+    struct dht_toynet *toynet;
+    struct toynet_node *node;
     struct identity stranger;
     struct endpoint outside;
     struct pair_key key;
 };
 
-static struct dht_stats stats_of(const struct world_node *node)
+static struct dht_stats stats_of(const struct toynet_node *node)
 {
     struct dht_stats stats;
     dht_stats(node->dht, &stats);
@@ -32,12 +32,12 @@ static struct endpoint outside(unsigned number)
 
 static struct door door_open(bool is_private)
 {
-    struct door door = {.world = world_new(1), .outside = outside(0)};
-    door.world->membership.is_private = is_private;
-    door.world->membership.secret[0] = is_private;
-    door.node = world_add_idle(door.world);
-    simulated_identity(&door.stranger, &door.world->env);
-    knock_key_derive(&door.world->membership, &door.key);
+    struct door door = {.toynet = toynet_new(1), .outside = outside(0)};
+    door.toynet->membership.is_private = is_private;
+    door.toynet->membership.secret[0] = is_private;
+    door.node = toynet_add_idle(door.toynet);
+    simulated_identity(&door.stranger, &door.toynet->env);
+    knock_key_derive(&door.toynet->membership, &door.key);
     return door;
 }
 
@@ -47,12 +47,12 @@ static size_t deliver(struct door *door, const struct datagram_head *head,
 {
     uint8_t bytes[DATAGRAM_SIZE_MAX];
     struct buffer out;
-    const struct datagram_sealing sealing = {&door->key, &door->world->env, size_min};
+    const struct datagram_sealing sealing = {&door->key, &door->toynet->env, size_min};
     buffer_init_fixed(&out, bytes, sizeof bytes);
     assert_true(datagram_seal(head, &sealing, message->data, message->size, &out));
-    door->world->stray_size = 0;
-    world_inject(door->node, &door->outside, bytes, out.size);
-    return door->world->stray_size;
+    door->toynet->stray_size = 0;
+    toynet_inject(door->node, &door->outside, bytes, out.size);
+    return door->toynet->stray_size;
 }
 
 static size_t knock(struct door *door, unsigned method, size_t size)
@@ -76,9 +76,9 @@ static size_t answer(struct door *door, const struct identity *owner)
     struct buffer message, encoded;
     struct datagram_head head;
     struct node_record record;
-    assert_true(datagram_head_decode(door->world->stray, door->world->stray_size, &head));
+    assert_true(datagram_head_decode(door->toynet->stray, door->toynet->stray_size, &head));
     head.kind = DATAGRAM_ANSWER;
-    record_init(&record, owner, &door->world->membership, 1, door->world->now.wall);
+    record_init(&record, owner, &door->toynet->membership, 1, door->toynet->now.wall);
     record_sign(&record, owner);
     buffer_init_fixed(&encoded, record_bytes, sizeof record_bytes);
     record_encode(&record, &encoded);
@@ -109,14 +109,14 @@ static void largest_record_fits_into_the_answer(void **state)
     uint8_t message[DATAGRAM_SIZE_MAX];
     size_t size;
     struct dht_answer got;
-    dht_set_endpoint(dht, &door.node->endpoint, door.world->now);
-    dht_set_endpoint(dht, &(struct endpoint){ip_v6(ipv6), 8400}, door.world->now);
-    dht_set_work(dht, &door.world->membership.pool_id, salt, door.world->now);
+    dht_set_endpoint(dht, &door.node->endpoint, door.toynet->now);
+    dht_set_endpoint(dht, &(struct endpoint){ip_v6(ipv6), 8400}, door.toynet->now);
+    dht_set_work(dht, &door.toynet->membership.pool_id, salt, door.toynet->now);
     size_t answered = knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE);
-    assert_true(datagram_open(door.world->stray, answered, &door.key, message, &size));
+    assert_true(datagram_open(door.toynet->stray, answered, &door.key, message, &size));
     assert_true(dht_answer_decode(message, size, &got));
     assert_int_equal(got.record.size, 254);
-    world_free(door.world);
+    toynet_free(door.toynet);
 }
 
 static void answer_is_no_larger_than_the_knock_and_nothing_follows(void **state)
@@ -125,9 +125,9 @@ static void answer_is_no_larger_than_the_knock_and_nothing_follows(void **state)
     struct door door = door_open(false);
     for (size_t size = 140; size <= DATAGRAM_KNOCK_SIZE; size += 20)
         assert_in_range(knock(&door, DHT_PING, size), 1, size);
-    world_run(door.world, 10000);
-    assert_int_equal(door.world->stray_count, 14);
-    world_free(door.world);
+    toynet_run(door.toynet, 10000);
+    assert_int_equal(door.toynet->stray_count, 14);
+    toynet_free(door.toynet);
 }
 
 static void knock_with_another_method_pool_or_secret_or_without_work_gets_no_answer(void **state)
@@ -135,7 +135,7 @@ static void knock_with_another_method_pool_or_secret_or_without_work_gets_no_ans
     (void)state;
     for (unsigned is_private = 0; is_private < 2; is_private++) {
         struct door door = door_open(is_private);
-        struct membership others[2] = {door.world->membership, door.world->membership};
+        struct membership others[2] = {door.toynet->membership, door.toynet->membership};
         others[0].pool_id.bytes[0] ^= 1;
         others[1].is_private = true;
         others[1].secret[1] = 1;
@@ -145,7 +145,7 @@ static void knock_with_another_method_pool_or_secret_or_without_work_gets_no_ans
             knock_key_derive(&others[i], &door.key);
             assert_int_equal(knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE), 0);
         }
-        knock_key_derive(&door.world->membership, &door.key);
+        knock_key_derive(&door.toynet->membership, &door.key);
         assert_int_not_equal(knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE), 0);
         while (node_puzzle_is_solved(&door.stranger.sign_key, door.stranger.pow_nonce,
                                      IDENTITY_PUZZLE_BITS_TEST))
@@ -153,7 +153,7 @@ static void knock_with_another_method_pool_or_secret_or_without_work_gets_no_ans
         assert_int_equal(knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE), 0);
         door.stranger = door.node->identity; // its own knock has come back
         assert_int_equal(knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE), 0);
-        world_free(door.world);
+        toynet_free(door.toynet);
     }
 }
 
@@ -164,7 +164,7 @@ static void knocks_have_the_rate_limits_of_requests(void **state)
     for (unsigned i = 0; i < 100; i++)
         knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE);
     assert_int_equal(stats_of(door.node).requests_answered, 64);
-    world_run(door.world, 1000);
+    toynet_run(door.toynet, 1000);
     for (unsigned i = 0; i < 250; i++) {
         door.outside = outside(i);
         knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE);
@@ -172,7 +172,7 @@ static void knocks_have_the_rate_limits_of_requests(void **state)
     assert_int_equal(stats_of(door.node).requests_answered, 64 + 200);
     assert_int_equal(stats_of(door.node).retries_sent, 50);
     assert_int_equal(knock(&door, DHT_FIND, DATAGRAM_KNOCK_SIZE), 0); // not even a retry
-    world_free(door.world);
+    toynet_free(door.toynet);
 }
 
 static void knock_is_repeated_with_the_token_of_a_retry(void **state)
@@ -182,37 +182,37 @@ static void knock_is_repeated_with_the_token_of_a_retry(void **state)
     struct datagram_head head;
     uint8_t bytes[DATAGRAM_RETRY_SIZE];
     struct buffer retry;
-    assert_true(dht_knock(door.node->dht, &door.outside, door.world->now));
-    assert_true(datagram_head_decode(door.world->stray, door.world->stray_size, &head));
+    assert_true(dht_knock(door.node->dht, &door.outside, door.toynet->now));
+    assert_true(datagram_head_decode(door.toynet->stray, door.toynet->stray_size, &head));
     buffer_init_fixed(&retry, bytes, sizeof bytes);
     datagram_retry(&head.transaction, 77, &retry);
     for (unsigned i = 0; i < 3; i++)
-        world_inject(door.node, &door.outside, bytes, retry.size);
-    assert_int_equal(door.world->stray_count, 2);
-    assert_int_equal(door.world->stray_size, DATAGRAM_KNOCK_SIZE);
-    assert_true(datagram_head_decode(door.world->stray, door.world->stray_size, &head));
+        toynet_inject(door.node, &door.outside, bytes, retry.size);
+    assert_int_equal(door.toynet->stray_count, 2);
+    assert_int_equal(door.toynet->stray_size, DATAGRAM_KNOCK_SIZE);
+    assert_true(datagram_head_decode(door.toynet->stray, door.toynet->stray_size, &head));
     assert_int_equal(head.kind, DATAGRAM_KNOCK);
     assert_int_equal(head.token, 77);
-    world_free(door.world);
+    toynet_free(door.toynet);
 }
 
 static void node_is_believed_only_after_the_ping(void **state)
 {
     (void)state;
     struct door door = door_open(false);
-    assert_true(dht_knock(door.node->dht, &door.outside, door.world->now));
+    assert_true(dht_knock(door.node->dht, &door.outside, door.toynet->now));
     assert_int_equal(answer(&door, &door.stranger), DATAGRAM_SIZE_MAX);
-    assert_int_equal(door.world->stray[0], DATAGRAM_REQUEST);
+    assert_int_equal(door.toynet->stray[0], DATAGRAM_REQUEST);
     // Any member could have sent that record, and can use the knock key once more.
     assert_int_equal(answer(&door, &door.stranger), 0);
     assert_int_equal(stats_of(door.node).nodes_ipv4 + stats_of(door.node).knocks_answered, 0);
-    door.world->stray_size = DATAGRAM_SIZE_MAX; // the PING is still there
-    assert_true(pair_key_derive(&door.stranger, &door.world->membership,
+    door.toynet->stray_size = DATAGRAM_SIZE_MAX; // the PING is still there
+    assert_true(pair_key_derive(&door.stranger, &door.toynet->membership,
                                 &door.node->identity.dht_key, &door.key));
     answer(&door, &door.stranger);
     assert_int_equal(stats_of(door.node).nodes_ipv4, 1);
     assert_int_equal(stats_of(door.node).knocks_answered, 1);
-    world_free(door.world);
+    toynet_free(door.toynet);
 }
 
 static void answer_with_our_own_or_a_false_record_brings_no_ping(void **state)
@@ -223,11 +223,11 @@ static void answer_with_our_own_or_a_false_record_brings_no_ping(void **state)
     door.stranger.sign_key.bytes[0] ^= 1;
     const struct identity *owners[] = {&door.node->identity, &door.stranger};
     for (size_t i = 0; i < 2; i++) {
-        assert_true(dht_knock(door.node->dht, &door.outside, door.world->now));
+        assert_true(dht_knock(door.node->dht, &door.outside, door.toynet->now));
         assert_int_equal(answer(&door, owners[i]), 0);
     }
     assert_int_equal(stats_of(door.node).refused_record, 2);
-    world_free(door.world);
+    toynet_free(door.toynet);
 }
 
 static void waiting_knocks_are_limited_and_go_to_public_addresses(void **state)
@@ -237,37 +237,37 @@ static void waiting_knocks_are_limited_and_go_to_public_addresses(void **state)
     struct dht *dht = door.node->dht;
     static const uint8_t home[4] = {192, 168, 1, 1};
     const struct endpoint lan = {ip_v4(home), 8400};
-    assert_false(dht_knock(dht, &lan, door.world->now));
+    assert_false(dht_knock(dht, &lan, door.toynet->now));
     for (unsigned i = 0; i < 1000; i++) {
         const struct endpoint to = outside(i / 2);
-        assert_int_equal(dht_knock(dht, &to, door.world->now),
+        assert_int_equal(dht_knock(dht, &to, door.toynet->now),
                          i % 2 == 0 && i / 2 < DHT_KNOCKS_MAX);
     }
     assert_true(dht_add_seed(dht, &lan, &(struct dht_key){{0}})); // a seed is exempt from both
-    dht_query_seeds(dht, door.world->now);
-    assert_int_equal(door.world->stray_count, DHT_KNOCKS_MAX + 1);
+    dht_query_seeds(dht, door.toynet->now);
+    assert_int_equal(door.toynet->stray_count, DHT_KNOCKS_MAX + 1);
     door.node->deadline_ms = dht_next_deadline(dht).ms;
-    world_run(door.world, 2000);
+    toynet_run(door.toynet, 2000);
     assert_int_equal(stats_of(door.node).queries, 0);
-    world_free(door.world);
+    toynet_free(door.toynet);
 }
 
 static void one_knock_joins_a_separate_group(void **state)
 {
     (void)state;
-    struct dht_world *world = world_new(2);
-    world_fill(world, 8);
-    struct world_node *a = world_add_idle(world), *b = world_add_idle(world);
+    struct dht_toynet *toynet = toynet_new(2);
+    toynet_fill(toynet, 8);
+    struct toynet_node *a = toynet_add_idle(toynet), *b = toynet_add_idle(toynet);
     dht_add_seed(b->dht, &a->endpoint, &(struct dht_key){{0}});
-    dht_start(b->dht, world->now);
+    dht_start(b->dht, toynet->now);
     b->deadline_ms = dht_next_deadline(b->dht).ms;
-    world_run(world, 5000);
+    toynet_run(toynet, 5000);
     assert_true(b->joined_ms != 0);
     assert_int_equal(stats_of(b).nodes_ipv4, 1);
-    assert_true(dht_knock(b->dht, &world->nodes[3].endpoint, world->now));
-    world_run(world, 5000);
+    assert_true(dht_knock(b->dht, &toynet->nodes[3].endpoint, toynet->now));
+    toynet_run(toynet, 5000);
     assert_int_equal(stats_of(b).nodes_ipv4, 9);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 int main(void)

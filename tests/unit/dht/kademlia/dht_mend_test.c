@@ -8,29 +8,29 @@
 #include <cmocka.h>
 #include <sodium.h>
 #include "tests/sim/crypto_model.h"
-#include "tests/support/dht_world.h"
+#include "tests/support/dht_toynet.h"
 
 #define HOUR_MS 3600000
 
-static size_t count_known(const struct world_node *node)
+static size_t count_known(const struct toynet_node *node)
 {
     struct dht_stats stats;
     dht_stats(node->dht, &stats);
     return stats.nodes_ipv4;
 }
 
-static struct world_node *add_with_seed(struct dht_world *world, const struct world_node *seed)
+static struct toynet_node *add_with_seed(struct dht_toynet *toynet, const struct toynet_node *seed)
 {
-    struct world_node *node = world_add_idle(world);
+    struct toynet_node *node = toynet_add_idle(toynet);
     dht_add_seed(node->dht, &seed->endpoint, &seed->identity.dht_key);
-    dht_start(node->dht, world->now);
-    node->deadline_ms = world->now.mono.ms;
-    world_run(world, 1000);
+    dht_start(node->dht, toynet->now);
+    node->deadline_ms = toynet->now.mono.ms;
+    toynet_run(toynet, 1000);
     return node;
 }
 
 // Adds a seed that did not answer when the node joined, but does now.
-static void add_late_seed(struct world_node *node, const struct world_node *seed)
+static void add_late_seed(struct toynet_node *node, const struct toynet_node *seed)
 {
     assert_true(dht_add_seed(node->dht, &seed->endpoint, &seed->identity.dht_key));
 }
@@ -38,63 +38,63 @@ static void add_late_seed(struct world_node *node, const struct world_node *seed
 static void island_joins_the_others_through_a_seed(void **state)
 {
     (void)state;
-    struct dht_world *world = world_new(41);
-    world_fill(world, 10);
-    struct world_node *first = world_add_idle(world);
-    dht_start(first->dht, world->now);
+    struct dht_toynet *toynet = toynet_new(41);
+    toynet_fill(toynet, 10);
+    struct toynet_node *first = toynet_add_idle(toynet);
+    dht_start(first->dht, toynet->now);
     for (size_t i = 0; i < 9; i++)
-        add_with_seed(world, first);
-    world_run(world, 60000);
-    assert_int_equal(count_known(&world->nodes[0]), 9);
-    assert_int_equal(count_known(&world->nodes[15]), 9);
-    add_late_seed(&world->nodes[15], &world->nodes[0]);
-    world_run(world, HOUR_MS);
+        add_with_seed(toynet, first);
+    toynet_run(toynet, 60000);
+    assert_int_equal(count_known(&toynet->nodes[0]), 9);
+    assert_int_equal(count_known(&toynet->nodes[15]), 9);
+    add_late_seed(&toynet->nodes[15], &toynet->nodes[0]);
+    toynet_run(toynet, HOUR_MS);
     for (size_t i = 0; i < 20; i++)
-        assert_int_equal(count_known(&world->nodes[i]), 19);
-    world_free(world);
+        assert_int_equal(count_known(&toynet->nodes[i]), 19);
+    toynet_free(toynet);
 }
 
 static void table_of_the_dead_is_left_through_a_seed(void **state)
 {
     (void)state;
-    struct dht_world *world = world_new(42);
-    world_fill(world, 3);
-    struct world_node *first = world_add_idle(world);
-    dht_start(first->dht, world->now);
-    struct world_node *node = add_with_seed(world, first);
-    world_run(world, 30000);
-    add_late_seed(node, &world->nodes[0]);
-    world_kill(first);
-    world_run(world, 360000);
+    struct dht_toynet *toynet = toynet_new(42);
+    toynet_fill(toynet, 3);
+    struct toynet_node *first = toynet_add_idle(toynet);
+    dht_start(first->dht, toynet->now);
+    struct toynet_node *node = add_with_seed(toynet, first);
+    toynet_run(toynet, 30000);
+    add_late_seed(node, &toynet->nodes[0]);
+    toynet_kill(first);
+    toynet_run(toynet, 360000);
     assert_true(count_known(node) >= 3);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // No node has a reachable seed. They were connected for two days, then partitioned for two more.
 static void who_was_away_for_days_is_found_again(void **state)
 {
     (void)state;
-    struct dht_world *world = world_new(43);
-    world_fill(world, 6);
-    world_run(world, 48 * (int64_t)HOUR_MS);
-    struct world_node *away = &world->nodes[5];
-    world_kill(away);
-    world_run(world, 48 * (int64_t)HOUR_MS);
-    assert_int_equal(count_known(&world->nodes[1]), 4);
-    world_restart(away);
-    dht_start(away->dht, world->now);
-    away->deadline_ms = world->now.mono.ms;
-    world_run(world, 2 * (int64_t)HOUR_MS);
+    struct dht_toynet *toynet = toynet_new(43);
+    toynet_fill(toynet, 6);
+    toynet_run(toynet, 48 * (int64_t)HOUR_MS);
+    struct toynet_node *away = &toynet->nodes[5];
+    toynet_kill(away);
+    toynet_run(toynet, 48 * (int64_t)HOUR_MS);
+    assert_int_equal(count_known(&toynet->nodes[1]), 4);
+    toynet_restart(away);
+    dht_start(away->dht, toynet->now);
+    away->deadline_ms = toynet->now.mono.ms;
+    toynet_run(toynet, 2 * (int64_t)HOUR_MS);
     assert_int_equal(count_known(away), 5);
-    assert_int_equal(count_known(&world->nodes[1]), 5);
-    world_free(world);
+    assert_int_equal(count_known(&toynet->nodes[1]), 5);
+    toynet_free(toynet);
 }
 
 static void seed_that_moves_every_day_takes_no_place_of_others(void **state)
 {
     (void)state;
-    struct dht_world *world = world_new(45);
-    struct world_node *node = world_add_idle(world);
+    struct dht_toynet *toynet = toynet_new(45);
+    struct toynet_node *node = toynet_add_idle(toynet);
     struct endpoint endpoint = node->endpoint;
     const struct dht_key mover = {{1}};
     const struct dht_key other = {{2}};
@@ -105,7 +105,7 @@ static void seed_that_moves_every_day_takes_no_place_of_others(void **state)
     assert_false(dht_add_seed(node->dht, &endpoint, &(struct dht_key){{3}}));
     endpoint.port = 1;
     assert_true(dht_add_seed(node->dht, &endpoint, &other)); // the first seed is still stored
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // A machine that was suspended, or gets the right time only once it is online.
@@ -113,22 +113,22 @@ static void own_record_is_of_time_after_the_clock_jumped(void **state)
 {
     (void)state;
     static const int64_t jumps_ms[] = {8 * (int64_t)HOUR_MS, -5 * (int64_t)HOUR_MS, HOUR_MS};
-    struct dht_world *world = world_new(44);
-    struct world_node *node = world_add(world);
+    struct dht_toynet *toynet = toynet_new(44);
+    struct toynet_node *node = toynet_add(toynet);
     for (size_t i = 0; i < sizeof jumps_ms / sizeof jumps_ms[0]; i++) {
         uint8_t bytes[RECORD_SIZE_MAX];
         struct buffer out;
         struct node_record record;
-        world_run(world, 1000);
-        world->now.wall.ms += jumps_ms[i];
+        toynet_run(toynet, 1000);
+        toynet->now.wall.ms += jumps_ms[i];
         buffer_init_fixed(&out, bytes, sizeof bytes);
-        dht_own_record(node->dht, &out, world->now);
+        dht_own_record(node->dht, &out, toynet->now);
         assert_int_equal(
-            record_verify(bytes, out.size, &world->membership, world->now.wall, &record),
+            record_verify(bytes, out.size, &toynet->membership, toynet->now.wall, &record),
             RECORD_VALID);
-        assert_true(record.expiry > wall_seconds(world->now.wall) + RECORD_LIFETIME_SECONDS / 2);
+        assert_true(record.expiry > wall_seconds(toynet->now.wall) + RECORD_LIFETIME_SECONDS / 2);
     }
-    world_free(world);
+    toynet_free(toynet);
 }
 
 int main(void)

@@ -3,78 +3,78 @@
 #include "tests/unit/dht/sync/sync_hostile.h"
 
 // Connects the honest peers after node 1 has been detected.
-static void link_after_fault(struct world *world)
+static void link_after_fault(struct sync_toynet *toynet)
 {
-    world_connect(world, 0, 1);
-    for (unsigned i = 0; i < 1000 && world->nodes[0].faults_of[1] == 0; i++)
-        world_run(world, 10);
-    for (size_t i = 2; i < world->count; i++)
-        world_connect(world, 0, i);
+    toynet_connect(toynet, 0, 1);
+    for (unsigned i = 0; i < 1000 && toynet->nodes[0].faults_of[1] == 0; i++)
+        toynet_run(toynet, 10);
+    for (size_t i = 2; i < toynet->count; i++)
+        toynet_connect(toynet, 0, i);
 }
 
 static void fetch_goes_on_at_once_after_the_only_peer_has_paused(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    struct world_node *peer = &world->nodes[1];
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    struct toynet_node *peer = &toynet->nodes[1];
     peer->bytes_ms = 1000;
-    connect_all(world);
+    connect_all(toynet);
     while (toy_tip(&node->toy).height < 20)
-        world_run(world, 10);
-    peer->busy_until_ms = world->ms + 13000;
-    assert_true(world_run_until(world, 0, SYNC_DONE, 16000));
-    assert_true(world_same_tip(world, 0, 1));
+        toynet_run(toynet, 10);
+    peer->busy_until_ms = toynet->ms + 13000;
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 16000));
+    assert_true(toynet_same_tip(toynet, 0, 1));
     assert_int_equal(node->toy.proofs_begun, 1);
     assert_int_equal(node->faults_of[1], 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void fetch_from_a_peer_that_stays_silent_is_given_up(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    connect_all(world);
-    while (toy_tip(&world->nodes[0].toy).height < 20)
-        world_run(world, 10);
-    world->nodes[1].answers_left = 0;
-    assert_true(world_run_until(world, 0, SYNC_COMPARING, 90000));
-    assert_int_equal(world->nodes[0].faults_of[1], 0);
-    assert_int_equal(world->nodes[0].toy.stuck, 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(2);
+    connect_all(toynet);
+    while (toy_tip(&toynet->nodes[0].toy).height < 20)
+        toynet_run(toynet, 10);
+    toynet->nodes[1].answers_left = 0;
+    assert_true(toynet_run_until(toynet, 0, SYNC_COMPARING, 90000));
+    assert_int_equal(toynet->nodes[0].faults_of[1], 0);
+    assert_int_equal(toynet->nodes[0].toy.stuck, 0);
+    toynet_free(toynet);
 }
 
 // Requests that timed out leave no room beside an open one, so the claim cannot be checked yet.
 static void claim_of_a_peer_without_room_sets_no_deadline(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 120000));
-    struct sync *sync = world->nodes[0].sync;
+    struct sync_toynet *toynet = toynet_of(2);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 120000));
+    struct sync *sync = toynet->nodes[0].sync;
     struct sync_peer *peer = sync_find_peer(sync, 2);
     peer->claims_more = true;
-    peer->better_since = world_now(world).mono;
+    peer->better_since = toynet_now(toynet).mono;
     peer->late_queued = REQUESTS_PEER_MAX;
     peer->requests_count = 1;
     assert_true(sync_claim_deadline(sync).ms == MONO_NEVER.ms);
     peer->requests_count = 0;
     assert_true(sync_claim_deadline(sync).ms < MONO_NEVER.ms);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void peer_that_stalls_in_the_middle_is_replaced(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
+    struct sync_toynet *toynet = toynet_of(4);
     // Enough answers to prove its chain and for the bodies of one batch.
-    world->nodes[1].answers_left = 4;
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
-    world_run(world, 60000);
-    assert_int_equal(world->nodes[0].faults_of[1], 0); // a time-out proves nothing
-    assert_true(world->nodes[0].done_ms < WORLD_START_MS + 8000);
-    world_free(world);
+    toynet->nodes[1].answers_left = 4;
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    toynet_run(toynet, 60000);
+    assert_int_equal(toynet->nodes[0].faults_of[1], 0); // a time-out proves nothing
+    assert_true(toynet->nodes[0].done_ms < TOYNET_START_MS + 8000);
+    toynet_free(toynet);
 }
 
 static struct hash256 id_of_a_grain(const struct toy_chain *toy)
@@ -94,11 +94,11 @@ static enum found all_but_one_share(void *context, const struct hash256 *id, str
 static void grain_that_one_leaves_out_comes_from_another(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    world->nodes[1].served.share_bytes = all_but_one_share;
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(3);
+    toynet->nodes[1].served.share_bytes = all_but_one_share;
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    toynet_free(toynet);
 }
 
 static enum found altered_share(void *context, const struct hash256 *id, struct buffer *out)
@@ -114,59 +114,59 @@ static enum found altered_share(void *context, const struct hash256 *id, struct 
 static void altered_share_costs_its_sender_and_comes_from_another(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    world->nodes[1].served.share_bytes = altered_share;
-    link_after_fault(world);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(3);
+    toynet->nodes[1].served.share_bytes = altered_share;
+    link_after_fault(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 1);
+    toynet_free(toynet);
 }
 
 // A node that has started from a base could not check the coinbases of old shares.
 static void old_altered_share_of_a_pruned_peer_costs_nothing(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *carrier = &world->nodes[1];
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *carrier = &toynet->nodes[1];
+    struct toynet_node *node = &toynet->nodes[0];
     node->served.checked_links = 40;
     carrier->served.share_bytes = altered_share;
     carrier->claim = toy_tip(&carrier->toy);
     carrier->claim.oldest = 2;
     toy_grow(&node->toy, &(struct toy_growth){.links = 5, .grains = 10, .work = 1000});
-    world_connect(world, 0, 1);
+    toynet_connect(toynet, 0, 1);
     while (toy_tip(&node->toy).height < 9)
-        world_run(world, 10);
-    world_run(world, 1000);
-    world_connect(world, 0, 2);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+        toynet_run(toynet, 10);
+    toynet_run(toynet, 1000);
+    toynet_connect(toynet, 0, 2);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
     assert_int_equal(node->toy.stuck, 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void link_that_fails_with_most_peers_asks_for_a_start_from_the_base(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
+    struct sync_toynet *toynet = toynet_of(4);
     for (size_t i = 1; i < 4; i++)
-        world->nodes[i].served.share_bytes = altered_share;
-    connect_all(world);
-    world_run(world, 15000);
-    assert_true(world->nodes[0].toy.stuck > 0);
-    world_free(world);
+        toynet->nodes[i].served.share_bytes = altered_share;
+    connect_all(toynet);
+    toynet_run(toynet, 15000);
+    assert_true(toynet->nodes[0].toy.stuck > 0);
+    toynet_free(toynet);
 }
 
 static void altered_share_of_the_only_peer_is_never_taken(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    world->nodes[1].served.share_bytes = altered_share;
-    connect_all(world);
-    world_run(world, 100000);
-    assert_true(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER] >= 1);
-    assert_true(world->nodes[0].requests_of[1] < 150);
+    struct sync_toynet *toynet = toynet_of(2);
+    toynet->nodes[1].served.share_bytes = altered_share;
+    connect_all(toynet);
+    toynet_run(toynet, 100000);
+    assert_true(toynet->nodes[0].faults[PEER_FAULT_BAD_ANSWER] >= 1);
+    assert_true(toynet->nodes[0].requests_of[1] < 150);
     // The chain is incomplete: the node keeps what it has and goes on.
-    assert_int_equal(toy_tip(&world->nodes[0].toy).height, 9);
-    world_free(world);
+    assert_int_equal(toy_tip(&toynet->nodes[0].toy).height, 9);
+    toynet_free(toynet);
 }
 
 static enum found altered_body(void *context, const struct hash256 *id, struct buffer *out)
@@ -181,39 +181,39 @@ static enum found altered_body(void *context, const struct hash256 *id, struct b
 static void altered_body_costs_its_sender_and_comes_from_another(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
+    struct sync_toynet *toynet = toynet_of(4);
     for (size_t i = 1; i < 3; i++) {
-        world->nodes[i].served.body_bytes = altered_body;
-        world->nodes[i].latency_ms = 1;
+        toynet->nodes[i].served.body_bytes = altered_body;
+        toynet->nodes[i].latency_ms = 1;
     }
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
-    assert_true(world_same_tip(world, 0, 3));
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 60000));
+    assert_true(toynet_same_tip(toynet, 0, 3));
     // The sender is identified once the right body has led to a link.
-    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
-    assert_int_equal(world->nodes[0].faults_of[1], 1);
-    assert_int_equal(world->nodes[0].faults_of[2], 1);
-    world_free(world);
+    assert_int_equal(toynet->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
+    assert_int_equal(toynet->nodes[0].faults_of[1], 1);
+    assert_int_equal(toynet->nodes[0].faults_of[2], 1);
+    toynet_free(toynet);
 }
 
 static void body_that_names_a_share_of_nobody_ends_in_giving_up(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    world->nodes[1].served.body_bytes = altered_body;
-    world_connect(world, 0, 1);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
-    assert_true(world_run_until(world, 0, SYNC_COMPARING, 60000));
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet->nodes[1].served.body_bytes = altered_body;
+    toynet_connect(toynet, 0, 1);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
+    assert_true(toynet_run_until(toynet, 0, SYNC_COMPARING, 60000));
     assert_true(toy_tip(&node->toy).height < 10);
     assert_int_equal(node->toy.proofs, 0);
     assert_true(node->requests_of[1] < 80);
     // Later, with an honest peer.
-    world_connect(world, 0, 2);
-    world_run(world, 120000);
-    assert_true(world_same_tip(world, 0, 2));
+    toynet_connect(toynet, 0, 2);
+    toynet_run(toynet, 120000);
+    assert_true(toynet_same_tip(toynet, 0, 2));
     assert_int_equal(node->faults_of[2], 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static enum found body_of_the_next_link(void *context, const struct hash256 *id, struct buffer *out)
@@ -228,11 +228,11 @@ static enum found body_of_the_next_link(void *context, const struct hash256 *id,
 static void true_body_in_the_wrong_place_is_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    world->nodes[1].served.body_bytes = body_of_the_next_link;
-    link_after_fault(world);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(3);
+    toynet->nodes[1].served.body_bytes = body_of_the_next_link;
+    link_after_fault(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 1);
+    toynet_free(toynet);
 }
 
 static enum found unasked_share(void *context, const struct hash256 *id, struct buffer *out)
@@ -245,204 +245,204 @@ static enum found unasked_share(void *context, const struct hash256 *id, struct 
 static void shares_that_were_not_asked_for_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    world->nodes[1].served.share_bytes = unasked_share;
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
-    assert_true(world_same_tip(world, 0, 2));
-    assert_true(world->nodes[0].faults_of[1] >= 1);
-    assert_int_equal(world->nodes[0].faults_of[2], 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(3);
+    toynet->nodes[1].served.share_bytes = unasked_share;
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 60000));
+    assert_true(toynet_same_tip(toynet, 0, 2));
+    assert_true(toynet->nodes[0].faults_of[1] >= 1);
+    assert_int_equal(toynet->nodes[0].faults_of[2], 0);
+    toynet_free(toynet);
 }
 
 static void answers_without_a_question_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
+    struct sync_toynet *toynet = toynet_of(3);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 60000));
     struct peer_message message = {.type = PEER_SHARES, .request = 12345};
-    world_send(world, 1, 0, &message);
-    world_run(world, 1000);
-    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 1);
+    toynet_send(toynet, 1, 0, &message);
+    toynet_run(toynet, 1000);
+    assert_int_equal(toynet->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 1);
     // An answer to a request that was sent to another peer is also unrequested.
     message.request = 1;
-    world_send(world, 1, 0, &message);
-    world_run(world, 1000);
-    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
-    world_free(world);
+    toynet_send(toynet, 1, 0, &message);
+    toynet_run(toynet, 1000);
+    assert_int_equal(toynet->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
+    toynet_free(toynet);
 }
 
 static void proven_chain_that_nobody_shows_does_not_stop_the_pool(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    toy_copy(&world->nodes[1].toy, &world->nodes[0].toy);
-    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 100, .work = 1000, .salt = 4});
-    world->nodes[1].served.body_bytes = no_body;
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
-    assert_true(world_run_until(world, 0, SYNC_DONE, 30000));
-    assert_int_equal(toy_tip(&world->nodes[0].toy).height, 200);
-    world_run(world, 20000);
-    assert_int_equal(world->nodes[0].toy.proofs_begun, 1); // not tried again for a while
-    assert_int_equal(world->nodes[0].toy.proofs, 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toy_copy(&toynet->nodes[1].toy, &toynet->nodes[0].toy);
+    toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 100, .work = 1000, .salt = 4});
+    toynet->nodes[1].served.body_bytes = no_body;
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 30000));
+    assert_int_equal(toy_tip(&toynet->nodes[0].toy).height, 200);
+    toynet_run(toynet, 20000);
+    assert_int_equal(toynet->nodes[0].toy.proofs_begun, 1); // not tried again for a while
+    assert_int_equal(toynet->nodes[0].toy.proofs, 0);
+    toynet_free(toynet);
 }
 
 // Its skeletons are valid, but all its peers serve an invalid grain of link 10.
 static void chain_that_three_peers_show_to_be_invalid_is_not_followed(void **state)
 {
     (void)state;
-    struct world *world = world_of(5);
+    struct sync_toynet *toynet = toynet_of(5);
     for (size_t i = 1; i < 4; i++)
-        world->nodes[i].served.share_bytes = altered_share;
-    struct world_node *honest = &world->nodes[4];
+        toynet->nodes[i].served.share_bytes = altered_share;
+    struct toynet_node *honest = &toynet->nodes[4];
     toy_clear(&honest->toy);
     toy_init(&honest->toy, 77);
     honest->served = toy_table(&honest->toy);
     toy_grow(&honest->toy, &(struct toy_growth){.links = 150, .grains = 2, .work = 900, .salt = 8});
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 120000));
-    assert_true(world_same_tip(world, 0, 4));
-    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 3);
-    assert_int_equal(world->nodes[0].faults_of[4], 0);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 120000));
+    assert_true(toynet_same_tip(toynet, 0, 4));
+    assert_int_equal(toynet->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 3);
+    assert_int_equal(toynet->nodes[0].faults_of[4], 0);
     for (size_t i = 1; i < 4; i++)
-        assert_int_equal(world->nodes[0].faults_of[i], 1);
-    world_free(world);
+        assert_int_equal(toynet->nodes[0].faults_of[i], 1);
+    toynet_free(toynet);
 }
 
 static void altered_answers_to_lacks_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    toy_copy(&world->nodes[1].toy, &node->toy);
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
-    world->nodes[1].served.share_bytes = unasked_share;
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    toy_copy(&toynet->nodes[1].toy, &node->toy);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 10000));
+    toynet->nodes[1].served.share_bytes = unasked_share;
     struct toy_spec spec = {
         .anchor = {{9}}, .coin = node->toy.best_header->id, .height = 3, .nonce = 4};
     uint8_t bytes[TOY_SHARE_SIZE];
     toy_make(&spec, bytes);
     struct share_arrival arrival = {.source = 2, .bytes = bytes, .size = sizeof bytes};
-    node->served.add_share(&node->toy, &arrival, world_now(world));
-    sync_poke(node->sync, world_now(world));
-    world_run(world, 500);
+    node->served.add_share(&node->toy, &arrival, toynet_now(toynet));
+    sync_poke(node->sync, toynet_now(toynet));
+    toynet_run(toynet, 500);
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 1);
     assert_int_equal(node->faults_of[1], 1);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // Gossip has brought the true body, so the link becomes valid while the batch holds a false one.
 static void suspect_body_is_compared_with_that_of_the_valid_link(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    struct world_node *honest = &world->nodes[1];
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    struct toynet_node *honest = &toynet->nodes[1];
     const struct toy_share *link = toy_link_at(&honest->toy, 10);
     toy_add_body(&node->toy, 3, link->body, link->body_size, false);
     honest->served.share_bytes = all_but_one_share;
-    world->nodes[2].served.share_bytes = all_but_one_share;
-    world->nodes[2].served.body_bytes = body_of_the_next_link;
-    connect_all(world);
+    toynet->nodes[2].served.share_bytes = all_but_one_share;
+    toynet->nodes[2].served.body_bytes = body_of_the_next_link;
+    connect_all(toynet);
     while (toy_tip(&node->toy).height < 9)
-        world_run(world, 1);
+        toynet_run(toynet, 1);
     honest->served = toy_table(&honest->toy);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
-    assert_true(world_same_tip(world, 0, 1));
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 60000));
+    assert_true(toynet_same_tip(toynet, 0, 1));
     assert_int_equal(node->faults_of[1], 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void true_body_that_does_not_fit_a_stored_share_costs_nothing(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    const struct toy_share *link = toy_link_at(&world->nodes[1].toy, 10);
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    const struct toy_share *link = toy_link_at(&toynet->nodes[1].toy, 10);
     struct toy_spec spec = {link->anchor_id, link->coin_id, link->height, link->work, 0, NULL, 0};
     uint8_t bytes[TOY_SHARE_SIZE];
     memcpy(&spec.nonce, link->bytes + 73, sizeof spec.nonce);
     struct hash256 id = toy_make(&spec, bytes); // with another body root
     assert_true(hash_equal(&id, &link->id));
     const struct share_arrival altered = {.source = 9, .bytes = bytes, .size = sizeof bytes};
-    toy_add_share(&node->toy, &altered, world_now(world));
-    connect_all(world);
-    world_run(world, 15000);
+    toy_add_share(&node->toy, &altered, toynet_now(toynet));
+    connect_all(toynet);
+    toynet_run(toynet, 15000);
     assert_true(node->toy.stuck > 0);
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // Returns the height of node 0 after a minute. Node 1 has proven a chain of its own, and answers
 // just often enough.
-static uint32_t height_after_a_slow_chain(struct world *world, uint32_t link_work)
+static uint32_t height_after_a_slow_chain(struct sync_toynet *toynet, uint32_t link_work)
 {
-    struct world_node *slow = &world->nodes[1];
+    struct toynet_node *slow = &toynet->nodes[1];
     toy_clear(&slow->toy);
     toy_init(&slow->toy, 55);
     toy_grow(&slow->toy, &(struct toy_growth){.links = 10000, .work = link_work, .salt = 9});
-    world_connect(world, 0, 1);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 20000));
+    toynet_connect(toynet, 0, 1);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 20000));
     slow->latency_ms = 4000;
-    for (size_t i = 2; i < world->count; i++)
-        world_connect(world, 0, i);
-    for (size_t i = 1; i < world->count; i++)
-        sync_peer_set_outbound(world->nodes[0].sync, (uint32_t)i + 1);
-    world_run(world, 60000);
-    return toy_tip(&world->nodes[0].toy).height;
+    for (size_t i = 2; i < toynet->count; i++)
+        toynet_connect(toynet, 0, i);
+    for (size_t i = 1; i < toynet->count; i++)
+        sync_peer_set_outbound(toynet->nodes[0].sync, (uint32_t)i + 1);
+    toynet_run(toynet, 60000);
+    return toy_tip(&toynet->nodes[0].toy).height;
 }
 
 static void slow_light_chain_does_not_keep_a_node_from_that_of_most_peers(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    assert_int_equal(height_after_a_slow_chain(world, 1), 200);
-    assert_true(world_same_tip(world, 0, 3));
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    assert_int_equal(height_after_a_slow_chain(toynet, 1), 200);
+    assert_true(toynet_same_tip(toynet, 0, 3));
+    toynet_free(toynet);
 }
 
 static void slow_heavy_chain_is_fetched_although_most_peers_lack_it(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    assert_in_range(height_after_a_slow_chain(world, 30), 1, 9999);
-    assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    assert_in_range(height_after_a_slow_chain(toynet, 30), 1, 9999);
+    assert_int_equal(toynet->nodes[0].toy.proofs_begun, 1);
+    toynet_free(toynet);
 }
 
 // The honest peers are late, so only the faulty one has shown a failure.
 static void one_witness_of_three_causes_no_start_from_the_base(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].served.share_bytes = altered_share;
-    world->nodes[2].answers_left = 0;
-    world->nodes[3].answers_left = 0;
-    connect_all(world);
-    world_run(world, 200000);
-    assert_true(world->nodes[0].faults_of[1] > 0);
-    assert_int_equal(world->nodes[0].toy.stuck, 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.share_bytes = altered_share;
+    toynet->nodes[2].answers_left = 0;
+    toynet->nodes[3].answers_left = 0;
+    connect_all(toynet);
+    toynet_run(toynet, 200000);
+    assert_true(toynet->nodes[0].faults_of[1] > 0);
+    assert_int_equal(toynet->nodes[0].toy.stuck, 0);
+    toynet_free(toynet);
 }
 
 static void batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
     node->toy.is_busy = true;
-    world_run(world, 45000);
+    toynet_run(toynet, 45000);
     assert_int_equal(node->toy.shares_judged, 0);
     unsigned requests = REQUESTS(node, PEER_GET_SHARES);
     node->toy.is_busy = false;
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), requests);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // The last link stays invalid, and lacks nothing. If the disk is late, the link lacks its body
@@ -460,53 +460,53 @@ static enum verdict add_all_but_the_tip(void *context, const struct share_arriva
 }
 
 // Returns when node 0 has added all shares, and waits for the last link.
-static struct world *world_with_pending_tip(bool is_disk_late)
+static struct sync_toynet *toynet_with_pending_tip(bool is_disk_late)
 {
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
     node->served.add_share = add_all_but_the_tip;
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
     node->toy.is_disk_late = is_disk_late;
-    world_run(world, 5000);
+    toynet_run(toynet, 5000);
     assert_int_equal(toy_tip(&node->toy).height, plain.links - 1);
-    return world;
+    return toynet;
 }
 
 static void link_that_stays_invalid_is_fetched_again_after_half_a_minute(void **state)
 {
     (void)state;
-    struct world *world = world_with_pending_tip(false);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_with_pending_tip(false);
+    struct toynet_node *node = &toynet->nodes[0];
     node->served.add_share = toy_add_share;
-    assert_false(world_run_until(world, 0, SYNC_DONE, 20000));
-    assert_true(world_run_until(world, 0, SYNC_DONE, 15000));
-    assert_true(world_same_tip(world, 0, 1));
+    assert_false(toynet_run_until(toynet, 0, SYNC_DONE, 20000));
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 15000));
+    assert_true(toynet_same_tip(toynet, 0, 1));
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void link_is_not_judged_while_it_waits_for_the_disk(void **state)
 {
     (void)state;
-    struct world *world = world_with_pending_tip(true);
-    world->nodes[0].toy.is_busy = false;
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_with_pending_tip(true);
+    toynet->nodes[0].toy.is_busy = false;
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    toynet_free(toynet);
 }
 
 static void time_in_which_a_link_waits_for_the_disk_does_not_count(void **state)
 {
     (void)state;
-    struct world *world = world_with_pending_tip(false);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_with_pending_tip(false);
+    struct toynet_node *node = &toynet->nodes[0];
     unsigned requests = REQUESTS(node, PEER_GET_BODIES);
     node->toy.is_busy = true;
-    world_run(world, 45000);
+    toynet_run(toynet, 45000);
     node->toy.is_busy = false;
-    world_run(world, 20000);
+    toynet_run(toynet, 20000);
     assert_int_equal(REQUESTS(node, PEER_GET_BODIES), requests);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // No chain of the tests is then far ahead.
@@ -519,30 +519,30 @@ static void tip_with_heavy_links(void *context, struct chain_tip *tip)
 static void small_lead_that_fails_with_all_peers_causes_no_start_from_the_base(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
     node->served.tip = tip_with_heavy_links;
-    world->nodes[1].served.share_bytes = altered_share;
-    world->nodes[2].served.share_bytes = altered_share;
-    connect_all(world);
-    world_run(world, 60000);
+    toynet->nodes[1].served.share_bytes = altered_share;
+    toynet->nodes[2].served.share_bytes = altered_share;
+    connect_all(toynet);
+    toynet_run(toynet, 60000);
     assert_true(node->faults_of[1] > 0 && node->faults_of[2] > 0);
     assert_int_equal(node->toy.stuck, 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // Two of three peers alter a share, and the third is silent.
 static size_t calls_of_stuck_with_voter(size_t voter)
 {
-    struct world *world = world_of(4);
-    world->nodes[1].served.share_bytes = altered_share;
-    world->nodes[2].served.share_bytes = altered_share;
-    world->nodes[3].answers_left = 0;
-    world->nodes[voter].has_vote = true;
-    connect_all(world);
-    world_run(world, 200000);
-    size_t calls = world->nodes[0].toy.stuck;
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.share_bytes = altered_share;
+    toynet->nodes[2].served.share_bytes = altered_share;
+    toynet->nodes[3].answers_left = 0;
+    toynet->nodes[voter].has_vote = true;
+    connect_all(toynet);
+    toynet_run(toynet, 200000);
+    size_t calls = toynet->nodes[0].toy.stuck;
+    toynet_free(toynet);
     return calls;
 }
 
@@ -556,16 +556,16 @@ static void only_voters_cause_a_start_from_the_base(void **state)
 static void start_from_the_base_begins_at_once(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
     node->toy.starts_from_base = true;
-    world->nodes[1].served.share_bytes = altered_share;
-    connect_all(world);
-    while (node->toy.stuck == 0 && world->ms < 60000)
-        world_run(world, 100);
-    world_run(world, 1000);
+    toynet->nodes[1].served.share_bytes = altered_share;
+    connect_all(toynet);
+    while (node->toy.stuck == 0 && toynet->ms < 60000)
+        toynet_run(toynet, 100);
+    toynet_run(toynet, 1000);
     assert_int_equal(node->toy.proofs_begun, 2);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static enum found body_with_a_wrong_count(void *context, const struct hash256 *id,
@@ -580,29 +580,29 @@ static enum found body_with_a_wrong_count(void *context, const struct hash256 *i
 static void malformed_body_is_a_fault_at_once(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    world->nodes[1].served.body_bytes = body_with_a_wrong_count;
-    connect_all(world);
-    world_run(world, 5000);
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet->nodes[1].served.body_bytes = body_with_a_wrong_count;
+    connect_all(toynet);
+    toynet_run(toynet, 5000);
     assert_true(node->faults[PEER_FAULT_BAD_ANSWER] > 0);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // The empty links make the node expect small bodies, so one batch gets too many shares.
 static void batch_with_too_many_shares_is_fetched_in_parts(void **state)
 {
     (void)state;
-    struct world *world = world_new(2);
-    world_add_sync(world, 0);
-    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 800, .work = 5});
-    toy_grow(&world->nodes[1].toy,
+    struct sync_toynet *toynet = toynet_new(2);
+    toynet_add_sync(toynet, 0);
+    toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 800, .work = 5});
+    toy_grow(&toynet->nodes[1].toy,
              &(struct toy_growth){.links = 40, .grains = 300, .work = 5, .salt = 3});
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
-    assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
-    world_free(world);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    assert_int_equal(toynet->nodes[0].toy.proofs_begun, 1);
+    toynet_free(toynet);
 }
 
 static enum chain_fetch never_done(struct chain_proof *proof, struct now now)
@@ -622,26 +622,26 @@ static enum chain_fetch refused(struct chain_proof *proof, struct now now)
 static void fetch_ends_if_the_chain_wants_more_links_than_were_proven(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    world->nodes[0].served.proof_fetched = never_done;
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
-    assert_int_equal(world->nodes[0].toy.proofs, 0);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(2);
+    toynet->nodes[0].served.proof_fetched = never_done;
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    assert_int_equal(toynet->nodes[0].toy.proofs, 0);
+    toynet_free(toynet);
 }
 
 static void chain_that_is_not_followed_is_ignored_for_a_minute(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
     node->served.proof_fetched = refused;
-    connect_all(world);
-    world_run(world, 60000);
+    connect_all(toynet);
+    toynet_run(toynet, 60000);
     assert_int_equal(node->toy.proofs_begun, 1);
-    world_run(world, 10000);
+    toynet_run(toynet, 10000);
     assert_int_equal(node->toy.proofs_begun, 2);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static enum found each_share_altered(void *context, const struct hash256 *id, struct buffer *out)
@@ -654,58 +654,58 @@ static enum found each_share_altered(void *context, const struct hash256 *id, st
 static void batches_whose_links_arrive_by_gossip_are_dropped(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 2000, .work = 5, .salt = 3});
-    world->nodes[1].served.share_bytes = each_share_altered; // so that batches start again
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 2000, .work = 5, .salt = 3});
+    toynet->nodes[1].served.share_bytes = each_share_altered; // so that batches start again
     node->served.proof_fetched = never_done;
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
     unsigned requests = REQUESTS(node, PEER_GET_BODIES);
-    toy_copy(&world->nodes[1].toy, &node->toy);
-    world_run(world, 2000);
+    toy_copy(&toynet->nodes[1].toy, &node->toy);
+    toynet_run(toynet, 2000);
     assert_int_equal(node->toy.proofs, 0);
     assert_int_equal(REQUESTS(node, PEER_GET_BODIES), requests);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void batch_is_requested_again_after_a_full_queue(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
     node->is_full = true;
-    world_run(world, 1000);
+    toynet_run(toynet, 1000);
     node->is_full = false;
-    assert_true(world_run_until(world, 0, SYNC_DONE, 3000));
-    assert_true(world_same_tip(world, 0, 1));
-    world_free(world);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 3000));
+    assert_true(toynet_same_tip(toynet, 0, 1));
+    toynet_free(toynet);
 }
 
 static void batch_that_reconnecting_peers_spoil_is_given_up_at_last(void **state)
 {
     (void)state;
-    struct world *world = world_new(3);
-    struct world_node *node = &world->nodes[0];
-    world_add_sync(world, 0);
+    struct sync_toynet *toynet = toynet_new(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet_add_sync(toynet, 0);
     for (size_t i = 1; i < 3; i++) {
-        toy_grow(&world->nodes[i].toy, &(struct toy_growth){.links = 10, .grains = 2, .work = 5});
-        world->nodes[i].served.share_bytes = altered_share;
+        toy_grow(&toynet->nodes[i].toy, &(struct toy_growth){.links = 10, .grains = 2, .work = 5});
+        toynet->nodes[i].served.share_bytes = altered_share;
     }
-    connect_all(world);
+    connect_all(toynet);
     for (size_t turn = 0; turn < 6000; turn++) {
         size_t peer = 1 + turn % 2;
-        world_run(world, 5);
+        toynet_run(toynet, 5);
         if (node->faults_of[peer] == 0)
             continue;
         node->faults_of[peer] = 0;
-        world_disconnect(world, 0, peer);
-        world_connect(world, 0, peer);
+        toynet_disconnect(toynet, 0, peer);
+        toynet_connect(toynet, 0, peer);
     }
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], FAILURES_MAX);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 int main(void)

@@ -7,33 +7,33 @@
 #include <stddef.h>
 #include <cmocka.h>
 #include <string.h>
-#include "tests/unit/dht/sync/sync_world.h"
+#include "tests/unit/dht/sync/sync_toynet.h"
 
 #define REQUESTS(node, type) ((node)->requests[(type)-PEER_HELLO])
 
 static const struct toy_growth plain = {.links = 200, .grains = 10, .work = 1000};
 
 // As in sync_test: nodes 1.. have the same chain, node 0 has only an engine. Node 1 is hostile.
-static inline struct world *world_of(size_t count)
+static inline struct sync_toynet *toynet_of(size_t count)
 {
-    struct world *world = world_new(count);
-    world_add_sync(world, 0);
-    toy_grow(&world->nodes[1].toy, &plain);
+    struct sync_toynet *toynet = toynet_new(count);
+    toynet_add_sync(toynet, 0);
+    toy_grow(&toynet->nodes[1].toy, &plain);
     for (size_t i = 2; i < count; i++)
-        toy_copy(&world->nodes[1].toy, &world->nodes[i].toy);
-    return world;
+        toy_copy(&toynet->nodes[1].toy, &toynet->nodes[i].toy);
+    return toynet;
 }
 
-static inline void connect_all(struct world *world)
+static inline void connect_all(struct sync_toynet *toynet)
 {
-    for (size_t i = 1; i < world->count; i++)
-        world_connect(world, 0, i);
+    for (size_t i = 1; i < toynet->count; i++)
+        toynet_connect(toynet, 0, i);
 }
 
 // The node claims this work, with a tip that it does not have.
-static inline void claim(struct world *world, size_t number, uint64_t work)
+static inline void claim(struct sync_toynet *toynet, size_t number, uint64_t work)
 {
-    struct world_node *node = &world->nodes[number];
+    struct toynet_node *node = &toynet->nodes[number];
     node->claim = toy_tip(&node->toy);
     node->claim.work = u256_from_u64(work);
     node->claim.id.bytes[0] ^= 1;
@@ -50,12 +50,12 @@ static inline void same_work_at(void *context, const struct chain_tip *tip, uint
 }
 
 // Runs until node 0 has sent this many requests of a type.
-static inline void run_until_requests(struct world *world, enum peer_message_type type,
+static inline void run_until_requests(struct sync_toynet *toynet, enum peer_message_type type,
                                       unsigned count)
 {
-    for (unsigned ms = 0; REQUESTS(&world->nodes[0], type) < count; ms++) {
+    for (unsigned ms = 0; REQUESTS(&toynet->nodes[0], type) < count; ms++) {
         assert_true(ms < 60000);
-        world_run(world, 1);
+        toynet_run(toynet, 1);
     }
 }
 
@@ -69,15 +69,15 @@ static inline enum found no_body(void *context, const struct hash256 *id, struct
 
 // Node 0 reaches the chain of the last node, which is honest. This many faults are counted, all by
 // node 1.
-static inline void expect_synced(struct world *world, enum peer_fault fault, unsigned faults)
+static inline void expect_synced(struct sync_toynet *toynet, enum peer_fault fault, unsigned faults)
 {
-    struct world_node *node = &world->nodes[0];
-    size_t honest = world->count - 1;
-    assert_true(world_run_until(world, 0, SYNC_DONE, 120000));
-    assert_true(world_same_tip(world, 0, honest));
+    struct toynet_node *node = &toynet->nodes[0];
+    size_t honest = toynet->count - 1;
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 120000));
+    assert_true(toynet_same_tip(toynet, 0, honest));
     assert_true(toy_is_whole(&node->toy, 1));
     assert_int_equal(node->faults[fault], faults);
-    for (size_t i = 2; i < world->count; i++)
+    for (size_t i = 2; i < toynet->count; i++)
         assert_int_equal(node->faults_of[i], 0);
 }
 

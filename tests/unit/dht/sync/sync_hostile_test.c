@@ -6,110 +6,110 @@
 static void liar_with_a_high_claim_is_found_out(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_FALSE_CLAIM, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_FALSE_CLAIM, 1);
+    toynet_free(toynet);
 }
 
 static void claims_alone_do_not_end_the_state_of_being_synced(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    toy_copy(&world->nodes[1].toy, &world->nodes[0].toy);
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
-    unsigned changes = world->nodes[0].phase_changes;
+    struct sync_toynet *toynet = toynet_of(4);
+    toy_copy(&toynet->nodes[1].toy, &toynet->nodes[0].toy);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 10000));
+    unsigned changes = toynet->nodes[0].phase_changes;
     for (uint64_t i = 1; i <= 20; i++) {
-        claim(world, 1, 1000000000 * i);
-        world_hello(world, 1);
-        world_run(world, 3000);
+        claim(toynet, 1, 1000000000 * i);
+        toynet_hello(toynet, 1);
+        toynet_run(toynet, 3000);
     }
-    assert_int_equal(world->nodes[0].phase_changes, changes);
+    assert_int_equal(toynet->nodes[0].phase_changes, changes);
     // After each false claim, the next one is checked later: after 15 s, 30 s, 60 s.
-    unsigned faults = world->nodes[0].faults[PEER_FAULT_FALSE_CLAIM];
+    unsigned faults = toynet->nodes[0].faults[PEER_FAULT_FALSE_CLAIM];
     assert_true(faults >= 2 && faults <= 3);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void false_claim_counts_again_unless_it_is_retracted(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    struct world_node *node = &world->nodes[0];
-    toy_copy(&world->nodes[1].toy, &node->toy);
-    claim(world, 1, 1000000000);
-    claim(world, 2, 1000000000);
-    connect_all(world);
-    world_run(world, 5000);
-    world_tell(world, 2);
-    world_run(world, 14000);
-    world_tell(world, 2); // the claims are looked at with the next message
-    world_run(world, 1000);
+    struct sync_toynet *toynet = toynet_of(4);
+    struct toynet_node *node = &toynet->nodes[0];
+    toy_copy(&toynet->nodes[1].toy, &node->toy);
+    claim(toynet, 1, 1000000000);
+    claim(toynet, 2, 1000000000);
+    connect_all(toynet);
+    toynet_run(toynet, 5000);
+    toynet_tell(toynet, 2);
+    toynet_run(toynet, 14000);
+    toynet_tell(toynet, 2); // the claims are looked at with the next message
+    toynet_run(toynet, 1000);
     assert_int_equal(node->faults_of[1], 2);
     assert_int_equal(node->faults_of[2], 1);
     assert_int_equal(node->toy.proofs_begun, 2);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void unproven_claim_of_the_only_peer_delays_mining_by_a_minute(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
+    struct sync_toynet *toynet = toynet_of(2);
     struct sync_stats stats;
-    toy_copy(&world->nodes[1].toy, &world->nodes[0].toy);
-    claim(world, 1, 1000000000);
-    world->nodes[1].answers_left = 0;
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, SYNC_COMPARE_MS + SYNC_UNPROVEN_MS + 100));
+    toy_copy(&toynet->nodes[1].toy, &toynet->nodes[0].toy);
+    claim(toynet, 1, 1000000000);
+    toynet->nodes[1].answers_left = 0;
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, SYNC_COMPARE_MS + SYNC_UNPROVEN_MS + 100));
     for (unsigned i = 0; i < 300; i++) {
-        world_run(world, 1000);
-        sync_stats(world->nodes[0].sync, &stats);
+        toynet_run(toynet, 1000);
+        sync_stats(toynet->nodes[0].sync, &stats);
         assert_false(stats.is_behind);
     }
-    assert_int_equal(world->nodes[0].faults_of[1], 0);
-    world_free(world);
+    assert_int_equal(toynet->nodes[0].faults_of[1], 0);
+    toynet_free(toynet);
 }
 
 // 600 easy links have less work than 200 hard ones.
 static void flood_of_light_links_is_followed_to_its_end_and_never_fetched(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    struct world_node *node = &world->nodes[0];
-    struct world_node *liar = &world->nodes[1];
+    struct sync_toynet *toynet = toynet_of(4);
+    struct toynet_node *node = &toynet->nodes[0];
+    struct toynet_node *liar = &toynet->nodes[1];
     toy_copy(&liar->toy, &node->toy);
     toy_clear(&liar->toy);
     toy_init(&liar->toy, 55);
     liar->served = toy_table(&liar->toy);
     toy_grow(&liar->toy, &(struct toy_growth){.links = 600, .grains = 2, .work = 1, .salt = 9});
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_FALSE_CLAIM, 1);
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_FALSE_CLAIM, 1);
     assert_int_equal(REQUESTS(node, PEER_GET_BODIES), 0);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 0);
     assert_int_equal(node->toy.proofs, 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // An endless chain of little work is cut off.
 static void endless_flood_of_light_links_is_cut_off(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *liar = &world->nodes[1];
-    toy_copy(&liar->toy, &world->nodes[0].toy);
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *liar = &toynet->nodes[1];
+    toy_copy(&liar->toy, &toynet->nodes[0].toy);
     toy_clear(&liar->toy);
     toy_init(&liar->toy, 55);
     liar->served = toy_table(&liar->toy);
     toy_grow(&liar->toy, &(struct toy_growth){.links = 130000, .work = 1, .salt = 9});
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_PROOF, 1);
-    assert_true(REQUESTS(&world->nodes[0], PEER_GET_LINKS) < 200); // of 254
-    assert_int_equal(REQUESTS(&world->nodes[0], PEER_GET_BODIES), 0);
-    world_free(world);
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_PROOF, 1);
+    assert_true(REQUESTS(&toynet->nodes[0], PEER_GET_LINKS) < 200); // of 254
+    assert_int_equal(REQUESTS(&toynet->nodes[0], PEER_GET_BODIES), 0);
+    toynet_free(toynet);
 }
 
 static enum found links_that_do_not_follow(void *context, const struct locator *locator,
@@ -127,12 +127,12 @@ static enum found links_that_do_not_follow(void *context, const struct locator *
 static void skeletons_that_do_not_follow_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].served.links_after = links_that_do_not_follow;
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_PROOF, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.links_after = links_that_do_not_follow;
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_PROOF, 1);
+    toynet_free(toynet);
 }
 
 static enum found links_in_drops(void *context, const struct locator *locator, size_t count_max,
@@ -146,13 +146,13 @@ static enum found links_in_drops(void *context, const struct locator *locator, s
 static void skeletons_in_drops_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].served.links_after = links_in_drops;
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_FALSE_CLAIM, 1);
-    assert_true(REQUESTS(&world->nodes[0], PEER_GET_LINKS) < 10);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.links_after = links_in_drops;
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_FALSE_CLAIM, 1);
+    assert_true(REQUESTS(&toynet->nodes[0], PEER_GET_LINKS) < 10);
+    toynet_free(toynet);
 }
 
 static enum found links_from_nowhere(void *context, const struct locator *locator, size_t count_max,
@@ -167,12 +167,12 @@ static enum found links_from_nowhere(void *context, const struct locator *locato
 static void chain_that_begins_after_no_link_of_ours_is_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].served.links_after = links_from_nowhere;
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_PROOF, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.links_after = links_from_nowhere;
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_PROOF, 1);
+    toynet_free(toynet);
 }
 
 static enum found bad_headers(void *context, const struct hash256 *wanted,
@@ -188,51 +188,51 @@ static enum found bad_headers(void *context, const struct hash256 *wanted,
 static void headers_that_break_the_rules_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].served.headers_after = bad_headers;
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_BAD_HEADERS, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.headers_after = bad_headers;
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_HEADERS, 1);
+    toynet_free(toynet);
 }
 
 static void skeletons_on_headers_that_nobody_shows_are_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].served.headers_after = no_headers_after;
-    claim(world, 1, 1000000000);
-    connect_all(world);
-    expect_synced(world, PEER_FAULT_FALSE_CLAIM, 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].served.headers_after = no_headers_after;
+    claim(toynet, 1, 1000000000);
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_FALSE_CLAIM, 1);
+    toynet_free(toynet);
 }
 
 static void peer_whose_chain_moves_while_it_is_followed_is_not_at_fault(void **state)
 {
     (void)state;
-    struct world *world = world_new(2);
-    struct world_node *node = &world->nodes[0];
-    struct world_node *peer = &world->nodes[1];
+    struct sync_toynet *toynet = toynet_new(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    struct toynet_node *peer = &toynet->nodes[1];
     struct toy_chain other;
-    world_add_sync(world, 0);
+    toynet_add_sync(toynet, 0);
     toy_grow(&peer->toy, &(struct toy_growth){.links = 1200, .work = 1});
     toy_init(&other, 5);
     toy_grow(&other, &(struct toy_growth){.links = 1300, .work = 1, .salt = 3});
-    world_connect(world, 0, 1);
-    assert_true(world_run_until(world, 0, SYNC_PROVING, 10000));
+    toynet_connect(toynet, 0, 1);
+    assert_true(toynet_run_until(toynet, 0, SYNC_PROVING, 10000));
     struct sync_stats stats = {.proven_height = 0};
     while (stats.proven_height == 0) {
-        world_run(world, 5);
+        toynet_run(toynet, 5);
         sync_stats(node->sync, &stats);
     }
     toy_copy(&other, &peer->toy);
-    world_tell(world, 1);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
-    assert_true(world_same_tip(world, 0, 1));
+    toynet_tell(toynet, 1);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 60000));
+    assert_true(toynet_same_tip(toynet, 0, 1));
     assert_int_equal(toy_tip(&node->toy).height, 1300);
     assert_int_equal(node->faults_of[1], 0);
     toy_clear(&other);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 // Only a request that continues the proof begins with a link below the newest ones.
@@ -248,33 +248,33 @@ static enum found links_from_the_first(void *context, const struct locator *loca
 // it withholds. The budget suffices for five times, and for two more in a quarter of an hour.
 static void expect_few_replays(uint32_t new_links)
 {
-    struct world *world = world_new(2);
-    struct world_node *node = &world->nodes[0];
-    struct world_node *liar = &world->nodes[1];
+    struct sync_toynet *toynet = toynet_new(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    struct toynet_node *liar = &toynet->nodes[1];
     node->served.work_at = same_work_at;
-    world_add_sync(world, 0);
+    toynet_add_sync(toynet, 0);
     toy_grow(&liar->toy, &(struct toy_growth){.links = 20000, .work = 1});
     toy_copy(&liar->toy, &node->toy);
     toy_grow(&liar->toy, &(struct toy_growth){.links = new_links, .work = 1, .salt = 3});
     liar->served.links_after = links_from_the_first;
     liar->served.body_bytes = no_body;
-    claim(world, 1, 20001);
+    claim(toynet, 1, 20001);
     for (unsigned i = 0; i < 12; i++) {
-        world_connect(world, 0, 1);
-        world_run(world, 8000);
-        world_disconnect(world, 0, 1);
-        world_run(world, 62000);
+        toynet_connect(toynet, 0, 1);
+        toynet_run(toynet, 8000);
+        toynet_disconnect(toynet, 0, 1);
+        toynet_run(toynet, 62000);
     }
     unsigned requests = REQUESTS(node, PEER_GET_LINKS);
     assert_in_range(requests, 5 * 40, 8 * 40);
     // A new connection does not get a first answer for free either.
     for (unsigned i = 0; i < 100; i++) {
-        world_connect(world, 0, 1);
-        world_run(world, 3500);
-        world_disconnect(world, 0, 1);
+        toynet_connect(toynet, 0, 1);
+        toynet_run(toynet, 3500);
+        toynet_disconnect(toynet, 0, 1);
     }
     assert_in_range(REQUESTS(node, PEER_GET_LINKS) - requests, 1, 60);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void replayed_skeletons_come_from_a_budget(void **state)
@@ -292,11 +292,11 @@ static void one_new_link_does_not_pay_for_replayed_skeletons(void **state)
 static void invented_shares_cause_two_requests_a_second(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    toy_copy(&world->nodes[1].toy, &node->toy);
-    connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    toy_copy(&toynet->nodes[1].toy, &node->toy);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 10000));
     for (uint32_t i = 0; i < 300; i++) {
         struct toy_spec spec = {.anchor = {{(uint8_t)i, (uint8_t)(i >> 8), 9}},
                                 .coin = node->toy.best_header->id};
@@ -304,12 +304,12 @@ static void invented_shares_cause_two_requests_a_second(void **state)
         toy_make(&spec, bytes);
         const struct share_arrival arrival = {.source = 2, .bytes = bytes, .size = sizeof bytes};
         toy_forget_source(&node->toy, 2);
-        toy_add_share(&node->toy, &arrival, world_now(world));
-        sync_poke(node->sync, world_now(world));
-        world_run(world, 100);
+        toy_add_share(&node->toy, &arrival, toynet_now(toynet));
+        sync_poke(node->sync, toynet_now(toynet));
+        toynet_run(toynet, 100);
     }
     assert_in_range(REQUESTS(node, PEER_GET_SHARES), 60, 40 + 60);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 int main(void)

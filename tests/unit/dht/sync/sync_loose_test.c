@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
-#include "tests/unit/dht/sync/sync_world.h"
+#include "tests/unit/dht/sync/sync_toynet.h"
 
 #define REQUESTS(node, type) ((node)->requests[(type)-PEER_HELLO])
 
@@ -43,7 +43,7 @@ static size_t invented(void *context, struct hash256 *ids, size_t count_max)
     return count_max;
 }
 
-static void add_grains(struct world_node *node, uint64_t first, uint64_t count)
+static void add_grains(struct toynet_node *node, uint64_t first, uint64_t count)
 {
     struct chain_tip tip = toy_tip(&node->toy);
     for (uint64_t i = first; i < first + count; i++) {
@@ -60,134 +60,134 @@ static void add_grains(struct world_node *node, uint64_t first, uint64_t count)
 
 static enum verdict add_and_note(void *context, const struct share_arrival *arrival, struct now now)
 {
-    struct world_node *node =
-        (struct world_node *)(void *)((uint8_t *)context - offsetof(struct world_node, toy));
+    struct toynet_node *node =
+        (struct toynet_node *)(void *)((uint8_t *)context - offsetof(struct toynet_node, toy));
     node->passed_on += !sync_is_catching_up(node->sync);
     return toy_add_share(context, arrival, now);
 }
 
 // Node 0 has an engine; all nodes have the same chain.
-static struct world *world_of(size_t count)
+static struct sync_toynet *toynet_of(size_t count)
 {
-    struct world *world = world_new(count);
-    toy_grow(&world->nodes[1].toy, &plain);
+    struct sync_toynet *toynet = toynet_new(count);
+    toy_grow(&toynet->nodes[1].toy, &plain);
     for (size_t i = 0; i < count; i++) {
         if (i != 1)
-            toy_copy(&world->nodes[1].toy, &world->nodes[i].toy);
-        world->nodes[i].served.loose = loose_of;
-        world->nodes[i].toy.shares_judged = 0;
+            toy_copy(&toynet->nodes[1].toy, &toynet->nodes[i].toy);
+        toynet->nodes[i].served.loose = loose_of;
+        toynet->nodes[i].toy.shares_judged = 0;
     }
-    world->nodes[0].served.add_share = add_and_note;
-    world_add_sync(world, 0);
-    return world;
+    toynet->nodes[0].served.add_share = add_and_note;
+    toynet_add_sync(toynet, 0);
+    return toynet;
 }
 
 static void new_node_fetches_all_once_and_relays_nothing(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(4);
+    struct toynet_node *node = &toynet->nodes[0];
     for (size_t i = 1; i < 4; i++)
-        add_grains(&world->nodes[i], 0, 1500);
-    add_grains(&world->nodes[3], 5000, 1);
+        add_grains(&toynet->nodes[i], 0, 1500);
+    add_grains(&toynet->nodes[3], 5000, 1);
     for (size_t i = 1; i < 4; i++)
-        world_connect(world, 0, i);
-    world_run(world, 5000);
+        toynet_connect(toynet, 0, i);
+    toynet_run(toynet, 5000);
     assert_int_equal(count_loose(&node->toy), 1501);
     assert_int_equal(node->toy.shares_judged, 1501);
     assert_int_equal(node->passed_on, 0);
     assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 3);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 13); // 1500 / 128, rounded up, plus 1
     // One peer a minute is asked again, for what gossip has lost.
-    add_grains(&world->nodes[2], 6000, 1);
-    world_run(world, 630000);
+    add_grains(&toynet->nodes[2], 6000, 1);
+    toynet_run(toynet, 630000);
     assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 13);
     assert_int_equal(node->toy.shares_judged, 1502);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void synced_node_relays_the_grains_of_a_new_peer_slowly(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    world_connect(world, 0, 2);
-    world_run(world, 100000);
-    add_grains(&world->nodes[1], 0, 150);
-    world_connect(world, 0, 1);
-    world_run(world, 900);
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet_connect(toynet, 0, 2);
+    toynet_run(toynet, 100000);
+    add_grains(&toynet->nodes[1], 0, 150);
+    toynet_connect(toynet, 0, 1);
+    toynet_run(toynet, 900);
     assert_int_equal(node->toy.shares_judged, 64);
-    world_run(world, 1000);
+    toynet_run(toynet, 1000);
     assert_int_equal(node->toy.shares_judged, 128);
-    world_run(world, 1000);
+    toynet_run(toynet, 1000);
     assert_int_equal(node->toy.shares_judged, 150);
     assert_int_equal(node->passed_on, 150);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void peer_that_is_ahead_is_asked_after_its_links_are_fetched(void **state)
 {
     (void)state;
     static const struct toy_growth more = {.links = 40, .grains = 2, .work = 1000};
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    toy_grow(&world->nodes[1].toy, &more);
-    add_grains(&world->nodes[1], 0, 7);
-    world_connect(world, 0, 1);
-    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    toy_grow(&toynet->nodes[1].toy, &more);
+    add_grains(&toynet->nodes[1], 0, 7);
+    toynet_connect(toynet, 0, 1);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
     assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 0);
-    world_run(world, 30000);
-    assert_true(world_same_tip(world, 0, 1));
+    toynet_run(toynet, 30000);
+    assert_true(toynet_same_tip(toynet, 0, 1));
     assert_int_equal(count_loose(&node->toy), 7);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void silent_peer_is_passed_over(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    world->nodes[1].answers_left = 0;
-    add_grains(&world->nodes[2], 0, 5);
-    world_connect(world, 0, 1);
-    world_connect(world, 0, 2);
-    world_run(world, 30000);
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet->nodes[1].answers_left = 0;
+    add_grains(&toynet->nodes[2], 0, 5);
+    toynet_connect(toynet, 0, 1);
+    toynet_connect(toynet, 0, 2);
+    toynet_run(toynet, 30000);
     assert_int_equal(node->faults_of[1], 0);
     assert_int_equal(count_loose(&node->toy), 5);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void reconnecting_peer_takes_no_turn_of_another(void **state)
 {
     (void)state;
-    struct world *world = world_of(4);
-    world->nodes[1].answers_left = 0;
-    world->nodes[2].answers_left = 0;
-    add_grains(&world->nodes[3], 0, 5);
+    struct sync_toynet *toynet = toynet_of(4);
+    toynet->nodes[1].answers_left = 0;
+    toynet->nodes[2].answers_left = 0;
+    add_grains(&toynet->nodes[3], 0, 5);
     for (size_t i = 1; i < 4; i++)
-        world_connect(world, 0, i);
+        toynet_connect(toynet, 0, i);
     for (size_t i = 0; i < 20; i++) {
-        world_run(world, 4000);
-        world_disconnect(world, 0, 1 + i % 2);
-        world_connect(world, 0, 1 + i % 2);
+        toynet_run(toynet, 4000);
+        toynet_disconnect(toynet, 0, 1 + i % 2);
+        toynet_connect(toynet, 0, 1 + i % 2);
     }
-    assert_int_equal(count_loose(&world->nodes[0].toy), 5);
-    world_free(world);
+    assert_int_equal(count_loose(&toynet->nodes[0].toy), 5);
+    toynet_free(toynet);
 }
 
 static void invented_ids_cost_few_requests(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
-    world->nodes[1].served.loose = invented;
-    add_grains(&world->nodes[2], 0, 5);
-    world_connect(world, 0, 1);
-    world_connect(world, 0, 2);
-    world_run(world, 30000);
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet->nodes[1].served.loose = invented;
+    add_grains(&toynet->nodes[2], 0, 5);
+    toynet_connect(toynet, 0, 1);
+    toynet_connect(toynet, 0, 2);
+    toynet_run(toynet, 30000);
     assert_int_equal(count_loose(&node->toy), 5);
     assert_true(node->requests_of[1] <= 3);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static enum verdict refuse(void *context, const struct share_arrival *arrival, struct now now)
@@ -201,33 +201,33 @@ static enum verdict refuse(void *context, const struct share_arrival *arrival, s
 static void invalid_grain_is_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
     node->served.add_share = refuse;
-    add_grains(&world->nodes[1], 0, 5);
-    world_connect(world, 0, 1);
-    world_run(world, 30000);
+    add_grains(&toynet->nodes[1], 0, 5);
+    toynet_connect(toynet, 0, 1);
+    toynet_run(toynet, 30000);
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 1);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 1);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void peer_that_leaves_in_its_turn_is_forgotten(void **state)
 {
     (void)state;
-    struct world *world = world_of(3);
-    struct world_node *node = &world->nodes[0];
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
     for (size_t i = 1; i < 3; i++)
-        add_grains(&world->nodes[i], 0, 3000);
-    world_connect(world, 0, 1);
-    world_connect(world, 0, 2);
+        add_grains(&toynet->nodes[i], 0, 3000);
+    toynet_connect(toynet, 0, 1);
+    toynet_connect(toynet, 0, 2);
     while (REQUESTS(node, PEER_GET_SHARES) == 0)
-        world_run(world, 1);
-    world_disconnect(world, 0, 1);
-    world_run(world, 30000);
+        toynet_run(toynet, 1);
+    toynet_disconnect(toynet, 0, 1);
+    toynet_run(toynet, 30000);
     assert_int_equal(count_loose(&node->toy), 3000);
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 0);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static enum found link_instead(void *context, const struct hash256 *id, struct buffer *out)
@@ -239,47 +239,47 @@ static enum found link_instead(void *context, const struct hash256 *id, struct b
 static void unrequested_share_is_a_fault(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    world->nodes[1].served.share_bytes = link_instead;
-    add_grains(&world->nodes[1], 0, 5);
-    world_connect(world, 0, 1);
-    world_run(world, 30000);
-    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 1);
-    world_free(world);
+    struct sync_toynet *toynet = toynet_of(2);
+    toynet->nodes[1].served.share_bytes = link_instead;
+    add_grains(&toynet->nodes[1], 0, 5);
+    toynet_connect(toynet, 0, 1);
+    toynet_run(toynet, 30000);
+    assert_int_equal(toynet->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 1);
+    toynet_free(toynet);
 }
 
 static void turn_continues_after_a_full_queue(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    add_grains(&world->nodes[1], 0, 5);
-    world_connect(world, 0, 1);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    add_grains(&toynet->nodes[1], 0, 5);
+    toynet_connect(toynet, 0, 1);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 10000));
     node->is_full = true;
-    world_run(world, 1000);
+    toynet_run(toynet, 1000);
     node->is_full = false;
-    world_run(world, 1000);
+    toynet_run(toynet, 1000);
     assert_int_equal(count_loose(&node->toy), 5);
     assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 1);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void peer_that_comes_over_from_a_lighter_chain_is_asked_again(void **state)
 {
     (void)state;
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    world->nodes[1].claim = (struct chain_tip){.id = {{9}}, .height = 1, .work = u256_from_u64(1)};
-    world_connect(world, 0, 1);
-    world_run(world, 10000);
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    toynet->nodes[1].claim = (struct chain_tip){.id = {{9}}, .height = 1, .work = u256_from_u64(1)};
+    toynet_connect(toynet, 0, 1);
+    toynet_run(toynet, 10000);
     assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 1);
     for (size_t i = 0; i < 2; i++) {
-        world_tell(world, 1);
-        world_run(world, 1000);
+        toynet_tell(toynet, 1);
+        toynet_run(toynet, 1000);
         assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 2);
     }
-    world_free(world);
+    toynet_free(toynet);
 }
 
 static void more_bodies_than_requested_are_a_fault(void **state)
@@ -287,21 +287,21 @@ static void more_bodies_than_requested_are_a_fault(void **state)
     (void)state;
     static const uint8_t items[] = {1, 0, 0, 0, 0, 1, 0, 0, 0, 0};
     static const uint8_t ids[2 * sizeof(struct hash256)];
-    struct world *world = world_of(2);
-    struct world_node *node = &world->nodes[0];
-    add_grains(&world->nodes[1], 0, 1);
-    world->nodes[1].answers_left = 1;
-    world_connect(world, 0, 1);
-    world_run(world, 5000);
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    add_grains(&toynet->nodes[1], 0, 1);
+    toynet->nodes[1].answers_left = 1;
+    toynet_connect(toynet, 0, 1);
+    toynet_run(toynet, 5000);
     assert_int_equal(REQUESTS(node, PEER_GET_BODIES), 1);
     const struct peer_message answer = {.type = PEER_BODIES,
                                         .request = 2,
                                         .ids = {ids, sizeof ids},
                                         .items = {items, sizeof items}};
-    world_send(world, 1, 0, &answer);
-    world_run(world, 1000);
+    toynet_send(toynet, 1, 0, &answer);
+    toynet_run(toynet, 1000);
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 1);
-    world_free(world);
+    toynet_free(toynet);
 }
 
 int main(void)

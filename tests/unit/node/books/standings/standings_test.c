@@ -22,7 +22,7 @@ struct follower {
     struct standings *standings;
 };
 
-struct world {
+struct two_followers {
     struct pool pool;
     struct follower a, b;
     int64_t clock_s;
@@ -61,38 +61,38 @@ static void follower_restart(struct follower *follower)
 }
 
 // Makes links harder than the easiest, so that there are grains which are none.
-static void harden(struct world *world)
+static void harden(struct two_followers *pair)
 {
     struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 3};
-    port_node_grow(&world->a.port, &fast, &world->clock_s);
-    follow(world->a.standings);
+    port_node_grow(&pair->a.port, &fast, &pair->clock_s);
+    follow(pair->a.standings);
 }
 
-static void world_open(struct world *world, uint64_t seed)
+static void pair_open(struct two_followers *pair, uint64_t seed)
 {
-    memset(world, 0, sizeof(*world));
-    port_pool(&world->pool);
-    port_node_open(&world->a.port, &world->pool, seed);
-    port_node_open(&world->b.port, &world->pool, seed + 1000);
-    world->clock_s = world->pool.genesis_time + 100;
-    follower_start(&world->a);
-    follower_start(&world->b);
-    harden(world);
+    memset(pair, 0, sizeof(*pair));
+    port_pool(&pair->pool);
+    port_node_open(&pair->a.port, &pair->pool, seed);
+    port_node_open(&pair->b.port, &pair->pool, seed + 1000);
+    pair->clock_s = pair->pool.genesis_time + 100;
+    follower_start(&pair->a);
+    follower_start(&pair->b);
+    harden(pair);
 }
 
-static void world_close(struct world *world)
+static void pair_close(struct two_followers *pair)
 {
-    struct follower *followers[2] = {&world->a, &world->b};
+    struct follower *followers[2] = {&pair->a, &pair->b};
     for (size_t i = 0; i < 2; i++) {
         standings_free(followers[i]->standings);
         port_node_close(&followers[i]->port);
     }
 }
 
-static bool learn(struct world *world, struct follower *from, struct follower *to)
+static bool learn(struct two_followers *pair, struct follower *from, struct follower *to)
 {
     struct port_sync sync = {
-        .from = &from->port, .to = &to->port, .source = 5, .clock_s = world->clock_s};
+        .from = &from->port, .to = &to->port, .source = 5, .clock_s = pair->clock_s};
     struct hanging_store hanging;
     bool is_followed = port_sync_run(&sync);
     hanging_store_hang(&hanging, to->port.store); // makes no difference
@@ -102,7 +102,8 @@ static bool learn(struct world *world, struct follower *from, struct follower *t
     return is_followed;
 }
 
-static void grow(struct world *world, struct follower *follower, uint32_t links, uint32_t seconds)
+static void grow(struct two_followers *pair, struct follower *follower, uint32_t links,
+                 uint32_t seconds)
 {
     struct port_growth growth = {
         .links = links,
@@ -112,7 +113,7 @@ static void grow(struct world *world, struct follower *follower, uint32_t links,
         .scripts = 6,
         .teams = 3,
     };
-    port_node_grow(&follower->port, &growth, &world->clock_s);
+    port_node_grow(&follower->port, &growth, &pair->clock_s);
     follow(follower->standings);
 }
 
@@ -201,66 +202,66 @@ static void assert_as_of_chain(const struct follower *follower, const struct fol
 }
 
 // Both mine at once for a while, then the one with less work follows the other.
-static void race(struct world *world)
+static void race(struct two_followers *pair)
 {
-    struct env *env = &world->a.port.env;
+    struct env *env = &pair->a.port.env;
     static const uint32_t spacings[] = {SPACING, SPACING, SPACING, 5000, 70000};
     uint32_t seconds = spacings[env_random_below(env, 5)];
-    int64_t clock_s = world->clock_s;
-    grow(world, &world->a, 1 + (uint32_t)env_random_below(env, 5), seconds);
-    int64_t later = world->clock_s;
-    world->clock_s = clock_s;
-    grow(world, &world->b, 1 + (uint32_t)env_random_below(env, 5), seconds);
-    world->clock_s = world->clock_s > later ? world->clock_s : later;
-    while (learn(world, &world->a, &world->b) || learn(world, &world->b, &world->a)) {
+    int64_t clock_s = pair->clock_s;
+    grow(pair, &pair->a, 1 + (uint32_t)env_random_below(env, 5), seconds);
+    int64_t later = pair->clock_s;
+    pair->clock_s = clock_s;
+    grow(pair, &pair->b, 1 + (uint32_t)env_random_below(env, 5), seconds);
+    pair->clock_s = pair->clock_s > later ? pair->clock_s : later;
+    while (learn(pair, &pair->a, &pair->b) || learn(pair, &pair->b, &pair->a)) {
     }
     if (seconds == SPACING)
         return;
-    harden(world);
-    learn(world, &world->a, &world->b);
+    harden(pair);
+    learn(pair, &pair->a, &pair->b);
 }
 
 static void incremental_standings_are_those_of_the_whole_chain(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 12; seed++) {
-        struct world world;
+        struct two_followers pair;
         struct standings_stats a, b;
-        world_open(&world, seed);
-        assert_true(learn(&world, &world.a, &world.b));
+        pair_open(&pair, seed);
+        assert_true(learn(&pair, &pair.a, &pair.b));
         for (size_t i = 0; i < 40; i++) {
-            race(&world);
+            race(&pair);
             if (i % 10 != 9)
                 continue;
-            assert_as_of_chain(&world.a, &world.a);
-            assert_as_of_chain(&world.b, &world.b);
+            assert_as_of_chain(&pair.a, &pair.a);
+            assert_as_of_chain(&pair.b, &pair.b);
         }
-        standings_stats(world.a.standings, &a);
-        standings_stats(world.b.standings, &b);
+        standings_stats(pair.a.standings, &a);
+        standings_stats(pair.b.standings, &b);
         assert_true(a.rebuilds > 3 && b.rebuilds > 3); // there were reorganisations
-        world_close(&world);
+        pair_close(&pair);
     }
 }
 
 static void restart_comes_to_the_same_state(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 21);
-    learn(&world, &world.a, &world.b);
+    struct two_followers pair;
+    pair_open(&pair, 21);
+    learn(&pair, &pair.a, &pair.b);
     for (size_t i = 0; i < 30; i++) {
-        race(&world);
+        race(&pair);
         if (i % 5 != 4)
             continue;
-        follower_restart(&world.b);
-        assert_as_of_chain(&world.b, &world.b);
+        follower_restart(&pair.b);
+        assert_as_of_chain(&pair.b, &pair.b);
     }
     // As well where no state was kept, or none that can be read.
-    spoil_slot(&world.b, 0, "\1junk");
-    spoil_slot(&world.b, 1, NULL);
-    follower_restart(&world.b);
-    assert_as_of_chain(&world.b, &world.b);
-    world_close(&world);
+    spoil_slot(&pair.b, 0, "\1junk");
+    spoil_slot(&pair.b, 1, NULL);
+    follower_restart(&pair.b);
+    assert_as_of_chain(&pair.b, &pair.b);
+    pair_close(&pair);
 }
 
 static void prune(struct follower *follower)
@@ -270,15 +271,15 @@ static void prune(struct follower *follower)
 }
 
 // Mines until the first links are pruned. `b` has the same chain and prunes; `a` keeps all.
-static void grow_old(struct world *world)
+static void grow_old(struct two_followers *pair)
 {
-    learn(world, &world->a, &world->b);
-    for (size_t i = 0; i < 400 && sharechain_root_height(world->b.port.chain) < 30; i++) {
-        grow(world, &world->a, 8, SPACING);
-        learn(world, &world->a, &world->b);
-        prune(&world->b);
+    learn(pair, &pair->a, &pair->b);
+    for (size_t i = 0; i < 400 && sharechain_root_height(pair->b.port.chain) < 30; i++) {
+        grow(pair, &pair->a, 8, SPACING);
+        learn(pair, &pair->a, &pair->b);
+        prune(&pair->b);
     }
-    assert_true(sharechain_root_height(world->b.port.chain) >= 30);
+    assert_true(sharechain_root_height(pair->b.port.chain) >= 30);
 }
 
 static uint32_t since_height(const struct follower *follower)
@@ -291,45 +292,45 @@ static uint32_t since_height(const struct follower *follower)
 static void state_of_an_earlier_release_is_read_and_then_replaced(void **state)
 {
     (void)state;
-    struct world world;
+    struct two_followers pair;
     struct buffer bytes;
     struct state_encoder encoder = {.parts_done = 0};
-    world_open(&world, 22);
-    grow_old(&world);
+    pair_open(&pair, 22);
+    grow_old(&pair);
     buffer_init(&bytes, 1 << 24);
-    while (state_encode_next(standings_state(world.b.standings), &encoder, &bytes)) {
+    while (state_encode_next(standings_state(pair.b.standings), &encoder, &bytes)) {
     }
-    store_put(world.b.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);
-    store_put(world.b.port.store, STORE_META, "standings2", 10, bytes.data, bytes.size - 1);
-    spoil_slot(&world.b, 0, NULL);
-    spoil_slot(&world.b, 1, NULL);
-    follower_restart(&world.b);
-    assert_int_equal(since_height(&world.b), 1);
-    assert_as_of_chain(&world.b, &world.a);
-    for (size_t i = 0; i < 400 && raw_get(world.b.port.store, STORE_META, "standings3", 10, &bytes);
+    store_put(pair.b.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);
+    store_put(pair.b.port.store, STORE_META, "standings2", 10, bytes.data, bytes.size - 1);
+    spoil_slot(&pair.b, 0, NULL);
+    spoil_slot(&pair.b, 1, NULL);
+    follower_restart(&pair.b);
+    assert_int_equal(since_height(&pair.b), 1);
+    assert_as_of_chain(&pair.b, &pair.a);
+    for (size_t i = 0; i < 400 && raw_get(pair.b.port.store, STORE_META, "standings3", 10, &bytes);
          i++) {
         buffer_reset(&bytes);
-        grow(&world, &world.b, 8, SPACING);
+        grow(&pair, &pair.b, 8, SPACING);
     }
-    assert_false(raw_get(world.b.port.store, STORE_META, "standings3", 10, &bytes));
-    follower_restart(&world.b);
-    assert_int_equal(since_height(&world.b), 1);
+    assert_false(raw_get(pair.b.port.store, STORE_META, "standings3", 10, &bytes));
+    follower_restart(&pair.b);
+    assert_int_equal(since_height(&pair.b), 1);
     buffer_clear(&bytes);
-    world_close(&world);
+    pair_close(&pair);
 }
 
 static void either_slot_is_enough(void **state)
 {
     (void)state;
     for (uint8_t slot = 0; slot < 2; slot++) {
-        struct world world;
-        world_open(&world, 23);
-        grow_old(&world);
-        spoil_slot(&world.b, slot, "half of a newer state");
-        follower_restart(&world.b);
-        assert_int_equal(since_height(&world.b), 1);
-        assert_as_of_chain(&world.b, &world.a);
-        world_close(&world);
+        struct two_followers pair;
+        pair_open(&pair, 23);
+        grow_old(&pair);
+        spoil_slot(&pair.b, slot, "half of a newer state");
+        follower_restart(&pair.b);
+        assert_int_equal(since_height(&pair.b), 1);
+        assert_as_of_chain(&pair.b, &pair.a);
+        pair_close(&pair);
     }
 }
 
@@ -346,25 +347,25 @@ static bool note_largest(void *context, const void *key, size_t key_size, const 
 static void long_chain_is_counted_in_steps_and_saved_once_in_small_records(void **state)
 {
     (void)state;
-    struct world world;
+    struct two_followers pair;
     size_t steps = 1, largest = 0;
-    world_open(&world, 24);
-    grow(&world, &world.a, 400, SPACING);
+    pair_open(&pair, 24);
+    grow(&pair, &pair.a, 400, SPACING);
     struct store *store = store_memory_new();
-    standings_free(world.a.standings);
-    world.a.standings = standings_new(&world.a.port.env, world.a.port.chain, store);
-    while (standings_follow(world.a.standings, true))
+    standings_free(pair.a.standings);
+    pair.a.standings = standings_new(&pair.a.port.env, pair.a.port.chain, store);
+    while (standings_follow(pair.a.standings, true))
         steps++;
     assert_true(steps >= 3);
-    assert_as_of_chain(&world.a, &world.a);
+    assert_as_of_chain(&pair.a, &pair.a);
     assert_int_equal(store_durable(store), 0); // nothing while the node catches up
-    follow(world.a.standings);
+    follow(pair.a.standings);
     raw_each(store, STORE_META, NULL, 0, note_largest, &largest);
     assert_int_equal(largest, 4000);
     uint64_t puts = store_durable(store);
-    grow(&world, &world.a, 100, SPACING);
+    grow(&pair, &pair.a, 100, SPACING);
     assert_int_equal(store_durable(store), puts);
-    world_close(&world);
+    pair_close(&pair);
     store_close(store);
 }
 
@@ -379,88 +380,88 @@ static struct u256 credits_after(const struct follower *follower, uint32_t time)
 }
 
 // `b` keeps all that it has counted and adds the later links of `a`, also over a restart.
-static void assert_carried_over(struct world *world)
+static void assert_carried_over(struct two_followers *pair)
 {
     struct standings_view before, after;
-    standings_view(world->b.standings, &before);
-    struct u256 expected = standings_work(world->b.standings, STANDINGS_ALL);
-    struct u256 later = credits_after(&world->a, before.time);
+    standings_view(pair->b.standings, &before);
+    struct u256 expected = standings_work(pair->b.standings, STANDINGS_ALL);
+    struct u256 later = credits_after(&pair->a, before.time);
     assert_false(u256_is_zero(&later));
     expected = u256_add(&expected, &later);
-    port_node_give_headers(&world->b.port, &world->a.port);
-    assert_true(learn(world, &world->a, &world->b));
+    port_node_give_headers(&pair->b.port, &pair->a.port);
+    assert_true(learn(pair, &pair->a, &pair->b));
     for (size_t i = 0; i < 2; i++) {
-        struct u256 work = standings_work(world->b.standings, STANDINGS_ALL);
-        standings_view(world->b.standings, &after);
-        assert_int_equal(after.height, port_node_height(&world->a.port));
+        struct u256 work = standings_work(pair->b.standings, STANDINGS_ALL);
+        standings_view(pair->b.standings, &after);
+        assert_int_equal(after.height, port_node_height(&pair->a.port));
         assert_int_equal(after.since_time, before.since_time);
         assert_int_equal(u256_compare(&work, &expected), 0);
-        follower_restart(&world->b);
+        follower_restart(&pair->b);
     }
 }
 
 static void deep_reorganisation_of_a_pruned_chain_keeps_the_counts(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 25);
-    grow_old(&world);
-    int64_t clock_s = world.clock_s;
-    uint32_t known = port_node_height(&world.b.port) - sharechain_whole_from(world.b.port.chain);
+    struct two_followers pair;
+    pair_open(&pair, 25);
+    grow_old(&pair);
+    int64_t clock_s = pair.clock_s;
+    uint32_t known = port_node_height(&pair.b.port) - sharechain_whole_from(pair.b.port.chain);
     uint32_t depth = (known / 2 < 240 ? known / 2 : 240) + 10;
     const struct port_growth apart = {.links = depth, .seconds = SPACING, .scripts = 9};
-    port_node_grow(&world.b.port, &apart, &clock_s);
-    follow(world.b.standings);
-    grow(&world, &world.a, depth + 30, SPACING);
-    assert_carried_over(&world);
-    world_close(&world);
+    port_node_grow(&pair.b.port, &apart, &clock_s);
+    follow(pair.b.standings);
+    grow(&pair, &pair.a, depth + 30, SPACING);
+    assert_carried_over(&pair);
+    pair_close(&pair);
 }
 
 static void chain_without_a_common_link_keeps_the_counts(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 26);
-    grow(&world, &world.a, 1000, SPACING);
-    int64_t clock_s = world.clock_s - 40 * SPACING;
+    struct two_followers pair;
+    pair_open(&pair, 26);
+    grow(&pair, &pair.a, 1000, SPACING);
+    int64_t clock_s = pair.clock_s - 40 * SPACING;
     const struct port_growth apart = {.links = 20, .seconds = SPACING, .scripts = 9};
-    port_node_grow(&world.b.port, &apart, &clock_s);
-    follow(world.b.standings);
-    assert_carried_over(&world);
-    assert_true(sharechain_whole_from(world.b.port.chain) > 0);
-    world_close(&world);
+    port_node_grow(&pair.b.port, &apart, &clock_s);
+    follow(pair.b.standings);
+    assert_carried_over(&pair);
+    assert_true(sharechain_whole_from(pair.b.port.chain) > 0);
+    pair_close(&pair);
 }
 
 static void pruned_links_stay_counted(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 31);
-    learn(&world, &world.a, &world.b);
+    struct two_followers pair;
+    pair_open(&pair, 31);
+    learn(&pair, &pair.a, &pair.b);
     for (size_t i = 0; i < 80; i++) {
-        grow(&world, &world.a, 8, SPACING);
-        learn(&world, &world.a, &world.b);
-        while (sharechain_prune(world.b.port.chain, 16) > 0) {
+        grow(&pair, &pair.a, 8, SPACING);
+        learn(&pair, &pair.a, &pair.b);
+        while (sharechain_prune(pair.b.port.chain, 16) > 0) {
         }
         if (i % 10 == 5)
-            follower_restart(&world.b);
+            follower_restart(&pair.b);
     }
-    assert_true(sharechain_root_height(world.b.port.chain) > 60);
+    assert_true(sharechain_root_height(pair.b.port.chain) > 60);
     struct standings_view view;
-    standings_view(world.b.standings, &view);
+    standings_view(pair.b.standings, &view);
     assert_int_equal(view.since, 1);
-    assert_as_of_chain(&world.b, &world.a);
-    world_close(&world);
+    assert_as_of_chain(&pair.b, &pair.a);
+    pair_close(&pair);
 }
 
 static void standings_without_kept_states_say_from_where_they_are_known(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 32);
-    grow(&world, &world.a, 480, SPACING);
-    learn(&world, &world.a, &world.b);
-    struct follower *pruner = &world.b;
+    struct two_followers pair;
+    pair_open(&pair, 32);
+    grow(&pair, &pair.a, 480, SPACING);
+    learn(&pair, &pair.a, &pair.b);
+    struct follower *pruner = &pair.b;
     while (sharechain_prune(pruner->port.chain, 16) > 0) {
     }
     assert_true(sharechain_root_height(pruner->port.chain) > 60);
@@ -471,92 +472,92 @@ static void standings_without_kept_states_say_from_where_they_are_known(void **s
     standings_view(pruner->standings, &view);
     assert_int_equal(view.since, sharechain_whole_from(pruner->port.chain) + 1);
     assert_true(view.since > sharechain_root_height(pruner->port.chain));
-    assert_as_of_chain(pruner, &world.a);
-    grow(&world, &world.a, 10, SPACING);
-    learn(&world, &world.a, pruner);
-    assert_as_of_chain(pruner, &world.a);
-    world_close(&world);
+    assert_as_of_chain(pruner, &pair.a);
+    grow(&pair, &pair.a, 10, SPACING);
+    learn(&pair, &pair.a, pruner);
+    assert_as_of_chain(pruner, &pair.a);
+    pair_close(&pair);
 }
 
 static void pruned_start_counts_from_where_credits_are_known(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 33);
-    grow(&world, &world.a, 700, SPACING);
-    assert_true(learn(&world, &world.a, &world.b));
-    assert_true(sharechain_root_height(world.b.port.chain) > 0);
+    struct two_followers pair;
+    pair_open(&pair, 33);
+    grow(&pair, &pair.a, 700, SPACING);
+    assert_true(learn(&pair, &pair.a, &pair.b));
+    assert_true(sharechain_root_height(pair.b.port.chain) > 0);
     struct standings_view view;
-    standings_view(world.b.standings, &view);
-    assert_int_equal(view.since, sharechain_whole_from(world.b.port.chain) + 1);
-    assert_as_of_chain(&world.b, &world.a);
-    world_close(&world);
+    standings_view(pair.b.standings, &view);
+    assert_int_equal(view.since, sharechain_whole_from(pair.b.port.chain) + 1);
+    assert_as_of_chain(&pair.b, &pair.a);
+    pair_close(&pair);
 }
 
 static void nothing_is_known_of_an_empty_chain(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 41);
+    struct two_followers pair;
+    pair_open(&pair, 41);
     struct standings_view view;
     struct milestone milestone;
     size_t count;
     struct standings_query query = {.kind = STANDINGS_HASHRATE, .period = STANDINGS_ALL};
-    standings_view(world.b.standings, &view);
+    standings_view(pair.b.standings, &view);
     assert_int_equal(view.height, 0);
     assert_int_equal(view.since, 1);
-    struct standings_entry *list = standings_rank(world.b.standings, &query, &count);
+    struct standings_entry *list = standings_rank(pair.b.standings, &query, &count);
     assert_int_equal(count, 0);
     free(list);
-    assert_false(standings_milestone(world.b.standings, 0, &milestone));
-    world_close(&world);
+    assert_false(standings_milestone(pair.b.standings, 0, &milestone));
+    pair_close(&pair);
 }
 
 static void credited_work_is_that_of_the_links_credits(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 42);
-    grow(&world, &world.a, 40, SPACING);
+    struct two_followers pair;
+    pair_open(&pair, 42);
+    grow(&pair, &pair.a, 40, SPACING);
     struct standings_query query = {.kind = STANDINGS_HASHRATE, .period = STANDINGS_ALL};
     size_t count;
-    struct standings_entry *list = standings_rank(world.a.standings, &query, &count);
+    struct standings_entry *list = standings_rank(pair.a.standings, &query, &count);
     struct u256 told = u256_from_u64(0), known = u256_from_u64(0);
     for (size_t i = 0; i < count; i++)
         told = u256_add(&told, &list[i].work);
     free(list);
     struct link_view link;
-    for (uint32_t height = 1; sharechain_link_at(world.a.port.chain, height, &link); height++)
+    for (uint32_t height = 1; sharechain_link_at(pair.a.port.chain, height, &link); height++)
         known = u256_add(&known, &link.credits);
     assert_int_equal(u256_compare(&told, &known), 0);
-    world_close(&world);
+    pair_close(&pair);
 }
 
 static void one_is_found_by_itself(void **state)
 {
     (void)state;
-    struct world world;
-    world_open(&world, 43);
-    grow(&world, &world.a, 40, SPACING);
+    struct two_followers pair;
+    pair_open(&pair, 43);
+    grow(&pair, &pair.a, 40, SPACING);
     struct standings_query query = {
         .subject = STANDINGS_TEAMS, .kind = STANDINGS_HASHRATE, .period = STANDINGS_DAY};
     size_t count, members;
-    struct standings_entry *teams = standings_rank(world.a.standings, &query, &count);
+    struct standings_entry *teams = standings_rank(pair.a.standings, &query, &count);
     assert_int_equal(count, 3);
     for (size_t i = 0; i < count; i++) {
         struct standings_entry found;
-        assert_true(standings_find(world.a.standings, &teams[i], STANDINGS_DAY, &found));
+        assert_true(standings_find(pair.a.standings, &teams[i], STANDINGS_DAY, &found));
         assert_entry(&found, &teams[i]);
         query.subject = STANDINGS_MEMBERS;
         query.team = teams[i].team;
-        free(standings_rank(world.a.standings, &query, &members));
-        assert_int_equal(standings_members(world.a.standings, &teams[i].team), members);
+        free(standings_rank(pair.a.standings, &query, &members));
+        assert_int_equal(standings_members(pair.a.standings, &teams[i].team), members);
         assert_true(members > 0);
     }
     struct standings_entry nobody = {.subject = STANDINGS_TEAMS, .team = {.name = "nobody"}};
-    assert_false(standings_find(world.a.standings, &nobody, STANDINGS_DAY, &nobody));
+    assert_false(standings_find(pair.a.standings, &nobody, STANDINGS_DAY, &nobody));
     free(teams);
-    world_close(&world);
+    pair_close(&pair);
 }
 
 int main(void)

@@ -13,14 +13,15 @@
 #include "node/io/daemon/daemon.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
-static bool is_refused(struct world *world)
+static bool is_refused(struct harness *harness)
 {
-    return strstr(world_daemon_view(world, 0).error.text, "rejected the user and password") != NULL;
+    return strstr(harness_daemon_view(harness, 0).error.text, "rejected the user and password") !=
+           NULL;
 }
 
-static bool is_unreached(struct world *world)
+static bool is_unreached(struct harness *harness)
 {
-    return strstr(world_daemon_view(world, 0).error.text, "connection refused") != NULL;
+    return strstr(harness_daemon_view(harness, 0).error.text, "connection refused") != NULL;
 }
 
 // The advice contains an option only if the daemon supports it.
@@ -32,69 +33,69 @@ static void advice_fits_the_daemon_of_the_chain(void **state)
     } cases[] = {{"regtest", "start bitcoind with server=1, or"},
                  {"devchain", "start devchain, or"}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct world world;
-        world_init(&world, 1);
-        world.config.params = chain_params_by_name(cases[i].chain);
-        world_kill(&world, 0);
-        world_start(&world);
-        world_run_until(&world, is_unreached);
-        assert_non_null(strstr(world_daemon_view(&world, 0).error.text, cases[i].advice));
-        world_clear(&world);
+        struct harness harness;
+        harness_init(&harness, 1);
+        harness.config.params = chain_params_by_name(cases[i].chain);
+        harness_kill(&harness, 0);
+        harness_start(&harness);
+        harness_run_until(&harness, is_unreached);
+        assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, cases[i].advice));
+        harness_clear(&harness);
     }
 }
 
 static void user_and_password_are_taken_from_the_config(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.daemons[0].user = "alice";
-    world.config.daemons[0].password = "opensesame";
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.daemons[0].user = "alice";
+    harness.config.daemons[0].password = "opensesame";
     // echo -n alice:opensesame | base64
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ==";
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_clear(&world);
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ==";
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_clear(&harness);
 }
 
 static void password_without_a_user_is_sent(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.daemons[0].password = "opensesame";
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.daemons[0].password = "opensesame";
     // echo -n :opensesame | base64
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic Om9wZW5zZXNhbWU=";
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_clear(&world);
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic Om9wZW5zZXNhbWU=";
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_clear(&harness);
 }
 
 static void user_and_password_are_taken_from_the_url_and_never_shown(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    snprintf(world.urls[0], sizeof(world.urls[0]), "http://alice:opensesame@127.0.0.1:%u",
-             world.ports[0]);
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ==";
-    world_hurry(&world);
-    world_start(&world);
-    world_run_until(&world, has_work);
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic b3RoZXI=";
-    world_run_until(&world, is_refused);
-    world_kill(&world, 0);
-    world_run_until(&world, is_unsafe);
-    struct daemon_view view = world_daemon_view(&world, 0);
+    struct harness harness;
+    harness_init(&harness, 1);
+    snprintf(harness.urls[0], sizeof(harness.urls[0]), "http://alice:opensesame@127.0.0.1:%u",
+             harness.ports[0]);
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ==";
+    harness_hurry(&harness);
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic b3RoZXI=";
+    harness_run_until(&harness, is_refused);
+    harness_kill(&harness, 0);
+    harness_run_until(&harness, is_unsafe);
+    struct daemon_view view = harness_daemon_view(&harness, 0);
     char wanted[64];
-    snprintf(wanted, sizeof(wanted), "http://127.0.0.1:%u/", world.ports[0]);
+    snprintf(wanted, sizeof(wanted), "http://127.0.0.1:%u/", harness.ports[0]);
     assert_string_equal(view.url, wanted);
     assert_null(strstr(view.error.text, "opensesame"));
-    assert_null(strstr(world.unsafe_reason, "opensesame"));
-    assert_int_equal(test_log_count(&world.lines, "opensesame"), 0);
-    assert_int_equal(test_log_count(&world.lines, "alice"), 0);
-    assert_true(test_log_count(&world.lines, wanted) > 0);
-    world_clear(&world);
+    assert_null(strstr(harness.unsafe_reason, "opensesame"));
+    assert_int_equal(test_log_count(&harness.lines, "opensesame"), 0);
+    assert_int_equal(test_log_count(&harness.lines, "alice"), 0);
+    assert_true(test_log_count(&harness.lines, wanted) > 0);
+    harness_clear(&harness);
 }
 
 static void write_file(const char *path, const char *text)
@@ -105,74 +106,75 @@ static void write_file(const char *path, const char *text)
     close(file);
 }
 
-static bool has_error(struct world *world)
+static bool has_error(struct harness *harness)
 {
-    return world_daemon_view(world, 0).error.text[0] != '\0';
+    return harness_daemon_view(harness, 0).error.text[0] != '\0';
 }
 
-static bool has_no_error(struct world *world)
+static bool has_no_error(struct harness *harness)
 {
-    return !has_error(world);
+    return !has_error(harness);
 }
 
 static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void **state)
 {
     (void)state;
-    struct world world;
+    struct harness harness;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
     unlink(path);
-    world_init(&world, 1);
-    world.config.daemons[0].cookie_file = path;
+    harness_init(&harness, 1);
+    harness.config.daemons[0].cookie_file = path;
     // echo -n __cookie__:one | base64; the same with two
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
-    world_start(&world);
-    world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error.text, "cannot read the cookie file"));
-    assert_non_null(strstr(world_daemon_view(&world, 0).error.text, "No such file"));
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
+    harness_start(&harness);
+    harness_run_until(&harness, has_error);
+    assert_non_null(
+        strstr(harness_daemon_view(&harness, 0).error.text, "cannot read the cookie file"));
+    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, "No such file"));
     write_file(path, "\ufeff__cookie__:one\r\n"); // as copied by PowerShell
-    world_run_until(&world, has_work);
+    harness_run_until(&harness, has_work);
 
-    uint64_t failures = world_daemon_view(&world, 0).failures_count;
+    uint64_t failures = harness_daemon_view(&harness, 0).failures_count;
     write_file(path, "__cookie__:two");
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzp0d28=";
-    world_run_for(&world, 200);
-    assert_int_equal(world.unsafe_count, 0);
-    assert_int_equal(world_daemon_view(&world, 0).failures_count,
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic X19jb29raWVfXzp0d28=";
+    harness_run_for(&harness, 200);
+    assert_int_equal(harness.unsafe_count, 0);
+    assert_int_equal(harness_daemon_view(&harness, 0).failures_count,
                      failures); // no failure was counted
 
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic b3RoZXI=";
-    world_run_until(&world, is_refused);
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic b3RoZXI=";
+    harness_run_until(&harness, is_refused);
     assert_non_null(
-        strstr(world_daemon_view(&world, 0).error.text, "cookie file belongs to this daemon"));
+        strstr(harness_daemon_view(&harness, 0).error.text, "cookie file belongs to this daemon"));
     unlink(path);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 // A pipe without a writer stands for the disk that does not respond.
 static void blocked_cookie_file_delays_no_other_daemon(void **state)
 {
     (void)state;
-    struct world world;
+    struct harness harness;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
     assert_int_equal(mkfifo(path, 0600), 0);
-    world_init(&world, 2);
-    world_hurry(&world);
-    world.config.connect_timeout_ms = 100;
-    world.config.daemons[0].cookie_file = path;
-    fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
-    world_start(&world);
-    world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error.text, "does not respond"));
-    world_run_until(&world, has_work); // from the other daemon
+    harness_init(&harness, 2);
+    harness_hurry(&harness);
+    harness.config.connect_timeout_ms = 100;
+    harness.config.daemons[0].cookie_file = path;
+    fake_daemon_settings(harness.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
+    harness_start(&harness);
+    harness_run_until(&harness, has_error);
+    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, "does not respond"));
+    harness_run_until(&harness, has_work); // from the other daemon
     int pipe = open(path, O_WRONLY | O_CLOEXEC);
     assert_int_equal(unlink(path), 0);
     write_file(path, "__cookie__:one");
     close(pipe); // the blocked thread ends
-    world_run_until(&world, has_no_error);
+    harness_run_until(&harness, has_no_error);
     unlink(path);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
@@ -190,51 +192,51 @@ static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
         {503, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct world world;
-        world_init(&world, 1);
-        fake_daemon_settings(world.daemons[0])->status = cases[i].status;
-        fake_daemon_settings(world.daemons[0])->status_text = cases[i].text;
-        world_start(&world);
-        world_run_until(&world, has_error);
-        assert_non_null(strstr(world_daemon_view(&world, 0).error.text, cases[i].remedy));
-        fake_daemon_settings(world.daemons[0])->status = 0;
-        world_run_until(&world, has_work);
-        world_clear(&world);
+        struct harness harness;
+        harness_init(&harness, 1);
+        fake_daemon_settings(harness.daemons[0])->status = cases[i].status;
+        fake_daemon_settings(harness.daemons[0])->status_text = cases[i].text;
+        harness_start(&harness);
+        harness_run_until(&harness, has_error);
+        assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, cases[i].remedy));
+        fake_daemon_settings(harness.daemons[0])->status = 0;
+        harness_run_until(&harness, has_work);
+        harness_clear(&harness);
     }
 }
 
 static void file_that_is_no_cookie_is_told(void **state)
 {
     (void)state;
-    struct world world;
+    struct harness harness;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
     write_file(path, "no colon here\n");
-    world_init(&world, 1);
-    world.config.daemons[0].cookie_file = path;
-    world_start(&world);
-    world_run_until(&world, has_error);
+    harness_init(&harness, 1);
+    harness.config.daemons[0].cookie_file = path;
+    harness_start(&harness);
+    harness_run_until(&harness, has_error);
     assert_non_null(
-        strstr(world_daemon_view(&world, 0).error.text, "does not contain user:password"));
-    assert_int_equal(test_log_count(&world.lines, "no colon here"), 0); // it may be a secret
-    assert_int_equal(fake_daemon_requests(world.daemons[0]), 0);
+        strstr(harness_daemon_view(&harness, 0).error.text, "does not contain user:password"));
+    assert_int_equal(test_log_count(&harness.lines, "no colon here"), 0); // it may be a secret
+    assert_int_equal(fake_daemon_requests(harness.daemons[0]), 0);
     unlink(path);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 static void assert_rule(const struct fake_daemon_settings *settings, const char *part)
 {
-    struct world world;
-    world_init(&world, 1);
-    *fake_daemon_settings(world.daemons[0]) = *settings;
-    world_start(&world);
-    world_run_until(&world, has_error);
-    struct daemon_view view = world_daemon_view(&world, 0);
+    struct harness harness;
+    harness_init(&harness, 1);
+    *fake_daemon_settings(harness.daemons[0]) = *settings;
+    harness_start(&harness);
+    harness_run_until(&harness, has_error);
+    struct daemon_view view = harness_daemon_view(&harness, 0);
     if (strstr(view.error.text, part) == NULL)
         fail_msg("\"%s\" is not in \"%s\"", part, view.error.text);
-    *fake_daemon_settings(world.daemons[0]) = (struct fake_daemon_settings){.rule = "optional"};
-    world_run_until(&world, has_work);
-    world_clear(&world);
+    *fake_daemon_settings(harness.daemons[0]) = (struct fake_daemon_settings){.rule = "optional"};
+    harness_run_until(&harness, has_work);
+    harness_clear(&harness);
 }
 
 static void rule_that_is_not_known_is_named_with_what_to_do(void **state)
@@ -259,53 +261,53 @@ static void rule_that_is_not_known_is_named_with_what_to_do(void **state)
 static void litecoind_in_place_of_dogecoind_is_named(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
-    *fake_daemon_settings(world.daemons[0]) = (struct fake_daemon_settings){
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
+    *fake_daemon_settings(harness.daemons[0]) = (struct fake_daemon_settings){
         .error_method = "getblocktemplate",
         .error_code = -8,
         .error_message = "getblocktemplate must be called with the segwit & mweb rule sets"};
-    world_start(&world);
-    world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error.text,
+    harness_start(&harness);
+    harness_run_until(&harness, has_error);
+    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text,
                            "is not on dogecoin-regtest: it requires the consensus rule \"segwit\"; "
                            "write the URL of a dogecoind"));
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 static void auxiliary_daemon_on_another_chain_is_named_as_such(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
-    world.config.is_aux = true;
-    fake_daemon_settings(world.daemons[0])->chain = "test";
-    world_start(&world);
-    world_run_until(&world, has_error);
-    assert_non_null(strstr(world_daemon_view(&world, 0).error.text,
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
+    harness.config.is_aux = true;
+    fake_daemon_settings(harness.daemons[0])->chain = "test";
+    harness_start(&harness);
+    harness_run_until(&harness, has_error);
+    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text,
                            "is on the chain \"test\", but the auxiliary chain of this pool is "
                            "dogecoin-regtest (\"regtest\"): start dogecoind on that chain"));
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 static void url_without_a_port_goes_to_the_usual_one(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.daemons[0].url = "http://127.0.0.1";
-    world_start(&world);
-    assert_string_equal(world_daemon_view(&world, 0).url, "http://127.0.0.1:18443/");
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.daemons[0].url = "http://127.0.0.1";
+    harness_start(&harness);
+    assert_string_equal(harness_daemon_view(&harness, 0).url, "http://127.0.0.1:18443/");
+    harness_clear(&harness);
 }
 
-static void assert_refused(struct world *world, const char *part)
+static void assert_refused(struct harness *harness, const char *part)
 {
     struct error error = {0};
-    const struct backend_events events = {.context = world};
-    assert_null(backend_new(world->loop, &world->env, &world->config, &events, &error));
+    const struct backend_events events = {.context = harness};
+    assert_null(backend_new(harness->loop, &harness->env, &harness->config, &events, &error));
     if (strstr(error.text, part) == NULL)
         fail_msg("'%s' lacks '%s'", error.text, part);
     assert_null(strstr(error.text, "opensesame"));
@@ -314,40 +316,40 @@ static void assert_refused(struct world *world, const char *part)
 static void wrong_configs_are_refused_with_what_would_be_right(void **state)
 {
     (void)state;
-    struct world world;
+    struct harness harness;
     char long_text[600];
     memset(long_text, 'a', sizeof(long_text) - 1);
     long_text[sizeof(long_text) - 1] = '\0';
-    world_init(&world, 1);
-    struct backend_config good = world.config;
-    world.config.daemons_count = 0;
-    assert_refused(&world, "1 to 8 are supported");
-    world.config.daemons_count = LIMIT_DAEMONS + 1;
-    assert_refused(&world, "1 to 8 are supported");
-    world.config = good;
-    world.config.daemons[0].url = "ftp://alice:opensesame@host";
-    assert_refused(&world, "usually http://127.0.0.1:18443");
-    world.config.daemons[0].url = "127.0.0.1:18443";
-    assert_refused(&world, "write http://host:port");
-    world.config = good;
-    world.config.daemons[0].user = long_text;
-    assert_refused(&world, "longer than 255");
-    world.config = good;
-    world.config.daemons[0].cookie_file = long_text;
-    assert_refused(&world, "cookie file is too long");
-    world_clear(&world);
+    harness_init(&harness, 1);
+    struct backend_config good = harness.config;
+    harness.config.daemons_count = 0;
+    assert_refused(&harness, "1 to 8 are supported");
+    harness.config.daemons_count = LIMIT_DAEMONS + 1;
+    assert_refused(&harness, "1 to 8 are supported");
+    harness.config = good;
+    harness.config.daemons[0].url = "ftp://alice:opensesame@host";
+    assert_refused(&harness, "usually http://127.0.0.1:18443");
+    harness.config.daemons[0].url = "127.0.0.1:18443";
+    assert_refused(&harness, "write http://host:port");
+    harness.config = good;
+    harness.config.daemons[0].user = long_text;
+    assert_refused(&harness, "longer than 255");
+    harness.config = good;
+    harness.config.daemons[0].cookie_file = long_text;
+    assert_refused(&harness, "cookie file is too long");
+    harness_clear(&harness);
 }
 
 static void backend_may_be_freed_at_any_moment(void **state)
 {
     (void)state;
     for (int64_t ms = 0; ms < 40; ms++) {
-        struct world world;
-        world_init(&world, 2);
-        fake_daemon_settings(world.daemons[0])->fault = ms % 2 == 0 ? FAULT_NONE : FAULT_HANG;
-        world_start(&world);
-        world_run_for(&world, ms / 2);
-        world_clear(&world);
+        struct harness harness;
+        harness_init(&harness, 2);
+        fake_daemon_settings(harness.daemons[0])->fault = ms % 2 == 0 ? FAULT_NONE : FAULT_HANG;
+        harness_start(&harness);
+        harness_run_for(&harness, ms / 2);
+        harness_clear(&harness);
     }
 }
 
@@ -373,17 +375,17 @@ static void pasted_keys_are_removed_only_if_the_daemon_rejects_them(void **state
     static const char *const required[] = {"Basic YWxpY2U6b3BlbnNlc2FtZQ==",
                                            "Basic YWxpY2U6cnBjcGFzc3dvcmQ9b3BlbnNlc2FtZQ=="};
     for (size_t i = 0; i < 2; i++) {
-        struct world world;
-        world_init(&world, 1);
-        world.config.daemons[0].user = i == 0 ? "rpcuser=alice" : "alice";
-        world.config.daemons[0].password = "rpcpassword=opensesame";
+        struct harness harness;
+        harness_init(&harness, 1);
+        harness.config.daemons[0].user = i == 0 ? "rpcuser=alice" : "alice";
+        harness.config.daemons[0].password = "rpcpassword=opensesame";
         // A daemon that rejects both forms for a while must not settle the question.
-        fake_daemon_settings(world.daemons[0])->authorization = "Basic none";
-        world_start(&world);
-        world_run_until(&world, is_refused);
-        fake_daemon_settings(world.daemons[0])->authorization = required[i];
-        world_run_until(&world, has_work);
-        world_clear(&world);
+        fake_daemon_settings(harness.daemons[0])->authorization = "Basic none";
+        harness_start(&harness);
+        harness_run_until(&harness, is_refused);
+        fake_daemon_settings(harness.daemons[0])->authorization = required[i];
+        harness_run_until(&harness, has_work);
+        harness_clear(&harness);
     }
 }
 

@@ -12,109 +12,110 @@
 
 static void on_template(void *context, struct block_template *block_template, bool is_new_block)
 {
-    struct world *world = context;
+    struct harness *harness = context;
     bool is_other =
-        world->template_height < 0 || !hash_equal(&world->template_prev, &block_template->prev);
+        harness->template_height < 0 || !hash_equal(&harness->template_prev, &block_template->prev);
     assert_int_equal(is_new_block, is_other);
-    world->templates_count++;
-    world->new_blocks_count += is_new_block ? 1 : 0;
-    world->template_height = block_template->height;
-    world->template_prev = block_template->prev;
-    world->template_at = net_loop_now(world->loop).mono;
+    harness->templates_count++;
+    harness->new_blocks_count += is_new_block ? 1 : 0;
+    harness->template_height = block_template->height;
+    harness->template_prev = block_template->prev;
+    harness->template_at = net_loop_now(harness->loop).mono;
 }
 
 static void on_unsafe(void *context, const char *reason)
 {
-    struct world *world = context;
-    assert_true(world->template_height >= 0);
-    world->unsafe_count++;
-    world->template_height = -1;
-    snprintf(world->unsafe_reason, sizeof(world->unsafe_reason), "%s", reason);
+    struct harness *harness = context;
+    assert_true(harness->template_height >= 0);
+    harness->unsafe_count++;
+    harness->template_height = -1;
+    snprintf(harness->unsafe_reason, sizeof(harness->unsafe_reason), "%s", reason);
 }
 
-void world_know_header(struct world *world, const struct hash256 *id)
+void harness_know_header(struct harness *harness, const struct hash256 *id)
 {
-    map_set(world->headers, id, world);
+    map_set(harness->headers, id, harness);
 }
 
 static bool has_header(void *context, const struct hash256 *id)
 {
-    struct world *world = context;
-    return map_find(world->headers, id) != NULL;
+    struct harness *harness = context;
+    return map_find(harness->headers, id) != NULL;
 }
 
-void world_hurry(struct world *world)
+void harness_hurry(struct harness *harness)
 {
-    world->config.unsafe_after_ms = WORLD_UNSAFE_MS;
-    world->config.request_timeout_ms = 100;
-    world->config.template_timeout_ms = 150;
+    harness->config.unsafe_after_ms = HARNESS_UNSAFE_MS;
+    harness->config.request_timeout_ms = 100;
+    harness->config.template_timeout_ms = 150;
 }
 
 // Like the share-chain: a header with an unknown parent is an error.
 static void on_headers(void *context, const uint8_t *headers, size_t count)
 {
-    struct world *world = context;
-    world->headers_calls++;
+    struct harness *harness = context;
+    harness->headers_calls++;
     for (size_t i = 0; i < count; i++) {
         struct header header;
         header_decode(headers + i * HEADER_SIZE, &header);
-        world->headers_broke_order =
-            world->headers_broke_order || map_find(world->headers, &header.prev) == NULL;
-        header_id(headers + i * HEADER_SIZE, &world->headers_last);
-        world_know_header(world, &world->headers_last);
-        world->headers_count++;
+        harness->headers_broke_order =
+            harness->headers_broke_order || map_find(harness->headers, &header.prev) == NULL;
+        header_id(headers + i * HEADER_SIZE, &harness->headers_last);
+        harness_know_header(harness, &harness->headers_last);
+        harness->headers_count++;
     }
 }
 
 static void on_tip(void *context, const struct hash256 *tip)
 {
-    struct world *world = context;
-    world->tip = *tip;
-    world->tips_count++;
-    backend_fetch_headers(world->backend, tip);
+    struct harness *harness = context;
+    harness->tip = *tip;
+    harness->tips_count++;
+    backend_fetch_headers(harness->backend, tip);
 }
 
-static void use_provisional(struct world *world)
+static void use_provisional(struct harness *harness)
 {
-    struct header header = {.version = 4, .prev = world->tip, .bits = 0x207fffff};
-    int64_t height = fake_daemon_height(world->daemons[0]) + 1;
+    struct header header = {.version = 4, .prev = harness->tip, .bits = 0x207fffff};
+    int64_t height = fake_daemon_height(harness->daemons[0]) + 1;
     struct block_template *made =
-        block_template_new_empty(world->config.params, &header, height, 0);
-    backend_use_provisional(world->backend, made);
+        block_template_new_empty(harness->config.params, &header, height, 0);
+    backend_use_provisional(harness->backend, made);
     block_template_release(made);
-    world->provisional_count++;
-    world->provisional_after = fake_daemon_calls(world->daemons[0], "getblocktemplate");
+    harness->provisional_count++;
+    harness->provisional_after = fake_daemon_calls(harness->daemons[0], "getblocktemplate");
 }
 
 static void on_headers_finished(void *context, const struct hash256 *tip,
                                 enum headers_result result)
 {
-    struct world *world = context;
-    world->headers_finished_count++;
-    world->headers_result = result;
-    if (world->has_tips && hash_equal(tip, &world->tip) && result == HEADERS_DONE)
-        use_provisional(world);
+    struct harness *harness = context;
+    harness->headers_finished_count++;
+    harness->headers_result = result;
+    if (harness->has_tips && hash_equal(tip, &harness->tip) && result == HEADERS_DONE)
+        use_provisional(harness);
 }
 
 static void on_result(void *context, const struct block_report *report)
 {
-    struct world *world = context;
-    assert_true(world->reports_count < WORLD_REPORTS_MAX);
-    snprintf(world->reasons[world->reports_count], sizeof(world->reasons[0]), "%s", report->reason);
-    world->reports[world->reports_count++] = *report;
+    struct harness *harness = context;
+    assert_true(harness->reports_count < HARNESS_REPORTS_MAX);
+    snprintf(harness->reasons[harness->reports_count], sizeof(harness->reasons[0]), "%s",
+             report->reason);
+    harness->reports[harness->reports_count++] = *report;
 }
 
-void world_init(struct world *world, size_t daemons_count)
+void harness_init(struct harness *harness, size_t daemons_count)
 {
-    memset(world, 0, sizeof(*world));
+    memset(harness, 0, sizeof(*harness));
     simulated_time_start();
-    world->loop = net_loop_new();
-    world->log = test_log_new(&world->lines, LOG_INFO);
-    assert_true(net_env_init(&world->env, world->log));
-    world->headers = map_new(&world->env);
-    world->template_height = -1;
-    world->daemons_count = daemons_count;
-    world->config = (struct backend_config){
+    harness->loop = net_loop_new();
+    harness->log = test_log_new(&harness->lines, LOG_INFO);
+    assert_true(net_env_init(&harness->env, harness->log));
+    harness->headers = map_new(&harness->env);
+    harness->template_height = -1;
+    harness->daemons_count = daemons_count;
+    harness->config = (struct backend_config){
         .params = chain_params_by_name("regtest"),
         .daemons_count = daemons_count,
         .poll_ms = 40,
@@ -132,93 +133,95 @@ void world_init(struct world *world, size_t daemons_count)
         .submit_for_ms = 1000,
     };
     for (size_t i = 0; i < daemons_count; i++) {
-        world->daemons[i] = fake_daemon_new(world->loop, 0);
-        world->ports[i] = fake_daemon_port(world->daemons[i]);
-        fake_daemon_mine(world->daemons[i], 10, 1);
-        snprintf(world->urls[i], sizeof(world->urls[i]), "http://127.0.0.1:%u", world->ports[i]);
-        world->config.daemons[i].url = world->urls[i];
+        harness->daemons[i] = fake_daemon_new(harness->loop, 0);
+        harness->ports[i] = fake_daemon_port(harness->daemons[i]);
+        fake_daemon_mine(harness->daemons[i], 10, 1);
+        snprintf(harness->urls[i], sizeof(harness->urls[i]), "http://127.0.0.1:%u",
+                 harness->ports[i]);
+        harness->config.daemons[i].url = harness->urls[i];
     }
 }
 
-void world_start(struct world *world)
+void harness_start(struct harness *harness)
 {
     struct error error = {0};
-    const struct backend_events events = {.context = world,
-                                          .tip_changed = world->has_tips ? on_tip : NULL,
+    const struct backend_events events = {.context = harness,
+                                          .tip_changed = harness->has_tips ? on_tip : NULL,
                                           .template_changed = on_template,
                                           .work_unsafe = on_unsafe,
                                           .headers_arrived = on_headers,
                                           .has_header = has_header,
                                           .headers_finished = on_headers_finished,
-                                          .blocks_context = world,
+                                          .blocks_context = harness,
                                           .block_result = on_result};
-    world->backend = backend_new(world->loop, &world->env, &world->config, &events, &error);
-    if (world->backend == NULL)
+    harness->backend = backend_new(harness->loop, &harness->env, &harness->config, &events, &error);
+    if (harness->backend == NULL)
         fail_msg("%s", error.text);
 }
 
-void world_clear(struct world *world)
+void harness_clear(struct harness *harness)
 {
-    backend_free(world->backend);
-    for (size_t i = 0; i < world->daemons_count; i++)
-        fake_daemon_free(world->daemons[i]);
-    net_loop_free(world->loop);
-    map_free(world->headers);
-    log_free(world->log);
+    backend_free(harness->backend);
+    for (size_t i = 0; i < harness->daemons_count; i++)
+        fake_daemon_free(harness->daemons[i]);
+    net_loop_free(harness->loop);
+    map_free(harness->headers);
+    log_free(harness->log);
 }
 
-void world_kill(struct world *world, size_t i)
+void harness_kill(struct harness *harness, size_t i)
 {
-    fake_daemon_free(world->daemons[i]);
-    world->daemons[i] = NULL;
+    fake_daemon_free(harness->daemons[i]);
+    harness->daemons[i] = NULL;
 }
 
-void world_revive(struct world *world, size_t i, size_t blocks, uint32_t branch)
+void harness_revive(struct harness *harness, size_t i, size_t blocks, uint32_t branch)
 {
-    world->daemons[i] = fake_daemon_new(world->loop, world->ports[i]);
-    fake_daemon_mine(world->daemons[i], blocks, branch);
+    harness->daemons[i] = fake_daemon_new(harness->loop, harness->ports[i]);
+    fake_daemon_mine(harness->daemons[i], blocks, branch);
 }
 
 struct awaited {
-    struct world *world;
-    bool (*condition)(struct world *world);
+    struct harness *harness;
+    bool (*condition)(struct harness *harness);
 };
 
 static bool is_met(void *context)
 {
     const struct awaited *awaited = context;
-    return awaited->condition(awaited->world);
+    return awaited->condition(awaited->harness);
 }
 
-void world_run_until(struct world *world, bool (*condition)(struct world *world))
+void harness_run_until(struct harness *harness, bool (*condition)(struct harness *harness))
 {
-    if (!test_loop_run_until(world->loop, is_met, &(struct awaited){world, condition}, GIVE_UP_MS))
-        fail_msg("waited in vain; log:\n%s", world->lines.text);
+    if (!test_loop_run_until(harness->loop, is_met, &(struct awaited){harness, condition},
+                             GIVE_UP_MS))
+        fail_msg("waited in vain; log:\n%s", harness->lines.text);
 }
 
-void world_run_for(struct world *world, int64_t ms)
+void harness_run_for(struct harness *harness, int64_t ms)
 {
-    test_loop_run_for(world->loop, ms);
+    test_loop_run_for(harness->loop, ms);
 }
 
-struct daemon_view world_daemon_view(struct world *world, size_t i)
+struct daemon_view harness_daemon_view(struct harness *harness, size_t i)
 {
     struct backend_view view;
-    backend_get_view(world->backend, &view);
+    backend_get_view(harness->backend, &view);
     assert_true(i < view.daemons_count);
     return view.daemons[i];
 }
 
-size_t world_active(struct world *world)
+size_t harness_active(struct harness *harness)
 {
-    for (size_t i = 0; i < world->daemons_count; i++) {
-        if (world_daemon_view(world, i).is_active)
+    for (size_t i = 0; i < harness->daemons_count; i++) {
+        if (harness_daemon_view(harness, i).is_active)
             return i;
     }
     return SIZE_MAX;
 }
 
-struct hash256 world_make_block_on(struct hash256 prev, uint8_t block[100])
+struct hash256 harness_make_block_on(struct hash256 prev, uint8_t block[100])
 {
     struct hash256 id;
     struct header header = {
@@ -229,55 +232,56 @@ struct hash256 world_make_block_on(struct hash256 prev, uint8_t block[100])
     return id;
 }
 
-struct hash256 world_make_block(struct world *world, uint8_t block[100])
+struct hash256 harness_make_block(struct harness *harness, uint8_t block[100])
 {
-    return world_make_block_on(fake_daemon_tip(world->daemons[world->daemons_count - 1]), block);
+    return harness_make_block_on(fake_daemon_tip(harness->daemons[harness->daemons_count - 1]),
+                                 block);
 }
 
-struct hash256 world_submit(struct world *world)
+struct hash256 harness_submit(struct harness *harness)
 {
     uint8_t block[100];
-    struct hash256 id = world_make_block(world, block);
-    backend_submit_block(world->backend, &id, block, sizeof(block));
+    struct hash256 id = harness_make_block(harness, block);
+    backend_submit_block(harness->backend, &id, block, sizeof(block));
     memset(block, 0, sizeof(block)); // it was copied
     return id;
 }
 
-struct hash256 world_submit_unheard(struct world *world)
+struct hash256 harness_submit_unheard(struct harness *harness)
 {
     uint8_t block[100];
-    struct hash256 id = world_make_block(world, block);
-    world_kill(world, 0);
-    backend_submit_block(world->backend, &id, block, sizeof(block));
+    struct hash256 id = harness_make_block(harness, block);
+    harness_kill(harness, 0);
+    backend_submit_block(harness->backend, &id, block, sizeof(block));
     return id;
 }
 
-bool has_work(struct world *world)
+bool has_work(struct harness *harness)
 {
-    return world->template_height >= 0;
+    return harness->template_height >= 0;
 }
 
-bool is_unsafe(struct world *world)
+bool is_unsafe(struct harness *harness)
 {
-    return world->unsafe_count > 0;
+    return harness->unsafe_count > 0;
 }
 
-bool is_first_active(struct world *world)
+bool is_first_active(struct harness *harness)
 {
-    return world_active(world) == 0;
+    return harness_active(harness) == 0;
 }
 
-bool is_second_active(struct world *world)
+bool is_second_active(struct harness *harness)
 {
-    return world_active(world) == 1;
+    return harness_active(harness) == 1;
 }
 
-bool has_report(struct world *world)
+bool has_report(struct harness *harness)
 {
-    return world->reports_count > 0;
+    return harness->reports_count > 0;
 }
 
-bool has_two_reports(struct world *world)
+bool has_two_reports(struct harness *harness)
 {
-    return world->reports_count == 2;
+    return harness->reports_count == 2;
 }

@@ -8,20 +8,20 @@
 #include "tests/support/fake_daemon.h"
 #include "tests/support/test_log.h"
 
-#define WORLD_DAEMONS     3
-#define WORLD_REPORTS_MAX 64
-#define WORLD_UNSAFE_MS   300
+#define HARNESS_DAEMONS     3
+#define HARNESS_REPORTS_MAX 64
+#define HARNESS_UNSAFE_MS   300
 
-struct world {
+struct harness {
     struct net_loop *loop;
     struct env env;
     struct log *log;
     struct test_log lines;
-    struct fake_daemon *daemons[WORLD_DAEMONS];
-    uint16_t ports[WORLD_DAEMONS];
+    struct fake_daemon *daemons[HARNESS_DAEMONS];
+    uint16_t ports[HARNESS_DAEMONS];
     size_t daemons_count;
-    struct backend_config config; // changed by a test between world_init and world_start
-    char urls[WORLD_DAEMONS][96];
+    struct backend_config config; // changed by a test between harness_init and harness_start
+    char urls[HARNESS_DAEMONS][96];
     struct backend *backend;
 
     size_t templates_count;
@@ -47,42 +47,42 @@ struct world {
     size_t headers_finished_count;
     enum headers_result headers_result;
 
-    struct block_report reports[WORLD_REPORTS_MAX];
-    char reasons[WORLD_REPORTS_MAX][128];
+    struct block_report reports[HARNESS_REPORTS_MAX];
+    char reasons[HARNESS_REPORTS_MAX][128];
     size_t reports_count;
 };
 
 // Creates fake daemons with the same chain of 10 blocks. The backend is not started yet.
-void world_init(struct world *world, size_t daemons_count);
-// Sets shorter time-outs and a watchdog of WORLD_UNSAFE_MS, for tests that wait for them. The
+void harness_init(struct harness *harness, size_t daemons_count);
+// Sets shorter time-outs and a watchdog of HARNESS_UNSAFE_MS, for tests that wait for them. The
 // defaults leave room for a busy machine.
-void world_hurry(struct world *world);
-void world_start(struct world *world);
-void world_clear(struct world *world);
+void harness_hurry(struct harness *harness);
+void harness_start(struct harness *harness);
+void harness_clear(struct harness *harness);
 // Kills a daemon, or starts it again on its port (with a new chain of the given branch and length).
-void world_kill(struct world *world, size_t i);
-void world_revive(struct world *world, size_t i, size_t blocks, uint32_t branch);
+void harness_kill(struct harness *harness, size_t i);
+void harness_revive(struct harness *harness, size_t i, size_t blocks, uint32_t branch);
 
 // Runs the loop until the condition is true; the test fails after some seconds.
-void world_run_until(struct world *world, bool (*condition)(struct world *world));
-void world_run_for(struct world *world, int64_t ms);
+void harness_run_until(struct harness *harness, bool (*condition)(struct harness *harness));
+void harness_run_for(struct harness *harness, int64_t ms);
 
-size_t world_active(struct world *world); // SIZE_MAX if none
-struct daemon_view world_daemon_view(struct world *world, size_t i);
-void world_know_header(struct world *world, const struct hash256 *id);
+size_t harness_active(struct harness *harness); // SIZE_MAX if none
+struct daemon_view harness_daemon_view(struct harness *harness, size_t i);
+void harness_know_header(struct harness *harness, const struct hash256 *id);
 // Creates a block on the tip of the last daemon or of another one. The fake daemons ignore the
 // bytes after the header.
-struct hash256 world_make_block(struct world *world, uint8_t block[100]);
-struct hash256 world_make_block_on(struct hash256 prev, uint8_t block[100]);
-struct hash256 world_submit(struct world *world);
+struct hash256 harness_make_block(struct harness *harness, uint8_t block[100]);
+struct hash256 harness_make_block_on(struct hash256 prev, uint8_t block[100]);
+struct hash256 harness_submit(struct harness *harness);
 // The same right after the only daemon has been killed.
-struct hash256 world_submit_unheard(struct world *world);
+struct hash256 harness_submit_unheard(struct harness *harness);
 // Conditions.
-bool has_work(struct world *world);
-bool is_unsafe(struct world *world);
-bool is_first_active(struct world *world);
-bool is_second_active(struct world *world);
-bool has_report(struct world *world);
-bool has_two_reports(struct world *world);
+bool has_work(struct harness *harness);
+bool is_unsafe(struct harness *harness);
+bool is_first_active(struct harness *harness);
+bool is_second_active(struct harness *harness);
+bool has_report(struct harness *harness);
+bool has_two_reports(struct harness *harness);
 
 #endif

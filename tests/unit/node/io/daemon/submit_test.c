@@ -9,9 +9,9 @@
 #include "node/base/hex.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
-static bool has_report_of_each(struct world *world)
+static bool has_report_of_each(struct harness *harness)
 {
-    return world->reports_count >= world->daemons_count;
+    return harness->reports_count >= harness->daemons_count;
 }
 
 static void words_of_the_daemons_become_fates(void **state)
@@ -39,52 +39,52 @@ static void words_of_the_daemons_become_fates(void **state)
         {"rejected", BLOCK_REJECTED, "rejected"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct world world;
-        world_init(&world, 1);
-        fake_daemon_settings(world.daemons[0])->submit_result = cases[i].result;
-        world_start(&world);
-        world_run_until(&world, has_work);
-        struct hash256 id = world_submit(&world);
-        assert_int_equal(world.reports_count, 0); // events come later
-        world_run_until(&world, has_report);
-        assert_int_equal(world.reports[0].fate, cases[i].fate);
-        assert_string_equal(world.reasons[0], cases[i].reason);
-        assert_true(hash_equal(&world.reports[0].hash, &id));
-        assert_int_equal(world.reports[0].daemon, 0);
-        world_clear(&world);
+        struct harness harness;
+        harness_init(&harness, 1);
+        fake_daemon_settings(harness.daemons[0])->submit_result = cases[i].result;
+        harness_start(&harness);
+        harness_run_until(&harness, has_work);
+        struct hash256 id = harness_submit(&harness);
+        assert_int_equal(harness.reports_count, 0); // events come later
+        harness_run_until(&harness, has_report);
+        assert_int_equal(harness.reports[0].fate, cases[i].fate);
+        assert_string_equal(harness.reasons[0], cases[i].reason);
+        assert_true(hash_equal(&harness.reports[0].hash, &id));
+        assert_int_equal(harness.reports[0].daemon, 0);
+        harness_clear(&harness);
     }
 }
 
 static void block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_again(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+    struct harness harness;
+    harness_init(&harness, 1);
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
     settings->error_method = "submitblock";
     settings->error_message = "Block decode failed";
     settings->error_code = -22;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_submit(&world);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_REJECTED);
-    assert_string_equal(world.reasons[0], "Block decode failed");
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_submit(&harness);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_REJECTED);
+    assert_string_equal(harness.reasons[0], "Block decode failed");
 
     // The daemon is starting, or cannot write the block: the block may still be valid.
     static const int64_t codes[] = {-28, -25};
     settings->error_message = "not now";
     for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
         settings->error_code = codes[i];
-        world.reports_count = 0;
-        world_submit(&world);
-        world_run_for(&world, 100);
-        assert_int_equal(world.reports_count, 0);
+        harness.reports_count = 0;
+        harness_submit(&harness);
+        harness_run_for(&harness, 100);
+        assert_int_equal(harness.reports_count, 0);
         settings->error_code = 0;
-        world_run_until(&world, has_report);
-        assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+        harness_run_until(&harness, has_report);
+        assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
     }
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 // Temporary reasons: the parent is still on its way, or the daemon's clock is behind.
@@ -101,87 +101,87 @@ static void passing_words_are_asked_about_again(void **state)
         {"time-too-new", BLOCK_UNREACHABLE, "time-too-new"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct world world;
-        world_init(&world, 1);
-        struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
-        world_start(&world);
-        world_run_until(&world, has_work);
+        struct harness harness;
+        harness_init(&harness, 1);
+        struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
+        harness_start(&harness);
+        harness_run_until(&harness, has_work);
         settings->submit_result = cases[i].result;
-        world_submit(&world);
-        world_run_for(&world, 100);
-        assert_int_equal(world.reports_count, 0);
+        harness_submit(&harness);
+        harness_run_for(&harness, 100);
+        assert_int_equal(harness.reports_count, 0);
         settings->submit_result = NULL;
-        world_run_until(&world, has_report);
-        assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-        world.reports_count = 0;
+        harness_run_until(&harness, has_report);
+        assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+        harness.reports_count = 0;
         settings->submit_result = cases[i].result;
-        world_submit(&world);
-        world_run_until(&world, has_report);
-        assert_int_equal(world.reports[0].fate, cases[i].fate);
-        assert_string_equal(world.reasons[0], cases[i].reason);
-        assert_int_equal(test_log_count(&world.lines, "found block not accepted yet"), 2);
-        world_clear(&world);
+        harness_submit(&harness);
+        harness_run_until(&harness, has_report);
+        assert_int_equal(harness.reports[0].fate, cases[i].fate);
+        assert_string_equal(harness.reasons[0], cases[i].reason);
+        assert_int_equal(test_log_count(&harness.lines, "found block not accepted yet"), 2);
+        harness_clear(&harness);
     }
 }
 
 static void last_daemon_that_judges_is_told_as_such(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 2);
-    world_start(&world);
-    world_run_until(&world, has_work);
-    fake_daemon_settings(world.daemons[1])->submit_result = "high-hash";
-    world_kill(&world, 0);
-    world_submit(&world);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_REJECTED);
-    assert_false(world.reports[0].is_final_for_all);
-    world_revive(&world, 0, 10, 1);
-    world_run_until(&world, has_report_of_each);
-    assert_int_equal(world.reports[1].fate, BLOCK_ACCEPTED);
-    assert_true(world.reports[1].is_final_for_all);
+    struct harness harness;
+    harness_init(&harness, 2);
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    fake_daemon_settings(harness.daemons[1])->submit_result = "high-hash";
+    harness_kill(&harness, 0);
+    harness_submit(&harness);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_REJECTED);
+    assert_false(harness.reports[0].is_final_for_all);
+    harness_revive(&harness, 0, 10, 1);
+    harness_run_until(&harness, has_report_of_each);
+    assert_int_equal(harness.reports[1].fate, BLOCK_ACCEPTED);
+    assert_true(harness.reports[1].is_final_for_all);
 
-    world.reports_count = 0;
-    world_kill(&world, 0);
-    world_submit(&world);
-    world_run_until(&world, has_report_of_each);
-    assert_int_equal(world.reports[1].fate, BLOCK_UNREACHABLE);
-    assert_false(world.reports[1].is_final_for_all);
-    world_clear(&world);
+    harness.reports_count = 0;
+    harness_kill(&harness, 0);
+    harness_submit(&harness);
+    harness_run_until(&harness, has_report_of_each);
+    assert_int_equal(harness.reports[1].fate, BLOCK_UNREACHABLE);
+    assert_false(harness.reports[1].is_final_for_all);
+    harness_clear(&harness);
 }
 
 static void block_goes_to_every_daemon_at_once_and_whole(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 3);
-    world_hurry(&world);
-    world_start(&world);
-    world_run_until(&world, has_work);
-    fake_daemon_settings(world.daemons[0])->fault_method = "submitblock";
-    fake_daemon_settings(world.daemons[0])->fault = FAULT_HANG; // does not delay the others
+    struct harness harness;
+    harness_init(&harness, 3);
+    harness_hurry(&harness);
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    fake_daemon_settings(harness.daemons[0])->fault_method = "submitblock";
+    fake_daemon_settings(harness.daemons[0])->fault = FAULT_HANG; // does not delay the others
     uint8_t block[100];
     char hex[201];
-    world_make_block(&world, block);
+    harness_make_block(&harness, block);
     hex_encode(block, sizeof(block), hex);
-    world_submit(&world);
-    world_run_until(&world, has_two_reports);
+    harness_submit(&harness);
+    harness_run_until(&harness, has_two_reports);
     for (size_t i = 1; i < 3; i++) {
-        assert_string_equal(fake_daemon_submitted(world.daemons[i]), hex);
-        assert_int_equal(fake_daemon_calls(world.daemons[i], "submitblock"), 1);
+        assert_string_equal(fake_daemon_submitted(harness.daemons[i]), hex);
+        assert_int_equal(fake_daemon_calls(harness.daemons[i], "submitblock"), 1);
     }
     struct backend_view view;
-    backend_get_view(world.backend, &view);
+    backend_get_view(harness.backend, &view);
     assert_int_equal(view.submissions_count, 1);
-    fake_daemon_settings(world.daemons[0])->fault = FAULT_NONE;
-    world_run_until(&world, has_report_of_each);
-    assert_int_equal(world.reports[2].daemon, 0);
-    assert_int_equal(world.reports[2].fate, BLOCK_ACCEPTED);
-    world_run_for(&world, 20);
-    backend_get_view(world.backend, &view);
+    fake_daemon_settings(harness.daemons[0])->fault = FAULT_NONE;
+    harness_run_until(&harness, has_report_of_each);
+    assert_int_equal(harness.reports[2].daemon, 0);
+    assert_int_equal(harness.reports[2].fate, BLOCK_ACCEPTED);
+    harness_run_for(&harness, 20);
+    backend_get_view(harness.backend, &view);
     assert_int_equal(view.submissions_count, 0);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 static void faults_delay_a_block_but_do_not_lose_it(void **state)
@@ -191,21 +191,21 @@ static void faults_delay_a_block_but_do_not_lose_it(void **state)
                                              FAULT_EMPTY, FAULT_CLOSE_AT_ONCE, FAULT_CLOSE_MID_BODY,
                                              FAULT_RESET};
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
-        struct world world;
-        world_init(&world, 1);
-        world_hurry(&world);
-        world_start(&world);
-        world_run_until(&world, has_work);
-        fake_daemon_settings(world.daemons[0])->fault = faults[i];
-        struct hash256 id = world_submit(&world);
-        world_run_for(&world, 50);
-        assert_int_equal(world.reports_count, 0);
-        fake_daemon_settings(world.daemons[0])->fault = FAULT_NONE;
-        world_run_until(&world, has_report);
-        assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-        assert_true(hash_equal(&world.reports[0].hash, &id));
-        assert_int_equal(test_log_count(&world.lines, "found block not accepted yet"), 1);
-        world_clear(&world);
+        struct harness harness;
+        harness_init(&harness, 1);
+        harness_hurry(&harness);
+        harness_start(&harness);
+        harness_run_until(&harness, has_work);
+        fake_daemon_settings(harness.daemons[0])->fault = faults[i];
+        struct hash256 id = harness_submit(&harness);
+        harness_run_for(&harness, 50);
+        assert_int_equal(harness.reports_count, 0);
+        fake_daemon_settings(harness.daemons[0])->fault = FAULT_NONE;
+        harness_run_until(&harness, has_report);
+        assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+        assert_true(hash_equal(&harness.reports[0].hash, &id));
+        assert_int_equal(test_log_count(&harness.lines, "found block not accepted yet"), 1);
+        harness_clear(&harness);
     }
 }
 
@@ -216,88 +216,88 @@ static void faults_delay_a_block_but_do_not_lose_it(void **state)
 static void block_is_sent_again_as_soon_as_the_daemon_is_back(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.submit_for_ms = SUBMIT_FOR_MS;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_submit_unheard(&world);
-    world_run_for(&world, AFTER_TRY_MS);
-    assert_int_equal(world.reports_count, 0);
-    world_revive(&world, 0, 10, 1);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = SUBMIT_FOR_MS;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_submit_unheard(&harness);
+    harness_run_for(&harness, AFTER_TRY_MS);
+    assert_int_equal(harness.reports_count, 0);
+    harness_revive(&harness, 0, 10, 1);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    harness_clear(&harness);
 }
 
 static void block_is_sent_again_as_soon_as_the_daemon_has_another_tip(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.submit_for_ms = SUBMIT_FOR_MS;
-    fake_daemon_settings(world.daemons[0])->submit_result = "prev-blk-not-found";
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_submit(&world);
-    world_run_for(&world, AFTER_TRY_MS);
-    assert_int_equal(world.reports_count, 0);
-    fake_daemon_settings(world.daemons[0])->submit_result = NULL;
-    fake_daemon_mine(world.daemons[0], 1, 1);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = SUBMIT_FOR_MS;
+    fake_daemon_settings(harness.daemons[0])->submit_result = "prev-blk-not-found";
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_submit(&harness);
+    harness_run_for(&harness, AFTER_TRY_MS);
+    assert_int_equal(harness.reports_count, 0);
+    fake_daemon_settings(harness.daemons[0])->submit_result = NULL;
+    fake_daemon_mine(harness.daemons[0], 1, 1);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    harness_clear(&harness);
 }
 
 // After a crash a daemon may lack several found blocks.
 static void block_is_sent_again_as_soon_as_the_daemon_has_the_one_below(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.submit_for_ms = SUBMIT_FOR_MS;
-    fake_daemon_settings(world.daemons[0])->submit_result = "prev-blk-not-found";
-    world_start(&world);
-    world_run_until(&world, has_work);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = SUBMIT_FOR_MS;
+    fake_daemon_settings(harness.daemons[0])->submit_result = "prev-blk-not-found";
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
     uint8_t below[100];
     uint8_t above[100];
-    struct hash256 below_id = world_make_block(&world, below);
-    struct hash256 above_id = world_make_block_on(below_id, above);
-    backend_submit_block(world.backend, &above_id, above, sizeof(above));
-    world_run_for(&world, AFTER_TRY_MS);
-    assert_int_equal(world.reports_count, 0);
-    fake_daemon_settings(world.daemons[0])->submit_result = NULL;
-    backend_submit_block(world.backend, &below_id, below, sizeof(below));
-    world_run_until(&world, has_two_reports);
-    assert_int_equal(world.reports[1].fate, BLOCK_ACCEPTED);
-    world_clear(&world);
+    struct hash256 below_id = harness_make_block(&harness, below);
+    struct hash256 above_id = harness_make_block_on(below_id, above);
+    backend_submit_block(harness.backend, &above_id, above, sizeof(above));
+    harness_run_for(&harness, AFTER_TRY_MS);
+    assert_int_equal(harness.reports_count, 0);
+    fake_daemon_settings(harness.daemons[0])->submit_result = NULL;
+    backend_submit_block(harness.backend, &below_id, below, sizeof(below));
+    harness_run_until(&harness, has_two_reports);
+    assert_int_equal(harness.reports[1].fate, BLOCK_ACCEPTED);
+    harness_clear(&harness);
 }
 
-static bool is_second_known(struct world *world)
+static bool is_second_known(struct harness *harness)
 {
-    return world_daemon_view(world, 1).state == DAEMON_READY;
+    return harness_daemon_view(harness, 1).state == DAEMON_READY;
 }
 
 // bitcoind would lose blocks if it got one while reindexing.
 static void daemon_that_reads_its_chain_gets_no_block_before_it_is_done(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 2);
-    world.config.probe_ms = 50;
-    fake_daemon_settings(world.daemons[1])->says_syncing = true;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_run_until(&world, is_second_known);
-    world_submit(&world);
-    world_run_until(&world, has_report);
-    world_run_for(&world, AFTER_TRY_MS);
-    assert_int_equal(world.reports[0].daemon, 0);
-    assert_int_equal(fake_daemon_calls(world.daemons[1], "submitblock"), 0);
-    fake_daemon_settings(world.daemons[1])->says_syncing = false;
-    world_run_until(&world, has_two_reports);
-    assert_int_equal(world.reports[1].fate, BLOCK_ACCEPTED);
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 2);
+    harness.config.probe_ms = 50;
+    fake_daemon_settings(harness.daemons[1])->says_syncing = true;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_run_until(&harness, is_second_known);
+    harness_submit(&harness);
+    harness_run_until(&harness, has_report);
+    harness_run_for(&harness, AFTER_TRY_MS);
+    assert_int_equal(harness.reports[0].daemon, 0);
+    assert_int_equal(fake_daemon_calls(harness.daemons[1], "submitblock"), 0);
+    fake_daemon_settings(harness.daemons[1])->says_syncing = false;
+    harness_run_until(&harness, has_two_reports);
+    assert_int_equal(harness.reports[1].fate, BLOCK_ACCEPTED);
+    harness_clear(&harness);
 }
 
 static void say_reading(struct fake_daemon_settings *settings, bool is_reading)
@@ -308,128 +308,128 @@ static void say_reading(struct fake_daemon_settings *settings, bool is_reading)
     settings->error_code = is_reading ? -10 : 0;
 }
 
-static bool is_first_syncing(struct world *world)
+static bool is_first_syncing(struct harness *harness)
 {
-    return world_daemon_view(world, 0).state == DAEMON_SYNCING;
+    return harness_daemon_view(harness, 0).state == DAEMON_SYNCING;
 }
 
 // After a crash the daemon is probed less often than the pending block is retried.
 static void daemon_that_starts_anew_says_first_whether_it_reads_its_chain(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.backoff_min_ms = 1500;
-    world.config.submit_for_ms = 20000;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_submit_unheard(&world);
-    world_run_for(&world, AFTER_TRY_MS);
-    world_revive(&world, 0, 10, 1);
-    say_reading(fake_daemon_settings(world.daemons[0]), true);
-    world_run_until(&world, is_first_syncing);
-    assert_int_equal(fake_daemon_calls(world.daemons[0], "submitblock"), 0);
-    say_reading(fake_daemon_settings(world.daemons[0]), false);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.backoff_min_ms = 1500;
+    harness.config.submit_for_ms = 20000;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_submit_unheard(&harness);
+    harness_run_for(&harness, AFTER_TRY_MS);
+    harness_revive(&harness, 0, 10, 1);
+    say_reading(fake_daemon_settings(harness.daemons[0]), true);
+    harness_run_until(&harness, is_first_syncing);
+    assert_int_equal(fake_daemon_calls(harness.daemons[0], "submitblock"), 0);
+    say_reading(fake_daemon_settings(harness.daemons[0]), false);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    harness_clear(&harness);
 }
 
 // A stored block is submitted before the state of the daemon is known.
 static void block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.submit_for_ms = 20000;
-    say_reading(fake_daemon_settings(world.daemons[0]), true);
-    world_start(&world);
-    world_submit(&world);
-    world_run_until(&world, is_first_syncing);
-    assert_int_equal(fake_daemon_calls(world.daemons[0], "submitblock"), 0);
-    say_reading(fake_daemon_settings(world.daemons[0]), false);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = 20000;
+    say_reading(fake_daemon_settings(harness.daemons[0]), true);
+    harness_start(&harness);
+    harness_submit(&harness);
+    harness_run_until(&harness, is_first_syncing);
+    assert_int_equal(fake_daemon_calls(harness.daemons[0], "submitblock"), 0);
+    say_reading(fake_daemon_settings(harness.daemons[0]), false);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    harness_clear(&harness);
 }
 
 // Sending megabytes over a slow connection takes longer than any other call.
 static void block_that_takes_long_has_more_time_with_each_try(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.template_timeout_ms = 100;
-    world.config.submit_for_ms = 5000;
-    fake_daemon_settings(world.daemons[0])->submit_delay_ms = 350;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_submit(&world);
-    world_run_until(&world, has_report);
-    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-    assert_int_equal(fake_daemon_calls(world.daemons[0], "submitblock"), 3); // 100, 200, 400 ms
-    world_clear(&world);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.template_timeout_ms = 100;
+    harness.config.submit_for_ms = 5000;
+    fake_daemon_settings(harness.daemons[0])->submit_delay_ms = 350;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_submit(&harness);
+    harness_run_until(&harness, has_report);
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    assert_int_equal(fake_daemon_calls(harness.daemons[0], "submitblock"), 3); // 100, 200, 400 ms
+    harness_clear(&harness);
 }
 
 static void block_that_reaches_nobody_is_given_up_after_its_time(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 2);
-    world.config.submit_for_ms = 300;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_kill(&world, 0);
-    int64_t began_ms = net_loop_now(world.loop).mono.ms;
-    world_submit(&world);
-    world_run_until(&world, has_report_of_each);
-    int64_t took_ms = net_loop_now(world.loop).mono.ms - began_ms;
-    assert_int_equal(world.reports[0].daemon, 1);
-    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
-    assert_int_equal(world.reports[1].daemon, 0);
-    assert_int_equal(world.reports[1].fate, BLOCK_UNREACHABLE);
+    struct harness harness;
+    harness_init(&harness, 2);
+    harness.config.submit_for_ms = 300;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_kill(&harness, 0);
+    int64_t began_ms = net_loop_now(harness.loop).mono.ms;
+    harness_submit(&harness);
+    harness_run_until(&harness, has_report_of_each);
+    int64_t took_ms = net_loop_now(harness.loop).mono.ms - began_ms;
+    assert_int_equal(harness.reports[0].daemon, 1);
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    assert_int_equal(harness.reports[1].daemon, 0);
+    assert_int_equal(harness.reports[1].fate, BLOCK_UNREACHABLE);
     assert_true(took_ms >= 300);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
-static bool has_height_12(struct world *world)
+static bool has_height_12(struct harness *harness)
 {
-    return world->template_height == 12;
+    return harness->template_height == 12;
 }
 
 static void accepted_block_brings_a_fresh_template_at_once(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, 1);
-    world.config.poll_ms = 60000;
-    world.config.refresh_ms = 60000;
-    world.config.unsafe_after_ms = 60000;
-    struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.poll_ms = 60000;
+    harness.config.refresh_ms = 60000;
+    harness.config.unsafe_after_ms = 60000;
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
     settings->has_no_longpoll = true;
     settings->submit_extends = true;
-    world_start(&world);
-    world_run_until(&world, has_work);
-    world_run_for(&world, 50);
-    struct hash256 id = world_submit(&world);
-    world_run_until(&world, has_height_12);
-    assert_int_equal(fake_daemon_calls(world.daemons[0], "getbestblockhash"), 1);
-    assert_true(hash_equal(&world.template_prev, &id));
-    world_clear(&world);
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    harness_run_for(&harness, 50);
+    struct hash256 id = harness_submit(&harness);
+    harness_run_until(&harness, has_height_12);
+    assert_int_equal(fake_daemon_calls(harness.daemons[0], "getbestblockhash"), 1);
+    assert_true(hash_equal(&harness.template_prev, &id));
+    harness_clear(&harness);
 }
 
 static void backend_may_be_freed_with_blocks_on_their_way(void **state)
 {
     (void)state;
     for (int64_t ms = 0; ms < 20; ms++) {
-        struct world world;
-        world_init(&world, 2);
-        world_start(&world);
-        world_run_for(&world, ms);
-        world_submit(&world);
-        world_submit(&world);
-        world_run_for(&world, ms % 3);
-        world_clear(&world);
+        struct harness harness;
+        harness_init(&harness, 2);
+        harness_start(&harness);
+        harness_run_for(&harness, ms);
+        harness_submit(&harness);
+        harness_submit(&harness);
+        harness_run_for(&harness, ms % 3);
+        harness_clear(&harness);
     }
 }
 

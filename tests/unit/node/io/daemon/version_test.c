@@ -18,10 +18,11 @@ static const char debian[] =
 
 #define ANSWER(version) "{\"result\":{\"version\":" #version "},\"error\":null,\"id\":1}"
 
-static struct fake_daemon_settings *answer_with(struct world *world, int status, const char *body)
+static struct fake_daemon_settings *answer_with(struct harness *harness, int status,
+                                                const char *body)
 {
-    struct fake_daemon_settings *settings = fake_daemon_settings(world->daemons[0]);
-    settings->chain = world->config.params->rpc_chain_names[0];
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness->daemons[0]);
+    settings->chain = harness->config.params->rpc_chain_names[0];
     settings->recorded_method = "getnetworkinfo";
     settings->recorded_status = status;
     settings->recorded_body = body;
@@ -29,36 +30,36 @@ static struct fake_daemon_settings *answer_with(struct world *world, int status,
     return settings;
 }
 
-static struct fake_daemon_settings *begin(struct world *world, const char *chain, int status,
+static struct fake_daemon_settings *begin(struct harness *harness, const char *chain, int status,
                                           const char *body)
 {
-    world_init(world, 1);
-    world->config.params = chain_params_by_name(chain);
-    struct fake_daemon_settings *settings = answer_with(world, status, body);
-    world_start(world);
-    world_run_until(world, has_work);
+    harness_init(harness, 1);
+    harness->config.params = chain_params_by_name(chain);
+    struct fake_daemon_settings *settings = answer_with(harness, status, body);
+    harness_start(harness);
+    harness_run_until(harness, has_work);
     return settings;
 }
 
 // The second call follows the answer to the first.
-static bool has_answered(struct world *world)
+static bool has_answered(struct harness *harness)
 {
-    return fake_daemon_settings(world->daemons[0])->recorded_calls >= 2;
+    return fake_daemon_settings(harness->daemons[0])->recorded_calls >= 2;
 }
 
-static bool has_probed_often(struct world *world)
+static bool has_probed_often(struct harness *harness)
 {
-    return fake_daemon_calls(world->daemons[0], "getblockchaininfo") >= 4;
+    return fake_daemon_calls(harness->daemons[0], "getblockchaininfo") >= 4;
 }
 
-static bool has_warning(struct world *world)
+static bool has_warning(struct harness *harness)
 {
-    return world_daemon_view(world, 0).warning.text[0] != '\0';
+    return harness_daemon_view(harness, 0).warning.text[0] != '\0';
 }
 
-static bool is_down(struct world *world)
+static bool is_down(struct harness *harness)
 {
-    return world_daemon_view(world, 0).state == DAEMON_DOWN;
+    return harness_daemon_view(harness, 0).state == DAEMON_DOWN;
 }
 
 static void only_releases_without_the_newest_rule_get_a_warning(void **state)
@@ -73,48 +74,48 @@ static void only_releases_without_the_newest_rule_get_a_warning(void **state)
         {ANSWER(210508), NULL},
         {ANSWER(240001), NULL},
     };
-    struct world world;
-    begin(&world, "litecoin", 200, debian);
+    struct harness harness;
+    begin(&harness, "litecoin", 200, debian);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        answer_with(&world, 200, cases[i].answer);
-        world_run_until(&world, has_answered);
-        struct daemon_view view = world_daemon_view(&world, 0);
+        answer_with(&harness, 200, cases[i].answer);
+        harness_run_until(&harness, has_answered);
+        struct daemon_view view = harness_daemon_view(&harness, 0);
         assert_int_equal(view.state, DAEMON_READY);
         if (cases[i].warning == NULL)
             assert_string_equal(view.warning.text, "");
         else
             assert_non_null(strstr(view.warning.text, cases[i].warning));
     }
-    assert_int_equal(test_log_count(&world.lines, "coin daemon is too old"), 3);
-    world_clear(&world);
+    assert_int_equal(test_log_count(&harness.lines, "coin daemon is too old"), 3);
+    harness_clear(&harness);
 }
 
 static void daemon_of_a_test_chain_is_not_asked(void **state)
 {
     (void)state;
-    struct world world;
-    const struct fake_daemon_settings *settings = begin(&world, "litecoin-regtest", 200, debian);
-    world_run_until(&world, has_probed_often);
+    struct harness harness;
+    const struct fake_daemon_settings *settings = begin(&harness, "litecoin-regtest", 200, debian);
+    harness_run_until(&harness, has_probed_often);
     assert_int_equal(settings->recorded_calls, 0);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 static void daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart(void **state)
 {
     (void)state;
-    struct world world;
-    const struct fake_daemon_settings *settings = begin(&world, "litecoin", 403, "");
-    world_run_until(&world, has_probed_often);
+    struct harness harness;
+    const struct fake_daemon_settings *settings = begin(&harness, "litecoin", 403, "");
+    harness_run_until(&harness, has_probed_often);
     assert_int_equal(settings->recorded_calls, 1);
-    assert_int_equal(world_daemon_view(&world, 0).failures_count, 0);
-    assert_false(has_warning(&world));
+    assert_int_equal(harness_daemon_view(&harness, 0).failures_count, 0);
+    assert_false(has_warning(&harness));
 
-    world_kill(&world, 0);
-    world_run_until(&world, is_down);
-    world_revive(&world, 0, 10, 0);
-    answer_with(&world, 200, debian);
-    world_run_until(&world, has_warning);
-    world_clear(&world);
+    harness_kill(&harness, 0);
+    harness_run_until(&harness, is_down);
+    harness_revive(&harness, 0, 10, 0);
+    answer_with(&harness, 200, debian);
+    harness_run_until(&harness, has_warning);
+    harness_clear(&harness);
 }
 
 int main(void)

@@ -32,81 +32,82 @@ static void on_block(void *context, const uint8_t *bytes, size_t size, const cha
     answers->refusals++;
 }
 
-static bool is_idle(struct world *world)
+static bool is_idle(struct harness *harness)
 {
-    return !watch_is_busy(world->backend);
+    return !watch_is_busy(harness->backend);
 }
 
-static void begin(struct world *world)
+static void begin(struct harness *harness)
 {
-    world_start(world);
-    world_run_until(world, has_work);
+    harness_start(harness);
+    harness_run_until(harness, has_work);
 }
 
 static void heights_are_asked_for_together_or_one_by_one(void **state)
 {
     (void)state;
     for (int kind = BATCH_TAKEN; kind <= BATCH_REFUSED; kind++) {
-        struct world world;
+        struct harness harness;
         struct answers answers = {.count = 0};
         struct watch_question questions[HEIGHTS + 1];
-        world_init(&world, 1);
-        fake_daemon_mine(world.daemons[0], HEIGHTS - 10, 1);
-        fake_daemon_settings(world.daemons[0])->batch = (enum fake_batch)kind;
-        begin(&world);
+        harness_init(&harness, 1);
+        fake_daemon_mine(harness.daemons[0], HEIGHTS - 10, 1);
+        fake_daemon_settings(harness.daemons[0])->batch = (enum fake_batch)kind;
+        begin(&harness);
         for (int64_t i = 0; i <= HEIGHTS; i++)
             questions[i] = (struct watch_question){.height = i + 1};
-        watch_ask(world.backend, questions, HEIGHTS + 1,
+        watch_ask(harness.backend, questions, HEIGHTS + 1,
                   &(struct watch_events){&answers, on_answered, on_block});
-        world_run_until(&world, is_idle);
+        harness_run_until(&harness, is_idle);
         assert_int_equal(answers.count, HEIGHTS + 1);
         assert_int_equal(answers.unknown, 1); // above the tip
         for (int64_t height = 1; height <= HEIGHTS; height++) {
-            struct hash256 id = fake_daemon_id(world.daemons[0], height);
+            struct hash256 id = fake_daemon_id(harness.daemons[0], height);
             assert_true(hash_equal(&answers.ids[height], &id));
         }
-        world_clear(&world);
+        harness_clear(&harness);
     }
 }
 
 static void daemon_reports_which_blocks_it_has(void **state)
 {
     (void)state;
-    struct world world;
+    struct harness harness;
     struct answers answers = {.count = 0};
     struct watch_tip tip;
-    world_init(&world, 1);
-    begin(&world);
-    assert_true(watch_tip(world.backend, &tip));
+    harness_init(&harness, 1);
+    begin(&harness);
+    assert_true(watch_tip(harness.backend, &tip));
     assert_int_equal(tip.height, 10);
     const struct watch_question questions[] = {{.is_by_id = true, .id = tip.id},
                                                {.is_by_id = true, .id = {{7}}}};
-    watch_ask(world.backend, questions, 2, &(struct watch_events){&answers, on_answered, on_block});
-    world_run_until(&world, is_idle);
+    watch_ask(harness.backend, questions, 2,
+              &(struct watch_events){&answers, on_answered, on_block});
+    harness_run_until(&harness, is_idle);
     assert_int_equal(answers.count, 2);
     assert_int_equal(answers.unknown, 1);
     assert_true(hash_equal(&answers.ids[0], &tip.id));
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 // The fake daemon has no getblock.
 static void only_an_error_reply_counts_as_a_refusal_of_a_block(void **state)
 {
     (void)state;
-    struct world world;
+    struct harness harness;
     struct answers answers = {.count = 0};
     const struct watch_events events = {&answers, on_answered, on_block};
     const struct hash256 id = {{7}};
-    world_init(&world, 1);
-    begin(&world);
-    watch_request_block(world.backend, 0, &id, &events);
-    world_run_until(&world, is_idle);
+    harness_init(&harness, 1);
+    begin(&harness);
+    watch_request_block(harness.backend, 0, &id, &events);
+    harness_run_until(&harness, is_idle);
     assert_int_equal(answers.refusals, 1);
-    world_kill(&world, 0);
-    watch_request_block(world.backend, 0, &id, &events);
-    world_run_until(&world, is_idle);
+    harness_kill(&harness, 0);
+    watch_request_block(harness.backend, 0, &id, &events);
+    harness_run_until(&harness, is_idle);
     assert_int_equal(answers.refusals, 1);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 int main(void)

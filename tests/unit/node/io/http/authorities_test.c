@@ -19,7 +19,7 @@
 
 #define LIMIT_MS 30000
 
-struct world {
+struct https_pair {
     char path[32]; // of the authorities
     pthread_t thread;
     atomic_int opened, opened_by_loop;
@@ -30,10 +30,10 @@ struct world {
     char detail[256];
 };
 
-static struct world *world(void)
+static struct https_pair *pair(void)
 {
-    static struct world world;
-    return &world;
+    static struct https_pair pair;
+    return &pair;
 }
 
 typedef curl_version_info_data *describe(CURLversion);
@@ -47,7 +47,7 @@ curl_version_info_data *curl_version_info(CURLversion version)
         describe *call;
     } real = {.symbol = dlsym(RTLD_NEXT, "curl_version_info")};
     info = *real.call(version);
-    info.cainfo = world()->path;
+    info.cainfo = pair()->path;
     return &info;
 }
 
@@ -60,8 +60,8 @@ static FILE *open_counted(const char *path, const char *mode)
         open_file *call;
     } real = {.symbol = dlsym(RTLD_NEXT, "fopen")};
     if (strstr(path, "shoal-authorities") != NULL || strstr(path, "ca-certificates") != NULL) {
-        world()->opened++;
-        world()->opened_by_loop += pthread_equal(pthread_self(), world()->thread) != 0;
+        pair()->opened++;
+        pair()->opened_by_loop += pthread_equal(pthread_self(), pair()->thread) != 0;
     }
     return real.call(path, mode);
 }
@@ -81,8 +81,8 @@ FILE *fopen64(const char *path, const char *mode)
 
 static int set_up(void **state)
 {
-    struct world *w = world();
-    *w = (struct world){.path = "/tmp/shoal-authorities-XXXXXX", .thread = pthread_self()};
+    struct https_pair *w = pair();
+    *w = (struct https_pair){.path = "/tmp/shoal-authorities-XXXXXX", .thread = pthread_self()};
     close(mkstemp(w->path));
     unsetenv("SSL_CERT_FILE");
     unsetenv("SSL_CERT_DIR");
@@ -96,7 +96,7 @@ static int set_up(void **state)
 
 static int tear_down(void **state)
 {
-    struct world *w = *state;
+    struct https_pair *w = *state;
     http_client_free(w->client);
     secure_server_free(w->server);
     test_loop_free(w->loop);
@@ -106,13 +106,13 @@ static int tear_down(void **state)
 
 static void answered(void *context, const struct http_answer *answer)
 {
-    struct world *w = context;
+    struct https_pair *w = context;
     w->result = answer->result;
     snprintf(w->detail, sizeof(w->detail), "%s", answer->detail);
     net_loop_stop(w->loop);
 }
 
-static enum http_result ask(struct world *w)
+static enum http_result ask(struct https_pair *w)
 {
     char url[64];
     snprintf(url, sizeof(url), "https://127.0.0.1:%u/", secure_server_port(w->server));
@@ -128,7 +128,7 @@ static enum http_result ask(struct world *w)
 
 static void certificates_are_not_read_by_the_loop(void **state)
 {
-    struct world *w = *state;
+    struct https_pair *w = *state;
     enum http_result result = ask(w);
     assert_int_equal(w->opened_by_loop, 0);
     assert_int_equal(result, HTTP_OK);
@@ -140,7 +140,7 @@ static void certificates_are_not_read_by_the_loop(void **state)
 
 static void authority_that_was_missing_is_found_after_its_installation(void **state)
 {
-    struct world *w = *state;
+    struct https_pair *w = *state;
     char other[sizeof(w->path) + 8];
     snprintf(other, sizeof(other), "%s.other", w->path);
     assert_int_equal(rename(w->path, other), 0);
@@ -152,7 +152,7 @@ static void authority_that_was_missing_is_found_after_its_installation(void **st
 
 static void own_file_is_trusted_once_it_can_be_read(void **state)
 {
-    struct world *w = *state;
+    struct https_pair *w = *state;
     char own[sizeof(w->path) + 8];
     snprintf(own, sizeof(own), "%s.own", w->path);
     setenv("SSL_CERT_FILE", own, 1);
@@ -173,7 +173,7 @@ static void own_file_is_trusted_once_it_can_be_read(void **state)
 
 static void cancelled_request_does_not_wait_for_certificates(void **state)
 {
-    struct world *w = *state;
+    struct https_pair *w = *state;
     const struct http_call request = {.url = "https://127.0.0.1:1/",
                                       .timeout_ms = 10000,
                                       .connect_timeout_ms = 10000,

@@ -16,7 +16,7 @@
 #define LIMIT_MS   60000
 #define TIMEOUT_MS 30000
 
-struct world {
+struct stream_pair {
     struct net_loop *loop;
     struct log *log;
     struct net_listener *listener;
@@ -41,10 +41,10 @@ static void on_server_received(void *context, struct net_connection *connection,
 
 static void on_server_closed(void *context, struct net_connection *connection, const char *reason)
 {
-    struct world *world = context;
+    struct stream_pair *pair = context;
     (void)connection;
     (void)reason;
-    world->accepted = NULL;
+    pair->accepted = NULL;
 }
 
 static const struct net_connection_events server_events = {.received = on_server_received,
@@ -53,12 +53,12 @@ static const struct net_connection_events server_events = {.received = on_server
 static void on_first(void *context, struct net_connection *connection, const uint8_t *data,
                      size_t size)
 {
-    struct world *world = context;
-    net_connection_hand_over(connection, &server_events, world);
-    if (world->tls == NULL)
+    struct stream_pair *pair = context;
+    net_connection_hand_over(connection, &server_events, pair);
+    if (pair->tls == NULL)
         on_server_received(context, connection, data, size);
     else
-        assert_true(tls_stream_begin(world->tls, world->identity, connection, data, size));
+        assert_true(tls_stream_begin(pair->tls, pair->identity, connection, data, size));
 }
 
 static const struct net_connection_events first_events = {.received = on_first,
@@ -66,10 +66,10 @@ static const struct net_connection_events first_events = {.received = on_first,
 
 static void on_accepted(void *context, struct net_connection *connection)
 {
-    struct world *world = context;
-    world->accepted = connection;
-    net_connection_begin(connection, &first_events, world);
-    net_connection_pause(connection, world->is_silent);
+    struct stream_pair *pair = context;
+    pair->accepted = connection;
+    net_connection_begin(connection, &first_events, pair);
+    net_connection_pause(connection, pair->is_silent);
 }
 
 static void on_refused(void *context, const struct net_connection *connection,
@@ -81,143 +81,143 @@ static void on_refused(void *context, const struct net_connection *connection,
     (void)reason;
 }
 
-static void add_tls(struct world *world)
+static void add_tls(struct stream_pair *pair)
 {
     struct buffer pem;
-    tls_server_free(world->tls);
-    tls_identity_unref(world->identity);
+    tls_server_free(pair->tls);
+    tls_identity_unref(pair->identity);
     buffer_init(&pem, 65536);
     assert_true(tls_self_signed_write(NULL, &pem));
-    world->identity = tls_identity_parse(&pem);
-    assert_non_null(world->identity);
+    pair->identity = tls_identity_parse(&pem);
+    assert_non_null(pair->identity);
     buffer_clear(&pem);
-    world->tls = tls_server_new(world->loop, on_refused, world);
-    assert_non_null(world->tls);
+    pair->tls = tls_server_new(pair->loop, on_refused, pair);
+    assert_non_null(pair->tls);
 }
 
 static void on_connected(void *context)
 {
-    struct world *world = context;
-    world->connected++;
-    client_stream_write(world->stream, "hello", 5);
-    client_stream_write(world->stream, " pool", 5);
+    struct stream_pair *pair = context;
+    pair->connected++;
+    client_stream_write(pair->stream, "hello", 5);
+    client_stream_write(pair->stream, " pool", 5);
 }
 
 static void on_received(void *context, const uint8_t *data, size_t size)
 {
-    struct world *world = context;
-    assert_true(world->received_size + size < sizeof(world->received));
-    memcpy(world->received + world->received_size, data, size);
-    world->received_size += size;
-    if (world->received_size == 10)
-        net_loop_stop(world->loop);
+    struct stream_pair *pair = context;
+    assert_true(pair->received_size + size < sizeof(pair->received));
+    memcpy(pair->received + pair->received_size, data, size);
+    pair->received_size += size;
+    if (pair->received_size == 10)
+        net_loop_stop(pair->loop);
 }
 
 static void on_closed(void *context, const char *reason)
 {
-    struct world *world = context;
-    world->closed++;
-    snprintf(world->reason, sizeof(world->reason), "%s", reason);
-    client_stream_close(world->stream);
-    world->stream = NULL;
-    net_loop_stop(world->loop);
+    struct stream_pair *pair = context;
+    pair->closed++;
+    snprintf(pair->reason, sizeof(pair->reason), "%s", reason);
+    client_stream_close(pair->stream);
+    pair->stream = NULL;
+    net_loop_stop(pair->loop);
 }
 
 static const struct client_stream_events client_events = {
     .connected = on_connected, .received = on_received, .closed = on_closed};
 
-static void connect_to(struct world *world, const char *host, uint16_t port)
+static void connect_to(struct stream_pair *pair, const char *host, uint16_t port)
 {
     const struct client_stream_options options = {.host = host,
                                                   .port = port,
-                                                  .is_encrypted = world->identity != NULL,
+                                                  .is_encrypted = pair->identity != NULL,
                                                   .timeout_ms = TIMEOUT_MS};
-    world->stream = client_stream_open(world->loop, &options, &client_events, world);
-    assert_non_null(world->stream);
+    pair->stream = client_stream_open(pair->loop, &options, &client_events, pair);
+    assert_non_null(pair->stream);
 }
 
 static int set_up(void **state)
 {
     struct error error;
-    struct world *world = calloc(1, sizeof(*world));
-    world->loop = test_loop_new(LIMIT_MS);
-    world->log = log_new_silent();
+    struct stream_pair *pair = calloc(1, sizeof(*pair));
+    pair->loop = test_loop_new(LIMIT_MS);
+    pair->log = log_new_silent();
     const struct net_listen_options options = {
-        .address = "127.0.0.1:0", .accepted = on_accepted, .context = world, .log = world->log};
-    world->listener = net_listener_open(world->loop, &options, &error);
+        .address = "127.0.0.1:0", .accepted = on_accepted, .context = pair, .log = pair->log};
+    pair->listener = net_listener_open(pair->loop, &options, &error);
     unsetenv("SSL_CERT_FILE");
     unsetenv("SSL_CERT_DIR");
-    *state = world;
-    return world->listener == NULL;
+    *state = pair;
+    return pair->listener == NULL;
 }
 
 static int tear_down(void **state)
 {
-    struct world *world = *state;
-    client_stream_close(world->stream);
-    if (world->accepted != NULL)
-        net_connection_reset(world->accepted);
-    if (world->listener != NULL)
-        net_listener_close(world->listener);
-    tls_server_free(world->tls);
-    tls_identity_unref(world->identity);
-    test_loop_free(world->loop);
-    log_free(world->log);
-    free(world);
+    struct stream_pair *pair = *state;
+    client_stream_close(pair->stream);
+    if (pair->accepted != NULL)
+        net_connection_reset(pair->accepted);
+    if (pair->listener != NULL)
+        net_listener_close(pair->listener);
+    tls_server_free(pair->tls);
+    tls_identity_unref(pair->identity);
+    test_loop_free(pair->loop);
+    log_free(pair->log);
+    free(pair);
     return 0;
 }
 
 static void bytes_go_both_ways(void **state)
 {
-    struct world *world = *state;
-    connect_to(world, "localhost", net_listener_port(world->listener));
-    net_loop_run(world->loop);
-    assert_int_equal(world->connected, 1);
-    assert_string_equal(world->received, "hello pool");
-    net_connection_close(world->accepted);
-    net_loop_run(world->loop);
-    assert_int_equal(world->closed, 1);
-    assert_string_equal(world->reason, "closed by the server");
+    struct stream_pair *pair = *state;
+    connect_to(pair, "localhost", net_listener_port(pair->listener));
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->connected, 1);
+    assert_string_equal(pair->received, "hello pool");
+    net_connection_close(pair->accepted);
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->closed, 1);
+    assert_string_equal(pair->reason, "closed by the server");
 }
 
 static void unknown_certificate_is_refused(void **state)
 {
-    struct world *world = *state;
-    add_tls(world);
-    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
-    net_loop_run(world->loop);
-    assert_int_equal(world->connected, 0);
-    assert_int_equal(world->closed, 1);
-    assert_non_null(strstr(world->reason, "self-signed certificate; to trust it"));
-    assert_non_null(strstr(world->reason, "SSL_CERT_FILE"));
+    struct stream_pair *pair = *state;
+    add_tls(pair);
+    connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->connected, 0);
+    assert_int_equal(pair->closed, 1);
+    assert_non_null(strstr(pair->reason, "self-signed certificate; to trust it"));
+    assert_non_null(strstr(pair->reason, "SSL_CERT_FILE"));
 }
 
 // Writes the certificates of two nodes, which have the same subject. The server has the second one.
-static void write_certificates(struct world *world, const char *path)
+static void write_certificates(struct stream_pair *pair, const char *path)
 {
     FILE *file = fopen(path, "w");
     assert_non_null(file);
     for (int i = 0; i < 2; i++) {
-        add_tls(world);
-        fputs(tls_identity_certificate(world->identity), file);
+        add_tls(pair);
+        fputs(tls_identity_certificate(pair->identity), file);
     }
     fclose(file);
 }
 
-static void assert_trusted_through(struct world *world, const char *variable, bool is_folder)
+static void assert_trusted_through(struct stream_pair *pair, const char *variable, bool is_folder)
 {
     char folder[] = "/tmp/shoal-trusted-XXXXXX", path[64], list[64];
     assert_non_null(mkdtemp(folder));
     snprintf(path, sizeof(path), "%s/nodes.pem", folder);
     snprintf(list, sizeof(list), "%s/missing:%s", folder, folder);
-    write_certificates(world, path);
+    write_certificates(pair, path);
     setenv(variable, is_folder ? list : path, 1);
-    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
-    net_loop_run(world->loop);
+    connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
+    net_loop_run(pair->loop);
     unlink(path);
     rmdir(folder);
-    assert_string_equal(world->reason, "");
-    assert_string_equal(world->received, "hello pool");
+    assert_string_equal(pair->reason, "");
+    assert_string_equal(pair->received, "hello pool");
 }
 
 static void certificate_in_the_own_file_is_accepted(void **state)
@@ -232,63 +232,62 @@ static void certificate_in_an_own_folder_is_accepted(void **state)
 
 static void unreadable_own_file_is_named(void **state)
 {
-    struct world *world = *state;
-    add_tls(world);
+    struct stream_pair *pair = *state;
+    add_tls(pair);
     setenv("SSL_CERT_FILE", "/missing/nodes.pem", 1);
-    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
-    net_loop_run(world->loop);
-    assert_int_equal(world->connected, 0);
-    assert_non_null(
-        strstr(world->reason, "cannot read a certificate from SSL_CERT_FILE=/missing/"));
+    connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->connected, 0);
+    assert_non_null(strstr(pair->reason, "cannot read a certificate from SSL_CERT_FILE=/missing/"));
 }
 
 static void closed_port_is_reported(void **state)
 {
-    struct world *world = *state;
-    uint16_t port = net_listener_port(world->listener);
-    net_listener_close(world->listener);
-    world->listener = NULL;
-    connect_to(world, "127.0.0.1", port);
-    net_loop_run(world->loop);
-    assert_int_equal(world->connected, 0);
-    assert_int_equal(world->closed, 1);
-    assert_string_not_equal(world->reason, "");
+    struct stream_pair *pair = *state;
+    uint16_t port = net_listener_port(pair->listener);
+    net_listener_close(pair->listener);
+    pair->listener = NULL;
+    connect_to(pair, "127.0.0.1", port);
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->connected, 0);
+    assert_int_equal(pair->closed, 1);
+    assert_string_not_equal(pair->reason, "");
 }
 
 static void stream_can_be_closed_while_connecting(void **state)
 {
-    struct world *world = *state;
-    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
-    client_stream_close(world->stream);
-    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
-    net_loop_run(world->loop);
-    assert_int_equal(world->connected, 1);
-    assert_int_equal(world->closed, 0);
+    struct stream_pair *pair = *state;
+    connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
+    client_stream_close(pair->stream);
+    connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->connected, 1);
+    assert_int_equal(pair->closed, 0);
 }
 
 // Writes again in each turn.
 static void on_flood(void *context, struct now now)
 {
-    struct world *world = context;
+    struct stream_pair *pair = context;
     static const uint8_t much[CLIENT_STREAM_UNSENT_MAX / 2];
-    if (world->stream == NULL)
+    if (pair->stream == NULL)
         return;
-    if (world->connected == 1)
-        client_stream_write(world->stream, much, sizeof(much));
-    net_timer_start(world->flood, now.mono);
+    if (pair->connected == 1)
+        client_stream_write(pair->stream, much, sizeof(much));
+    net_timer_start(pair->flood, now.mono);
 }
 
 static void server_that_reads_nothing_is_left(void **state)
 {
-    struct world *world = *state;
-    world->is_silent = true;
-    world->flood = net_timer_new(world->loop, on_flood, world);
-    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
-    net_timer_start(world->flood, net_loop_now(world->loop).mono);
-    net_loop_run(world->loop);
-    net_timer_free(world->flood);
-    assert_int_equal(world->connected, 1);
-    assert_int_equal(world->closed, 1);
+    struct stream_pair *pair = *state;
+    pair->is_silent = true;
+    pair->flood = net_timer_new(pair->loop, on_flood, pair);
+    connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
+    net_timer_start(pair->flood, net_loop_now(pair->loop).mono);
+    net_loop_run(pair->loop);
+    net_timer_free(pair->flood);
+    assert_int_equal(pair->connected, 1);
+    assert_int_equal(pair->closed, 1);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

@@ -29,7 +29,7 @@ struct seen {
     int count;
 };
 
-struct world {
+struct http_pair {
     struct net_loop *loop;
     struct net_timer *pulse;
     int pulses;
@@ -51,14 +51,14 @@ struct world {
 static void serve(void *context, struct fake_http_exchange *exchange,
                   const struct fake_http_request *request)
 {
-    struct world *world = context;
-    world->served++;
-    snprintf(world->method, sizeof(world->method), "%s", request->method);
-    snprintf(world->authorization, sizeof(world->authorization), "%s", request->authorization);
-    snprintf(world->request, sizeof(world->request), "%s", request->body);
-    if (world->fault != FAULT_NONE) {
-        fake_http_misbehave(exchange, world->fault);
-        world->fault = world->heals ? FAULT_NONE : world->fault;
+    struct http_pair *pair = context;
+    pair->served++;
+    snprintf(pair->method, sizeof(pair->method), "%s", request->method);
+    snprintf(pair->authorization, sizeof(pair->authorization), "%s", request->authorization);
+    snprintf(pair->request, sizeof(pair->request), "%s", request->body);
+    if (pair->fault != FAULT_NONE) {
+        fake_http_misbehave(exchange, pair->fault);
+        pair->fault = pair->heals ? FAULT_NONE : pair->fault;
         return;
     }
     fake_http_answer(exchange, 200, "{\"fine\":1}", 10);
@@ -66,40 +66,40 @@ static void serve(void *context, struct fake_http_exchange *exchange,
 
 static void vanished(void *context, struct fake_http_exchange *exchange)
 {
-    struct world *world = context;
+    struct http_pair *pair = context;
     (void)exchange;
-    world->vanished++;
+    pair->vanished++;
 }
 
-static void world_init(struct world *world)
+static void pair_init(struct http_pair *pair)
 {
-    memset(world, 0, sizeof(*world));
-    world->loop = test_loop_new(LIMIT_MS);
+    memset(pair, 0, sizeof(*pair));
+    pair->loop = test_loop_new(LIMIT_MS);
     const struct fake_http_options options = {
-        .handler = serve, .vanished = vanished, .context = world};
-    world->server = fake_http_new(world->loop, &options);
-    world->client = http_client_new(world->loop);
-    snprintf(world->url, sizeof(world->url), "http://127.0.0.1:%u/", fake_http_port(world->server));
+        .handler = serve, .vanished = vanished, .context = pair};
+    pair->server = fake_http_new(pair->loop, &options);
+    pair->client = http_client_new(pair->loop);
+    snprintf(pair->url, sizeof(pair->url), "http://127.0.0.1:%u/", fake_http_port(pair->server));
 }
 
-static void world_clear(struct world *world)
+static void pair_clear(struct http_pair *pair)
 {
-    http_client_free(world->client);
-    fake_http_free(world->server);
-    net_timer_free(world->pulse);
-    test_loop_free(world->loop);
+    http_client_free(pair->client);
+    fake_http_free(pair->server);
+    net_timer_free(pair->pulse);
+    test_loop_free(pair->loop);
 }
 
-struct world_slot {
-    struct world *world;
+struct pair_slot {
+    struct http_pair *pair;
     size_t index;
 };
 
 static void answered(void *context, const struct http_answer *answer)
 {
-    struct world_slot *slot = context;
-    struct world *world = slot->world;
-    struct seen *seen = &world->seen[slot->index];
+    struct pair_slot *slot = context;
+    struct http_pair *pair = slot->pair;
+    struct seen *seen = &pair->seen[slot->index];
     seen->count++;
     seen->result = answer->result;
     seen->status = answer->status;
@@ -109,20 +109,20 @@ static void answered(void *context, const struct http_answer *answer)
     snprintf(seen->detail, sizeof(seen->detail), "%s", answer->detail);
     assert_true(answer->duration_ms >= 0);
     free(slot);
-    if (world->to_cancel != NULL) {
-        http_exchange_cancel(world->to_cancel);
-        world->to_cancel = NULL;
+    if (pair->to_cancel != NULL) {
+        http_exchange_cancel(pair->to_cancel);
+        pair->to_cancel = NULL;
     }
-    if (--world->waited_for == 0)
-        net_loop_stop(world->loop);
+    if (--pair->waited_for == 0)
+        net_loop_stop(pair->loop);
 }
 
-static struct http_call request_to(struct world *world, size_t index, int64_t timeout_ms)
+static struct http_call request_to(struct http_pair *pair, size_t index, int64_t timeout_ms)
 {
-    struct world_slot *slot = malloc(sizeof(*slot));
-    *slot = (struct world_slot){.world = world, .index = index};
-    world->waited_for++;
-    return (struct http_call){.url = world->url,
+    struct pair_slot *slot = malloc(sizeof(*slot));
+    *slot = (struct pair_slot){.pair = pair, .index = index};
+    pair->waited_for++;
+    return (struct http_call){.url = pair->url,
                               .body = "{}",
                               .body_size = 2,
                               .timeout_ms = timeout_ms,
@@ -131,35 +131,35 @@ static struct http_call request_to(struct world *world, size_t index, int64_t ti
                               .context = slot};
 }
 
-static struct seen *ask(struct world *world, int64_t timeout_ms)
+static struct seen *ask(struct http_pair *pair, int64_t timeout_ms)
 {
-    struct http_call request = request_to(world, 0, timeout_ms);
-    assert_non_null(http_client_start(world->client, &request));
-    assert_int_equal(world->seen[0].count, 0); // events come later
-    net_loop_run(world->loop);
-    return &world->seen[0];
+    struct http_call request = request_to(pair, 0, timeout_ms);
+    assert_non_null(http_client_start(pair->client, &request));
+    assert_int_equal(pair->seen[0].count, 0); // events come later
+    net_loop_run(pair->loop);
+    return &pair->seen[0];
 }
 
 static void post_carries_body_and_credentials(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    struct http_call request = request_to(&world, 0, 1000);
+    struct http_pair pair;
+    pair_init(&pair);
+    struct http_call request = request_to(&pair, 0, 1000);
     request.user = "alice";
     request.password = "wonder:land";
     request.body = "{\"method\":\"x\"}";
     request.body_size = 14;
-    assert_non_null(http_client_start(world.client, &request));
-    net_loop_run(world.loop);
-    assert_string_equal(world.method, "POST");
-    assert_string_equal(world.request, "{\"method\":\"x\"}");
+    assert_non_null(http_client_start(pair.client, &request));
+    net_loop_run(pair.loop);
+    assert_string_equal(pair.method, "POST");
+    assert_string_equal(pair.request, "{\"method\":\"x\"}");
     // echo -n 'alice:wonder:land' | base64
-    assert_string_equal(world.authorization, "Basic YWxpY2U6d29uZGVyOmxhbmQ=");
-    assert_int_equal(world.seen[0].result, HTTP_OK);
-    assert_int_equal(world.seen[0].status, 200);
-    assert_string_equal(world.seen[0].body, "{\"fine\":1}");
-    world_clear(&world);
+    assert_string_equal(pair.authorization, "Basic YWxpY2U6d29uZGVyOmxhbmQ=");
+    assert_int_equal(pair.seen[0].result, HTTP_OK);
+    assert_int_equal(pair.seen[0].status, 200);
+    assert_string_equal(pair.seen[0].body, "{\"fine\":1}");
+    pair_clear(&pair);
 }
 
 static size_t *largest_send(void)
@@ -189,18 +189,18 @@ ssize_t send(int descriptor, const void *data, size_t size, int flags)
 static void notification_has_a_user_agent_and_its_long_answer_is_cut(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    struct http_call request = request_to(&world, 0, 5000);
+    struct http_pair pair;
+    pair_init(&pair);
+    struct http_call request = request_to(&pair, 0, 5000);
     request.user_agent = "shoal/1";
     request.reply_size_max = 4;
     request.cuts_reply = true;
-    assert_non_null(http_client_start(world.client, &request));
-    net_loop_run(world.loop);
+    assert_non_null(http_client_start(pair.client, &request));
+    net_loop_run(pair.loop);
     assert_non_null(strstr(last_head(), "\r\nUser-Agent: shoal/1\r\n"));
-    assert_int_equal(world.seen[0].status, 200);
-    assert_string_equal(world.seen[0].body, "{\"fi");
-    world_clear(&world);
+    assert_int_equal(pair.seen[0].status, 200);
+    assert_string_equal(pair.seen[0].body, "{\"fi");
+    pair_clear(&pair);
 }
 
 // A found block. Data that is not offered to the socket at once waits for the next turns of the
@@ -208,37 +208,37 @@ static void notification_has_a_user_agent_and_its_long_answer_is_cut(void **stat
 static void body_of_megabytes_is_not_sent_by_small_pieces(void **state)
 {
     (void)state;
-    struct world world;
+    struct http_pair pair;
     const size_t size = 8u << 20;
     char *body = malloc(size);
     assert_non_null(body);
     memset(body, 'a', size);
-    world_init(&world);
-    struct http_call request = request_to(&world, 0, 120000);
+    pair_init(&pair);
+    struct http_call request = request_to(&pair, 0, 120000);
     request.body = body;
     request.body_size = size;
     *largest_send() = 0;
-    assert_non_null(http_client_start(world.client, &request));
-    net_loop_run(world.loop);
-    assert_int_equal(world.seen[0].status, 200);
+    assert_non_null(http_client_start(pair.client, &request));
+    net_loop_run(pair.loop);
+    assert_int_equal(pair.seen[0].status, 200);
     assert_true(*largest_send() >= 1u << 20);
-    world_clear(&world);
+    pair_clear(&pair);
     free(body);
 }
 
 static void get_has_no_body(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    struct http_call request = request_to(&world, 0, 1000);
+    struct http_pair pair;
+    pair_init(&pair);
+    struct http_call request = request_to(&pair, 0, 1000);
     request.body = NULL;
-    assert_non_null(http_client_start(world.client, &request));
-    net_loop_run(world.loop);
-    assert_string_equal(world.method, "GET");
-    assert_string_equal(world.authorization, "");
-    assert_string_equal(world.request, "");
-    world_clear(&world);
+    assert_non_null(http_client_start(pair.client, &request));
+    net_loop_run(pair.loop);
+    assert_string_equal(pair.method, "GET");
+    assert_string_equal(pair.authorization, "");
+    assert_string_equal(pair.request, "");
+    pair_clear(&pair);
 }
 
 static void every_fault_has_its_result(void **state)
@@ -264,33 +264,33 @@ static void every_fault_has_its_result(void **state)
         {FAULT_REDIRECT, HTTP_OK, 302},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct world world;
-        world_init(&world);
-        world.fault = cases[i].fault;
+        struct http_pair pair;
+        pair_init(&pair);
+        pair.fault = cases[i].fault;
         bool is_timeout = cases[i].result == HTTP_TIMED_OUT;
-        const struct seen *seen = ask(&world, is_timeout ? 150 : 5000);
+        const struct seen *seen = ask(&pair, is_timeout ? 150 : 5000);
         if (seen->result != cases[i].result || seen->status != cases[i].status)
             fail_msg("fault %d: %s, status %d (%s)", (int)cases[i].fault,
                      http_result_text(seen->result), seen->status, seen->detail);
-        assert_int_equal(world.served, 1); // a fresh connection is not tried twice
+        assert_int_equal(pair.served, 1); // a fresh connection is not tried twice
         assert_true(seen->result == HTTP_OK || seen->body_size == 0);
-        world_clear(&world);
+        pair_clear(&pair);
     }
 }
 
 static void nobody_there_is_refused_and_an_unknown_name_is_said(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    fake_http_free(world.server);
-    world.server = NULL;
-    assert_int_equal(ask(&world, 2000)->result, HTTP_REFUSED);
+    struct http_pair pair;
+    pair_init(&pair);
+    fake_http_free(pair.server);
+    pair.server = NULL;
+    assert_int_equal(ask(&pair, 2000)->result, HTTP_REFUSED);
     // A label of 64 characters is invalid, so no name server is contacted.
-    snprintf(world.url, sizeof(world.url), "http://x%063d/", 0);
-    world.seen[0].count = 0;
-    assert_int_equal(ask(&world, 5000)->result, HTTP_NAME_UNKNOWN);
-    world_clear(&world);
+    snprintf(pair.url, sizeof(pair.url), "http://x%063d/", 0);
+    pair.seen[0].count = 0;
+    assert_int_equal(ask(&pair, 5000)->result, HTTP_NAME_UNKNOWN);
+    pair_clear(&pair);
 }
 
 #define SLOW_LOOKUP_MS 10000
@@ -335,32 +335,32 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
 static void host_with_another_address_is_found_at_the_next_connection(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    snprintf(world.url, sizeof(world.url), "http://daemon.test:%u/", fake_http_port(world.server));
+    struct http_pair pair;
+    pair_init(&pair);
+    snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
     daemon_addresses()->texts[0] = "127.0.0.9";
-    assert_int_equal(ask(&world, 2000)->result, HTTP_REFUSED);
+    assert_int_equal(ask(&pair, 2000)->result, HTTP_REFUSED);
     daemon_addresses()->texts[0] = "127.0.0.1";
-    world.seen[0].count = 0;
-    assert_int_equal(ask(&world, 2000)->result, HTTP_OK);
-    world_clear(&world);
+    pair.seen[0].count = 0;
+    assert_int_equal(ask(&pair, 2000)->result, HTTP_OK);
+    pair_clear(&pair);
 }
 
 static void slow_lookup_does_not_block_the_loop(void **state)
 {
     (void)state;
-    struct world world;
+    struct http_pair pair;
     int ends[2];
     assert_int_equal(pipe(ends), 0);
-    world_init(&world);
-    snprintf(world.url, sizeof(world.url), "http://daemon.test:%u/", fake_http_port(world.server));
+    pair_init(&pair);
+    snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
     struct host_addresses *addresses = daemon_addresses();
     addresses->texts[0] = "127.0.0.1";
     addresses->slow_until = ends[0];
     atomic_store(&addresses->is_ended, false);
-    assert_int_equal(ask(&world, 50)->result, HTTP_TIMED_OUT);
+    assert_int_equal(ask(&pair, 50)->result, HTTP_TIMED_OUT);
     assert_false(atomic_load(&addresses->is_ended));
-    world_clear(&world);
+    pair_clear(&pair);
     assert_false(atomic_load(&addresses->is_ended));
     close(ends[1]);
     while (!atomic_load(&addresses->is_ended))
@@ -372,90 +372,90 @@ static void slow_lookup_does_not_block_the_loop(void **state)
 static void second_address_of_a_host_is_used_if_the_first_refuses(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    snprintf(world.url, sizeof(world.url), "http://daemon.test:%u/", fake_http_port(world.server));
+    struct http_pair pair;
+    pair_init(&pair);
+    snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
     daemon_addresses()->texts[0] = "::1";
     daemon_addresses()->texts[1] = "127.0.0.1";
-    assert_int_equal(ask(&world, 2000)->result, HTTP_OK);
-    world_clear(&world);
+    assert_int_equal(ask(&pair, 2000)->result, HTTP_OK);
+    pair_clear(&pair);
 }
 
 static void on_pulse(void *context, struct now now)
 {
-    struct world *world = context;
-    world->pulses++;
-    net_timer_start(world->pulse, (struct mono_time){now.mono.ms + 5});
+    struct http_pair *pair = context;
+    pair->pulses++;
+    net_timer_start(pair->pulse, (struct mono_time){now.mono.ms + 5});
 }
 
 static void many_requests_wait_together_and_the_loop_goes_on(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    world.fault = FAULT_HANG;
-    world.pulse = net_timer_new(world.loop, on_pulse, &world);
-    net_timer_start(world.pulse, net_loop_now(world.loop).mono);
+    struct http_pair pair;
+    pair_init(&pair);
+    pair.fault = FAULT_HANG;
+    pair.pulse = net_timer_new(pair.loop, on_pulse, &pair);
+    net_timer_start(pair.pulse, net_loop_now(pair.loop).mono);
     for (size_t i = 0; i < 20; i++) {
-        struct http_call request = request_to(&world, i, 200);
-        assert_non_null(http_client_start(world.client, &request));
+        struct http_call request = request_to(&pair, i, 200);
+        assert_non_null(http_client_start(pair.client, &request));
     }
-    int64_t started_ms = net_loop_now(world.loop).mono.ms;
-    net_loop_run(world.loop);
-    int64_t took_ms = net_loop_now(world.loop).mono.ms - started_ms;
+    int64_t started_ms = net_loop_now(pair.loop).mono.ms;
+    net_loop_run(pair.loop);
+    int64_t took_ms = net_loop_now(pair.loop).mono.ms - started_ms;
     for (size_t i = 0; i < 20; i++) {
-        assert_int_equal(world.seen[i].count, 1);
-        assert_int_equal(world.seen[i].result, HTTP_TIMED_OUT);
+        assert_int_equal(pair.seen[i].count, 1);
+        assert_int_equal(pair.seen[i].result, HTTP_TIMED_OUT);
     }
-    assert_int_equal(world.served, 20);
+    assert_int_equal(pair.served, 20);
     assert_true(took_ms >= 200 && took_ms < 20 * 200); // in parallel
-    assert_true(world.pulses > 1);                     // the exact number depends on the machine
-    world_clear(&world);
+    assert_true(pair.pulses > 1);                      // the exact number depends on the machine
+    pair_clear(&pair);
 }
 
 static void cancelled_request_is_not_answered(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    world.fault = FAULT_HANG;
-    struct http_call hanging = request_to(&world, 1, 5000);
-    world.to_cancel = http_client_start(world.client, &hanging);
-    struct http_call request = request_to(&world, 0, 100);
-    http_client_start(world.client, &request);
-    world.waited_for = 1;     // the cancelled one does not come
-    net_loop_run(world.loop); // its timeout cancels the other from inside `answered`
+    struct http_pair pair;
+    pair_init(&pair);
+    pair.fault = FAULT_HANG;
+    struct http_call hanging = request_to(&pair, 1, 5000);
+    pair.to_cancel = http_client_start(pair.client, &hanging);
+    struct http_call request = request_to(&pair, 0, 100);
+    http_client_start(pair.client, &request);
+    pair.waited_for = 1;     // the cancelled one does not come
+    net_loop_run(pair.loop); // its timeout cancels the other from inside `answered`
     free(hanging.context);
-    assert_int_equal(world.seen[0].count, 1);
-    assert_int_equal(world.seen[1].count, 0);
-    world_clear(&world);
-    assert_int_equal(world.seen[1].count, 0);
+    assert_int_equal(pair.seen[0].count, 1);
+    assert_int_equal(pair.seen[1].count, 0);
+    pair_clear(&pair);
+    assert_int_equal(pair.seen[1].count, 0);
 }
 
 static void freed_client_answers_nothing_any_more(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
-    world.fault = FAULT_HANG;
-    struct http_call request = request_to(&world, 0, 5000);
-    http_client_start(world.client, &request);
-    world_clear(&world);
-    assert_int_equal(world.seen[0].count, 0);
+    struct http_pair pair;
+    pair_init(&pair);
+    pair.fault = FAULT_HANG;
+    struct http_call request = request_to(&pair, 0, 5000);
+    http_client_start(pair.client, &request);
+    pair_clear(&pair);
+    assert_int_equal(pair.seen[0].count, 0);
     free(request.context);
 }
 
 static void connection_is_kept_for_the_next_request(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
+    struct http_pair pair;
+    pair_init(&pair);
     for (int i = 0; i < 5; i++) {
-        world.seen[0].count = 0;
-        assert_int_equal(ask(&world, 1000)->result, HTTP_OK);
-        assert_int_equal(fake_http_connections(world.server), 1);
+        pair.seen[0].count = 0;
+        assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+        assert_int_equal(fake_http_connections(pair.server), 1);
     }
-    world_clear(&world);
+    pair_clear(&pair);
 }
 
 // The daemon closes a kept connection at the moment it is used again: the request is repeated.
@@ -464,60 +464,60 @@ static void connection_that_was_closed_meanwhile_is_made_again(void **state)
     (void)state;
     static const enum fake_fault faults[] = {FAULT_CLOSE_AT_ONCE, FAULT_RESET};
     for (size_t i = 0; i < 2; i++) {
-        struct world world;
-        world_init(&world);
-        assert_int_equal(ask(&world, 1000)->result, HTTP_OK);
-        world.fault = faults[i];
-        world.heals = true;
-        world.seen[0].count = 0;
-        assert_int_equal(ask(&world, 1000)->result, HTTP_OK);
-        assert_int_equal(world.served, 3);
-        world_clear(&world);
+        struct http_pair pair;
+        pair_init(&pair);
+        assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+        pair.fault = faults[i];
+        pair.heals = true;
+        pair.seen[0].count = 0;
+        assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+        assert_int_equal(pair.served, 3);
+        pair_clear(&pair);
     }
 }
 
 static void answer_within_its_cap_is_taken_and_one_byte_more_refused(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
+    struct http_pair pair;
+    pair_init(&pair);
     for (size_t cap = 9; cap <= 10; cap++) {
-        struct http_call request = request_to(&world, cap, 1000);
+        struct http_call request = request_to(&pair, cap, 1000);
         request.reply_size_max = cap;
-        http_client_start(world.client, &request);
-        net_loop_run(world.loop);
+        http_client_start(pair.client, &request);
+        net_loop_run(pair.loop);
     }
-    assert_int_equal(world.seen[9].result, HTTP_TOO_LARGE);
-    assert_int_equal(world.seen[10].result, HTTP_OK);
-    world_clear(&world);
+    assert_int_equal(pair.seen[9].result, HTTP_TOO_LARGE);
+    assert_int_equal(pair.seen[10].result, HTTP_OK);
+    pair_clear(&pair);
 }
 
 static void environment_names_no_proxy(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
+    struct http_pair pair;
+    pair_init(&pair);
     setenv("http_proxy", "http://127.0.0.1:1", 1);
-    assert_int_equal(ask(&world, 1000)->result, HTTP_OK);
+    assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
     unsetenv("http_proxy");
-    world_clear(&world);
+    pair_clear(&pair);
 }
 
 static void only_http_urls_are_taken(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world);
+    struct http_pair pair;
+    pair_init(&pair);
     static const char *const urls[] = {
         "file:///etc/passwd", "ftp://127.0.0.1/", "",           "http://",
         "127.0.0.1:8332",     "http://a b/",      "gopher://x/"};
     for (size_t i = 0; i < sizeof(urls) / sizeof(urls[0]); i++) {
-        struct http_call request = request_to(&world, 0, 1000);
+        struct http_call request = request_to(&pair, 0, 1000);
         request.url = urls[i];
-        assert_null(http_client_start(world.client, &request));
+        assert_null(http_client_start(pair.client, &request));
         free(request.context);
     }
-    world_clear(&world);
+    pair_clear(&pair);
 }
 
 static void url_is_split_into_what_may_be_shown_and_secrets(void **state)

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include "node/io/http/http_server.h"
 #include "tests/support/test_loop.h"
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 
 #define TURNS_MAX 30000 // of a millisecond, for one answer
 #define FRIEND    "http://home.example:8123"

@@ -13,7 +13,7 @@
 #include <cmocka.h>
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/io/http/http_texts.h"
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 
 #define LIMIT_MS     30000
 #define LARGE_SIZE   (4u << 20)

@@ -15,82 +15,82 @@
 #include <sys/un.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 
 static void star_listens_for_both_families(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "*:0", 0);
-    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "*:0", 0);
+    tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
     char text[NET_ADDRESS_TEXT_SIZE];
-    net_address_to_text(net_connection_peer(world.server.connection), text);
+    net_address_to_text(net_connection_peer(pair.server.connection), text);
     assert_memory_equal(text, "127.0.0.1:", 10); // not [::ffff:127.0.0.1]
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void each_family_has_a_listener_of_its_own_if_it_wants(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "0.0.0.0:0", 0);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "0.0.0.0:0", 0);
     char address[32];
     struct error error = {0};
-    snprintf(address, sizeof(address), "[::]:%u", (unsigned)net_listener_port(world.listener));
+    snprintf(address, sizeof(address), "[::]:%u", (unsigned)net_listener_port(pair.listener));
     struct net_listen_options options = {
-        .address = address, .accepted = world_accept, .context = &world, .log = world.log};
-    assert_null(net_listener_open(world.loop, &options, &error));
+        .address = address, .accepted = tcp_pair_accept, .context = &pair, .log = pair.log};
+    assert_null(net_listener_open(pair.loop, &options, &error));
     options.is_ipv6_only = true;
-    struct net_listener *v6 = net_listener_open(world.loop, &options, &error);
+    struct net_listener *v6 = net_listener_open(pair.loop, &options, &error);
     if (v6 == NULL)
         assert_non_null(strstr(error.text, "no IPv6")); // of this machine, then
     net_listener_close(v6);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 // The address of such a connection is no longer available, so it is not reported.
 static void connection_that_was_reset_before_it_was_accepted_is_none(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
-    int client = plain_client(net_listener_port(world.listener));
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    int client = plain_client(net_listener_port(pair.listener));
     plain_reset(client);
-    world_run_for(&world, 100);
-    assert_int_equal(world.accepted_count, 0);
-    assert_int_equal(net_listener_connections(world.listener), 0);
-    world_clear(&world);
+    tcp_pair_run_for(&pair, 100);
+    assert_int_equal(pair.accepted_count, 0);
+    assert_int_equal(net_listener_connections(pair.listener), 0);
+    tcp_pair_clear(&pair);
 }
 
-static void make_socket_path(struct world *world, char address[80])
+static void make_socket_path(struct tcp_pair *pair, char address[80])
 {
-    snprintf(world->socket_path, sizeof(world->socket_path), "/tmp/shoal-tcp-test-%d.sock",
+    snprintf(pair->socket_path, sizeof(pair->socket_path), "/tmp/shoal-tcp-test-%d.sock",
              (int)getpid());
-    snprintf(address, 80, "unix:%s", world->socket_path);
+    snprintf(address, 80, "unix:%s", pair->socket_path);
 }
 
 static void unix_socket_is_private_and_removed(void **state)
 {
     (void)state;
-    struct world paths;
-    struct world world;
+    struct tcp_pair paths;
+    struct tcp_pair pair;
     char address[80];
     struct stat status;
     make_socket_path(&paths, address);
-    world_init(&world, address, 0);
+    tcp_pair_init(&pair, address, 0);
     assert_int_equal(stat(paths.socket_path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
-    world_echo(&world, address, 0);
-    assert_true(net_connection_peer(world.server.connection)->is_unix);
-    world_clear(&world);
+    tcp_pair_echo(&pair, address, 0);
+    assert_true(net_connection_peer(pair.server.connection)->is_unix);
+    tcp_pair_clear(&pair);
     assert_int_not_equal(stat(paths.socket_path, &status), 0);
 }
 
 static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
 {
     (void)state;
-    struct world paths;
-    struct world world;
+    struct tcp_pair paths;
+    struct tcp_pair pair;
     char address[80];
     struct error error = {0};
     make_socket_path(&paths, address);
@@ -99,15 +99,15 @@ static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
     int dead = socket(AF_UNIX, SOCK_STREAM, 0);
     assert_int_equal(bind(dead, (struct sockaddr *)&bound, sizeof(bound)), 0);
     close(dead);
-    world_init(&world, address, 0);
+    tcp_pair_init(&pair, address, 0);
 
     // While the first listener is open, a second one is refused and the first still works.
     struct net_listen_options options = {
-        .address = address, .accepted = world_accept, .context = &world, .log = world.log};
-    assert_null(net_listener_open(world.loop, &options, &error));
+        .address = address, .accepted = tcp_pair_accept, .context = &pair, .log = pair.log};
+    assert_null(net_listener_open(pair.loop, &options, &error));
     assert_non_null(strstr(error.text, "the file exists"));
-    world_echo(&world, address, 0);
-    world_clear(&world);
+    tcp_pair_echo(&pair, address, 0);
+    tcp_pair_clear(&pair);
 
     int file = open(paths.socket_path, O_CREAT | O_WRONLY, 0600);
     close(file);
@@ -123,10 +123,10 @@ static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
 static void errors_of_listening_say_what_to_do(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
     char taken[32];
-    snprintf(taken, sizeof(taken), "127.0.0.1:%u", net_listener_port(world.listener));
+    snprintf(taken, sizeof(taken), "127.0.0.1:%u", net_listener_port(pair.listener));
     const struct {
         const char *address;
         const char *part;
@@ -151,55 +151,55 @@ static void errors_of_listening_say_what_to_do(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct error error = {0};
         const struct net_listen_options options = {.address = cases[i].address,
-                                                   .accepted = world_accept,
-                                                   .context = &world,
-                                                   .log = world.log};
-        assert_null(net_listener_open(world.loop, &options, &error));
+                                                   .accepted = tcp_pair_accept,
+                                                   .context = &pair,
+                                                   .log = pair.log};
+        assert_null(net_listener_open(pair.loop, &options, &error));
         if (strstr(error.text, cases[i].part) == NULL ||
             strstr(error.text, cases[i].address) == NULL)
             fail_msg("%s: %s", cases[i].address, error.text);
     }
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void connections_beyond_the_limit_are_reset_and_counted(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 2);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 2);
     int clients[4];
     for (size_t i = 0; i < 4; i++)
-        clients[i] = plain_client(net_listener_port(world.listener));
-    world_run_for(&world, 20);
-    assert_int_equal(world.accepted_count, 2);
-    assert_int_equal(net_listener_connections(world.listener), 2);
-    assert_int_equal(net_listener_refused_count(world.listener), 2);
+        clients[i] = plain_client(net_listener_port(pair.listener));
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.accepted_count, 2);
+    assert_int_equal(net_listener_connections(pair.listener), 2);
+    assert_int_equal(net_listener_refused_count(pair.listener), 2);
     char byte;
     assert_int_equal(recv(clients[3], &byte, 1, 0), -1);
     assert_int_equal(errno, ECONNRESET);
     close(clients[0]);
-    world_run_for(&world, 20);
-    int next = plain_client(net_listener_port(world.listener));
-    world_run_for(&world, 20);
-    assert_int_equal(world.accepted_count, 3);
+    tcp_pair_run_for(&pair, 20);
+    int next = plain_client(net_listener_port(pair.listener));
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.accepted_count, 3);
     close(next);
     for (size_t i = 1; i < 4; i++)
         close(clients[i]);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void connection_refused_by_its_receiver_tells_nothing(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
-    world.resets_accepted = true;
-    int client = plain_client(net_listener_port(world.listener));
-    world_run_for(&world, 20);
-    assert_int_equal(world.accepted_count, 1);
-    assert_int_equal(net_listener_connections(world.listener), 0);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    pair.resets_accepted = true;
+    int client = plain_client(net_listener_port(pair.listener));
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.accepted_count, 1);
+    assert_int_equal(net_listener_connections(pair.listener), 0);
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void lack_of_descriptors_refuses_newcomers_and_keeps_the_rest(void **state)
@@ -207,67 +207,67 @@ static void lack_of_descriptors_refuses_newcomers_and_keeps_the_rest(void **stat
     (void)state;
     struct rlimit before;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
-    struct world world;
+    struct tcp_pair pair;
     struct rlimit small = {.rlim_cur = 64, .rlim_max = before.rlim_max};
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &small), 0);
-    world_init(&world, "127.0.0.1:0", 0);
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
     int clients[80];
     for (size_t i = 0; i < 80; i++) { // their descriptors fill the numbers below the reserve
-        clients[i] = plain_client(net_listener_port(world.listener));
+        clients[i] = plain_client(net_listener_port(pair.listener));
     }
-    world_run_for(&world, 20);
-    assert_int_equal(world.accepted_count, 0);
-    assert_int_equal(net_listener_refused_count(world.listener), 80);
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.accepted_count, 0);
+    assert_int_equal(net_listener_refused_count(pair.listener), 80);
     for (size_t i = 0; i < 80; i++)
         close(clients[i]);
-    world_run_for(&world, 5);
-    world.is_echo = true;
-    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
-    world_clear(&world);
+    tcp_pair_run_for(&pair, 5);
+    pair.is_echo = true;
+    tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
+    tcp_pair_clear(&pair);
 }
 
-static struct net_listener *listen_proxied(struct world *world)
+static struct net_listener *listen_proxied(struct tcp_pair *pair)
 {
     struct error error = {0};
-    world_init(world, "127.0.0.1:0", 0);
+    tcp_pair_init(pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_proxied = true,
-                                               .accepted = world_accept,
-                                               .context = world,
-                                               .log = world->log};
-    struct net_listener *listener = net_listener_open(world->loop, &options, &error);
+                                               .accepted = tcp_pair_accept,
+                                               .context = pair,
+                                               .log = pair->log};
+    struct net_listener *listener = net_listener_open(pair->loop, &options, &error);
     assert_non_null(listener);
     return listener;
 }
 
-static void say(struct world *world, int client, const char *text)
+static void say(struct tcp_pair *pair, int client, const char *text)
 {
     assert_int_equal(send(client, text, strlen(text), 0), strlen(text));
-    world_run_for(world, 20);
+    tcp_pair_run_for(pair, 20);
 }
 
 static void proxied_connection_is_of_whom_its_header_names(void **state)
 {
     (void)state;
-    struct world world;
-    struct net_listener *listener = listen_proxied(&world);
+    struct tcp_pair pair;
+    struct net_listener *listener = listen_proxied(&pair);
     char text[NET_ADDRESS_TEXT_SIZE];
     int client = plain_client(net_listener_port(listener));
-    say(&world, client, "PROXY TCP4 192.0.2.7 198.51");
-    assert_int_equal(world.accepted_count, 0);
-    say(&world, client, ".100.1 40312 3333\r\nhello");
-    assert_int_equal(world.accepted_count, 1);
-    net_address_to_text(net_connection_peer(world.server.connection), text);
+    say(&pair, client, "PROXY TCP4 192.0.2.7 198.51");
+    assert_int_equal(pair.accepted_count, 0);
+    say(&pair, client, ".100.1 40312 3333\r\nhello");
+    assert_int_equal(pair.accepted_count, 1);
+    net_address_to_text(net_connection_peer(pair.server.connection), text);
     assert_string_equal(text, "192.0.2.7:40312");
-    say(&world, client, ", you");
-    assert_int_equal(world.server.in_size, 10);
-    assert_memory_equal(world.server.in, "hello, you", 10);
+    say(&pair, client, ", you");
+    assert_int_equal(pair.server.in_size, 10);
+    assert_memory_equal(pair.server.in, "hello, you", 10);
     close(client);
-    world_run_for(&world, 20);
-    assert_int_equal(world.server.closed_count, 1);
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.server.closed_count, 1);
     net_listener_close(listener);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 // Extensions of the largest size, such as certificates, arrive in several parts.
@@ -277,52 +277,52 @@ static void extensions_of_a_proxy_header_are_skipped(void **state)
     static const char start[] = "\r\n\r\n\0\r\nQUIT\n\x21\x11\xff\xff"
                                 "\xc0\x00\x02\x07\xc6\x33\x64\x01\x9d\x78\x0d\x05";
     static char header[16 + 65535 + 5];
-    struct world world;
-    struct net_listener *listener = listen_proxied(&world);
+    struct tcp_pair pair;
+    struct net_listener *listener = listen_proxied(&pair);
     int client = plain_client(net_listener_port(listener));
     memcpy(header, start, sizeof(start) - 1);
     memcpy(header + sizeof(header) - 5, "hello", 5);
     for (size_t sent = 0; sent < sizeof(header);) {
         size_t size = sizeof(header) - sent < 9000 ? sizeof(header) - sent : 9000;
-        assert_int_equal(world.accepted_count, 0);
+        assert_int_equal(pair.accepted_count, 0);
         assert_int_equal(send(client, header + sent, size, 0), size);
-        world_run_for(&world, 5);
+        tcp_pair_run_for(&pair, 5);
         sent += size;
     }
     char text[NET_ADDRESS_TEXT_SIZE];
-    assert_int_equal(world.accepted_count, 1);
-    net_address_to_text(net_connection_peer(world.server.connection), text);
+    assert_int_equal(pair.accepted_count, 1);
+    net_address_to_text(net_connection_peer(pair.server.connection), text);
     assert_string_equal(text, "192.0.2.7:40312");
-    assert_int_equal(world.server.in_size, 5);
-    assert_memory_equal(world.server.in, "hello", 5);
+    assert_int_equal(pair.server.in_size, 5);
+    assert_memory_equal(pair.server.in, "hello", 5);
     close(client);
     net_listener_close(listener);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void proxied_connection_may_be_refused_by_its_receiver(void **state)
 {
     (void)state;
-    struct world world;
-    struct net_listener *listener = listen_proxied(&world);
-    world.resets_accepted = true;
+    struct tcp_pair pair;
+    struct net_listener *listener = listen_proxied(&pair);
+    pair.resets_accepted = true;
     int client = plain_client(net_listener_port(listener));
-    say(&world, client, "PROXY UNKNOWN\r\nhello");
-    assert_int_equal(world.accepted_count, 1);
+    say(&pair, client, "PROXY UNKNOWN\r\nhello");
+    assert_int_equal(pair.accepted_count, 1);
     assert_int_equal(net_listener_connections(listener), 0);
     close(client);
     net_listener_close(listener);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void who_sends_no_header_to_a_proxied_listener_is_reset(void **state)
 {
     (void)state;
-    struct world world;
-    struct net_listener *listener = listen_proxied(&world);
+    struct tcp_pair pair;
+    struct net_listener *listener = listen_proxied(&pair);
     int client = plain_client(net_listener_port(listener));
-    say(&world, client, "{\"id\":1}\n");
-    assert_int_equal(world.accepted_count, 0);
+    say(&pair, client, "{\"id\":1}\n");
+    assert_int_equal(pair.accepted_count, 0);
     assert_int_equal(net_listener_refused_count(listener), 1);
     char byte;
     assert_int_equal(recv(client, &byte, 1, 0), -1);
@@ -332,82 +332,82 @@ static void who_sends_no_header_to_a_proxied_listener_is_reset(void **state)
     // end.
     close(plain_client(net_listener_port(listener)));
     client = plain_client(net_listener_port(listener));
-    world_run_for(&world, 20);
+    tcp_pair_run_for(&pair, 20);
     assert_int_equal(net_listener_connections(listener), 1);
     net_listener_close(listener);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
     close(client);
 }
 
 // Returns the port from which a second listener sees the connection come.
-static uint16_t connect_from_listener(struct world *world, const struct net_listener *from,
+static uint16_t connect_from_listener(struct tcp_pair *pair, const struct net_listener *from,
                                       const char *host)
 {
     struct error error;
     const struct net_listen_options other = {.address = strchr(host, ':') != NULL ? "[::1]:0"
                                                                                   : "127.0.0.1:0",
-                                             .accepted = world_accept,
-                                             .context = world,
-                                             .log = world->log};
-    struct net_listener *called = net_listener_open(world->loop, &other, &error);
+                                             .accepted = tcp_pair_accept,
+                                             .context = pair,
+                                             .log = pair->log};
+    struct net_listener *called = net_listener_open(pair->loop, &other, &error);
     assert_non_null(called);
     const struct net_connect_options options = {
         .host = host, .port = net_listener_port(called), .from = from};
-    size_t accepted = world->accepted_count;
-    net_connect(world->loop, &options, &side_events, &world->client);
-    while (world->accepted_count == accepted)
-        world_run_for(world, 1);
+    size_t accepted = pair->accepted_count;
+    net_connect(pair->loop, &options, &side_events, &pair->client);
+    while (pair->accepted_count == accepted)
+        tcp_pair_run_for(pair, 1);
     net_listener_close(called);
-    return net_connection_peer(world->server.connection)->port;
+    return net_connection_peer(pair->server.connection)->port;
 }
 
 static void connections_leave_from_the_listening_port_which_stays_taken(void **state)
 {
     (void)state;
-    struct world world;
+    struct tcp_pair pair;
     char address[32];
     struct error error;
-    world_init(&world, "127.0.0.1:0", 0);
-    uint16_t port = net_listener_port(world.listener);
-    assert_int_equal(net_listener_family(world.listener), IP_V4);
-    assert_int_equal(connect_from_listener(&world, world.listener, "127.0.0.1"), port);
-    assert_int_equal(connect_from_listener(&world, world.listener, "127.0.0.1"), port);
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    uint16_t port = net_listener_port(pair.listener);
+    assert_int_equal(net_listener_family(pair.listener), IP_V4);
+    assert_int_equal(connect_from_listener(&pair, pair.listener, "127.0.0.1"), port);
+    assert_int_equal(connect_from_listener(&pair, pair.listener, "127.0.0.1"), port);
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
     const struct net_listen_options same = {
-        .address = address, .accepted = world_accept, .context = &world, .log = world.log};
-    assert_null(net_listener_open(world.loop, &same, &error));
+        .address = address, .accepted = tcp_pair_accept, .context = &pair, .log = pair.log};
+    assert_null(net_listener_open(pair.loop, &same, &error));
     assert_non_null(strstr(error.text, "the port is in use"));
     int client = plain_client(port);
-    while (net_listener_connections(world.listener) == 0)
-        world_run_for(&world, 1);
+    while (net_listener_connections(pair.listener) == 0)
+        tcp_pair_run_for(&pair, 1);
     // After a restart, while these connections still exist.
-    net_listener_close(world.listener);
-    world.listener = net_listener_open(world.loop, &same, &error);
-    assert_non_null(world.listener);
+    net_listener_close(pair.listener);
+    pair.listener = net_listener_open(pair.loop, &same, &error);
+    assert_non_null(pair.listener);
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void ipv6_connection_leaves_from_the_listening_port(void **state)
 {
     (void)state;
-    struct world world;
+    struct tcp_pair pair;
     struct error error;
-    world_init(&world, "127.0.0.1:0", 0);
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "[::1]:0",
                                                .is_ipv6_only = true,
-                                               .accepted = world_accept,
-                                               .context = &world,
-                                               .log = world.log};
-    struct net_listener *ipv6 = net_listener_open(world.loop, &options, &error);
+                                               .accepted = tcp_pair_accept,
+                                               .context = &pair,
+                                               .log = pair.log};
+    struct net_listener *ipv6 = net_listener_open(pair.loop, &options, &error);
     if (ipv6 == NULL) { // this machine has no IPv6
-        world_clear(&world);
+        tcp_pair_clear(&pair);
         skip();
     }
     assert_int_equal(net_listener_family(ipv6), IP_V6);
-    assert_int_equal(connect_from_listener(&world, ipv6, "::1"), net_listener_port(ipv6));
+    assert_int_equal(connect_from_listener(&pair, ipv6, "::1"), net_listener_port(ipv6));
     net_listener_close(ipv6);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 int main(void)

@@ -25,7 +25,7 @@ struct mapping {
     unsigned lease;
 };
 
-struct world {
+struct home_network {
     struct net_loop *loop;
     struct fake_http *router;
     struct net_port_map *map;
@@ -98,60 +98,61 @@ static struct mapping mapping_of(const char *body)
     return mapping;
 }
 
-static void add(struct world *world, struct fake_http_exchange *exchange, const char *body)
+static void add(struct home_network *home, struct fake_http_exchange *exchange, const char *body)
 {
     struct mapping mapping = mapping_of(body);
     mapping.inside = number_in(body, "NewInternalPort");
     mapping.lease = number_in(body, "NewLeaseDuration");
     bool is_udp = strcmp(mapping.protocol, "UDP") == 0;
-    if (mapping.outside == world->taken_port) {
+    if (mapping.outside == home->taken_port) {
         refuse(exchange, 718);
         return;
     }
-    if ((is_udp && world->udp_error != 0) || (world->is_only_permanent && mapping.lease != 0)) {
-        refuse(exchange, is_udp && world->udp_error != 0 ? world->udp_error : 725);
+    if ((is_udp && home->udp_error != 0) || (home->is_only_permanent && mapping.lease != 0)) {
+        refuse(exchange, is_udp && home->udp_error != 0 ? home->udp_error : 725);
         return;
     }
     assert_non_null(strstr(body, "<NewInternalClient>127.0.0.1<"));
-    assert_true(world->mappings_count < MAPPINGS_MAX);
-    world->mappings[world->mappings_count++] = mapping;
-    world->added_count++;
+    assert_true(home->mappings_count < MAPPINGS_MAX);
+    home->mappings[home->mappings_count++] = mapping;
+    home->added_count++;
     answer(exchange, "AddPortMapping", "");
-    if (world->added_count == world->stop_when_added)
-        net_loop_stop(world->loop);
+    if (home->added_count == home->stop_when_added)
+        net_loop_stop(home->loop);
 }
 
-static void take_away(struct world *world, struct fake_http_exchange *exchange, const char *body)
+static void take_away(struct home_network *home, struct fake_http_exchange *exchange,
+                      const char *body)
 {
     struct mapping wanted = mapping_of(body);
-    for (size_t i = 0; i < world->mappings_count; i++) {
-        struct mapping *mapping = &world->mappings[i];
+    for (size_t i = 0; i < home->mappings_count; i++) {
+        struct mapping *mapping = &home->mappings[i];
         if (mapping->outside != wanted.outside || strcmp(mapping->protocol, wanted.protocol) != 0)
             continue;
-        *mapping = world->mappings[--world->mappings_count];
-        world->removed_count++;
+        *mapping = home->mappings[--home->mappings_count];
+        home->removed_count++;
         break;
     }
     answer(exchange, "DeletePortMapping", "");
-    if (world->removed_count == world->stop_when_removed)
-        net_loop_stop(world->loop);
+    if (home->removed_count == home->stop_when_removed)
+        net_loop_stop(home->loop);
 }
 
 static void on_request(void *context, struct fake_http_exchange *exchange,
                        const struct fake_http_request *request)
 {
-    struct world *world = context;
+    struct home_network *home = context;
     char address[128];
     snprintf(address, sizeof(address), "<NewExternalIPAddress>%s</NewExternalIPAddress>",
-             world->outside);
-    if (world->is_hanging) {
+             home->outside);
+    if (home->is_hanging) {
         fake_http_misbehave(exchange, FAULT_HANG);
-        net_loop_stop(world->loop);
+        net_loop_stop(home->loop);
     } else if (strcmp(request->method, "GET") == 0)
         fake_http_answer(exchange, 200, description, sizeof(description) - 1);
     else if (strstr(request->body, "GetStatusInfo") != NULL)
         answer(exchange, "GetStatusInfo",
-               world->is_disconnected
+               home->is_disconnected
                    ? "<NewConnectionStatus>Disconnected</NewConnectionStatus><NewUptime>0"
                      "</NewUptime><NewLastConnectionError>none</NewLastConnectionError>"
                    : "<NewConnectionStatus>Connected</NewConnectionStatus><NewUptime>9"
@@ -159,183 +160,183 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     else if (strstr(request->body, "GetExternalIPAddress") != NULL)
         answer(exchange, "GetExternalIPAddress", address);
     else if (strstr(request->body, "AddPortMapping") != NULL)
-        add(world, exchange, request->body);
+        add(home, exchange, request->body);
     else if (strstr(request->body, "DeletePortMapping") != NULL)
-        take_away(world, exchange, request->body);
+        take_away(home, exchange, request->body);
     else
         refuse(exchange, 401);
 }
 
 static void on_mapped(void *context, const struct net_address *outside)
 {
-    struct world *world = context;
-    world->mapped_count++;
-    world->told = *outside;
-    if (world->stop_when_added == 0)
-        net_loop_stop(world->loop);
+    struct home_network *home = context;
+    home->mapped_count++;
+    home->told = *outside;
+    if (home->stop_when_added == 0)
+        net_loop_stop(home->loop);
 }
 
 static void on_failed(void *context, const char *reason)
 {
-    struct world *world = context;
-    world->failed_count++;
-    snprintf(world->reason, sizeof(world->reason), "%s", reason);
-    net_loop_stop(world->loop);
+    struct home_network *home = context;
+    home->failed_count++;
+    snprintf(home->reason, sizeof(home->reason), "%s", reason);
+    net_loop_stop(home->loop);
 }
 
 static int set_up(void **state)
 {
-    struct world *world = calloc(1, sizeof(*world));
-    world->loop = net_loop_new();
-    world->outside = "203.0.113.77";
-    struct fake_http_options options = {.handler = on_request, .context = world};
-    world->router = fake_http_new(world->loop, &options);
-    snprintf(world->url, sizeof(world->url), "http://127.0.0.1:%u/root.xml",
-             (unsigned)fake_http_port(world->router));
-    *state = world;
+    struct home_network *home = calloc(1, sizeof(*home));
+    home->loop = net_loop_new();
+    home->outside = "203.0.113.77";
+    struct fake_http_options options = {.handler = on_request, .context = home};
+    home->router = fake_http_new(home->loop, &options);
+    snprintf(home->url, sizeof(home->url), "http://127.0.0.1:%u/root.xml",
+             (unsigned)fake_http_port(home->router));
+    *state = home;
     return 0;
 }
 
 static int tear_down(void **state)
 {
-    struct world *world = *state;
-    net_port_map_free(world->map);
-    fake_http_free(world->router);
-    net_loop_free(world->loop);
-    free(world);
+    struct home_network *home = *state;
+    net_port_map_free(home->map);
+    fake_http_free(home->router);
+    net_loop_free(home->loop);
+    free(home);
     return 0;
 }
 
-static void begin(struct world *world, uint32_t lease_s)
+static void begin(struct home_network *home, uint32_t lease_s)
 {
     struct net_port_map_options options = {
         .port = 8400,
         .lease_s = lease_s,
-        .router_url = world->url,
-        .events = {.context = world, .mapped = on_mapped, .failed = on_failed},
+        .router_url = home->url,
+        .events = {.context = home, .mapped = on_mapped, .failed = on_failed},
     };
-    world->map = net_port_map_new(world->loop, &options);
-    assert_non_null(world->map);
+    home->map = net_port_map_new(home->loop, &options);
+    assert_non_null(home->map);
 }
 
-static void run_until_stopped(struct world *world)
+static void run_until_stopped(struct home_network *home)
 {
-    int64_t begin_ms = net_loop_now(world->loop).mono.ms;
-    test_loop_run_for(world->loop, LIMIT_MS);
-    assert_true(net_loop_now(world->loop).mono.ms < begin_ms + LIMIT_MS);
+    int64_t begin_ms = net_loop_now(home->loop).mono.ms;
+    test_loop_run_for(home->loop, LIMIT_MS);
+    assert_true(net_loop_now(home->loop).mono.ms < begin_ms + LIMIT_MS);
 }
 
-static void assert_outside(const struct world *world, const char *expected)
+static void assert_outside(const struct home_network *home, const char *expected)
 {
     char text[NET_ADDRESS_TEXT_SIZE];
-    net_address_to_text(&world->told, text);
+    net_address_to_text(&home->told, text);
     assert_string_equal(text, expected);
 }
 
 static void both_protocols_are_led_here_and_taken_away_at_the_end(void **state)
 {
-    struct world *world = *state;
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_outside(world, "203.0.113.77:8400");
-    assert_int_equal(world->mappings_count, 2);
-    assert_int_equal(world->mappings[0].inside, 8400);
-    assert_int_equal(world->mappings[0].lease, NET_PORT_MAP_LEASE_S);
-    assert_string_equal(world->mappings[0].protocol, "TCP");
-    assert_string_equal(world->mappings[1].protocol, "UDP");
-    world->stop_when_removed = 2;
-    net_port_map_stop(world->map);
-    run_until_stopped(world);
-    assert_int_equal(world->mappings_count, 0);
+    struct home_network *home = *state;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_outside(home, "203.0.113.77:8400");
+    assert_int_equal(home->mappings_count, 2);
+    assert_int_equal(home->mappings[0].inside, 8400);
+    assert_int_equal(home->mappings[0].lease, NET_PORT_MAP_LEASE_S);
+    assert_string_equal(home->mappings[0].protocol, "TCP");
+    assert_string_equal(home->mappings[1].protocol, "UDP");
+    home->stop_when_removed = 2;
+    net_port_map_stop(home->map);
+    run_until_stopped(home);
+    assert_int_equal(home->mappings_count, 0);
 }
 
 static void lease_is_renewed_at_half_its_time(void **state)
 {
-    struct world *world = *state;
-    world->stop_when_added = 4; // two for the first time, two for the second
-    begin(world, 1);
-    run_until_stopped(world);
-    assert_int_equal(world->mapped_count, 1); // nothing changed
+    struct home_network *home = *state;
+    home->stop_when_added = 4; // two for the first time, two for the second
+    begin(home, 1);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 1); // nothing changed
 }
 
 static void taken_port_is_passed_over(void **state)
 {
-    struct world *world = *state;
-    world->taken_port = 8400;
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_outside(world, "203.0.113.77:8401");
-    assert_int_equal(world->mappings[0].inside, 8400);
+    struct home_network *home = *state;
+    home->taken_port = 8400;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_outside(home, "203.0.113.77:8401");
+    assert_int_equal(home->mappings[0].inside, 8400);
 }
 
 static void router_that_knows_no_leases_gets_none(void **state)
 {
-    struct world *world = *state;
-    world->is_only_permanent = true;
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_int_equal(world->mapped_count, 1);
-    assert_int_equal(world->mappings_count, 2);
-    assert_int_equal(world->mappings[1].lease, 0);
+    struct home_network *home = *state;
+    home->is_only_permanent = true;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 1);
+    assert_int_equal(home->mappings_count, 2);
+    assert_int_equal(home->mappings[1].lease, 0);
 }
 
 static void half_a_mapping_is_none(void **state)
 {
-    struct world *world = *state;
-    world->udp_error = 501;
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_int_equal(world->mapped_count, 0);
-    assert_int_equal(world->mappings_count, 0); // the TCP mapping was removed
-    assert_non_null(strstr(world->reason, "501"));
+    struct home_network *home = *state;
+    home->udp_error = 501;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 0);
+    assert_int_equal(home->mappings_count, 0); // the TCP mapping was removed
+    assert_non_null(strstr(home->reason, "501"));
 }
 
 static void router_without_a_connection_is_said(void **state)
 {
-    struct world *world = *state;
-    world->is_disconnected = true;
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_non_null(strstr(world->reason, "not connected"));
+    struct home_network *home = *state;
+    home->is_disconnected = true;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_non_null(strstr(home->reason, "not connected"));
 }
 
 static void router_with_an_address_that_is_none_is_said(void **state)
 {
-    struct world *world = *state;
-    world->outside = "300.1.2.3";
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_int_equal(world->mapped_count, 0);
-    assert_int_equal(world->mappings_count, 0);
-    assert_int_equal(world->failed_count, 1);
+    struct home_network *home = *state;
+    home->outside = "300.1.2.3";
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 0);
+    assert_int_equal(home->mappings_count, 0);
+    assert_int_equal(home->failed_count, 1);
 }
 
 static void router_that_is_not_there_is_said(void **state)
 {
-    struct world *world = *state;
-    fake_http_free(world->router);
-    world->router = NULL;
-    begin(world, 0);
-    run_until_stopped(world);
-    assert_non_null(strstr(world->reason, "no answer to UPnP"));
+    struct home_network *home = *state;
+    fake_http_free(home->router);
+    home->router = NULL;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_non_null(strstr(home->reason, "no answer to UPnP"));
 }
 
 static void nobody_waits_for_a_router_that_hangs(void **state)
 {
-    struct world *world = *state;
-    world->is_hanging = true;
-    begin(world, 0);
-    run_until_stopped(world);
+    struct home_network *home = *state;
+    home->is_hanging = true;
+    begin(home, 0);
+    run_until_stopped(home);
     // The thread waits for the answer to its first request for some time.
-    net_port_map_stop(world->map);
-    net_port_map_free(world->map);
-    world->map = NULL;
-    assert_int_equal(world->mapped_count, 0);
+    net_port_map_stop(home->map);
+    net_port_map_free(home->map);
+    home->map = NULL;
+    assert_int_equal(home->mapped_count, 0);
 }
 
 // In a process with a network namespace of its own, which has no route. miniupnpc prints errors of
 // the socket to standard error, so the search must not reach it.
-static void search_in_namespace(struct world *world, int errors)
+static void search_in_namespace(struct home_network *home, int errors)
 {
     int flags = geteuid() == 0 ? CLONE_NEWNET : CLONE_NEWUSER | CLONE_NEWNET;
     if (unshare(flags) != 0)
@@ -344,12 +345,12 @@ static void search_in_namespace(struct world *world, int errors)
     struct net_loop *loop = net_loop_new();
     struct net_port_map_options options = {
         .port = 8400,
-        .events = {.context = world, .mapped = on_mapped, .failed = on_failed},
+        .events = {.context = home, .mapped = on_mapped, .failed = on_failed},
     };
-    world->loop = loop;
+    home->loop = loop;
     net_port_map_new(loop, &options);
     net_loop_run(loop);
-    _exit(world->failed_count == 1 && strstr(world->reason, "no network route to a router") != NULL
+    _exit(home->failed_count == 1 && strstr(home->reason, "no network route to a router") != NULL
               ? 0
               : 1);
 }

@@ -13,45 +13,45 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "tests/support/simulated_time.h"
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 
 // Returns a plain client whose connection has been accepted.
-static int world_init_with_client(struct world *world)
+static int tcp_pair_init_with_client(struct tcp_pair *pair)
 {
-    world_init(world, "127.0.0.1:0", 0);
-    int client = plain_client(net_listener_port(world->listener));
-    world_run_for(world, 5);
+    tcp_pair_init(pair, "127.0.0.1:0", 0);
+    int client = plain_client(net_listener_port(pair->listener));
+    tcp_pair_run_for(pair, 5);
     return client;
 }
 
 static void echo_over_ipv4_knows_the_peer(void **state)
 {
     (void)state;
-    struct world world;
+    struct tcp_pair pair;
     char text[NET_ADDRESS_TEXT_SIZE];
-    world_init(&world, "127.0.0.1:0", 0);
-    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
-    const struct net_address *peer = net_connection_peer(world.server.connection);
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
+    const struct net_address *peer = net_connection_peer(pair.server.connection);
     static const struct ip loopback = {IP_V4, {127, 0, 0, 1}};
     assert_true(ip_equal(&peer->ip, &loopback));
     assert_true(peer->port != 0);
-    net_address_to_text(net_connection_peer(world.client.connection), text);
+    net_address_to_text(net_connection_peer(pair.client.connection), text);
     char wanted[32];
-    snprintf(wanted, sizeof(wanted), "127.0.0.1:%u", net_listener_port(world.listener));
+    snprintf(wanted, sizeof(wanted), "127.0.0.1:%u", net_listener_port(pair.listener));
     assert_string_equal(text, wanted);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void echo_over_ipv6_knows_the_peer(void **state)
 {
     (void)state;
-    struct world world;
+    struct tcp_pair pair;
     char text[NET_ADDRESS_TEXT_SIZE];
-    world_init(&world, "[::1]:0", 0);
-    world_echo(&world, "::1", net_listener_port(world.listener));
-    net_address_to_text(net_connection_peer(world.server.connection), text);
+    tcp_pair_init(&pair, "[::1]:0", 0);
+    tcp_pair_echo(&pair, "::1", net_listener_port(pair.listener));
+    net_address_to_text(net_connection_peer(pair.server.connection), text);
     assert_memory_equal(text, "[::1]:", 6);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 // Milliseconds after which the kernel gives up on the peer at this port; -1 if there is no such
@@ -74,30 +74,30 @@ static int unheard_ms_of_peer(uint16_t port)
 static void peer_that_lost_its_power_is_given_up_within_a_minute(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
-    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
-    assert_int_equal(unheard_ms_of_peer(net_connection_peer(world.server.connection)->port), 60000);
-    assert_int_equal(unheard_ms_of_peer(net_listener_port(world.listener)), 60000);
-    world_clear(&world);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
+    assert_int_equal(unheard_ms_of_peer(net_connection_peer(pair.server.connection)->port), 60000);
+    assert_int_equal(unheard_ms_of_peer(net_listener_port(pair.listener)), 60000);
+    tcp_pair_clear(&pair);
 }
 
 static void refused_connection_is_told_as_closed(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
-    uint16_t port = net_listener_port(world.listener);
-    net_listener_close(world.listener);
-    world.listener = NULL;
-    world_run_for(&world, 1);
-    world.stop_when_closed = &world.client;
-    world_connect(&world, "127.0.0.1", port);
-    assert_int_equal(world.client.closed_count, 0); // events come later
-    net_loop_run(world.loop);
-    assert_int_equal(world.client.connected_count, 0);
-    assert_string_equal(world.client.reason, "connection refused");
-    world_clear(&world);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    uint16_t port = net_listener_port(pair.listener);
+    net_listener_close(pair.listener);
+    pair.listener = NULL;
+    tcp_pair_run_for(&pair, 1);
+    pair.stop_when_closed = &pair.client;
+    tcp_pair_connect(&pair, "127.0.0.1", port);
+    assert_int_equal(pair.client.closed_count, 0); // events come later
+    net_loop_run(pair.loop);
+    assert_int_equal(pair.client.connected_count, 0);
+    assert_string_equal(pair.client.reason, "connection refused");
+    tcp_pair_clear(&pair);
 }
 
 // A host name, and a multicast address: connecting fails at once, and nothing is sent.
@@ -107,22 +107,22 @@ static void host_that_cannot_be_connected_to_is_told_as_closed(void **state)
     static const char *const hosts[] = {"localhost", "224.0.0.1"};
     static const char *const reasons[] = {"invalid argument", "network is unreachable"};
     for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
-        struct world world;
-        world_init(&world, "127.0.0.1:0", 0);
-        world.stop_when_closed = &world.client;
-        world_connect(&world, hosts[i], 1);
-        assert_int_equal(world.client.closed_count, 0); // events come later
-        net_loop_run(world.loop);
-        assert_string_equal(world.client.reason, reasons[i]);
-        world_clear(&world);
+        struct tcp_pair pair;
+        tcp_pair_init(&pair, "127.0.0.1:0", 0);
+        pair.stop_when_closed = &pair.client;
+        tcp_pair_connect(&pair, hosts[i], 1);
+        assert_int_equal(pair.client.closed_count, 0); // events come later
+        net_loop_run(pair.loop);
+        assert_string_equal(pair.client.reason, reasons[i]);
+        tcp_pair_clear(&pair);
     }
 }
 
 static void dialing_ends_at_its_timeout_and_may_be_ended_before(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
     // A listener with a full backlog does not answer, so connecting hangs.
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t size = sizeof(address);
@@ -137,19 +137,19 @@ static void dialing_ends_at_its_timeout_and_may_be_ended_before(void **state)
     }
     struct net_connect_options options = {
         .host = "127.0.0.1", .port = ntohs(address.sin_port), .timeout_ms = 100};
-    struct side other = {.world = &world};
-    struct side never = {.world = &world};
-    net_connect(world.loop, &options, &side_events, &world.client);
-    struct net_connection *early = net_connect(world.loop, &options, &side_events, &other);
+    struct side other = {.pair = &pair};
+    struct side never = {.pair = &pair};
+    net_connect(pair.loop, &options, &side_events, &pair.client);
+    struct net_connection *early = net_connect(pair.loop, &options, &side_events, &other);
     net_connection_close(early);
     options.timeout_ms = 60000;
-    net_connect(world.loop, &options, &side_events, &never);
-    world.stop_when_closed = &world.client;
-    net_loop_run(world.loop);
-    assert_string_equal(world.client.reason, "connection timed out");
+    net_connect(pair.loop, &options, &side_events, &never);
+    pair.stop_when_closed = &pair.client;
+    net_loop_run(pair.loop);
+    assert_string_equal(pair.client.reason, "connection timed out");
     assert_string_equal(other.reason, "closed by this node");
     assert_int_equal(never.closed_count, 0);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
     assert_string_equal(never.reason, "shutting down");
     close(full);
     for (size_t i = 0; i < 4; i++)
@@ -159,110 +159,110 @@ static void dialing_ends_at_its_timeout_and_may_be_ended_before(void **state)
 static void slow_reader_is_queued_then_drained(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
     static uint8_t block[1 << 18];
     for (size_t i = 0; i < sizeof(block); i++)
         block[i] = (uint8_t)(i * 7 + (i >> 8));
     size_t sent = 0;
-    while (net_connection_queued(world.server.connection) == 0) {
-        size_t queued = net_connection_write(world.server.connection, block, sizeof(block));
+    while (net_connection_queued(pair.server.connection) == 0) {
+        size_t queued = net_connection_write(pair.server.connection, block, sizeof(block));
         assert_int_not_equal(queued, NET_WRITE_OVERFLOW);
         sent += sizeof(block);
     }
-    size_t queued = net_connection_write(world.server.connection, "end", 3);
+    size_t queued = net_connection_write(pair.server.connection, "end", 3);
     sent += 3;
-    assert_int_equal(queued, net_connection_queued(world.server.connection));
+    assert_int_equal(queued, net_connection_queued(pair.server.connection));
     assert_true(queued > 3 && queued <= sizeof(block) + 3);
-    assert_int_equal(world.server.drained_count, 0);
+    assert_int_equal(pair.server.drained_count, 0);
 
     size_t received = 0;
     uint8_t part[65536];
     while (received < sent) {
         ssize_t size = recv(client, part, sizeof(part), MSG_DONTWAIT);
         if (size < 0) {
-            world_run_for(&world, 1);
+            tcp_pair_run_for(&pair, 1);
             continue;
         }
         for (ssize_t i = 0; i < size && received + 3 < sent; i++, received++)
             assert_int_equal(part[i], block[received % sizeof(block)]);
         received = received + 3 >= sent ? sent : received;
     }
-    world_run_for(&world, 5);
-    assert_int_equal(world.server.drained_count, 1);
-    assert_int_equal(net_connection_queued(world.server.connection), 0);
+    tcp_pair_run_for(&pair, 5);
+    assert_int_equal(pair.server.drained_count, 1);
+    assert_int_equal(net_connection_queued(pair.server.connection), 0);
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void peer_that_never_reads_is_reset_at_the_cap(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
     static uint8_t block[1 << 18];
     size_t queued = 0;
     size_t writes = 0;
     while (queued != NET_WRITE_OVERFLOW) {
-        queued = net_connection_write(world.server.connection, block, sizeof(block));
+        queued = net_connection_write(pair.server.connection, block, sizeof(block));
         assert_true(queued == NET_WRITE_OVERFLOW || queued <= 1 << 20);
         assert_true(++writes < 1000);
     }
-    assert_int_equal(world.server.closed_count, 0);
-    assert_int_equal(net_connection_write(world.server.connection, "x", 1), 0);
-    world.stop_when_closed = &world.server;
-    net_loop_run(world.loop);
-    assert_int_equal(world.server.closed_count, 1);
-    assert_string_equal(world.server.reason, "peer does not read, send queue full");
-    assert_int_equal(world.server.drained_count, 0);
+    assert_int_equal(pair.server.closed_count, 0);
+    assert_int_equal(net_connection_write(pair.server.connection, "x", 1), 0);
+    pair.stop_when_closed = &pair.server;
+    net_loop_run(pair.loop);
+    assert_int_equal(pair.server.closed_count, 1);
+    assert_string_equal(pair.server.reason, "peer does not read, send queue full");
+    assert_int_equal(pair.server.drained_count, 0);
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 // While reading is paused, only a write shows that the peer has disconnected.
 static void peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
-    net_connection_pause(world.server.connection, true);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
+    net_connection_pause(pair.server.connection, true);
     assert_int_equal(send(client, "last words", 10, 0), 10);
     plain_reset(client);
-    world_run_for(&world, 5);
-    assert_int_equal(world.server.closed_count, 0);
+    tcp_pair_run_for(&pair, 5);
+    assert_int_equal(pair.server.closed_count, 0);
     for (size_t i = 0; i < 3; i++)
-        assert_int_equal(net_connection_write(world.server.connection, "answer", 6), 0);
-    net_connection_pause(world.server.connection, false);
-    world.stop_when_closed = &world.server;
-    net_loop_run(world.loop);
-    assert_int_equal(world.server.closed_count, 1);
-    assert_int_equal(world.server.in_size, 10);
-    world_clear(&world);
+        assert_int_equal(net_connection_write(pair.server.connection, "answer", 6), 0);
+    net_connection_pause(pair.server.connection, false);
+    pair.stop_when_closed = &pair.server;
+    net_loop_run(pair.loop);
+    assert_int_equal(pair.server.closed_count, 1);
+    assert_int_equal(pair.server.in_size, 10);
+    tcp_pair_clear(&pair);
 }
 
 static void close_delivers_the_last_words_to_a_peer_that_still_talks(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
     // Because of the unread bytes, a plain close() would send a reset.
     assert_int_equal(send(client, "unread", 6, 0), 6);
-    net_connection_write(world.server.connection, "last words", 10);
-    net_connection_close(world.server.connection);
-    world_run_for(&world, 20);
+    net_connection_write(pair.server.connection, "last words", 10);
+    net_connection_close(pair.server.connection);
+    tcp_pair_run_for(&pair, 20);
     assert_int_equal(send(client, "more", 4, MSG_NOSIGNAL), 4);
-    world_run_for(&world, 20);
-    assert_int_equal(world.server.in_size, 0); // nothing is received after close
-    assert_int_equal(world.server.closed_count, 0);
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.server.in_size, 0); // nothing is received after close
+    assert_int_equal(pair.server.closed_count, 0);
     char text[16];
     assert_int_equal(recv(client, text, sizeof(text), 0), 10);
     assert_memory_equal(text, "last words", 10);
     assert_int_equal(recv(client, text, sizeof(text), 0), 0); // a clean end
     close(client);
-    world.stop_when_closed = &world.server;
-    net_loop_run(world.loop);
-    assert_string_equal(world.server.reason, "closed by this node");
-    world_clear(&world);
+    pair.stop_when_closed = &pair.server;
+    net_loop_run(pair.loop);
+    assert_string_equal(pair.server.reason, "closed by this node");
+    tcp_pair_clear(&pair);
 }
 
 // Discarding a flood would occupy the loop until the connection is reset.
@@ -270,10 +270,10 @@ static void closing_connection_stops_reading_a_flood(void **state)
 {
     (void)state;
     simulated_time_start(); // the connection ends at a timer of some seconds
-    struct world world;
-    int client = world_init_with_client(&world);
-    net_connection_write(world.server.connection, "last words", 10);
-    net_connection_close(world.server.connection);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
+    net_connection_write(pair.server.connection, "last words", 10);
+    net_connection_close(pair.server.connection);
     static uint8_t block[1 << 18];
     size_t sent = 0;
     for (size_t refusals = 0; refusals < 5;) {
@@ -282,30 +282,30 @@ static void closing_connection_stops_reading_a_flood(void **state)
         sent += size > 0 ? (size_t)size : 0;
         assert_true(sent < 64u << 20); // far more than the kernel's buffers
         refusals = size > 0 ? 0 : refusals + 1;
-        world_run_for(&world, 2);
+        tcp_pair_run_for(&pair, 2);
     }
     assert_int_equal(recv(client, block, sizeof(block), 0), 10);
-    world.stop_when_closed = &world.server;
-    net_loop_run(world.loop);
-    assert_string_equal(world.server.reason, "closed by this node");
+    pair.stop_when_closed = &pair.server;
+    net_loop_run(pair.loop);
+    assert_string_equal(pair.server.reason, "closed by this node");
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void peer_that_ends_its_sending_side_still_gets_queued_answers(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
     static uint8_t block[1 << 18];
     size_t sent = 0;
-    while (net_connection_queued(world.server.connection) == 0) {
-        net_connection_write(world.server.connection, block, sizeof(block));
+    while (net_connection_queued(pair.server.connection) == 0) {
+        net_connection_write(pair.server.connection, block, sizeof(block));
         sent += sizeof(block);
     }
     shutdown(client, SHUT_WR);
-    world_run_for(&world, 20);
-    assert_int_equal(world.server.closed_count, 0);
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.server.closed_count, 0);
     size_t received = 0;
     for (;;) {
         ssize_t size = recv(client, block, sizeof(block), MSG_DONTWAIT);
@@ -313,62 +313,62 @@ static void peer_that_ends_its_sending_side_still_gets_queued_answers(void **sta
             break;
         if (size < 0) {
             assert_int_equal(errno, EAGAIN);
-            world_run_for(&world, 1);
+            tcp_pair_run_for(&pair, 1);
             continue;
         }
         received += (size_t)size;
     }
     assert_int_equal(received, sent);
-    world_run_for(&world, 5);
-    assert_string_equal(world.server.reason, "closed by the peer");
+    tcp_pair_run_for(&pair, 5);
+    assert_string_equal(pair.server.reason, "closed by the peer");
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void reset_drops_at_once(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
-    net_connection_reset(world.server.connection);
-    net_connection_reset(world.server.connection); // a second call does nothing
-    net_connection_close(world.server.connection);
-    assert_int_equal(world.server.closed_count, 0);
-    world_run_for(&world, 5);
-    assert_int_equal(world.server.closed_count, 1);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
+    net_connection_reset(pair.server.connection);
+    net_connection_reset(pair.server.connection); // a second call does nothing
+    net_connection_close(pair.server.connection);
+    assert_int_equal(pair.server.closed_count, 0);
+    tcp_pair_run_for(&pair, 5);
+    assert_int_equal(pair.server.closed_count, 1);
     char byte;
     assert_int_equal(recv(client, &byte, 1, 0), -1);
     assert_int_equal(errno, ECONNRESET);
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void paused_connection_receives_nothing_until_resumed(void **state)
 {
     (void)state;
-    struct world world;
-    int client = world_init_with_client(&world);
-    net_connection_pause(world.server.connection, true);
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
+    net_connection_pause(pair.server.connection, true);
     assert_int_equal(send(client, "wait", 4, 0), 4);
-    world_run_for(&world, 20);
-    assert_int_equal(world.server.in_size, 0);
-    net_connection_pause(world.server.connection, false);
-    world_run_for(&world, 20);
-    assert_int_equal(world.server.in_size, 4);
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.server.in_size, 0);
+    net_connection_pause(pair.server.connection, false);
+    tcp_pair_run_for(&pair, 20);
+    assert_int_equal(pair.server.in_size, 4);
     close(client);
-    world_clear(&world);
+    tcp_pair_clear(&pair);
 }
 
 static void loop_that_is_freed_ends_what_is_open(void **state)
 {
     (void)state;
-    struct world world;
-    world_init(&world, "127.0.0.1:0", 0);
-    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
-    world_clear(&world);
-    assert_int_equal(world.client.closed_count, 1);
-    assert_int_equal(world.server.closed_count, 1);
-    assert_string_equal(world.server.reason, "shutting down");
+    struct tcp_pair pair;
+    tcp_pair_init(&pair, "127.0.0.1:0", 0);
+    tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
+    tcp_pair_clear(&pair);
+    assert_int_equal(pair.client.closed_count, 1);
+    assert_int_equal(pair.server.closed_count, 1);
+    assert_string_equal(pair.server.reason, "shutting down");
 }
 
 int main(void)

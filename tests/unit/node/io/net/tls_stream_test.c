@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 
 #define TLS_1_2    "NORMAL:-VERS-ALL:+VERS-TLS1.2"
 #define TLS_1_3    "NORMAL:-VERS-ALL:+VERS-TLS1.3"
@@ -36,8 +36,8 @@ struct client {
     char cipher[128];
 };
 
-struct tls_world {
-    struct world tcp;                                  // first, so that a side leads to all
+struct tls_pair {
+    struct tcp_pair tcp;                               // first, so that a side leads to all
     struct net_connection_events first_events, events; // of the server: for the first bytes, later
     struct tls_server *server;
     struct tls_identity *identity;
@@ -113,10 +113,10 @@ static void on_refused(void *context, const struct net_connection *connection,
                        enum tls_refusal refusal, const char *reason)
 {
     (void)connection;
-    struct tls_world *world = context;
+    struct tls_pair *pair = context;
     assert_non_null(reason);
-    world->refusal = refusal;
-    world->refused_count++;
+    pair->refusal = refusal;
+    pair->refused_count++;
 }
 
 static void echo(void *context, struct net_connection *connection, const uint8_t *data, size_t size)
@@ -149,50 +149,50 @@ static void on_first(void *context, struct net_connection *connection, const uin
                      size_t size)
 {
     const struct side *side = context;
-    struct tls_world *world = (struct tls_world *)side->world;
-    net_connection_hand_over(connection, &world->events, context);
-    assert_true(tls_stream_begin(world->server, world->identity, connection, data, size));
+    struct tls_pair *pair = (struct tls_pair *)side->pair;
+    net_connection_hand_over(connection, &pair->events, context);
+    assert_true(tls_stream_begin(pair->server, pair->identity, connection, data, size));
 }
 
 typedef void receive(void *context, struct net_connection *connection, const uint8_t *data,
                      size_t size);
 
-static struct tls_world *open_world(receive *received)
+static struct tls_pair *open_pair(receive *received)
 {
     struct buffer pem;
-    struct tls_world *world = calloc(1, sizeof(*world));
-    assert_non_null(world);
-    world_init(&world->tcp, "127.0.0.1:0", 0);
+    struct tls_pair *pair = calloc(1, sizeof(*pair));
+    assert_non_null(pair);
+    tcp_pair_init(&pair->tcp, "127.0.0.1:0", 0);
     buffer_init(&pem, 65536);
     assert_true(tls_self_signed_write(NULL, &pem));
-    world->identity = tls_identity_parse(&pem);
-    assert_non_null(world->identity);
+    pair->identity = tls_identity_parse(&pem);
+    assert_non_null(pair->identity);
     buffer_clear(&pem);
-    world->server = tls_server_new(world->tcp.loop, on_refused, world);
-    world->events = world->first_events = side_events;
-    world->events.received = received;
-    world->first_events.received = on_first;
-    world->tcp.server_events = &world->first_events;
-    world->tcp.stop_when_closed = &world->tcp.server;
-    return world;
+    pair->server = tls_server_new(pair->tcp.loop, on_refused, pair);
+    pair->events = pair->first_events = side_events;
+    pair->events.received = received;
+    pair->first_events.received = on_first;
+    pair->tcp.server_events = &pair->first_events;
+    pair->tcp.stop_when_closed = &pair->tcp.server;
+    return pair;
 }
 
-static void close_world(struct tls_world *world)
+static void close_pair(struct tls_pair *pair)
 {
-    tls_server_free(world->server);
-    tls_identity_unref(world->identity);
-    world_clear(&world->tcp);
-    free(world);
+    tls_server_free(pair->server);
+    tls_identity_unref(pair->identity);
+    tcp_pair_clear(&pair->tcp);
+    free(pair);
 }
 
 // Runs until the server's connection is closed.
-static void run(struct tls_world *world, struct client *client)
+static void run(struct tls_pair *pair, struct client *client)
 {
     pthread_t thread;
-    client->port = net_listener_port(world->tcp.listener);
+    client->port = net_listener_port(pair->tcp.listener);
     client->size = 0;
     assert_int_equal(pthread_create(&thread, NULL, run_client, client), 0);
-    net_loop_run(world->tcp.loop);
+    net_loop_run(pair->tcp.loop);
     pthread_join(thread, NULL);
 }
 
@@ -218,46 +218,46 @@ static void both_versions_work_with_and_without_server_name(void **state)
     static const char *const versions[] = {TLS_1_2, TLS_1_3, TLS_1_2 ":-GROUP-ALL:+GROUP-SECP256R1",
                                            TLS_1_2 ":-CIPHER-ALL:+AES-128-CBC"};
     for (size_t i = 0; i < 2 * sizeof(versions) / sizeof(versions[0]); i++) {
-        struct tls_world *world = open_world(echo);
+        struct tls_pair *pair = open_pair(echo);
         struct client *client = client_new(versions[i / 2]);
         client->host = i % 2 == 0 ? "pool.example.org" : NULL;
         client->step = i % 2; // 1: the handshake arrives in single bytes
-        run(world, client);
+        run(pair, client);
         assert_int_equal(client->result, 0);
         assert_memory_equal(client->bytes, "hello", 5);
         assert_non_null(strstr(client->cipher, "ECDSA"));
-        assert_int_equal(world->tcp.server.closed_count, 1);
-        assert_int_equal(world->refused_count, 0);
+        assert_int_equal(pair->tcp.server.closed_count, 1);
+        assert_int_equal(pair->refused_count, 0);
         client_free(client);
-        close_world(world);
+        close_pair(pair);
     }
 }
 
 static void last_bytes_arrive_before_an_orderly_end(void **state)
 {
     (void)state;
-    struct tls_world *world = open_world(answer_and_close);
+    struct tls_pair *pair = open_pair(answer_and_close);
     struct client *client = client_new(TLS_1_2);
     client->wanted = 0;
-    run(world, client);
+    run(pair, client);
     assert_int_equal(client->size, 14);
     assert_memory_equal(client->bytes, "helloreconnect", 14);
     assert_int_equal(client->last, 0); // not GNUTLS_E_PREMATURE_TERMINATION
     client_free(client);
-    close_world(world);
+    close_pair(pair);
 }
 
 static void unsent_bytes_are_counted_and_drained_is_reported(void **state)
 {
     (void)state;
-    struct tls_world *world = open_world(send_much);
+    struct tls_pair *pair = open_pair(send_much);
     struct client *client = client_new(TLS_1_3);
     client->wanted = LARGE_SIZE;
-    run(world, client);
+    run(pair, client);
     assert_int_equal(client->size, LARGE_SIZE);
-    assert_true(world->tcp.server.sent == 0 || world->tcp.server.drained_count > 0);
+    assert_true(pair->tcp.server.sent == 0 || pair->tcp.server.drained_count > 0);
     client_free(client);
-    close_world(world);
+    close_pair(pair);
 }
 
 static void returning_client_resumes_its_session(void **state)
@@ -265,15 +265,15 @@ static void returning_client_resumes_its_session(void **state)
     (void)state;
     static const char *const versions[] = {TLS_1_2, TLS_1_3};
     for (size_t i = 0; i < 2; i++) {
-        struct tls_world *world = open_world(echo);
+        struct tls_pair *pair = open_pair(echo);
         struct client *client = client_new(versions[i]);
-        run(world, client);
+        run(pair, client);
         assert_false(client->is_resumed);
-        run(world, client);
+        run(pair, client);
         assert_true(client->is_resumed);
         assert_memory_equal(client->bytes, "hello", 5);
         client_free(client);
-        close_world(world);
+        close_pair(pair);
     }
 }
 
@@ -291,17 +291,17 @@ static void refusals_name_the_cause(void **state)
         {TLS_1_2, true, TLS_REFUSED_CERTIFICATE},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct tls_world *world = open_world(echo);
+        struct tls_pair *pair = open_pair(echo);
         struct client *client = client_new(cases[i].priorities);
         client->is_checking = cases[i].is_checking;
         client->host = "pool.example.org";
-        run(world, client);
+        run(pair, client);
         assert_int_not_equal(client->result, 0);
-        assert_int_equal(world->refused_count, 1);
-        assert_int_equal(world->refusal, cases[i].refusal);
-        assert_int_equal(world->tcp.server.in_size, 0);
+        assert_int_equal(pair->refused_count, 1);
+        assert_int_equal(pair->refusal, cases[i].refusal);
+        assert_int_equal(pair->tcp.server.in_size, 0);
         client_free(client);
-        close_world(world);
+        close_pair(pair);
     }
 }
 
@@ -325,15 +325,15 @@ static void connection_can_end_during_a_handshake(void **state)
     (void)state;
     receive *const ends[] = {reset_on_first, close_on_first};
     for (size_t i = 0; i < 2; i++) {
-        struct tls_world *world = open_world(echo);
-        world->first_events.received = ends[i];
+        struct tls_pair *pair = open_pair(echo);
+        pair->first_events.received = ends[i];
         struct client *client = client_new(TLS_1_2);
-        run(world, client);
+        run(pair, client);
         assert_int_not_equal(client->result, 0);
-        assert_int_equal(world->tcp.server.closed_count, 1);
-        assert_int_equal(world->refused_count, 0);
+        assert_int_equal(pair->tcp.server.closed_count, 1);
+        assert_int_equal(pair->refused_count, 0);
         client_free(client);
-        close_world(world);
+        close_pair(pair);
     }
 }
 

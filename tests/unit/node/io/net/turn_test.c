@@ -6,12 +6,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 
 #define CLIENTS 100
 
 struct crowd {
-    struct world world;
+    struct tcp_pair pair;
     struct net_connection *connections[CLIENTS];
     size_t accepted_count;
     size_t received_count;
@@ -37,7 +37,7 @@ static void on_received(void *context, struct net_connection *connection, const 
     if (connection == crowd->preferred)
         crowd->unread_count = count_unread(crowd);
     if (crowd->received_count == CLIENTS)
-        net_loop_stop(crowd->world.loop);
+        net_loop_stop(crowd->pair.loop);
 }
 
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
@@ -55,7 +55,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     crowd->connections[crowd->accepted_count++] = connection;
     net_connection_begin(connection, &events, crowd);
     if (crowd->accepted_count == CLIENTS)
-        net_loop_stop(crowd->world.loop);
+        net_loop_stop(crowd->pair.loop);
 }
 
 static void preferred_connection_does_not_wait_until_a_burst_is_read(void **state)
@@ -64,28 +64,28 @@ static void preferred_connection_does_not_wait_until_a_burst_is_read(void **stat
     struct crowd crowd = {.accepted_count = 0};
     int clients[CLIENTS];
     struct error error = {0};
-    world_init(&crowd.world, "127.0.0.1:0", 0);
+    tcp_pair_init(&crowd.pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_patient = true,
                                                .accepted = on_accepted,
                                                .context = &crowd,
-                                               .log = crowd.world.log};
-    struct net_listener *listener = net_listener_open(crowd.world.loop, &options, &error);
+                                               .log = crowd.pair.log};
+    struct net_listener *listener = net_listener_open(crowd.pair.loop, &options, &error);
     assert_non_null(listener);
     for (size_t i = 0; i < CLIENTS; i++)
         clients[i] = plain_client(net_listener_port(listener));
-    net_loop_run(crowd.world.loop);
+    net_loop_run(crowd.pair.loop);
     crowd.preferred = crowd.connections[CLIENTS - 1];
     net_connection_prefer(crowd.preferred);
     for (size_t i = 0; i < CLIENTS; i++)
         assert_int_equal(send(clients[i], "x", 1, 0), 1);
-    net_loop_run(crowd.world.loop);
+    net_loop_run(crowd.pair.loop);
     assert_int_equal(crowd.received_count, CLIENTS);
     assert_true(crowd.unread_count > CLIENTS / 2);
     for (size_t i = 0; i < CLIENTS; i++)
         close(clients[i]);
     net_listener_close(listener);
-    world_clear(&crowd.world);
+    tcp_pair_clear(&crowd.pair);
 }
 
 int main(void)

@@ -14,7 +14,7 @@
 
 #define LIMIT_MS 5000
 
-struct world {
+struct receiver {
     struct net_loop *loop;
     size_t wanted; // number of datagrams that ends the run
     size_t received_count;
@@ -28,54 +28,54 @@ struct world {
 static void on_received(void *context, const struct net_address *from, const uint8_t *data,
                         size_t size)
 {
-    struct world *world = context;
-    assert_true(size <= sizeof(world->data));
-    memcpy(world->data, data, size);
-    world->size = size;
-    world->from = *from;
-    world->received_count++;
-    world->turn_count++;
-    if (world->turn_count > world->turn_most)
-        world->turn_most = world->turn_count;
-    if (world->received_count == world->wanted)
-        net_loop_stop(world->loop);
+    struct receiver *receiver = context;
+    assert_true(size <= sizeof(receiver->data));
+    memcpy(receiver->data, data, size);
+    receiver->size = size;
+    receiver->from = *from;
+    receiver->received_count++;
+    receiver->turn_count++;
+    if (receiver->turn_count > receiver->turn_most)
+        receiver->turn_most = receiver->turn_count;
+    if (receiver->received_count == receiver->wanted)
+        net_loop_stop(receiver->loop);
 }
 
 static void on_turn_ended(void *context, struct now now)
 {
-    struct world *world = context;
+    struct receiver *receiver = context;
     (void)now;
-    world->turn_count = 0;
+    receiver->turn_count = 0;
 }
 
 static int set_up(void **state)
 {
-    struct world *world = calloc(1, sizeof(*world));
-    world->loop = net_loop_new();
-    net_loop_each_turn(world->loop, on_turn_ended, world);
-    *state = world;
+    struct receiver *receiver = calloc(1, sizeof(*receiver));
+    receiver->loop = net_loop_new();
+    net_loop_each_turn(receiver->loop, on_turn_ended, receiver);
+    *state = receiver;
     return 0;
 }
 
 static int tear_down(void **state)
 {
-    struct world *world = *state;
-    net_loop_free(world->loop);
-    free(world);
+    struct receiver *receiver = *state;
+    net_loop_free(receiver->loop);
+    free(receiver);
     return 0;
 }
 
-static void run_until(struct world *world, size_t wanted)
+static void run_until(struct receiver *receiver, size_t wanted)
 {
-    world->wanted = wanted;
-    test_loop_run_for(world->loop, LIMIT_MS);
-    assert_int_equal(world->received_count, wanted);
+    receiver->wanted = wanted;
+    test_loop_run_for(receiver->loop, LIMIT_MS);
+    assert_int_equal(receiver->received_count, wanted);
 }
 
-static struct net_udp *open_udp(struct world *world, const char *address)
+static struct net_udp *open_udp(struct receiver *receiver, const char *address)
 {
     struct error error = {0};
-    struct net_udp *udp = net_udp_open(world->loop, address, on_received, world, &error);
+    struct net_udp *udp = net_udp_open(receiver->loop, address, on_received, receiver, &error);
     if (udp == NULL)
         fail_msg("%s", error.text);
     return udp;
@@ -100,17 +100,17 @@ static struct net_address loopback(const struct net_udp *udp, bool is_ipv6)
 
 static void datagram_arrives_with_its_sender(void **state)
 {
-    struct world *world = *state;
-    struct net_udp *a = open_udp(world, "127.0.0.1:0"), *b = open_udp(world, "0.0.0.0:0");
+    struct receiver *receiver = *state;
+    struct net_udp *a = open_udp(receiver, "127.0.0.1:0"), *b = open_udp(receiver, "0.0.0.0:0");
     struct net_address to = loopback(b, false);
     assert_int_not_equal(net_udp_port(a), 0);
     net_udp_send(a, &to, "hello", 5);
-    run_until(world, 1);
-    assert_int_equal(world->size, 5);
-    assert_memory_equal(world->data, "hello", 5);
+    run_until(receiver, 1);
+    assert_int_equal(receiver->size, 5);
+    assert_memory_equal(receiver->data, "hello", 5);
     char from[NET_ADDRESS_TEXT_SIZE], expected[NET_ADDRESS_TEXT_SIZE];
     struct net_address own = loopback(a, false);
-    net_address_to_text(&world->from, from);
+    net_address_to_text(&receiver->from, from);
     net_address_to_text(&own, expected);
     assert_string_equal(from, expected);
     assert_int_equal(net_udp_stats(a).sent, 1);
@@ -121,12 +121,12 @@ static void datagram_arrives_with_its_sender(void **state)
 
 static void both_families_have_the_same_port(void **state)
 {
-    struct world *world = *state;
-    struct net_udp *v4 = open_udp(world, "0.0.0.0:0");
+    struct receiver *receiver = *state;
+    struct net_udp *v4 = open_udp(receiver, "0.0.0.0:0");
     char address[32];
     struct error error;
     snprintf(address, sizeof(address), "[::]:%u", (unsigned)net_udp_port(v4));
-    struct net_udp *v6 = net_udp_open(world->loop, address, on_received, world, &error);
+    struct net_udp *v6 = net_udp_open(receiver->loop, address, on_received, receiver, &error);
     if (v6 == NULL) { // only where the machine has no IPv6
         assert_non_null(strstr(error.text, "no IPv6"));
         net_udp_close(v4);
@@ -135,7 +135,7 @@ static void both_families_have_the_same_port(void **state)
     struct net_address to_v6 = loopback(v6, true), to_v4 = loopback(v4, false);
     net_udp_send(v6, &to_v6, "six", 3);
     net_udp_send(v4, &to_v4, "four", 4);
-    run_until(world, 2);
+    run_until(receiver, 2);
     assert_int_equal(net_udp_stats(v4).received, 1);
     assert_int_equal(net_udp_stats(v6).received, 1);
     net_udp_close(v4);
@@ -144,8 +144,8 @@ static void both_families_have_the_same_port(void **state)
 
 static void other_family_is_counted_and_dropped(void **state)
 {
-    struct world *world = *state;
-    struct net_udp *v4 = open_udp(world, "127.0.0.1:0");
+    struct receiver *receiver = *state;
+    struct net_udp *v4 = open_udp(receiver, "127.0.0.1:0");
     struct net_address v6 = address_of("[::1]:9"), none = {.is_unix = true};
     net_udp_send(v4, &v6, "x", 1);
     net_udp_send(v4, &none, "x", 1);
@@ -156,8 +156,8 @@ static void other_family_is_counted_and_dropped(void **state)
 
 static void datagram_that_does_not_fit_is_counted_and_dropped(void **state)
 {
-    struct world *world = *state;
-    struct net_udp *udp = open_udp(world, "127.0.0.1:0");
+    struct receiver *receiver = *state;
+    struct net_udp *udp = open_udp(receiver, "127.0.0.1:0");
     struct net_address to = loopback(udp, false);
     uint8_t *large = calloc(1, 70000);
     net_udp_send(udp, &to, large, 70000);
@@ -168,21 +168,21 @@ static void datagram_that_does_not_fit_is_counted_and_dropped(void **state)
 
 static void flood_is_taken_in_portions(void **state)
 {
-    struct world *world = *state;
-    struct net_udp *a = open_udp(world, "127.0.0.1:0"), *b = open_udp(world, "127.0.0.1:0");
+    struct receiver *receiver = *state;
+    struct net_udp *a = open_udp(receiver, "127.0.0.1:0"), *b = open_udp(receiver, "127.0.0.1:0");
     struct net_address to = loopback(b, false);
     for (int i = 0; i < 100; i++)
         net_udp_send(a, &to, "flood", 5);
     assert_int_equal(net_udp_stats(a).sent, 100);
-    run_until(world, 100);
-    assert_int_equal(world->turn_most, NET_UDP_TURN_DATAGRAMS);
+    run_until(receiver, 100);
+    assert_int_equal(receiver->turn_most, NET_UDP_TURN_DATAGRAMS);
     net_udp_close(a);
     net_udp_close(b);
 }
 
 static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
 {
-    struct world *world = *state;
+    struct receiver *receiver = *state;
     static const char *const addresses[][2] = {
         {"*:8400", "0.0.0.0:8400"},
         {"unix:/tmp/x", "0.0.0.0:8400"},
@@ -191,14 +191,14 @@ static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
     };
     struct error error;
     for (size_t i = 0; i < sizeof(addresses) / sizeof(addresses[0]); i++) {
-        assert_null(net_udp_open(world->loop, addresses[i][0], on_received, world, &error));
+        assert_null(net_udp_open(receiver->loop, addresses[i][0], on_received, receiver, &error));
         assert_non_null(strstr(error.text, addresses[i][0]));
         assert_non_null(strstr(error.text, addresses[i][1]));
     }
-    struct net_udp *first = open_udp(world, "127.0.0.1:0");
+    struct net_udp *first = open_udp(receiver, "127.0.0.1:0");
     char address[32];
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)net_udp_port(first));
-    assert_null(net_udp_open(world->loop, address, on_received, world, &error));
+    assert_null(net_udp_open(receiver->loop, address, on_received, receiver, &error));
     assert_non_null(strstr(error.text, "port is in use"));
     net_udp_close(first);
 }
@@ -206,18 +206,18 @@ static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
 // A node probes for IPv6 with port 0, also during a live upgrade.
 static void port_0_leaves_an_inherited_socket_to_its_address(void **state)
 {
-    struct world *world = *state;
+    struct receiver *receiver = *state;
     struct sockaddr_in bound = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t size = sizeof(bound);
     char address[32];
     int inherited = socket(AF_INET, SOCK_DGRAM, 0);
     assert_int_equal(bind(inherited, (struct sockaddr *)&bound, size), 0);
     assert_int_equal(getsockname(inherited, (struct sockaddr *)&bound, &size), 0);
-    struct net_udp *probe = open_udp(world, "127.0.0.1:0");
+    struct net_udp *probe = open_udp(receiver, "127.0.0.1:0");
     assert_int_not_equal(net_udp_port(probe), ntohs(bound.sin_port));
     net_udp_close(probe);
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)ntohs(bound.sin_port));
-    net_udp_close(open_udp(world, address));
+    net_udp_close(open_udp(receiver, address));
 }
 
 int main(void)

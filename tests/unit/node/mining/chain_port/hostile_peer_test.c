@@ -21,7 +21,7 @@
 struct siege {
     struct pool pool;
     struct port_node node; // the node's share-chain
-    struct net_world *world;
+    struct network_toynet *toynet;
     struct net_node *victim;
     struct net_attacker *attacker;
     int64_t clock_s;
@@ -34,22 +34,22 @@ static void siege_begin(struct siege *siege)
         .links = LINKS, .seconds = 30, .block_links = 20, .scripts = 3};
     port_pool(&siege->pool);
     port_node_open(&siege->node, &siege->pool, 5);
-    siege->world = net_world_new(7);
+    siege->toynet = network_toynet_new(7);
     siege->clock_s = siege->pool.genesis_time + 100;
     port_node_grow(&siege->node, &growth, &siege->clock_s);
-    siege->world->now.wall.ms = siege->clock_s * 1000;
-    siege->victim = net_add(siege->world);
+    siege->toynet->now.wall.ms = siege->clock_s * 1000;
+    siege->victim = net_add(siege->toynet);
     siege->victim->config.public_ipv4 = siege->victim->endpoint;
     siege->victim->config.chain = &siege->node.table;
     net_start(siege->victim);
-    net_run(siege->world, 1000);
+    net_run(siege->toynet, 1000);
     siege->before = heap()->bytes;
     siege->attacker = net_attack(siege->victim, NULL, NULL);
 }
 
 static void siege_end(struct siege *siege)
 {
-    net_world_free(siege->world);
+    network_toynet_free(siege->toynet);
     port_node_close(&siege->node);
 }
 
@@ -75,7 +75,7 @@ static void be_asked(struct siege *siege)
     tip.height += 1000;
     tip.work = u256_add(&tip.work, &tip.work);
     net_attacker_hello(siege->attacker, &tip);
-    net_run(siege->world, 5000);
+    net_run(siege->toynet, 5000);
     assert_int_equal(siege->attacker->messages[PEER_GET_LINKS], 1);
     siege->attacker->reads = false;
 }
@@ -100,7 +100,7 @@ static void let_shares_pile_up(struct siege *siege)
         struct new_share share = {.bytes = bytes, .size = sizeof bytes, .is_own = true};
         memcpy(share.id.bytes, &i, sizeof i);
         network_share_became_valid(siege->victim->network, &share);
-        net_run(siege->world, 1);
+        net_run(siege->toynet, 1);
     }
 }
 
@@ -156,7 +156,7 @@ static void begin_message(struct siege *siege, enum transport_lane lane, uint8_t
         transport_send(siege->attacker->transport, lane, type, message->data, message->size));
     for (size_t left = message->size; left > FRAME_PAYLOAD_MAX; left -= FRAME_PAYLOAD_MAX) {
         buffer_reset(&frame);
-        transport_pull(siege->attacker->transport, &frame, 1, siege->world->now);
+        transport_pull(siege->attacker->transport, &frame, 1, siege->toynet->now);
         net_attacker_write(siege->attacker, frame.data, frame.size);
     }
     buffer_clear(&frame);
@@ -189,7 +189,7 @@ static void write_half_a_frame(struct siege *siege)
     buffer_init(&frame, 1u << 16);
     transport_send(siege->attacker->transport, TRANSPORT_LANE_URGENT, UNKNOWN_TYPE, bytes,
                    sizeof bytes);
-    transport_pull(siege->attacker->transport, &frame, 1, siege->world->now);
+    transport_pull(siege->attacker->transport, &frame, 1, siege->toynet->now);
     net_attacker_write(siege->attacker, frame.data, frame.size - 1);
     buffer_clear(&frame);
 }

@@ -28,7 +28,7 @@ struct mock {
     unsigned count;
 };
 
-struct world {
+struct farm {
     struct net_loop *loop;
     struct log *log;
     struct env env;
@@ -70,24 +70,24 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &events, context);
 }
 
-static void mock_open(struct world *world, struct mock *mock)
+static void mock_open(struct farm *farm, struct mock *mock)
 {
     struct error error;
     struct net_listen_options options = {.address = "127.0.0.1:0",
                                          .send_bytes_max = 1u << 20,
                                          .accepted = on_accepted,
                                          .context = mock,
-                                         .log = world->log};
-    mock->listener = net_listener_open(world->loop, &options, &error);
+                                         .log = farm->log};
+    mock->listener = net_listener_open(farm->loop, &options, &error);
     assert_non_null(mock->listener);
     mock->answer = "";
 }
 
 static void each_session(void *context, device_session_seen *seen, void *visitor)
 {
-    const struct world *world = context;
-    for (size_t i = 0; i < world->sessions_count; i++)
-        seen(visitor, &world->sessions[i]);
+    const struct farm *farm = context;
+    for (size_t i = 0; i < farm->sessions_count; i++)
+        seen(visitor, &farm->sessions[i]);
 }
 
 static struct net_address address_of(const char *text)
@@ -97,66 +97,65 @@ static struct net_address address_of(const char *text)
     return address;
 }
 
-static void add_session(struct world *world, const char *worker)
+static void add_session(struct farm *farm, const char *worker)
 {
-    size_t i = world->sessions_count++;
-    world->addresses[i] = address_of("127.0.0.1");
-    world->sessions[i] = (struct device_session){
-        .address = &world->addresses[i], .payout = &world->payout, .worker = worker};
+    size_t i = farm->sessions_count++;
+    farm->addresses[i] = address_of("127.0.0.1");
+    farm->sessions[i] = (struct device_session){
+        .address = &farm->addresses[i], .payout = &farm->payout, .worker = worker};
 }
 
 static int set_up(void **state)
 {
-    struct world *world = calloc(1, sizeof(*world));
-    world->loop = test_loop_new(LIMIT_MS);
-    world->log = log_new_silent();
-    assert_true(net_env_init(&world->env, world->log));
-    world->payout = (struct script){.size = 3, .bytes = {1, 2, 3}};
-    mock_open(world, &world->axeos);
-    mock_open(world, &world->cgminer);
-    *state = world;
+    struct farm *farm = calloc(1, sizeof(*farm));
+    farm->loop = test_loop_new(LIMIT_MS);
+    farm->log = log_new_silent();
+    assert_true(net_env_init(&farm->env, farm->log));
+    farm->payout = (struct script){.size = 3, .bytes = {1, 2, 3}};
+    mock_open(farm, &farm->axeos);
+    mock_open(farm, &farm->cgminer);
+    *state = farm;
     return 0;
 }
 
 static int tear_down(void **state)
 {
-    struct world *world = *state;
-    devices_free(world->devices);
-    net_listener_close(world->axeos.listener);
-    net_listener_close(world->cgminer.listener);
-    test_loop_free(world->loop);
-    log_free(world->log);
-    free(world);
+    struct farm *farm = *state;
+    devices_free(farm->devices);
+    net_listener_close(farm->axeos.listener);
+    net_listener_close(farm->cgminer.listener);
+    test_loop_free(farm->loop);
+    log_free(farm->log);
+    free(farm);
     return 0;
 }
 
-static void begin(struct world *world)
+static void begin(struct farm *farm)
 {
     struct devices_options options = {
-        .loop = world->loop,
-        .env = &world->env,
+        .loop = farm->loop,
+        .env = &farm->env,
         .each_session = each_session,
-        .context = world,
-        .http_port = net_listener_port(world->axeos.listener),
-        .cgminer_port = net_listener_port(world->cgminer.listener),
+        .context = farm,
+        .http_port = net_listener_port(farm->axeos.listener),
+        .cgminer_port = net_listener_port(farm->cgminer.listener),
         .interval_ms = INTERVAL_MS,
         .has_loopback = true,
     };
-    world->devices = devices_new(&options);
-    assert_non_null(world->devices);
+    farm->devices = devices_new(&options);
+    assert_non_null(farm->devices);
 }
 
-static void turn(struct world *world)
+static void turn(struct farm *farm)
 {
-    test_loop_run_for(world->loop, 2);
+    test_loop_run_for(farm->loop, 2);
 }
 
-static struct device_figures wait_for_figures(struct world *world, const char *worker)
+static struct device_figures wait_for_figures(struct farm *farm, const char *worker)
 {
     struct device_figures figures;
-    while (
-        !devices_find(world->devices, &world->payout, worker, net_loop_now(world->loop), &figures))
-        turn(world);
+    while (!devices_find(farm->devices, &farm->payout, worker, net_loop_now(farm->loop), &figures))
+        turn(farm);
     return figures;
 }
 
@@ -168,36 +167,35 @@ static void answer(struct mock *mock, const char *text)
 
 static void axeos_tells_power_and_temperature(void **state)
 {
-    struct world *world = *state;
-    answer(&world->axeos, "HTTP/1.1 200 OK\r\nContent-Length: 53\r\n\r\n"
-                          "{\"power\":17.5,\"voltage\":5.1,\"temp\":58.25,\"vrTemp\":61}");
-    add_session(world, "garage");
-    begin(world);
-    struct device_figures figures = wait_for_figures(world, "garage");
+    struct farm *farm = *state;
+    answer(&farm->axeos, "HTTP/1.1 200 OK\r\nContent-Length: 53\r\n\r\n"
+                         "{\"power\":17.5,\"voltage\":5.1,\"temp\":58.25,\"vrTemp\":61}");
+    add_session(farm, "garage");
+    begin(farm);
+    struct device_figures figures = wait_for_figures(farm, "garage");
     assert_true(fabs(figures.watts - 17.5) < 1e-9 && fabs(figures.temperature_c - 58.25) < 1e-9);
-    assert_non_null(strstr(world->axeos.asked, "GET /api/system/info HTTP/1.1\r\n"));
-    assert_int_equal(world->cgminer.count, 0);
-    world->sessions_count = 0; // it disconnects
-    while (
-        devices_find(world->devices, &world->payout, "garage", net_loop_now(world->loop), &figures))
-        turn(world);
+    assert_non_null(strstr(farm->axeos.asked, "GET /api/system/info HTTP/1.1\r\n"));
+    assert_int_equal(farm->cgminer.count, 0);
+    farm->sessions_count = 0; // it disconnects
+    while (devices_find(farm->devices, &farm->payout, "garage", net_loop_now(farm->loop), &figures))
+        turn(farm);
 }
 
 static void cgminer_api_is_asked_without_axeos(void **state)
 {
-    struct world *world = *state;
+    struct farm *farm = *state;
     static const char text[] = "{\"SUMMARY\":[{\"Power Limit\":3600,\"Power\":3420,"
                                "\"Temperature\":71.0}],\"id\":1}"; // with its zero byte
-    answer(&world->axeos, "HTTP/1.1 302 Found\r\nLocation: /api/system/info\r\n"
-                          "Content-Length: 0\r\n\r\n");
-    world->cgminer.answer = text;
-    world->cgminer.answer_size = sizeof(text);
-    add_session(world, "m50");
-    begin(world);
-    struct device_figures figures = wait_for_figures(world, "m50");
+    answer(&farm->axeos, "HTTP/1.1 302 Found\r\nLocation: /api/system/info\r\n"
+                         "Content-Length: 0\r\n\r\n");
+    farm->cgminer.answer = text;
+    farm->cgminer.answer_size = sizeof(text);
+    add_session(farm, "m50");
+    begin(farm);
+    struct device_figures figures = wait_for_figures(farm, "m50");
     assert_true(fabs(figures.watts - 3420) < 1e-9 && fabs(figures.temperature_c - 71) < 1e-9);
-    assert_string_equal(world->cgminer.asked, "{\"command\":\"summary\"}");
-    assert_int_equal(world->axeos.count, 1); // the redirect was not followed
+    assert_string_equal(farm->cgminer.asked, "{\"command\":\"summary\"}");
+    assert_int_equal(farm->axeos.count, 1); // the redirect was not followed
 }
 
 static void expect_figures(struct device_figures figures, double watts, double temperature_c)
@@ -207,24 +205,24 @@ static void expect_figures(struct device_figures figures, double watts, double t
                                      : fabs(figures.temperature_c - temperature_c) < 1e-9);
 }
 
-static void answer_command(struct world *world, size_t i, const char *request, const char *text)
+static void answer_command(struct farm *farm, size_t i, const char *request, const char *text)
 {
-    answer(&world->cgminer, ANTMINER_INVALID);
-    world->cgminer.special[i][0] = request;
-    world->cgminer.special[i][1] = text;
+    answer(&farm->cgminer, ANTMINER_INVALID);
+    farm->cgminer.special[i][0] = request;
+    farm->cgminer.special[i][1] = text;
 }
 
 static void braiins_os_needs_two_commands_and_later_gets_only_these(void **state)
 {
-    struct world *world = *state;
-    answer_command(world, 0, "{\"command\":\"tunerstatus\"}", BRAIINS_TUNER_STATUS);
-    answer_command(world, 1, "{\"command\":\"temps\"}", BRAIINS_TEMPS);
-    add_session(world, "s9");
-    begin(world);
-    expect_figures(wait_for_figures(world, "s9"), 1419, 108.9375);
-    while (world->cgminer.count < 5 + 2 * 3)
-        turn(world);
-    assert_int_equal(world->axeos.count, 1);
+    struct farm *farm = *state;
+    answer_command(farm, 0, "{\"command\":\"tunerstatus\"}", BRAIINS_TUNER_STATUS);
+    answer_command(farm, 1, "{\"command\":\"temps\"}", BRAIINS_TEMPS);
+    add_session(farm, "s9");
+    begin(farm);
+    expect_figures(wait_for_figures(farm, "s9"), 1419, 108.9375);
+    while (farm->cgminer.count < 5 + 2 * 3)
+        turn(farm);
+    assert_int_equal(farm->axeos.count, 1);
 }
 
 // No whole answer of an L9 or L11 is published. Pull request 325 of asic-rs names the request and
@@ -232,30 +230,30 @@ static void braiins_os_needs_two_commands_and_later_gets_only_these(void **state
 static void antminer_has_a_temperature_and_with_the_new_api_a_power(void **state)
 {
     static const char request[] = "{\"command\":\"stats\",\"new_api\":true}";
-    struct world *world = *state;
-    answer_command(world, 0, "{\"command\":\"stats\"}", ANTMINER_STATS);
-    add_session(world, "shed");
-    begin(world);
-    expect_figures(wait_for_figures(world, "shed"), NAN, 78);
-    answer_command(world, 1, request, "{\"STATS\":[{\"power\":3360}]}");
-    while (isnan(wait_for_figures(world, "shed").watts))
-        turn(world);
-    expect_figures(wait_for_figures(world, "shed"), 3360, 78);
-    answer_command(world, 1, request, "{\"STATS\":[{\"watt\":3680}]}");
-    while (wait_for_figures(world, "shed").watts < 3680)
-        turn(world);
-    expect_figures(wait_for_figures(world, "shed"), 3680, 78);
+    struct farm *farm = *state;
+    answer_command(farm, 0, "{\"command\":\"stats\"}", ANTMINER_STATS);
+    add_session(farm, "shed");
+    begin(farm);
+    expect_figures(wait_for_figures(farm, "shed"), NAN, 78);
+    answer_command(farm, 1, request, "{\"STATS\":[{\"power\":3360}]}");
+    while (isnan(wait_for_figures(farm, "shed").watts))
+        turn(farm);
+    expect_figures(wait_for_figures(farm, "shed"), 3360, 78);
+    answer_command(farm, 1, request, "{\"STATS\":[{\"watt\":3680}]}");
+    while (wait_for_figures(farm, "shed").watts < 3680)
+        turn(farm);
+    expect_figures(wait_for_figures(farm, "shed"), 3680, 78);
 }
 
 static void several_miners_behind_one_address_are_not_asked(void **state)
 {
-    struct world *world = *state;
-    add_session(world, "a");
-    add_session(world, "b");
-    begin(world);
+    struct farm *farm = *state;
+    add_session(farm, "a");
+    add_session(farm, "b");
+    begin(farm);
     for (int i = 0; i < 20; i++)
-        turn(world);
-    assert_int_equal(world->axeos.count + world->cgminer.count, 0);
+        turn(farm);
+    assert_int_equal(farm->axeos.count + farm->cgminer.count, 0);
 }
 
 // Only the decision: nothing connects to these addresses.
@@ -318,16 +316,16 @@ static void replies_of_known_firmware_are_read_and_others_are_not(void **state)
     }
 }
 
-#define WORLD_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+#define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        WORLD_TEST(axeos_tells_power_and_temperature),
-        WORLD_TEST(cgminer_api_is_asked_without_axeos),
-        WORLD_TEST(braiins_os_needs_two_commands_and_later_gets_only_these),
-        WORLD_TEST(antminer_has_a_temperature_and_with_the_new_api_a_power),
-        WORLD_TEST(several_miners_behind_one_address_are_not_asked),
+        FARM_TEST(axeos_tells_power_and_temperature),
+        FARM_TEST(cgminer_api_is_asked_without_axeos),
+        FARM_TEST(braiins_os_needs_two_commands_and_later_gets_only_these),
+        FARM_TEST(antminer_has_a_temperature_and_with_the_new_api_a_power),
+        FARM_TEST(several_miners_behind_one_address_are_not_asked),
         cmocka_unit_test(only_private_addresses_of_direct_connections_may_be_asked),
         cmocka_unit_test(replies_of_known_firmware_are_read_and_others_are_not),
     };

@@ -21,7 +21,7 @@
 #define LINE(text) text "\n"
 
 struct mock {
-    struct world *world;
+    struct site *site;
     struct net_listener *listener; // NULL: its port is closed
     uint16_t port;
     const char *refuses; // part of the user names that it refuses
@@ -32,7 +32,7 @@ struct mock {
     char received[65536];
 };
 
-struct world {
+struct site {
     struct net_loop *loop;
     struct env env;
     struct config config;
@@ -85,7 +85,7 @@ static void on_mock_received(void *context, struct net_connection *connection, c
         reply(mock, connection, LINE("{\"id\":1,\"result\":null,\"error\":\"No rolling\"}"));
         snprintf(answer, sizeof(answer),
                  LINE("{\"id\":2,\"result\":[[],\"0%u\",%u],\"error\":null}"),
-                 (unsigned)(mock - mock->world->mocks), mock->extranonce2_size);
+                 (unsigned)(mock - mock->site->mocks), mock->extranonce2_size);
         reply(mock, connection, answer);
     }
     if (strstr(text, "mining.authorize") != NULL)
@@ -113,16 +113,16 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &mock_events, mock);
 }
 
-static void open_mock(struct world *world, size_t i)
+static void open_mock(struct site *site, size_t i)
 {
     struct error error;
-    struct mock *mock = &world->mocks[i];
+    struct mock *mock = &site->mocks[i];
     const struct net_listen_options options = {
-        .address = "127.0.0.1:0", .accepted = on_accepted, .context = mock, .log = world->env.log};
-    mock->world = world;
+        .address = "127.0.0.1:0", .accepted = on_accepted, .context = mock, .log = site->env.log};
+    mock->site = site;
     mock->extranonce2_size = 8;
     mock->trailer = "";
-    mock->listener = net_listener_open(world->loop, &options, &error);
+    mock->listener = net_listener_open(site->loop, &options, &error);
     assert_non_null(mock->listener);
     mock->port = net_listener_port(mock->listener);
 }
@@ -145,202 +145,201 @@ static void on_changed(void *context)
 
 static bool find_node(void *context, char *host, uint16_t *port)
 {
-    struct world *world = context;
-    bool is_away = world->nodes_away > 0;
-    world->nodes_away -= is_away ? 1 : 0;
+    struct site *site = context;
+    bool is_away = site->nodes_away > 0;
+    site->nodes_away -= is_away ? 1 : 0;
     snprintf(host, 46, "127.0.0.1");
-    *port = world->mocks[is_away ? 0 : 2].port;
-    return world->has_node;
+    *port = site->mocks[is_away ? 0 : 2].port;
+    return site->has_node;
 }
 
-static bool is_done(struct world *world)
+static bool is_done(struct site *site)
 {
     struct upstreams_view view;
-    upstreams_take_miners(world->upstreams, CLIENTS);
-    upstreams_view(world->upstreams, &view);
-    struct stratum_session_view miner = rig_view(world->rig, world->miner);
-    const char *url = upstreams_url_of(world->upstreams, &miner);
-    return url != NULL && url == view.pools[world->pool].url &&
-           world->mocks[0].count >= world->first_count;
+    upstreams_take_miners(site->upstreams, CLIENTS);
+    upstreams_view(site->upstreams, &view);
+    struct stratum_session_view miner = rig_view(site->rig, site->miner);
+    const char *url = upstreams_url_of(site->upstreams, &miner);
+    return url != NULL && url == view.pools[site->pool].url &&
+           site->mocks[0].count >= site->first_count;
 }
 
 static void on_turn(void *context, struct now now)
 {
-    struct world *world = context;
-    world->rig->now = now;
-    if (is_done(world))
-        net_loop_stop(world->loop);
+    struct site *site = context;
+    site->rig->now = now;
+    if (is_done(site))
+        net_loop_stop(site->loop);
 }
 
 // Runs until the miner works for the pool at this place of the configuration.
-static void await_work(struct world *world, uint64_t miner, size_t pool)
+static void await_work(struct site *site, uint64_t miner, size_t pool)
 {
-    world->miner = miner;
-    world->pool = pool;
-    if (!is_done(world))
-        net_loop_run(world->loop);
+    site->miner = miner;
+    site->pool = pool;
+    if (!is_done(site))
+        net_loop_run(site->loop);
 }
 
-static void set_urls(struct world *world, size_t count)
+static void set_urls(struct site *site, size_t count)
 {
-    world->config.upstream_url.count = count;
+    site->config.upstream_url.count = count;
     for (size_t i = 0; i < count; i++)
-        snprintf(world->config.upstream_url.items[i], CONFIG_TEXT_SIZE, "127.0.0.1:%u",
-                 (unsigned)world->mocks[i].port);
+        snprintf(site->config.upstream_url.items[i], CONFIG_TEXT_SIZE, "127.0.0.1:%u",
+                 (unsigned)site->mocks[i].port);
 }
 
 static int set_up(void **state)
 {
-    struct world *world = calloc(1, sizeof(*world));
-    world->loop = test_loop_new(LIMIT_MS);
-    assert_true(net_env_init(&world->env, log_new_silent()));
-    net_loop_each_turn(world->loop, on_turn, world);
+    struct site *site = calloc(1, sizeof(*site));
+    site->loop = test_loop_new(LIMIT_MS);
+    assert_true(net_env_init(&site->env, log_new_silent()));
+    net_loop_each_turn(site->loop, on_turn, site);
     for (size_t i = 0; i < POOLS_MAX; i++)
-        open_mock(world, i);
-    set_urls(world, POOLS_MAX);
-    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user),
-             "{address}.{worker}");
-    world->config.stratum_version_mask = 0x1fffe000;
-    world->rig = rig_new("regtest");
-    world->rig->now = net_loop_now(world->loop);
-    rig_start(world->rig);
-    stratum_hold(world->rig->stratum, "no daemon", world->rig->now);
-    const struct upstreams_options options = {.loop = world->loop,
-                                              .env = &world->env,
-                                              .config = &world->config,
-                                              .stratum = world->rig->stratum,
+        open_mock(site, i);
+    set_urls(site, POOLS_MAX);
+    snprintf(site->config.upstream_user, sizeof(site->config.upstream_user), "{address}.{worker}");
+    site->config.stratum_version_mask = 0x1fffe000;
+    site->rig = rig_new("regtest");
+    site->rig->now = net_loop_now(site->loop);
+    rig_start(site->rig);
+    stratum_hold(site->rig->stratum, "no daemon", site->rig->now);
+    const struct upstreams_options options = {.loop = site->loop,
+                                              .env = &site->env,
+                                              .config = &site->config,
+                                              .stratum = site->rig->stratum,
                                               .pow = POW_SHA256D,
                                               .find_node = find_node,
-                                              .find_context = world};
-    world->upstreams = upstreams_new(&options, on_changed, NULL);
-    *state = world;
-    return world->upstreams == NULL;
+                                              .find_context = site};
+    site->upstreams = upstreams_new(&options, on_changed, NULL);
+    *state = site;
+    return site->upstreams == NULL;
 }
 
 static int tear_down(void **state)
 {
-    struct world *world = *state;
-    upstreams_free(world->upstreams);
-    rig_free(world->rig);
+    struct site *site = *state;
+    upstreams_free(site->upstreams);
+    rig_free(site->rig);
     for (size_t i = 0; i < POOLS_MAX; i++)
-        close_mock(&world->mocks[i]);
-    test_loop_free(world->loop);
-    log_free(world->env.log);
-    free(world);
+        close_mock(&site->mocks[i]);
+    test_loop_free(site->loop);
+    log_free(site->env.log);
+    free(site);
     return 0;
 }
 
-static uint64_t open_miner_at(struct world *world, const char *user, const char *address)
+static uint64_t open_miner_at(struct site *site, const char *user, const char *address)
 {
     char line[256];
-    uint64_t session = rig_connect(world->rig, address);
-    rig_send(world->rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
-    rig_send(world->rig, session, "{\"id\":2,\"method\":\"mining.extranonce.subscribe\"}");
+    uint64_t session = rig_connect(site->rig, address);
+    rig_send(site->rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
+    rig_send(site->rig, session, "{\"id\":2,\"method\":\"mining.extranonce.subscribe\"}");
     snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
              user);
-    rig_send(world->rig, session, line);
-    assert_false(upstreams_take_miners(world->upstreams, CLIENTS));
+    rig_send(site->rig, session, line);
+    assert_false(upstreams_take_miners(site->upstreams, CLIENTS));
     return session;
 }
 
-static uint64_t open_miner(struct world *world, const char *user)
+static uint64_t open_miner(struct site *site, const char *user)
 {
-    return open_miner_at(world, user, "192.0.2.7");
+    return open_miner_at(site, user, "192.0.2.7");
 }
 
-static bool share_a_login(struct world *world, uint64_t a, uint64_t b)
+static bool share_a_login(struct site *site, uint64_t a, uint64_t b)
 {
-    const struct stratum_feed *feed = rig_view(world->rig, a).feed;
+    const struct stratum_feed *feed = rig_view(site->rig, a).feed;
     assert_non_null(feed);
-    return feed == rig_view(world->rig, b).feed;
+    return feed == rig_view(site->rig, b).feed;
 }
 
-static void set_user(struct world *world, const char *pattern)
+static void set_user(struct site *site, const char *pattern)
 {
-    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user), "%s", pattern);
-    assert_true(upstreams_configure(world->upstreams, &world->config));
+    snprintf(site->config.upstream_user, sizeof(site->config.upstream_user), "%s", pattern);
+    assert_true(upstreams_configure(site->upstreams, &site->config));
 }
 
-static void prefer_own_pool(struct world *world)
+static void prefer_own_pool(struct site *site)
 {
-    snprintf(world->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
-    assert_true(upstreams_configure(world->upstreams, &world->config));
+    snprintf(site->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
+    assert_true(upstreams_configure(site->upstreams, &site->config));
 }
 
 static void third_pool_takes_over_from_two_that_are_down(void **state)
 {
-    struct world *world = *state;
+    struct site *site = *state;
     struct upstreams_view view;
-    close_mock(&world->mocks[0]);
-    close_mock(&world->mocks[1]);
-    await_work(world, open_miner(world, ANA), 2);
-    upstreams_view(world->upstreams, &view);
+    close_mock(&site->mocks[0]);
+    close_mock(&site->mocks[1]);
+    await_work(site, open_miner(site, ANA), 2);
+    upstreams_view(site->upstreams, &view);
     assert_true(view.pools[2].is_current);
     assert_string_not_equal(view.pools[0].error, "");
-    assert_non_null(strstr(world->mocks[2].received, "[\"" ANA "\",")); // without a dot
+    assert_non_null(strstr(site->mocks[2].received, "[\"" ANA "\",")); // without a dot
 }
 
 static void next_pool_takes_over_from_one_that_ends_the_connection(void **state)
 {
-    struct world *world = *state;
-    uint64_t miner = open_miner(world, ANA ".rig");
-    await_work(world, miner, 0);
-    close_mock(&world->mocks[0]);
-    await_work(world, miner, 1);
-    assert_int_equal(rig_count(rig_take(world->rig, miner), ":\"mining.notify"), 2);
+    struct site *site = *state;
+    uint64_t miner = open_miner(site, ANA ".rig");
+    await_work(site, miner, 0);
+    close_mock(&site->mocks[0]);
+    await_work(site, miner, 1);
+    assert_int_equal(rig_count(rig_take(site->rig, miner), ":\"mining.notify"), 2);
 }
 
 static void only_the_refused_miner_changes_the_pool(void **state)
 {
-    struct world *world = *state;
-    world->mocks[0].refuses = ANA;
-    uint64_t refused = open_miner(world, ANA ".rig"), other = open_miner(world, BOB ".rig");
-    await_work(world, refused, 1);
-    await_work(world, other, 0);
-    assert_int_equal(world->mocks[1].count, 1);
+    struct site *site = *state;
+    site->mocks[0].refuses = ANA;
+    uint64_t refused = open_miner(site, ANA ".rig"), other = open_miner(site, BOB ".rig");
+    await_work(site, refused, 1);
+    await_work(site, other, 0);
+    assert_int_equal(site->mocks[1].count, 1);
 }
 
 static void many_workers_of_one_address_share_logins(void **state)
 {
-    struct world *world = *state;
-    uint64_t miners[20], same = open_miner(world, BOB ".rig");
+    struct site *site = *state;
+    uint64_t miners[20], same = open_miner(site, BOB ".rig");
     size_t count = 0;
     for (size_t i = 0; i < 20; i++) {
         char user[80];
         snprintf(user, sizeof(user), ANA ".rig%zu", i);
-        miners[i] = open_miner(world, user);
+        miners[i] = open_miner(site, user);
         bool is_new = true;
         for (size_t k = 0; k < i; k++)
-            is_new = is_new && !share_a_login(world, miners[k], miners[i]);
+            is_new = is_new && !share_a_login(site, miners[k], miners[i]);
         count += is_new;
     }
     assert_int_equal(count, 8);
-    assert_true(share_a_login(world, open_miner(world, BOB ".rig"), same));
+    assert_true(share_a_login(site, open_miner(site, BOB ".rig"), same));
 }
 
 // One byte has 256 values, and the engine counts connections.
 static void miners_with_the_same_short_extranonce_get_different_connections(void **state)
 {
-    struct world *world = *state;
-    world->mocks[0].extranonce2_size = 4;
-    uint64_t first = open_miner(world, ANA ".rig");
+    struct site *site = *state;
+    site->mocks[0].extranonce2_size = 4;
+    uint64_t first = open_miner(site, ANA ".rig");
     for (size_t i = 1; i < 256; i++) {
         char address[32];
         snprintf(address, sizeof(address), "198.51.100.%zu", i);
-        rig_connect(world->rig, address);
+        rig_connect(site->rig, address);
     }
-    uint64_t twin = open_miner(world, ANA ".rig");
-    assert_true(share_a_login(world, first, twin)); // the pool's size is not known yet
-    await_work(world, first, 0);
-    await_work(world, twin, 0);
-    assert_false(share_a_login(world, first, twin));
-    assert_int_equal(world->mocks[0].count, 2);
+    uint64_t twin = open_miner(site, ANA ".rig");
+    assert_true(share_a_login(site, first, twin)); // the pool's size is not known yet
+    await_work(site, first, 0);
+    await_work(site, twin, 0);
+    assert_false(share_a_login(site, first, twin));
+    assert_int_equal(site->mocks[0].count, 2);
 }
 
 // Miners with different options cannot share a login.
 static void miner_beyond_the_limit_of_logins_is_disconnected(void **state)
 {
-    struct world *world = *state;
+    struct site *site = *state;
     struct upstreams_view view;
     uint64_t last = 0;
     for (unsigned i = 0; i <= 1024; i++) {
@@ -348,119 +347,119 @@ static void miner_beyond_the_limit_of_logins_is_disconnected(void **state)
         snprintf(user, sizeof(user), "%s.rig%u+solo=%u", i % 2 == 0 ? ANA : BOB, i,
                  1 + i / 2 % 100);
         snprintf(address, sizeof(address), "198.51.100.%u", i % 256);
-        last = open_miner_at(world, user, address);
+        last = open_miner_at(site, user, address);
     }
-    upstreams_view(world->upstreams, &view);
+    upstreams_view(site->upstreams, &view);
     assert_int_equal(view.miners, 1024);
-    rig_assert_closed(world->rig, last, STRATUM_CLOSE_OPERATOR);
+    rig_assert_closed(site->rig, last, STRATUM_CLOSE_OPERATOR);
 }
 
 static void pool_without_room_for_any_miner_is_passed_over(void **state)
 {
-    struct world *world = *state;
-    world->mocks[0].extranonce2_size = 1;
-    await_work(world, open_miner(world, ANA ".rig"), 1);
-    assert_int_equal(world->mocks[0].count, 1);
+    struct site *site = *state;
+    site->mocks[0].extranonce2_size = 1;
+    await_work(site, open_miner(site, ANA ".rig"), 1);
+    assert_int_equal(site->mocks[0].count, 1);
 }
 
 // The node closes the connection at the job, while the rest of those bytes is still to be read.
 static void lines_behind_an_unsuitable_job_have_no_effect(void **state)
 {
-    struct world *world = *state;
+    struct site *site = *state;
     struct upstreams_view view;
-    world->mocks[0].extranonce2_size = 1;
-    world->mocks[0].trailer = LINE("{\"method\":\"client.reconnect\"}") LINE("nonsense");
-    await_work(world, open_miner(world, ANA ".rig"), 1);
-    upstreams_view(world->upstreams, &view);
+    site->mocks[0].extranonce2_size = 1;
+    site->mocks[0].trailer = LINE("{\"method\":\"client.reconnect\"}") LINE("nonsense");
+    await_work(site, open_miner(site, ANA ".rig"), 1);
+    upstreams_view(site->upstreams, &view);
     assert_string_equal(view.pools[0].error, "");
 }
 
 static void node_that_sends_its_miners_away_is_replaced_by_another(void **state)
 {
-    struct world *world = *state;
-    world->has_node = true;
-    prefer_own_pool(world);
-    uint64_t miner = open_miner(world, ANA ".rig");
-    await_work(world, miner, 0);
-    world->nodes_away = 1;
-    world->first_count = 1;
-    reply(&world->mocks[2], world->mocks[2].clients[0], LINE("{\"method\":\"client.reconnect\"}"));
-    await_work(world, miner, 0);
-    assert_int_equal(world->mocks[2].count, 1);
+    struct site *site = *state;
+    site->has_node = true;
+    prefer_own_pool(site);
+    uint64_t miner = open_miner(site, ANA ".rig");
+    await_work(site, miner, 0);
+    site->nodes_away = 1;
+    site->first_count = 1;
+    reply(&site->mocks[2], site->mocks[2].clients[0], LINE("{\"method\":\"client.reconnect\"}"));
+    await_work(site, miner, 0);
+    assert_int_equal(site->mocks[2].count, 1);
 }
 
 static void new_configuration_connects_to_the_new_pools(void **state)
 {
-    struct world *world = *state;
-    uint64_t miner = open_miner(world, ANA ".rig");
-    await_work(world, miner, 0);
-    assert_false(upstreams_configure(world->upstreams, &world->config));
-    memcpy(world->config.upstream_url.items[0], world->config.upstream_url.items[2],
+    struct site *site = *state;
+    uint64_t miner = open_miner(site, ANA ".rig");
+    await_work(site, miner, 0);
+    assert_false(upstreams_configure(site->upstreams, &site->config));
+    memcpy(site->config.upstream_url.items[0], site->config.upstream_url.items[2],
            CONFIG_TEXT_SIZE);
-    world->config.upstream_url.count = 1;
-    set_user(world, "account.{worker}");
-    await_work(world, miner, 0);
-    assert_non_null(strstr(world->mocks[2].received, "[\"account.rig\","));
-    world->config.upstream_url.count = 0;
-    assert_true(upstreams_configure(world->upstreams, &world->config));
-    assert_false(upstreams_is_configured(world->upstreams));
-    assert_null(rig_view(world->rig, miner).feed);
+    site->config.upstream_url.count = 1;
+    set_user(site, "account.{worker}");
+    await_work(site, miner, 0);
+    assert_non_null(strstr(site->mocks[2].received, "[\"account.rig\","));
+    site->config.upstream_url.count = 0;
+    assert_true(upstreams_configure(site->upstreams, &site->config));
+    assert_false(upstreams_is_configured(site->upstreams));
+    assert_null(rig_view(site->rig, miner).feed);
 }
 
 // Otherwise the pool would pay one of them for the work of both.
 static void miners_of_an_account_are_separated_when_addresses_are_paid(void **state)
 {
-    struct world *world = *state;
-    set_user(world, "account");
-    uint64_t ana = open_miner(world, ANA ".rig"), bob = open_miner(world, BOB ".rig");
-    await_work(world, ana, 0);
-    assert_true(share_a_login(world, ana, bob));
-    set_user(world, "{address}");
-    await_work(world, ana, 0);
-    await_work(world, bob, 0);
-    assert_false(share_a_login(world, ana, bob));
-    assert_non_null(strstr(world->mocks[0].received, "[\"" BOB "\","));
+    struct site *site = *state;
+    set_user(site, "account");
+    uint64_t ana = open_miner(site, ANA ".rig"), bob = open_miner(site, BOB ".rig");
+    await_work(site, ana, 0);
+    assert_true(share_a_login(site, ana, bob));
+    set_user(site, "{address}");
+    await_work(site, ana, 0);
+    await_work(site, bob, 0);
+    assert_false(share_a_login(site, ana, bob));
+    assert_non_null(strstr(site->mocks[0].received, "[\"" BOB "\","));
 }
 
 static void own_pool_pays_addresses_whatever_the_account(void **state)
 {
-    struct world *world = *state;
-    world->has_node = true;
-    prefer_own_pool(world);
-    set_user(world, "account");
-    await_work(world, open_miner(world, ANA ".rig"), 0);
-    await_work(world, open_miner(world, BOB ".rig"), 0);
-    assert_non_null(strstr(world->mocks[2].received, "[\"" ANA ".rig\","));
-    assert_non_null(strstr(world->mocks[2].received, "[\"" BOB ".rig\","));
+    struct site *site = *state;
+    site->has_node = true;
+    prefer_own_pool(site);
+    set_user(site, "account");
+    await_work(site, open_miner(site, ANA ".rig"), 0);
+    await_work(site, open_miner(site, BOB ".rig"), 0);
+    assert_non_null(strstr(site->mocks[2].received, "[\"" ANA ".rig\","));
+    assert_non_null(strstr(site->mocks[2].received, "[\"" BOB ".rig\","));
 }
 
 // Its blocks would else be shared.
 static void solo_miner_stays_solo_at_the_own_pool(void **state)
 {
-    struct world *world = *state;
-    world->has_node = true;
-    prefer_own_pool(world);
-    await_work(world, open_miner(world, ANA ".rig+solo=20"), 0);
-    assert_non_null(strstr(world->mocks[2].received, "[\"" ANA ".rig\",\"solo=20\"]"));
+    struct site *site = *state;
+    site->has_node = true;
+    prefer_own_pool(site);
+    await_work(site, open_miner(site, ANA ".rig+solo=20"), 0);
+    assert_non_null(strstr(site->mocks[2].received, "[\"" ANA ".rig\",\"solo=20\"]"));
 }
 
 static void own_pool_is_passed_over_if_no_node_serves_miners(void **state)
 {
-    struct world *world = *state;
-    prefer_own_pool(world);
-    await_work(world, open_miner(world, ANA ".rig"), 1);
-    assert_int_equal(world->mocks[2].count, 0);
+    struct site *site = *state;
+    prefer_own_pool(site);
+    await_work(site, open_miner(site, ANA ".rig"), 1);
+    assert_int_equal(site->mocks[2].count, 0);
 }
 
 static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **state)
 {
-    struct world *world = *state;
-    close_mock(&world->mocks[0]);
-    world->has_node = true;
-    world->nodes_away = 2;
-    prefer_own_pool(world);
-    await_work(world, open_miner(world, ANA ".rig"), 0);
-    assert_int_equal(world->mocks[1].count, 0);
+    struct site *site = *state;
+    close_mock(&site->mocks[0]);
+    site->has_node = true;
+    site->nodes_away = 2;
+    prefer_own_pool(site);
+    await_work(site, open_miner(site, ANA ".rig"), 0);
+    assert_int_equal(site->mocks[1].count, 0);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

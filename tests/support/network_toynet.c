@@ -1,4 +1,4 @@
-#include "tests/support/network_world.h"
+#include "tests/support/network_toynet.h"
 
 #include <assert.h>
 #include <sodium.h>
@@ -31,56 +31,56 @@ struct net_pipe {
     bool is_punch;          // from the caller's listening port, and not established yet
 };
 
-struct net_world *net_world_new(uint64_t seed)
+struct network_toynet *network_toynet_new(uint64_t seed)
 {
-    struct net_world *world = calloc(1, sizeof *world);
-    assert(world != NULL);
-    world->seeded.state = seed;
-    world->env = seeded_env(&world->seeded);
-    world->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
-    world->membership.pool_id = seeded_hash(&world->seeded);
-    world->now = (struct now){{1000}, {(int64_t)START_SECS * 1000}};
-    return world;
+    struct network_toynet *toynet = calloc(1, sizeof *toynet);
+    assert(toynet != NULL);
+    toynet->seeded.state = seed;
+    toynet->env = seeded_env(&toynet->seeded);
+    toynet->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
+    toynet->membership.pool_id = seeded_hash(&toynet->seeded);
+    toynet->now = (struct now){{1000}, {(int64_t)START_SECS * 1000}};
+    return toynet;
 }
 
 struct now net_now(const struct net_node *node)
 {
-    struct now now = node->world->now;
+    struct now now = node->toynet->now;
     now.wall.ms += node->clock_error_ms;
     return now;
 }
 
-void net_world_free(struct net_world *world)
+void network_toynet_free(struct network_toynet *toynet)
 {
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        network_free(world->nodes[i].network);
-        plain_chain_clear(&world->nodes[i].chain);
-        free(world->nodes[i].saved);
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        network_free(toynet->nodes[i].network);
+        plain_chain_clear(&toynet->nodes[i].chain);
+        free(toynet->nodes[i].saved);
     }
-    for (size_t i = 0; i < world->attackers_count; i++) {
-        transport_free(world->attackers[i]->transport);
-        free(world->attackers[i]);
+    for (size_t i = 0; i < toynet->attackers_count; i++) {
+        transport_free(toynet->attackers[i]->transport);
+        free(toynet->attackers[i]);
     }
-    flights_clear(&world->flights);
-    free(world->pipes);
-    seeded_env_clear(&world->env);
-    free(world);
+    flights_clear(&toynet->flights);
+    free(toynet->pipes);
+    seeded_env_clear(&toynet->env);
+    free(toynet);
 }
 
 // Each node gets a /16 of its own: 20.0.1.1, 20.1.1.1, ...; or all share one address.
-static struct endpoint endpoint_of(const struct net_world *world, size_t index)
+static struct endpoint endpoint_of(const struct network_toynet *toynet, size_t index)
 {
     uint8_t apart[4] = {20, (uint8_t)index, 1, 1};
     uint8_t together[4] = {127, 0, 0, 1};
-    uint16_t port = (uint16_t)(NODE_PORT + (world->is_crowded ? index : 0));
-    return (struct endpoint){ip_v4(world->is_crowded ? together : apart), port};
+    uint16_t port = (uint16_t)(NODE_PORT + (toynet->is_crowded ? index : 0));
+    return (struct endpoint){ip_v4(toynet->is_crowded ? together : apart), port};
 }
 
 // NET_NODES_MAX if no node has this endpoint.
-static size_t index_of(const struct net_world *world, const struct endpoint *endpoint)
+static size_t index_of(const struct network_toynet *toynet, const struct endpoint *endpoint)
 {
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        if (endpoint_equal(&world->nodes[i].endpoint, endpoint))
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        if (endpoint_equal(&toynet->nodes[i].endpoint, endpoint))
             return i;
     }
     return NET_NODES_MAX;
@@ -93,7 +93,7 @@ static int64_t latency(size_t a, size_t b)
     return 5 + (int64_t)seeded_below(&seeded, 50);
 }
 
-static void fly(struct net_world *world, const struct net_flight *head, const void *data,
+static void fly(struct network_toynet *toynet, const struct net_flight *head, const void *data,
                 size_t size)
 {
     struct net_flight *flight = malloc(sizeof *flight + size);
@@ -102,32 +102,32 @@ static void fly(struct net_world *world, const struct net_flight *head, const vo
     flight->size = size;
     if (size > 0)
         memcpy(flight->data, data, size);
-    if (size > 0 && world->watch != NULL)
-        world->watch(head->from, head->to, head->kind == FLIGHT_BYTES ? &head->pipe : NULL, data,
-                     size);
-    flights_add(&world->flights, world->now.mono.ms + latency(head->from, head->to), flight);
+    if (size > 0 && toynet->watch != NULL)
+        toynet->watch(head->from, head->to, head->kind == FLIGHT_BYTES ? &head->pipe : NULL, data,
+                      size);
+    flights_add(&toynet->flights, toynet->now.mono.ms + latency(head->from, head->to), flight);
 }
 
-static size_t new_pipe(struct net_world *world, size_t from, uint32_t stream, size_t to)
+static size_t new_pipe(struct network_toynet *toynet, size_t from, uint32_t stream, size_t to)
 {
-    if (world->pipes_count == world->pipes_capacity) {
-        world->pipes_capacity = world->pipes_capacity == 0 ? 64 : 2 * world->pipes_capacity;
-        world->pipes = realloc(world->pipes, world->pipes_capacity * sizeof world->pipes[0]);
-        assert(world->pipes != NULL);
+    if (toynet->pipes_count == toynet->pipes_capacity) {
+        toynet->pipes_capacity = toynet->pipes_capacity == 0 ? 64 : 2 * toynet->pipes_capacity;
+        toynet->pipes = realloc(toynet->pipes, toynet->pipes_capacity * sizeof toynet->pipes[0]);
+        assert(toynet->pipes != NULL);
     }
-    world->pipes[world->pipes_count] = (struct net_pipe){.ends = {{from, stream}, {to, 0}}};
-    return world->pipes_count++;
+    toynet->pipes[toynet->pipes_count] = (struct net_pipe){.ends = {{from, stream}, {to, 0}}};
+    return toynet->pipes_count++;
 }
 
 // Finds the pipe and which of its ends this is.
-static struct net_pipe *find_pipe(struct net_world *world, size_t node, uint32_t stream,
+static struct net_pipe *find_pipe(struct network_toynet *toynet, size_t node, uint32_t stream,
                                   unsigned *end)
 {
-    for (size_t i = world->pipes_count; i-- > 0;) {
+    for (size_t i = toynet->pipes_count; i-- > 0;) {
         for (*end = 0; *end < 2; (*end)++) {
-            const struct net_end *at = &world->pipes[i].ends[*end];
+            const struct net_end *at = &toynet->pipes[i].ends[*end];
             if (at->node == node && at->stream == stream && stream != 0)
-                return &world->pipes[i];
+                return &toynet->pipes[i];
         }
     }
     return NULL;
@@ -135,8 +135,8 @@ static struct net_pipe *find_pipe(struct net_world *world, size_t node, uint32_t
 
 static struct net_attacker *find_attacker(const struct net_node *node, uint32_t stream)
 {
-    for (size_t i = 0; i < node->world->attackers_count; i++) {
-        struct net_attacker *attacker = node->world->attackers[i];
+    for (size_t i = 0; i < node->toynet->attackers_count; i++) {
+        struct net_attacker *attacker = node->toynet->attackers[i];
         if (attacker->victim == node && attacker->stream == stream && stream != 0)
             return attacker;
     }
@@ -146,31 +146,31 @@ static struct net_attacker *find_attacker(const struct net_node *node, uint32_t 
 static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
 {
     struct net_node *node = context;
-    size_t index = index_of(node->world, to);
+    size_t index = index_of(node->toynet, to);
     struct net_flight flight = {.kind = FLIGHT_DATAGRAM, .from = node->index, .to = index};
     if (index == NET_NODES_MAX)
         return;
     node->sent_to |= UINT64_C(1) << index;
-    fly(node->world, &flight, data, size);
+    fly(node->toynet, &flight, data, size);
 }
 
 static void on_connect(void *context, uint32_t stream, const struct endpoint *to,
                        bool is_from_listener)
 {
     struct net_node *node = context;
-    size_t index = index_of(node->world, to);
+    size_t index = index_of(node->toynet, to);
     struct net_flight flight = {.kind = FLIGHT_CONNECT, .from = node->index, .to = index};
     node->punches += is_from_listener;
     if (index == NET_NODES_MAX)
         return; // the connection attempt stays unanswered
-    flight.pipe = new_pipe(node->world, node->index, stream, index);
-    node->world->pipes[flight.pipe].is_punch = is_from_listener && !node->changes_ports;
-    if (node->world->nodes[index].is_said_open) {
-        node->world->pipes[flight.pipe].ends[1].node = NET_NODES_MAX;
+    flight.pipe = new_pipe(node->toynet, node->index, stream, index);
+    node->toynet->pipes[flight.pipe].is_punch = is_from_listener && !node->changes_ports;
+    if (node->toynet->nodes[index].is_said_open) {
+        node->toynet->pipes[flight.pipe].ends[1].node = NET_NODES_MAX;
         flight = (struct net_flight){
             .kind = FLIGHT_CONNECTED, .from = index, .to = node->index, .pipe = flight.pipe};
     }
-    fly(node->world, &flight, NULL, 0);
+    fly(node->toynet, &flight, NULL, 0);
 }
 
 static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size_t size)
@@ -181,21 +181,21 @@ static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size
     if (attacker != NULL) {
         attacker->bytes_to_us += (unsigned)size;
         if (attacker->reads)
-            transport_receive(attacker->transport, data, size, node->world->now);
+            transport_receive(attacker->transport, data, size, node->toynet->now);
         else
             attacker->unread += size;
         return attacker->unread;
     }
-    struct net_pipe *pipe = find_pipe(node->world, node->index, stream, &end);
+    struct net_pipe *pipe = find_pipe(node->toynet, node->index, stream, &end);
     assert(pipe != NULL);
     if (node->written_ms == 0)
-        node->written_ms = node->world->now.mono.ms;
+        node->written_ms = node->toynet->now.mono.ms;
     struct net_flight flight = {.kind = FLIGHT_BYTES,
                                 .from = node->index,
                                 .to = pipe->ends[1 - end].node,
-                                .pipe = (size_t)(pipe - node->world->pipes)};
+                                .pipe = (size_t)(pipe - node->toynet->pipes)};
     if (flight.to != NET_NODES_MAX)
-        fly(node->world, &flight, data, size);
+        fly(node->toynet, &flight, data, size);
     return 0;
 }
 
@@ -210,16 +210,16 @@ static void on_close(void *context, uint32_t stream, bool is_graceful)
         attacker->stream = 0;
         return;
     }
-    struct net_pipe *pipe = find_pipe(node->world, node->index, stream, &end);
+    struct net_pipe *pipe = find_pipe(node->toynet, node->index, stream, &end);
     if (pipe == NULL)
         return; // there was no node to connect to
     struct net_flight flight = {.kind = FLIGHT_CLOSED,
                                 .from = node->index,
                                 .to = pipe->ends[1 - end].node,
-                                .pipe = (size_t)(pipe - node->world->pipes)};
+                                .pipe = (size_t)(pipe - node->toynet->pipes)};
     pipe->ends[end].node = NET_NODES_MAX;
     if (flight.to != NET_NODES_MAX)
-        fly(node->world, &flight, NULL, 0);
+        fly(node->toynet, &flight, NULL, 0);
 }
 
 static void on_save(void *context, const uint8_t *data, size_t size)
@@ -347,21 +347,21 @@ static void fill_config(struct net_node *node)
                    .block_arrived = on_block},
         .port = node->endpoint.port,
         .has_ipv4 = true,
-        .is_crowded = node->world->is_crowded,
+        .is_crowded = node->toynet->is_crowded,
         .gossip_seen_max = 1024,
         .records_max = 256,
     };
 }
 
-struct net_node *net_add(struct net_world *world)
+struct net_node *net_add(struct network_toynet *toynet)
 {
-    assert(world->nodes_count < NET_NODES_MAX);
-    struct net_node *node = &world->nodes[world->nodes_count];
-    node->world = world;
-    node->index = world->nodes_count++;
-    node->endpoint = endpoint_of(world, node->index);
-    node->membership = world->membership;
-    simulated_identity(&node->identity, &world->env);
+    assert(toynet->nodes_count < NET_NODES_MAX);
+    struct net_node *node = &toynet->nodes[toynet->nodes_count];
+    node->toynet = toynet;
+    node->index = toynet->nodes_count++;
+    node->endpoint = endpoint_of(toynet, node->index);
+    node->membership = toynet->membership;
+    simulated_identity(&node->identity, &toynet->env);
     plain_chain_init(&node->chain, &node->membership.pool_id);
     node->chain.became_valid = on_valid;
     node->chain.moved = on_moved;
@@ -372,36 +372,36 @@ struct net_node *net_add(struct net_world *world)
 
 void net_start(struct net_node *node)
 {
-    const struct net_node *first = &node->world->nodes[0];
+    const struct net_node *first = &node->toynet->nodes[0];
     const struct network_seed seed = {first->endpoint, first->identity.dht_key};
     assert(node->network == NULL);
     if (node != first && node->config.seeds_count == 0 && node->config.saved == NULL) {
         node->config.seeds = &seed;
         node->config.seeds_count = 1;
     }
-    node->network = network_new(&node->world->env, &node->config, net_now(node));
+    node->network = network_new(&node->toynet->env, &node->config, net_now(node));
     assert(node->network != NULL);
     node->config.seeds = NULL;
     node->config.seeds_count = 0;
 }
 
-void net_fill(struct net_world *world, size_t count)
+void net_fill(struct network_toynet *toynet, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        net_start(net_add(world));
-        net_run(world, 100);
+        net_start(net_add(toynet));
+        net_run(toynet, 100);
     }
 }
 
 void net_kill(struct net_node *node)
 {
-    struct net_world *world = node->world;
+    struct network_toynet *toynet = node->toynet;
     network_free(node->network);
     node->network = NULL;
     node->peers = 0;
-    for (size_t i = 0; i < world->pipes_count; i++) {
+    for (size_t i = 0; i < toynet->pipes_count; i++) {
         for (unsigned end = 0; end < 2; end++) {
-            struct net_pipe *pipe = &world->pipes[i];
+            struct net_pipe *pipe = &toynet->pipes[i];
             if (pipe->ends[end].node != node->index)
                 continue;
             struct net_flight flight = {.kind = FLIGHT_CLOSED,
@@ -410,7 +410,7 @@ void net_kill(struct net_node *node)
                                         .pipe = i};
             pipe->ends[end].node = NET_NODES_MAX;
             if (flight.to != NET_NODES_MAX)
-                fly(world, &flight, NULL, 0);
+                fly(toynet, &flight, NULL, 0);
         }
     }
 }
@@ -421,10 +421,10 @@ void net_stop(struct net_node *node)
     net_kill(node);
 }
 
-static void trace(struct net_world *world, const struct net_flight *flight)
+static void trace(struct network_toynet *toynet, const struct net_flight *flight)
 {
     uint8_t hash[32];
-    const uint64_t what[] = {world->trace, (uint64_t)world->now.mono.ms, (uint64_t)flight->kind,
+    const uint64_t what[] = {toynet->trace, (uint64_t)toynet->now.mono.ms, (uint64_t)flight->kind,
                              flight->from, flight->to};
     crypto_generichash_state state;
     crypto_generichash_init(&state, NULL, 0, sizeof hash);
@@ -432,16 +432,16 @@ static void trace(struct net_world *world, const struct net_flight *flight)
     if (flight->size > 0)
         crypto_generichash_update(&state, flight->data, flight->size);
     crypto_generichash_final(&state, hash, sizeof hash);
-    memcpy(&world->trace, hash, sizeof world->trace);
+    memcpy(&toynet->trace, hash, sizeof toynet->trace);
 }
 
 // Simultaneous open: two dials between the same two ports become one connection.
-static bool meet_own_dial(struct net_world *world, const struct net_flight *flight)
+static bool meet_own_dial(struct network_toynet *toynet, const struct net_flight *flight)
 {
-    struct net_node *node = &world->nodes[flight->to];
-    struct net_pipe *pipe = &world->pipes[flight->pipe];
-    for (size_t i = 0; i < world->pipes_count && pipe->is_punch; i++) {
-        struct net_pipe *own = &world->pipes[i];
+    struct net_node *node = &toynet->nodes[flight->to];
+    struct net_pipe *pipe = &toynet->pipes[flight->pipe];
+    for (size_t i = 0; i < toynet->pipes_count && pipe->is_punch; i++) {
+        struct net_pipe *own = &toynet->pipes[i];
         if (!own->is_punch || own->ends[0].node != flight->to || own->ends[1].node != flight->from)
             continue;
         const struct net_flight answer = {
@@ -449,26 +449,26 @@ static bool meet_own_dial(struct net_world *world, const struct net_flight *flig
         pipe->ends[1] = own->ends[0];
         pipe->is_punch = false;
         *own = (struct net_pipe){{{NET_NODES_MAX, 0}, {NET_NODES_MAX, 0}}, .is_cut = true};
-        fly(world, &answer, NULL, 0);
+        fly(toynet, &answer, NULL, 0);
         network_connected(node->network, pipe->ends[1].stream, net_now(node));
         return true;
     }
     return false;
 }
 
-static void arrive_at_listener(struct net_world *world, const struct net_flight *flight)
+static void arrive_at_listener(struct network_toynet *toynet, const struct net_flight *flight)
 {
-    struct net_node *node = &world->nodes[flight->to];
-    struct endpoint from = world->nodes[flight->from].endpoint;
-    if (meet_own_dial(world, flight) || node->has_filter)
+    struct net_node *node = &toynet->nodes[flight->to];
+    struct endpoint from = toynet->nodes[flight->from].endpoint;
+    if (meet_own_dial(toynet, flight) || node->has_filter)
         return;
-    if (!world->pipes[flight->pipe].is_punch)
+    if (!toynet->pipes[flight->pipe].is_punch)
         from.port = (uint16_t)(40000 + flight->pipe % 20000);
-    world->pipes[flight->pipe].is_punch = false;
+    toynet->pipes[flight->pipe].is_punch = false;
     uint32_t stream = node->network == NULL || node->is_closed_in
                           ? 0
                           : network_accepted(node->network, &from, net_now(node));
-    struct net_pipe *pipe = &world->pipes[flight->pipe];
+    struct net_pipe *pipe = &toynet->pipes[flight->pipe];
     struct net_flight answer = {.kind = stream == 0 ? FLIGHT_CLOSED : FLIGHT_CONNECTED,
                                 .from = flight->to,
                                 .to = flight->from,
@@ -476,13 +476,13 @@ static void arrive_at_listener(struct net_world *world, const struct net_flight 
     pipe->ends[1].stream = stream;
     if (stream == 0)
         pipe->ends[1].node = NET_NODES_MAX;
-    fly(world, &answer, NULL, 0);
+    fly(toynet, &answer, NULL, 0);
 }
 
-static void arrive_at_stream(struct net_world *world, const struct net_flight *flight)
+static void arrive_at_stream(struct network_toynet *toynet, const struct net_flight *flight)
 {
-    struct net_pipe *pipe = &world->pipes[flight->pipe];
-    struct net_node *node = &world->nodes[flight->to];
+    struct net_pipe *pipe = &toynet->pipes[flight->pipe];
+    struct net_node *node = &toynet->nodes[flight->to];
     unsigned end = pipe->ends[0].node == flight->to ? 0 : 1;
     uint32_t stream = pipe->ends[end].stream;
     if (pipe->ends[end].node != flight->to || node->network == NULL)
@@ -497,34 +497,34 @@ static void arrive_at_stream(struct net_world *world, const struct net_flight *f
     }
 }
 
-static void arrive(struct net_world *world, const struct net_flight *flight)
+static void arrive(struct network_toynet *toynet, const struct net_flight *flight)
 {
-    struct net_node *node = &world->nodes[flight->to];
-    const struct net_node *from = &world->nodes[flight->from];
+    struct net_node *node = &toynet->nodes[flight->to];
+    const struct net_node *from = &toynet->nodes[flight->from];
     bool is_stream = flight->kind != FLIGHT_DATAGRAM;
     if (node->side != from->side) {
         if (is_stream)
-            world->pipes[flight->pipe].is_cut = true;
+            toynet->pipes[flight->pipe].is_cut = true;
         return;
     }
     // After a loss, nothing arrives on the stream.
-    if (is_stream && world->pipes[flight->pipe].is_cut)
+    if (is_stream && toynet->pipes[flight->pipe].is_cut)
         return;
-    trace(world, flight);
+    trace(toynet, flight);
     if (flight->kind == FLIGHT_CONNECT)
-        arrive_at_listener(world, flight);
+        arrive_at_listener(toynet, flight);
     else if (is_stream)
-        arrive_at_stream(world, flight);
+        arrive_at_stream(toynet, flight);
     else if (node->network != NULL && (!node->has_filter || (node->sent_to >> flight->from & 1)))
         network_datagram(node->network, &from->endpoint, flight->data, flight->size, net_now(node));
 }
 
-static struct net_node *next_node(struct net_world *world)
+static struct net_node *next_node(struct network_toynet *toynet)
 {
     struct net_node *next = NULL;
     int64_t first = INT64_MAX;
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        struct net_node *node = &world->nodes[i];
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        struct net_node *node = &toynet->nodes[i];
         if (node->network == NULL || network_next_deadline(node->network).ms >= first)
             continue;
         first = network_next_deadline(node->network).ms;
@@ -534,34 +534,34 @@ static struct net_node *next_node(struct net_world *world)
 }
 
 // Handles one event before `end_ms`. False if there is none.
-static bool step(struct net_world *world, int64_t end_ms)
+static bool step(struct network_toynet *toynet, int64_t end_ms)
 {
-    struct net_node *node = next_node(world);
+    struct net_node *node = next_node(toynet);
     int64_t tick_ms = node == NULL ? INT64_MAX : network_next_deadline(node->network).ms;
-    int64_t flight_ms = flights_next_ms(&world->flights);
+    int64_t flight_ms = flights_next_ms(&toynet->flights);
     if (tick_ms > end_ms && flight_ms > end_ms)
         return false;
     if (flight_ms <= tick_ms) {
-        struct net_flight *flight = flights_take(&world->flights);
-        simulated_now_advance(&world->now, flight_ms);
-        arrive(world, flight);
+        struct net_flight *flight = flights_take(&toynet->flights);
+        simulated_now_advance(&toynet->now, flight_ms);
+        arrive(toynet, flight);
         free(flight);
         return true;
     }
-    simulated_now_advance(&world->now, tick_ms);
+    simulated_now_advance(&toynet->now, tick_ms);
     network_tick(node->network, net_now(node));
     return true;
 }
 
-void net_run(struct net_world *world, int64_t ms)
+void net_run(struct network_toynet *toynet, int64_t ms)
 {
-    int64_t end_ms = world->now.mono.ms + ms;
+    int64_t end_ms = toynet->now.mono.ms + ms;
     unsigned at_once = 0;
-    int64_t at_ms = world->now.mono.ms;
-    while (step(world, end_ms)) {
-        at_once = world->now.mono.ms == at_ms ? at_once + 1 : 0;
-        at_ms = world->now.mono.ms;
+    int64_t at_ms = toynet->now.mono.ms;
+    while (step(toynet, end_ms)) {
+        at_once = toynet->now.mono.ms == at_ms ? at_once + 1 : 0;
+        at_ms = toynet->now.mono.ms;
         assert(at_once < 100000); // a deadline that does not move on
     }
-    simulated_now_advance(&world->now, end_ms);
+    simulated_now_advance(&toynet->now, end_ms);
 }

@@ -1,6 +1,6 @@
 // A listener and a client on one loop, with a record of the events on each side.
-#ifndef SHOAL_TESTS_UNIT_NODE_IO_NET_TCP_WORLD_H
-#define SHOAL_TESTS_UNIT_NODE_IO_NET_TCP_WORLD_H
+#ifndef SHOAL_TESTS_UNIT_NODE_IO_NET_TCP_PAIR_H
+#define SHOAL_TESTS_UNIT_NODE_IO_NET_TCP_PAIR_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -9,7 +9,7 @@
 
 // One end of a connection, or both ends of several.
 struct side {
-    struct world *world;
+    struct tcp_pair *pair;
     struct net_connection *connection;
     uint8_t *in;
     size_t in_size;
@@ -21,7 +21,7 @@ struct side {
     char reason[128];
 };
 
-struct world {
+struct tcp_pair {
     struct net_loop *loop;
     struct log *log;
     struct net_listener *listener;
@@ -38,14 +38,14 @@ struct world {
 
 // Listens on the address with a limit of 1 MiB of unsent bytes. The test fails if it runs for more
 // than some seconds.
-void world_init(struct world *world, const char *address, size_t connections_max);
-void world_clear(struct world *world);
-void world_run_for(struct world *world, int64_t ms);
-void world_connect(struct world *world, const char *host, uint16_t port);
+void tcp_pair_init(struct tcp_pair *pair, const char *address, size_t connections_max);
+void tcp_pair_clear(struct tcp_pair *pair);
+void tcp_pair_run_for(struct tcp_pair *pair, int64_t ms);
+void tcp_pair_connect(struct tcp_pair *pair, const char *host, uint16_t port);
 // For listeners that a test creates itself.
-void world_accept(void *context, struct net_connection *connection);
+void tcp_pair_accept(void *context, struct net_connection *connection);
 // Connects and exchanges five bytes.
-void world_echo(struct world *world, const char *host, uint16_t port);
+void tcp_pair_echo(struct tcp_pair *pair, const char *host, uint16_t port);
 // Records all events.
 extern const struct net_connection_events side_events;
 // A plain blocking socket, to see the bytes on the wire.

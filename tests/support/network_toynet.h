@@ -4,8 +4,8 @@
 //
 // There is also an attacker: a bare connection that sends whatever a test wants. For unit tests: no
 // limited bandwidth, no loss.
-#ifndef SHOAL_TESTS_SUPPORT_NETWORK_WORLD_H
-#define SHOAL_TESTS_SUPPORT_NETWORK_WORLD_H
+#ifndef SHOAL_TESTS_SUPPORT_NETWORK_TOYNET_H
+#define SHOAL_TESTS_SUPPORT_NETWORK_TOYNET_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -19,10 +19,10 @@
 #define NET_NODES_MAX   64
 #define NET_REASON_SIZE 96
 
-struct net_world;
+struct network_toynet;
 
 struct net_node {
-    struct net_world *world;
+    struct network_toynet *toynet;
     size_t index;
     struct identity identity;
     struct membership membership;
@@ -59,7 +59,7 @@ struct net_pipe;
 
 // A program that speaks only the connection protocol, on one connection.
 struct net_attacker {
-    struct net_world *world;
+    struct network_toynet *toynet;
     struct net_node *victim;
     struct identity identity;
     struct membership membership;
@@ -74,7 +74,7 @@ struct net_attacker {
     unsigned messages[256]; // received, by type
 };
 
-struct net_world {
+struct network_toynet {
     struct seeded seeded;
     struct env env;
     struct membership membership;
@@ -94,24 +94,24 @@ struct net_world {
     void (*watch)(size_t from, size_t to, const size_t *pipe, const void *data, size_t size);
 };
 
-struct net_world *net_world_new(uint64_t seed);
-void net_world_free(struct net_world *world);
+struct network_toynet *network_toynet_new(uint64_t seed);
+void network_toynet_free(struct network_toynet *toynet);
 // Adds a node with node 0 as its seed; it is not started.
-struct net_node *net_add(struct net_world *world);
+struct net_node *net_add(struct network_toynet *toynet);
 void net_start(struct net_node *node);
 // Adds `count` nodes and starts one every 100 ms.
-void net_fill(struct net_world *world, size_t count);
+void net_fill(struct network_toynet *toynet, size_t count);
 // Stops the node without notice.
 void net_kill(struct net_node *node);
 // Stops the node with BYE and keeps its saved state.
 void net_stop(struct net_node *node);
-void net_run(struct net_world *world, int64_t ms);
+void net_run(struct network_toynet *toynet, int64_t ms);
 // The time on the node's clocks.
 struct now net_now(const struct net_node *node);
 // Mines a share at a node and announces it.
 struct hash256 net_mine(struct net_node *node, bool is_link);
 // Number of nodes that have a share.
-size_t net_count_having(const struct net_world *world, const struct hash256 *id);
+size_t net_count_having(const struct network_toynet *toynet, const struct hash256 *id);
 // Number of open connections between two nodes, as the first one sees them.
 size_t net_connections_between(const struct net_node *a, const struct net_node *b);
 

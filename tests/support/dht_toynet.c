@@ -1,4 +1,4 @@
-#include "tests/support/dht_world.h"
+#include "tests/support/dht_toynet.h"
 
 #include <assert.h>
 #include <sodium.h>
@@ -15,25 +15,25 @@ struct datagram_in_flight {
     uint8_t data[];
 };
 
-struct dht_world *world_new(uint64_t seed)
+struct dht_toynet *toynet_new(uint64_t seed)
 {
-    struct dht_world *world = calloc(1, sizeof *world);
-    assert(world != NULL);
-    world->seeded.state = seed;
-    world->env = seeded_env(&world->seeded);
-    world->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
-    world->membership.pool_id = seeded_hash(&world->seeded);
-    world->now = (struct now){{1000}, {(int64_t)START_SECS * 1000}};
-    return world;
+    struct dht_toynet *toynet = calloc(1, sizeof *toynet);
+    assert(toynet != NULL);
+    toynet->seeded.state = seed;
+    toynet->env = seeded_env(&toynet->seeded);
+    toynet->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
+    toynet->membership.pool_id = seeded_hash(&toynet->seeded);
+    toynet->now = (struct now){{1000}, {(int64_t)START_SECS * 1000}};
+    return toynet;
 }
 
-void world_free(struct dht_world *world)
+void toynet_free(struct dht_toynet *toynet)
 {
-    for (size_t i = 0; i < world->nodes_count; i++)
-        dht_free(world->nodes[i].dht);
-    flights_clear(&world->flights);
-    seeded_env_clear(&world->env);
-    free(world);
+    for (size_t i = 0; i < toynet->nodes_count; i++)
+        dht_free(toynet->nodes[i].dht);
+    flights_clear(&toynet->flights);
+    seeded_env_clear(&toynet->env);
+    free(toynet);
 }
 
 // Each node gets a /16 of its own: 20.0.1.1, 20.1.1.1, ...
@@ -43,14 +43,14 @@ static struct endpoint endpoint_of(size_t index)
     return (struct endpoint){ip_v4(ipv4), NODE_PORT};
 }
 
-// WORLD_NODES_MAX if no node has this address.
-static size_t index_of(const struct dht_world *world, const struct endpoint *endpoint)
+// TOYNET_NODES_MAX if no node has this address.
+static size_t index_of(const struct dht_toynet *toynet, const struct endpoint *endpoint)
 {
     const uint8_t *bytes = endpoint->address.bytes;
     size_t index = ((size_t)bytes[0] - 20) * 200 + bytes[1];
-    if (bytes[0] < 20 || bytes[1] >= 200 || index >= world->nodes_count ||
-        !endpoint_equal(endpoint, &world->nodes[index].endpoint))
-        return WORLD_NODES_MAX;
+    if (bytes[0] < 20 || bytes[1] >= 200 || index >= toynet->nodes_count ||
+        !endpoint_equal(endpoint, &toynet->nodes[index].endpoint))
+        return TOYNET_NODES_MAX;
     return index;
 }
 
@@ -64,20 +64,20 @@ static int64_t latency(size_t a, size_t b)
 static void send_datagram(void *context, const struct endpoint *to, const uint8_t *data,
                           size_t size)
 {
-    struct world_node *node = context;
-    struct dht_world *world = node->world;
-    size_t index = index_of(world, to);
+    struct toynet_node *node = context;
+    struct dht_toynet *toynet = node->toynet;
+    size_t index = index_of(toynet, to);
     node->sent++;
     node->sent_bytes += size;
     assert(size <= DATAGRAM_SIZE_MAX);
-    if (index == WORLD_NODES_MAX) {
-        memcpy(world->stray, data, size);
-        world->stray_size = size;
-        world->stray_count++;
+    if (index == TOYNET_NODES_MAX) {
+        memcpy(toynet->stray, data, size);
+        toynet->stray_size = size;
+        toynet->stray_count++;
         return;
     }
     node->asked[index / 8] |= (uint8_t)(1u << (index % 8));
-    if (seeded_below(&world->seeded, 100) < world->loss_percent)
+    if (seeded_below(&toynet->seeded, 100) < toynet->loss_percent)
         return;
     struct datagram_in_flight *flight = malloc(sizeof *flight + size);
     assert(flight != NULL);
@@ -85,18 +85,18 @@ static void send_datagram(void *context, const struct endpoint *to, const uint8_
     flight->to = index;
     flight->size = size;
     memcpy(flight->data, data, size);
-    flights_add(&world->flights, world->now.mono.ms + latency(node->index, index), flight);
+    flights_add(&toynet->flights, toynet->now.mono.ms + latency(node->index, index), flight);
 }
 
 static void note_joined(void *context, struct now now)
 {
-    struct world_node *node = context;
+    struct toynet_node *node = context;
     node->joined_ms = now.mono.ms;
 }
 
 static void note_searched(void *context, const struct dht_found *found, struct now now)
 {
-    struct world_node *node = context;
+    struct toynet_node *node = context;
     node->search = found->search;
     node->contacts_count = found->contacts_count;
     node->records_count = found->records_count;
@@ -108,14 +108,14 @@ static void note_searched(void *context, const struct dht_found *found, struct n
 
 static void note_told(void *context, const struct endpoint *teller, const struct endpoint *own)
 {
-    struct world_node *node = context;
+    struct toynet_node *node = context;
     (void)teller;
     node->told = *own;
 }
 
 static void note_dial(void *context, uint64_t ticket, const struct endpoint *to, struct now now)
 {
-    struct world_node *node = context;
+    struct toynet_node *node = context;
     (void)now;
     node->dial_ticket = ticket;
     node->dial_to = *to;
@@ -123,13 +123,13 @@ static void note_dial(void *context, uint64_t ticket, const struct endpoint *to,
 
 static void note_dialled(void *context, bool is_reachable, struct now now)
 {
-    struct world_node *node = context;
+    struct toynet_node *node = context;
     (void)now;
     node->is_dialled_back = true;
     node->was_reachable = is_reachable;
 }
 
-static void make_engine(struct world_node *node)
+static void make_engine(struct toynet_node *node)
 {
     static const struct dht_events events = {.send = send_datagram,
                                              .joined = note_joined,
@@ -137,48 +137,48 @@ static void make_engine(struct world_node *node)
                                              .address_reported = note_told,
                                              .dial_back_requested = note_dial,
                                              .dialled_back = note_dialled};
-    struct dht_world *world = node->world;
+    struct dht_toynet *toynet = node->toynet;
     struct dht_config config = {.identity = &node->identity,
-                                .membership = &world->membership,
+                                .membership = &toynet->membership,
                                 .events = &events,
                                 .context = node,
                                 .has_ipv4 = true,
-                                .records_max = world->records_max};
-    node->dht = dht_new(&world->env, &config, world->now);
+                                .records_max = toynet->records_max};
+    node->dht = dht_new(&toynet->env, &config, toynet->now);
     assert(node->dht != NULL);
-    dht_set_endpoint(node->dht, &node->endpoint, world->now);
+    dht_set_endpoint(node->dht, &node->endpoint, toynet->now);
 }
 
-static struct world_node *add(struct dht_world *world)
+static struct toynet_node *add(struct dht_toynet *toynet)
 {
-    assert(world->nodes_count < WORLD_NODES_MAX);
-    struct world_node *node = &world->nodes[world->nodes_count];
-    node->world = world;
-    node->index = world->nodes_count++;
+    assert(toynet->nodes_count < TOYNET_NODES_MAX);
+    struct toynet_node *node = &toynet->nodes[toynet->nodes_count];
+    node->toynet = toynet;
+    node->index = toynet->nodes_count++;
     node->endpoint = endpoint_of(node->index);
     node->deadline_ms = INT64_MAX;
-    simulated_identity(&node->identity, &world->env);
+    simulated_identity(&node->identity, &toynet->env);
     return node;
 }
 
-struct world_node *world_add_idle(struct dht_world *world)
+struct toynet_node *toynet_add_idle(struct dht_toynet *toynet)
 {
-    struct world_node *node = add(world);
+    struct toynet_node *node = add(toynet);
     make_engine(node);
     return node;
 }
 
-struct world_node *world_add(struct dht_world *world)
+struct toynet_node *toynet_add(struct dht_toynet *toynet)
 {
-    struct world_node *node = world_add_idle(world);
+    struct toynet_node *node = toynet_add_idle(toynet);
     if (node->index != 0)
-        dht_add_seed(node->dht, &world->nodes[0].endpoint, &world->nodes[0].identity.dht_key);
-    dht_start(node->dht, world->now);
-    node->deadline_ms = world->now.mono.ms;
+        dht_add_seed(node->dht, &toynet->nodes[0].endpoint, &toynet->nodes[0].identity.dht_key);
+    dht_start(node->dht, toynet->now);
+    node->deadline_ms = toynet->now.mono.ms;
     return node;
 }
 
-void world_restart(struct world_node *node)
+void toynet_restart(struct toynet_node *node)
 {
     dht_free(node->dht);
     node->joined_ms = 0;
@@ -187,15 +187,15 @@ void world_restart(struct world_node *node)
     make_engine(node);
 }
 
-struct world_node *world_add_liar(struct dht_world *world)
+struct toynet_node *toynet_add_liar(struct dht_toynet *toynet)
 {
-    struct world_node *node = add(world);
+    struct toynet_node *node = add(toynet);
     node->is_liar = true;
-    world->liars[world->liars_count++] = node->index;
+    toynet->liars[toynet->liars_count++] = node->index;
     return node;
 }
 
-void world_kill(struct world_node *node)
+void toynet_kill(struct toynet_node *node)
 {
     dht_free(node->dht);
     node->dht = NULL;
@@ -203,36 +203,36 @@ void world_kill(struct world_node *node)
 }
 
 // A malicious node has a valid identity, stores nothing, and returns only other malicious nodes.
-static void lie(struct world_node *node, const struct world_node *requester,
+static void lie(struct toynet_node *node, const struct toynet_node *requester,
                 const struct datagram_head *head, const struct datagram_in_flight *flight)
 {
-    struct dht_world *world = node->world;
+    struct dht_toynet *toynet = node->toynet;
     uint8_t bytes[DATAGRAM_SIZE_MAX];
     uint8_t record_bytes[RECORD_SIZE_MAX];
     size_t size;
     struct pair_key key;
     struct node_record record;
     struct buffer out;
-    if (!pair_key_derive(&node->identity, &world->membership, &head->dht_key, &key) ||
+    if (!pair_key_derive(&node->identity, &toynet->membership, &head->dht_key, &key) ||
         !datagram_open(flight->data, flight->size, &key, bytes, &size))
         return;
     struct dht_answer answer = {.token = 1};
-    record_init(&record, &node->identity, &world->membership, 1, world->now.wall);
+    record_init(&record, &node->identity, &toynet->membership, 1, toynet->now.wall);
     record_sign(&record, &node->identity);
     buffer_init_fixed(&out, record_bytes, sizeof record_bytes);
     if (node->robs == NULL)
         record_encode(&record, &out);
     else
-        dht_own_record(node->robs->dht, &out, world->now);
+        dht_own_record(node->robs->dht, &out, toynet->now);
     answer.record = (struct bytes_view){record_bytes, out.size};
     for (size_t i = 0; i < MESSAGE_NODES_MAX; i++) {
-        size_t liar = world->liars[seeded_below(&world->seeded, world->liars_count)];
-        const struct world_node *named = &world->nodes[liar];
+        size_t liar = toynet->liars[seeded_below(&toynet->seeded, toynet->liars_count)];
+        const struct toynet_node *named = &toynet->nodes[liar];
         struct contact contact = {named->identity.id, named->identity.dht_key, named->endpoint};
         answer.nodes[answer.nodes_count++] = hint_of(&contact);
     }
     struct datagram_head answer_head = {.kind = DATAGRAM_ANSWER, .transaction = head->transaction};
-    struct datagram_sealing sealing = {&key, &world->env, 0};
+    struct datagram_sealing sealing = {&key, &toynet->env, 0};
     uint8_t message[MESSAGE_SIZE_MAX];
     struct buffer encoded;
     buffer_init_fixed(&encoded, message, sizeof message);
@@ -242,20 +242,20 @@ static void lie(struct world_node *node, const struct world_node *requester,
         send_datagram(node, &requester->endpoint, out.data, out.size);
 }
 
-static void deliver(struct dht_world *world, const struct datagram_in_flight *flight)
+static void deliver(struct dht_toynet *toynet, const struct datagram_in_flight *flight)
 {
-    struct world_node *node = &world->nodes[flight->to];
-    const struct world_node *from = &world->nodes[flight->from];
+    struct toynet_node *node = &toynet->nodes[flight->to];
+    const struct toynet_node *from = &toynet->nodes[flight->from];
     struct datagram_head head;
     uint8_t hash[32];
     bool was_asked = (node->asked[from->index / 8] >> (from->index % 8)) & 1;
     crypto_generichash_state trace;
     crypto_generichash_init(&trace, NULL, 0, sizeof hash);
-    crypto_generichash_update(&trace, (const uint8_t *)&world->trace, sizeof world->trace);
-    crypto_generichash_update(&trace, (const uint8_t *)&world->now.mono.ms, 8);
+    crypto_generichash_update(&trace, (const uint8_t *)&toynet->trace, sizeof toynet->trace);
+    crypto_generichash_update(&trace, (const uint8_t *)&toynet->now.mono.ms, 8);
     crypto_generichash_update(&trace, flight->data, flight->size);
     crypto_generichash_final(&trace, hash, sizeof hash);
-    memcpy(&world->trace, hash, sizeof world->trace);
+    memcpy(&toynet->trace, hash, sizeof toynet->trace);
     node->received++;
     if (node->is_deaf && !was_asked)
         return;
@@ -264,16 +264,16 @@ static void deliver(struct dht_world *world, const struct datagram_in_flight *fl
         lie(node, from, &head, flight);
     if (node->dht == NULL)
         return;
-    dht_receive(node->dht, &from->endpoint, flight->data, flight->size, world->now);
+    dht_receive(node->dht, &from->endpoint, flight->data, flight->size, toynet->now);
     node->deadline_ms = dht_next_deadline(node->dht).ms;
 }
 
 // The node with the next deadline, or NULL.
-static struct world_node *next_node(struct dht_world *world)
+static struct toynet_node *next_node(struct dht_toynet *toynet)
 {
-    struct world_node *next = NULL;
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        struct world_node *node = &world->nodes[i];
+    struct toynet_node *next = NULL;
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        struct toynet_node *node = &toynet->nodes[i];
         if (node->dht != NULL && (next == NULL || node->deadline_ms < next->deadline_ms))
             next = node;
     }
@@ -281,66 +281,66 @@ static struct world_node *next_node(struct dht_world *world)
 }
 
 // Handles one event before `end_ms`. False if there is none.
-static bool step(struct dht_world *world, int64_t end_ms)
+static bool step(struct dht_toynet *toynet, int64_t end_ms)
 {
-    struct world_node *node = next_node(world);
+    struct toynet_node *node = next_node(toynet);
     int64_t tick_ms = node == NULL ? INT64_MAX : node->deadline_ms;
-    int64_t flight_ms = flights_next_ms(&world->flights);
+    int64_t flight_ms = flights_next_ms(&toynet->flights);
     if (tick_ms > end_ms && flight_ms > end_ms)
         return false;
     if (flight_ms <= tick_ms) {
-        struct datagram_in_flight *flight = flights_take(&world->flights);
-        simulated_now_advance(&world->now, flight_ms);
-        deliver(world, flight);
+        struct datagram_in_flight *flight = flights_take(&toynet->flights);
+        simulated_now_advance(&toynet->now, flight_ms);
+        deliver(toynet, flight);
         free(flight);
         return true;
     }
-    simulated_now_advance(&world->now, tick_ms);
-    dht_tick(node->dht, world->now);
+    simulated_now_advance(&toynet->now, tick_ms);
+    dht_tick(node->dht, toynet->now);
     node->deadline_ms = dht_next_deadline(node->dht).ms;
     return true;
 }
 
-void world_run(struct dht_world *world, int64_t ms)
+void toynet_run(struct dht_toynet *toynet, int64_t ms)
 {
-    int64_t end_ms = world->now.mono.ms + ms;
-    while (step(world, end_ms)) {
+    int64_t end_ms = toynet->now.mono.ms + ms;
+    while (step(toynet, end_ms)) {
     }
-    simulated_now_advance(&world->now, end_ms);
+    simulated_now_advance(&toynet->now, end_ms);
 }
 
-void world_fill(struct dht_world *world, size_t count)
+void toynet_fill(struct dht_toynet *toynet, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        world_add(world);
-        world_run(world, 100);
+        toynet_add(toynet);
+        toynet_run(toynet, 100);
     }
-    world_run(world, 20000);
+    toynet_run(toynet, 20000);
 }
 
-void world_inject(struct world_node *node, const struct endpoint *from, const void *data,
-                  size_t size)
+void toynet_inject(struct toynet_node *node, const struct endpoint *from, const void *data,
+                   size_t size)
 {
-    dht_receive(node->dht, from, data, size, node->world->now);
+    dht_receive(node->dht, from, data, size, node->toynet->now);
     node->deadline_ms = dht_next_deadline(node->dht).ms;
 }
 
-bool world_wait(struct world_node *node, uint64_t search)
+bool toynet_wait(struct toynet_node *node, uint64_t search)
 {
-    struct dht_world *world = node->world;
-    int64_t end_ms = world->now.mono.ms + 60000;
+    struct dht_toynet *toynet = node->toynet;
+    int64_t end_ms = toynet->now.mono.ms + 60000;
     node->deadline_ms = dht_next_deadline(node->dht).ms;
-    while (node->search != search && step(world, end_ms)) {
+    while (node->search != search && step(toynet, end_ms)) {
     }
     return node->search == search;
 }
 
-const struct world_node *world_nearest(const struct dht_world *world, const struct hash256 *key)
+const struct toynet_node *toynet_nearest(const struct dht_toynet *toynet, const struct hash256 *key)
 {
-    const struct world_node *nearest = NULL;
+    const struct toynet_node *nearest = NULL;
     uint64_t least = UINT64_MAX;
-    for (size_t i = 0; i < world->nodes_count; i++) {
-        const struct world_node *node = &world->nodes[i];
+    for (size_t i = 0; i < toynet->nodes_count; i++) {
+        const struct toynet_node *node = &toynet->nodes[i];
         uint64_t distance = id_distance(id_start_of(&node->identity.id.hash), id_start_of(key));
         if (node->dht == NULL || distance >= least)
             continue;

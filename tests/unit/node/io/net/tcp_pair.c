@@ -1,4 +1,4 @@
-#include "tests/unit/node/io/net/tcp_world.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <setjmp.h>
@@ -27,12 +27,12 @@ static void on_received(void *context, struct net_connection *connection, const 
     side->in = realloc(side->in, side->in_size + size);
     memcpy(side->in + side->in_size, data, size);
     side->in_size += size;
-    struct world *world = side->world;
-    if (world->is_echo && side == &world->server)
+    struct tcp_pair *pair = side->pair;
+    if (pair->is_echo && side == &pair->server)
         net_connection_write(connection, data, size);
-    if (side == &world->client && world->stop_when_received > 0 &&
-        side->in_size >= world->stop_when_received)
-        net_loop_stop(world->loop);
+    if (side == &pair->client && pair->stop_when_received > 0 &&
+        side->in_size >= pair->stop_when_received)
+        net_loop_stop(pair->loop);
 }
 
 static void on_drained(void *context, struct net_connection *connection)
@@ -48,70 +48,70 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     (void)connection;
     side->closed_count++;
     snprintf(side->reason, sizeof(side->reason), "%s", reason);
-    if (side->world->stop_when_closed == side)
-        net_loop_stop(side->world->loop);
+    if (side->pair->stop_when_closed == side)
+        net_loop_stop(side->pair->loop);
 }
 
 const struct net_connection_events side_events = {
     .connected = on_connected, .received = on_received, .drained = on_drained, .closed = on_closed};
 
-void world_accept(void *context, struct net_connection *connection)
+void tcp_pair_accept(void *context, struct net_connection *connection)
 {
-    struct world *world = context;
-    world->accepted_count++;
-    if (world->resets_accepted) {
+    struct tcp_pair *pair = context;
+    pair->accepted_count++;
+    if (pair->resets_accepted) {
         net_connection_reset(connection);
         return;
     }
-    world->server.connection = connection;
+    pair->server.connection = connection;
     net_connection_begin(connection,
-                         world->server_events != NULL ? world->server_events : &side_events,
-                         &world->server);
+                         pair->server_events != NULL ? pair->server_events : &side_events,
+                         &pair->server);
 }
 
-void world_init(struct world *world, const char *address, size_t connections_max)
+void tcp_pair_init(struct tcp_pair *pair, const char *address, size_t connections_max)
 {
     struct error error = {0};
-    memset(world, 0, sizeof(*world));
-    world->loop = test_loop_new(LIMIT_MS);
-    world->log = log_new_silent();
-    world->client.world = world;
-    world->server.world = world;
+    memset(pair, 0, sizeof(*pair));
+    pair->loop = test_loop_new(LIMIT_MS);
+    pair->log = log_new_silent();
+    pair->client.pair = pair;
+    pair->server.pair = pair;
     const struct net_listen_options options = {.address = address,
                                                .connections_max = connections_max,
                                                .send_bytes_max = 1 << 20,
-                                               .accepted = world_accept,
-                                               .context = world,
-                                               .log = world->log};
-    world->listener = net_listener_open(world->loop, &options, &error);
-    if (world->listener == NULL)
+                                               .accepted = tcp_pair_accept,
+                                               .context = pair,
+                                               .log = pair->log};
+    pair->listener = net_listener_open(pair->loop, &options, &error);
+    if (pair->listener == NULL)
         fail_msg("%s", error.text);
 }
 
-void world_clear(struct world *world)
+void tcp_pair_clear(struct tcp_pair *pair)
 {
-    net_listener_close(world->listener);
-    test_loop_free(world->loop);
-    log_free(world->log);
-    free(world->client.in);
-    free(world->server.in);
+    net_listener_close(pair->listener);
+    test_loop_free(pair->loop);
+    log_free(pair->log);
+    free(pair->client.in);
+    free(pair->server.in);
 }
 
-void world_connect(struct world *world, const char *host, uint16_t port)
+void tcp_pair_connect(struct tcp_pair *pair, const char *host, uint16_t port)
 {
     const struct net_connect_options options = {
         .host = host, .port = port, .timeout_ms = 3000, .send_bytes_max = 1 << 20};
-    world->client.connection = net_connect(world->loop, &options, &side_events, &world->client);
-    assert_non_null(world->client.connection);
+    pair->client.connection = net_connect(pair->loop, &options, &side_events, &pair->client);
+    assert_non_null(pair->client.connection);
 }
 
 // Runs the loop for some time, and then some turns without waiting: on a slow machine that time
 // holds few turns, and libuv 1.45 and later accepts one connection in each.
-void world_run_for(struct world *world, int64_t ms)
+void tcp_pair_run_for(struct tcp_pair *pair, int64_t ms)
 {
-    test_loop_run_for(world->loop, ms);
+    test_loop_run_for(pair->loop, ms);
     for (int turn = 0; turn < 100; turn++)
-        test_loop_run_for(world->loop, 0);
+        test_loop_run_for(pair->loop, 0);
 }
 
 static void say_hello(void *context, struct net_connection *connection)
@@ -120,18 +120,18 @@ static void say_hello(void *context, struct net_connection *connection)
     net_connection_write(connection, "hello", 5);
 }
 
-void world_echo(struct world *world, const char *host, uint16_t port)
+void tcp_pair_echo(struct tcp_pair *pair, const char *host, uint16_t port)
 {
     static const struct net_connection_events events = {
         .connected = say_hello, .received = on_received, .closed = on_closed};
     const struct net_connect_options options = {.host = host, .port = port};
-    world->is_echo = true;
-    world->stop_when_received = 5;
-    world->client.connection = net_connect(world->loop, &options, &events, &world->client);
-    net_loop_run(world->loop);
-    assert_int_equal(world->client.connected_count, 1);
-    assert_memory_equal(world->client.in, "hello", 5);
-    assert_int_equal(net_listener_connections(world->listener), 1);
+    pair->is_echo = true;
+    pair->stop_when_received = 5;
+    pair->client.connection = net_connect(pair->loop, &options, &events, &pair->client);
+    net_loop_run(pair->loop);
+    assert_int_equal(pair->client.connected_count, 1);
+    assert_memory_equal(pair->client.in, "hello", 5);
+    assert_int_equal(net_listener_connections(pair->listener), 1);
 }
 
 int plain_client(uint16_t port)
