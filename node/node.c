@@ -5,7 +5,6 @@
 #include "node/api/actions/http_port.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
-#include "node/api/documents/report_notify.h"
 #include "node/api/documents/report_queue.h"
 #include "node/api/metrics/meter.h"
 #include "node/notify/notify.h"
@@ -241,8 +240,9 @@ static bool open_documents(struct node *node, struct error *error)
     struct notify_options notify = {.loop = core->loop,
                                     .env = core->env,
                                     .store = core->store,
-                                    .pool = core->pool->name,
-                                    .source = report_notify_source(&node->sources)};
+                                    .pool = core->pool,
+                                    .view = node->view,
+                                    .clock = &node->books.clock};
     node->notify = notify_new(&notify, error);
     if (node->notify == NULL)
         return false;

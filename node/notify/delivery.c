@@ -9,6 +9,8 @@
 #include "node/base/hex.h"
 #include "node/base/ip.h"
 #include "node/base/memory.h"
+#include "node/coin/address.h"
+#include "node/coin/address_typed.h"
 #include "node/config/config_check.h"
 #include "node/config/host_port.h"
 
@@ -37,8 +39,15 @@ bool delivery_is_for_owners(const struct notify_delivery *to)
     return strcmp(to->receiver.audience, RECEIVER_OWNERS) == 0;
 }
 
-static bool read_text(const struct notify_source *source, const char *text,
-                      struct notify_delivery *to, struct error *problem)
+static bool read_address(const struct pool *pool, const char *address, struct script *payout)
+{
+    struct address_typed typed;
+    address_typed_read(address, strlen(address), &typed);
+    return address_decode(pool->chain, typed.text, typed.size, payout) == ADDRESS_OK;
+}
+
+static bool read_text(const struct pool *pool, const char *text, struct notify_delivery *to,
+                      struct error *problem)
 {
     struct error wrong = {.text = "is too long"};
     struct error ignored; // the check below finds the same fault
@@ -51,16 +60,16 @@ static bool read_text(const struct notify_source *source, const char *text,
                                                                : "; it must be " RECEIVER_RANGE);
     }
     if (audience[0] == '\0' || delivery_is_for_owners(to) ||
-        source->script(source->context, audience, &to->payout))
+        read_address(pool, audience, &to->payout))
         return true;
     return error_set(problem, "\"%.90s\" before the URL is not a payout address of this pool.",
                      audience);
 }
 
-bool delivery_check(const struct notify_source *source, const char *text, struct error *problem)
+bool delivery_check(const struct pool *pool, const char *text, struct error *problem)
 {
     struct notify_delivery to = {.means = NULL};
-    bool is_valid = read_text(source, text, &to, problem);
+    bool is_valid = read_text(pool, text, &to, problem);
     explicit_bzero(&to, sizeof(to));
     return is_valid;
 }
@@ -169,7 +178,7 @@ void delivery_send(struct notify_delivery *to, struct now now)
         .receiver = &to->receiver,
         .topic = waiting->topic[0] != '\0' ? waiting->topic : to->receiver.to,
         .click = click,
-        .pool = to->means->options->pool,
+        .pool = to->means->options->pool->name,
         .number = waiting->number,
         .now = now,
     };
@@ -244,7 +253,7 @@ struct notify_delivery *delivery_new(const struct delivery_means *means, const c
     snprintf(to->text, sizeof(to->text), "%s", text);
     delivery_id_of(text, to->id);
     to->queue.id = hash_of(text, strlen(text));
-    if (!read_text(&options->source, text, to, &problem)) {
+    if (!read_text(options->pool, text, to, &problem)) {
         log_event(options->env->log, LOG_ERROR, "notify", "receiver ignored",
                   LOG_TEXT("reason", problem.text));
         to->queue.answer =

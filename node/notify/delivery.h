@@ -19,10 +19,12 @@
 #ifndef SHOAL_NODE_NOTIFY_DELIVERY_H
 #define SHOAL_NODE_NOTIFY_DELIVERY_H
 
-#include "node/notify/notify.h"
+#include "node/base/error.h"
+#include "node/config/config.h"
+#include "node/notify/options.h"
+#include "node/notify/receiver_row.h"
 #include "node/notify/roster.h"
 #include "node/notify/sender.h"
-#include "node/base/error.h"
 
 // What all receivers share.
 struct delivery_means {
@@ -49,7 +51,7 @@ struct notify_delivery {
 
 void delivery_id_of(const char *text, char id[NOTIFY_ID_SIZE]);
 // False with a sentence, unless the text is a receiver for this pool.
-bool delivery_check(const struct notify_source *source, const char *text, struct error *problem);
+bool delivery_check(const struct pool *pool, const char *text, struct error *problem);
 // An invalid text gives a receiver that fails, so that the operator sees it. means is borrowed.
 struct notify_delivery *delivery_new(const struct delivery_means *means, const char *text);
 // The receiver of the key notify-program.

@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/plain_text.h"
+#include "node/coin/address.h"
+#include "node/io/pool/pool_coins.h"
 
 #define NAMES_SHOWN   10
 #define ADDRESS_SHOWN 6 // characters at each end of a shortened address
@@ -50,21 +52,23 @@ static void shorten(const char *address, char out[32])
         snprintf(out, 32, "%.*s...%s", ADDRESS_SHOWN + 2, address, address + size - ADDRESS_SHOWN);
 }
 
+static void write_short(const struct chain_params *chain, const struct script *script, char out[32])
+{
+    char address[ADDRESS_SIZE_MAX];
+    shorten(address_encode(chain, script, address) ? address : "an address", out);
+}
+
 void draft_short_address(const struct draft *draft, const struct script *payout, char out[32])
 {
-    char address[96] = "";
-    bool has_address = draft->source->address(draft->source->context, payout, address);
-    shorten(has_address ? address : "an address", out);
+    write_short(draft->pool->chain, payout, out);
 }
 
 void draft_paid_address(const struct draft *draft, const struct notify_fact *fact, char out[32])
 {
-    const struct notify_source *source = draft->source;
-    char address[96] = "";
-    bool has_address = fact->aux_script.size > 0
-                           ? source->aux_address(source->context, &fact->aux_script, address)
-                           : source->address(source->context, &fact->payout, address);
-    shorten(has_address ? address : "an address", out);
+    if (fact->aux_script.size > 0)
+        write_short(pool_coins_chain(draft->pool, COIN_AUX), &fact->aux_script, out);
+    else
+        draft_short_address(draft, &fact->payout, out);
 }
 
 void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,

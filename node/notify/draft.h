@@ -6,12 +6,13 @@
 
 #include "node/notify/message.h"
 #include "node/base/text/units.h"
+#include "sharechain/pool.h"
 
 #define DRAFT_NAME_SIZE (NOTIFY_NAME_SIZE + 32)
 
 struct draft {
     const struct notify_event *event;
-    const struct notify_source *source;
+    const struct pool *pool;          // its chains give the addresses their form
     const struct notify_fact **facts; // sorted by height, then by name
     size_t count;
     struct notify_message *message;

@@ -1,4 +1,4 @@
-// What happened: the results of the watches, from which message.c makes messages.
+// What happened: the results of the watches, from which compose.c makes messages.
 #ifndef SHOAL_NODE_NOTIFY_EVENT_H
 #define SHOAL_NODE_NOTIFY_EVENT_H
 

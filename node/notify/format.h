@@ -10,6 +10,7 @@
 
 #include "node/base/bytes.h"
 #include "node/config/receiver.h"
+#include "node/notify/kinds.h"
 #include "node/notify/message.h"
 
 struct format_options {

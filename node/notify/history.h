@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_NOTIFY_HISTORY_H
 #define SHOAL_NODE_NOTIFY_HISTORY_H
 
+#include "node/notify/kinds.h"
 #include "node/notify/message.h"
 #include "sharechain/store/record.h"
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include "node/notify/draft.h"
 #include "node/base/memory.h"
+#include "node/view/view_problem_kinds.h"
 
 // A worker whose power costs more than it earns is profitable again from this margin on.
 #define PROFIT_FACTOR 1.1
@@ -65,12 +66,13 @@ static void write_back(const struct draft *draft)
 
 static void examine_hashrate(const struct examined_worker *worker, struct worker_trouble *trouble)
 {
-    const struct notify_worker *figures = worker->figures;
-    trouble->is_present = figures->is_mining && figures->is_low;
-    trouble->is_over = figures->is_mining && figures->is_checked && !figures->is_low;
-    trouble->value = figures->hashrate;
+    const struct worker_pace *pace = worker->figures->book.pace;
+    bool is_mining = worker->figures->is_mining;
+    trouble->is_present = is_mining && pace->is_low;
+    trouble->is_over = is_mining && pace->is_checked && !pace->is_low;
+    trouble->value = pace->hashrate;
     if (!trouble->is_reported)
-        trouble->usual = figures->usual;
+        trouble->usual = pace->usual;
     // A lower hashrate becomes the usual one after a day: that is no recovery.
     trouble->ends_silently = trouble->value <= trouble->usual * 2 / 3;
 }
@@ -111,10 +113,11 @@ static void write_usual(const struct draft *draft)
 
 static void examine_rejects(const struct examined_worker *worker, struct worker_trouble *trouble)
 {
-    const struct notify_worker *figures = worker->figures;
-    trouble->is_present = figures->is_mining && figures->has_rejects;
-    trouble->is_over = figures->is_mining && !figures->has_rejects;
-    trouble->value = figures->rejected_part;
+    const struct worker_pace *pace = worker->figures->book.pace;
+    bool is_mining = worker->figures->is_mining;
+    trouble->is_present = is_mining && pace->has_rejects;
+    trouble->is_over = is_mining && !pace->has_rejects;
+    trouble->value = pace->rejected_part;
 }
 
 static void part_rejected(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE])
@@ -197,6 +200,13 @@ static void write_problem(const struct draft *draft)
         draft_text(draft, "See the dashboard or \"shoal status\".");
 }
 
+// After a restart only the stored code tells the kind of a problem.
+static bool is_rejected_block(const char *code)
+{
+    return strcmp(code, view_problem_code(PROBLEM_BLOCK_REJECTED, COIN_OWN)) == 0 ||
+           strcmp(code, view_problem_code(PROBLEM_BLOCK_REJECTED, COIN_AUX)) == 0;
+}
+
 static void write_solved(const struct draft *draft)
 {
     char duration[UNITS_TEXT_SIZE];
@@ -205,7 +215,7 @@ static void write_solved(const struct draft *draft)
     snprintf(draft->message->code, sizeof(draft->message->code), "%s", event->code);
     draft_title(draft, "Solved: %.*s", (int)first_sentence(event->text), event->text);
     // This problem ends by its age, which must not read as if the block had been accepted.
-    if (strstr(event->code, "block_rejected") != NULL)
+    if (is_rejected_block(event->code))
         draft_text(draft, "The node no longer shows this problem. A rejected block pays nothing.");
     else
         draft_text(draft, "The problem lasted %s.", duration);

@@ -5,7 +5,6 @@
 #define SHOAL_NODE_NOTIFY_KINDS_H
 
 #include "node/notify/margin.h"
-#include "node/notify/source.h"
 
 #define NOTIFY_KIND_SIZE 32 // of a name
 
@@ -22,7 +21,8 @@ enum notify_subject {
 };
 
 struct examined_worker {
-    const struct notify_worker *figures;
+    const struct view_worker *figures;
+    struct view_device device;
     bool is_away;                // without work for long enough while the node served miners
     bool has_returned;           // it has sent a share since
     struct wall_time stopped_at; // also after its return

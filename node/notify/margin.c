@@ -10,7 +10,7 @@
 #define EFFICIENCY_FADE_S (6 * 3600.0)
 #define MARKET_FADE_S     (3 * 3600.0)
 
-static bool is_steady(const struct efficiency_meter *meter, const struct notify_worker *worker,
+static bool is_steady(const struct efficiency_meter *meter, const struct efficiency_sample *worker,
                       struct mono_time now)
 {
     double watts = meter->seconds > 0 ? meter->joules / meter->seconds : worker->watts;
@@ -18,7 +18,7 @@ static bool is_steady(const struct efficiency_meter *meter, const struct notify_
            worker->work >= meter->work && fabs(worker->watts - watts) <= POWER_CHANGE_MAX * watts;
 }
 
-bool efficiency_meter_add(struct efficiency_meter *meter, const struct notify_worker *worker,
+bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficiency_sample *worker,
                           struct mono_time now, struct efficiency *result)
 {
     bool is_measurable = worker->is_mining && worker->watts > 0;

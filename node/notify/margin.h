@@ -4,7 +4,7 @@
 #ifndef SHOAL_NODE_NOTIFY_MARGIN_H
 #define SHOAL_NODE_NOTIFY_MARGIN_H
 
-#include "node/notify/source.h"
+#include "node/view/view_power.h"
 
 // Measures one stretch of mining at a steady power. Zeroed at first.
 struct efficiency_meter {
@@ -14,8 +14,16 @@ struct efficiency_meter {
     double seconds, hashes, joules; // sums in which old values fade
 };
 
+// A worker at one look.
+struct efficiency_sample {
+    bool is_mining;
+    double work;     // hashes of all its accepted shares
+    double watts;    // 0: unknown
+    double aux_part; // of its work, which also earns the auxiliary coin
+};
+
 // Adds a look at the worker. True, with the result, once the stretch has lasted an hour.
-bool efficiency_meter_add(struct efficiency_meter *meter, const struct notify_worker *worker,
+bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficiency_sample *worker,
                           struct mono_time now, struct efficiency *result);
 
 // The market with the coins per hash of the last hours: Dogecoin's difficulty changes by a fifth

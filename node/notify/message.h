@@ -1,16 +1,16 @@
-// Makes the messages of an event, one for each audience: selects the facts that the audience may
-// see, and lets the kind of the event write title and text. No I/O.
+// A message for one audience, as compose.h makes it and the outbox and the history keep it.
 #ifndef SHOAL_NODE_NOTIFY_MESSAGE_H
 #define SHOAL_NODE_NOTIFY_MESSAGE_H
 
 #include "node/notify/event.h"
-#include "node/notify/kinds.h"
 
 #define MESSAGE_TITLE_SIZE   200
 #define MESSAGE_TEXT_SIZE    1500
 #define MESSAGE_CODE_SIZE    24
 #define MESSAGE_WORKERS_MAX  100
 #define MESSAGE_WORKERS_SIZE (MESSAGE_WORKERS_MAX * NOTIFY_NAME_SIZE + 1)
+
+struct notify_kind; // kinds.h
 
 struct notify_message {
     const struct notify_kind *kind;
@@ -29,17 +29,5 @@ struct notify_message {
     // Names of the first workers, each followed by a newline. Last, because most of it is unused.
     char workers[MESSAGE_WORKERS_SIZE];
 };
-
-// Writes the message for one audience. payout: only what concerns this address; NULL: everything.
-// False if that is nothing.
-bool message_make(const struct notify_event *event, const struct notify_source *source,
-                  const struct script *payout, struct notify_message *message);
-
-typedef void message_made(void *context, const struct script *payout,
-                          const struct notify_message *message);
-// Writes one message for each worker of the event, so that none is left out of a long list, and one
-// for an event of another subject.
-void message_make_for_program(const struct notify_event *event, const struct notify_source *source,
-                              message_made *made, void *context);
 
 #endif

@@ -5,12 +5,14 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/notify/backlog.h"
+#include "node/notify/compose.h"
 #include "node/notify/delivery.h"
 #include "node/notify/history.h"
 #include "node/notify/watch_node.h"
 #include "node/notify/watches.h"
 #include "node/base/memory.h"
 #include "node/books/payments/ledger_block.h"
+#include "node/view/view_problem_kinds.h"
 
 #define STATE_SIZE_MAX (8u << 20)
 #define TICK_MS        1000
@@ -43,7 +45,7 @@ struct notify {
 
 static struct now now_of(const struct notify *notify)
 {
-    return book_clock_now(notify->options.source.clock, net_loop_now(notify->options.loop));
+    return book_clock_now(notify->options.clock, net_loop_now(notify->options.loop));
 }
 
 // False if the store cannot be read. A new secret would end the subscriptions of all owners.
@@ -99,7 +101,7 @@ static void add_for_owner(void *context, const struct notify_event *event)
     const struct script *payout = &event->facts[0].payout;
     struct notify_message message;
     char topic[TOPIC_SIZE];
-    if (!message_make(event, &notify->options.source, payout, &message))
+    if (!compose_message(event, notify->options.pool, payout, &message))
         return;
     history_add(notify->history, payout, &message);
     topic_of(notify, payout, topic);
@@ -122,9 +124,9 @@ static void offer(const struct notify *notify, struct notify_delivery *to,
     struct notify_message message;
     const struct script *payout = to->payout.size > 0 ? &to->payout : NULL;
     if (to->receiver.kind == RECEIVER_PROGRAM)
-        message_make_for_program(event, &notify->options.source, add_for_program, to);
+        compose_for_program(event, notify->options.pool, add_for_program, to);
     else if (!delivery_is_for_owners(to) &&
-             message_make(event, &notify->options.source, payout, &message))
+             compose_message(event, notify->options.pool, payout, &message))
         delivery_add(to, "", &message);
 }
 
@@ -134,7 +136,7 @@ static void on_event(void *context, const struct notify_event *event)
     struct notify_message message;
     log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
               LOG_TEXT("about", event->kind), LOG_U64("count", event->count));
-    if (message_make(event, &notify->options.source, NULL, &message))
+    if (compose_message(event, notify->options.pool, NULL, &message))
         history_add(notify->history, NULL, &message);
     backlog_add(&notify->backlog, event);
     for (size_t i = 0; i < notify->to_count; i++)
@@ -147,7 +149,7 @@ static void on_failure(void *context, const struct notify_event *event)
 {
     const struct notify *notify = context;
     struct notify_event told = *event;
-    told.code = NOTIFY_FAILURE_CODE;
+    told.code = view_problem_code(PROBLEM_RECEIVER, COIN_OWN);
     for (size_t i = 0; i < notify->to_count; i++) {
         struct notify_delivery *to = notify->to[i];
         if (!delivery_is_failing(to) && strcmp(to->id, event->code) != 0)
@@ -155,17 +157,18 @@ static void on_failure(void *context, const struct notify_event *event)
     }
 }
 
-static void each_failure(void *context, notify_problem_seen *seen, void *visitor)
+static void look_for_failures(struct notify *notify, const struct look *look)
 {
-    const struct notify *notify = context;
     struct notify_failure failure;
     for (size_t i = 0; i < notify->to_count; i++) {
         if (!delivery_is_failing(notify->to[i]))
             continue;
         delivery_explain(notify->to[i], &failure);
-        seen(visitor, &(struct notify_problem){notify->to[i]->id, failure.text, failure.advice,
-                                               NOTIFY_LASTING});
+        const struct watch_problem problem = {
+            .code = notify->to[i]->id, .text = failure.text, .advice = failure.advice};
+        watch_node_see(&notify->failures, &problem, look);
     }
+    watch_node_report(&notify->failures, look);
 }
 
 static void report_now(struct notify *notify, const char *kind, struct notify_fact fact)
@@ -263,12 +266,12 @@ static void finish_look(struct notify *notify, size_t addresses_max, struct now 
     notify->means.saved_at = now.mono;
 }
 
-static void look(struct notify *notify, struct now now)
+static void take_look(struct notify *notify, struct now now)
 {
-    const struct notify_source failures = {.context = notify, .each_problem = each_failure};
+    const struct look look = {notify->options.view, notify->options.clock, notify->away_ms, now};
     notify->number_before = outbox_last_number(notify->means.outbox);
-    watches_look(notify->watches, &notify->options.source, notify->away_ms, now);
-    watch_node_look(&notify->failures, &failures, notify->away_ms / 10, now);
+    watches_look(notify->watches, &look);
+    look_for_failures(notify, &look);
     finish_look(notify, STEP_ADDRESSES, now);
 }
 
@@ -281,7 +284,7 @@ static void on_timer(void *context, struct now now)
     } else if (mono_is_due(notify->look_at, now)) {
         notify->look_at = mono_after(now.mono, look_ms < LOOK_MS_MAX ? look_ms : LOOK_MS_MAX);
         update_roster(notify);
-        look(notify, now_of(notify));
+        take_look(notify, now_of(notify));
     }
     if (notify->backlog.first != NULL) {
         net_timer_start(notify->timer, mono_after(now.mono, 1));
@@ -304,7 +307,7 @@ static struct notify_delivery *find(const struct notify *notify, const char *id)
 bool notify_check(const struct notify *notify, const char *text, struct error *problem)
 {
     if (notify->to_count < CONFIG_NOTIFY_MAX)
-        return delivery_check(&notify->options.source, text, problem);
+        return delivery_check(notify->options.pool, text, problem);
     return error_set(problem, "There are already %zu receivers; remove one.", notify->to_count);
 }
 
@@ -385,7 +388,7 @@ int64_t notify_test(struct notify *notify, const char *id)
     if (to == NULL)
         return -1;
     int64_t answers = to->answers;
-    if (message_make(&event, &notify->options.source, NULL, &message))
+    if (compose_message(&event, notify->options.pool, NULL, &message))
         delivery_test(to, &message, now);
     return answers;
 }
@@ -476,7 +479,7 @@ static bool load(struct notify *notify)
     notify->means.outbox = outbox_new(store);
     if (notify->means.outbox == NULL)
         return false;
-    notify->roster = roster_new(store, notify->means.outbox, notify->options.source.clock);
+    notify->roster = roster_new(store, notify->means.outbox, notify->options.clock);
     notify->history = history_new(store);
     return notify->roster != NULL && notify->history != NULL && open_secret(notify) &&
            load_state(notify) && record_each(store, &receivers) != FOUND_LATER;

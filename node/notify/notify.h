@@ -2,8 +2,8 @@
 // docs/notifications.md is the manual.
 //
 //   kinds           the table of what can be reported, with the texts
-//   watches         find events, in what source.h shows of the node
-//   message, draft  make the message of an event for each audience
+//   watches         find events, in the answers of node/view
+//   compose, draft  make the message of an event for each audience
 //   history         keeps the latest messages for the dashboard
 //   outbox          keeps and repeats messages, also over a restart
 //   roster          passes waiting messages to a corrected receiver
@@ -16,28 +16,16 @@
 
 #include "node/base/error.h"
 #include "node/base/limits.h"
-#include "node/base/sink.h"
 #include "node/event.h"
 #include "node/config/config.h"
-#include "node/io/net/loop.h"
 #include "node/notify/event.h"
-#include "node/notify/source.h"
-#include "sharechain/store/record.h"
+#include "node/notify/options.h"
+#include "node/notify/receiver_row.h"
 
 struct notify;
 
-struct notify_options {
-    struct net_loop *loop;
-    const struct env *env;
-    struct store *store;
-    const char *pool; // its name
-    struct notify_source source;
-};
-
-#define NOTIFY_ID_SIZE 17 // 16 hex digits
 // As many as the configuration may have, and as many again that operators have added before.
 #define NOTIFY_RECEIVERS_MAX (2 * CONFIG_NOTIFY_MAX + 1)
-#define NOTIFY_FAILURE_CODE  "notify" // of the problem that a receiver fails
 
 // All pointers are borrowed. NULL if the system lacks resources, or if the store cannot be read.
 struct notify *notify_new(const struct notify_options *options, struct error *error);
@@ -71,15 +59,10 @@ struct notify_totals {
 };
 struct notify_totals notify_totals(const struct notify *notify);
 
-// For operators only: it has mail addresses, chats and the words of foreign servers.
-struct notify_failure {
-    char text[256], advice[400];
-};
 // The i-th receiver that fails. False past the last.
 bool notify_find_failure(const struct notify *notify, size_t i, struct notify_failure *failure);
 
-// Puts a row for each receiver, without secrets.
-extern const struct schema notify_receiver_schema;
+// Puts a row of notify_receiver_schema for each receiver.
 void notify_put_receivers(const struct notify *notify, struct sink *sink);
 // The page of ntfy with the messages of a payout address. False if the operator offers none.
 bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600]);

@@ -35,6 +35,7 @@
 #ifndef SHOAL_NODE_NOTIFY_OUTBOX_H
 #define SHOAL_NODE_NOTIFY_OUTBOX_H
 
+#include "node/notify/kinds.h"
 #include "node/notify/message.h"
 #include "sharechain/store/record.h"
 

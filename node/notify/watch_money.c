@@ -5,6 +5,9 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
+#include "node/view/view_earnings.h"
+#include "node/view/view_news.h"
+#include "node/view/view_workers.h"
 
 #define DAY_S        86400
 #define SUMMARY_HOUR 8 // local time
@@ -51,7 +54,7 @@ struct watch_money {
 struct money_check {
     struct watch_money *watch;
     struct facts facts;
-    struct now now;
+    const struct look *look;
 };
 
 struct watch_money *watch_money_new(const struct env *env, notify_happened *happened, void *context)
@@ -98,20 +101,22 @@ static struct notify_fact *add_fact(struct facts *facts, const struct script *pa
 }
 
 // Reports the facts, if any, and frees them.
-static void notify(struct money_check *look, const char *kind)
+static void notify(struct money_check *check, const char *kind)
 {
-    struct notify_event event = {
-        .kind = kind, .at = look->now.wall, .facts = look->facts.items, .count = look->facts.count};
+    struct notify_event event = {.kind = kind,
+                                 .at = check->look->now.wall,
+                                 .facts = check->facts.items,
+                                 .count = check->facts.count};
     if (event.count > 0)
-        look->watch->happened(look->watch->context, &event);
-    free(look->facts.items);
-    look->facts = (struct facts){.items = NULL};
+        check->watch->happened(check->watch->context, &event);
+    free(check->facts.items);
+    check->facts = (struct facts){.items = NULL};
 }
 
-static void see_payment(void *visitor, const struct notify_payment *payment)
+static void see_payment(void *context, const struct view_news *payment)
 {
-    struct money_check *look = visitor;
-    struct notify_fact *fact = add_fact(&look->facts, payment->payout);
+    struct money_check *check = context;
+    struct notify_fact *fact = add_fact(&check->facts, payment->payout);
     fact->sats = payment->sats;
     fact->height = payment->height;
     fact->is_solo = payment->is_solo;
@@ -122,91 +127,90 @@ static void see_payment(void *visitor, const struct notify_payment *payment)
     snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
 }
 
-static void look_for_payments(struct money_check *look, const struct notify_source *source,
-                              enum coin coin)
+static void look_for_payments(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &look->watch->progress[coin];
-    if (!mono_is_due(progress->payments_from, look->now))
+    struct coin_progress *progress = &check->watch->progress[coin];
+    if (!mono_is_due(progress->payments_from, check->look->now))
         return;
     int64_t height =
-        source->each_payment(source->context, coin, progress->paid_height, see_payment, look);
+        view_each_new_payment(check->look->view, coin, progress->paid_height, see_payment, check);
     if (height >= 0 && height != progress->paid_height) {
         progress->paid_height = height;
-        look->watch->has_changed = true;
+        check->watch->has_changed = true;
     }
-    if (look->facts.count > 0)
-        progress->payments_from = mono_after(look->now.mono, PAUSE_MS);
-    for (size_t i = 0; i < look->facts.count; i++) {
-        const struct notify_fact *fact = &look->facts.items[i];
+    if (check->facts.count > 0)
+        progress->payments_from = mono_after(check->look->now.mono, PAUSE_MS);
+    for (size_t i = 0; i < check->facts.count; i++) {
+        const struct notify_fact *fact = &check->facts.items[i];
         if (fact->is_repeated) // the summary adds up all miners
             continue;
-        struct payee_day *payee = payee_of(look->watch, &fact->payout);
+        struct payee_day *payee = payee_of(check->watch, &fact->payout);
         payee->sats[coin] += fact->sats;
         payee->payments++;
-        memcpy(look->watch->coins[coin], fact->coin, sizeof(fact->coin));
+        memcpy(check->watch->coins[coin], fact->coin, sizeof(fact->coin));
     }
-    notify(look, "payment");
+    notify(check, "payment");
 }
 
-static void look_for_blocks(struct money_check *look, const struct notify_source *source,
-                            enum coin coin)
+static void look_for_blocks(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &look->watch->progress[coin];
-    if (!mono_is_due(progress->blocks_from, look->now))
+    struct coin_progress *progress = &check->watch->progress[coin];
+    if (!mono_is_due(progress->blocks_from, check->look->now))
         return;
     uint64_t number =
-        source->each_block(source->context, coin, progress->block_number, see_payment, look);
+        view_each_new_block(check->look->view, coin, progress->block_number, see_payment, check);
     if (number != progress->block_number)
-        look->watch->has_changed = true;
+        check->watch->has_changed = true;
     progress->block_number = number;
-    if (look->facts.count > 0)
-        progress->blocks_from = mono_after(look->now.mono, PAUSE_MS);
-    notify(look, "block");
+    if (check->facts.count > 0)
+        progress->blocks_from = mono_after(check->look->now.mono, PAUSE_MS);
+    notify(check, "block");
 }
 
-static void see_best(void *visitor, const struct notify_miner *miner)
+static void see_best(void *context, const struct view_miner *miner)
 {
-    struct money_check *look = visitor;
-    struct payee_day *payee = payee_of(look->watch, miner->payout);
-    payee->look = look->watch->look;
-    if (miner->best_difficulty <= payee->best_difficulty)
+    struct money_check *check = context;
+    struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
+    payee->look = check->watch->look;
+    if (miner->book.figures.best_difficulty <= payee->best_difficulty)
         return;
-    bool is_record =
-        payee->best_difficulty > 0 && miner->best_at.ms - payee->best_at.ms >= RECORD_MS;
-    struct notify_fact *fact = is_record ? add_fact(&look->facts, miner->payout) : NULL;
+    bool is_record = payee->best_difficulty > 0 &&
+                     miner->book.figures.best_at.ms - payee->best_at.ms >= RECORD_MS;
+    struct notify_fact *fact = is_record ? add_fact(&check->facts, &miner->book.payout) : NULL;
     if (fact != NULL) {
-        fact->value = miner->best_difficulty;
+        fact->value = miner->book.figures.best_difficulty;
         fact->since = payee->best_at;
     }
-    payee->best_difficulty = miner->best_difficulty;
-    payee->best_at = miner->best_at;
+    payee->best_difficulty = miner->book.figures.best_difficulty;
+    payee->best_at = miner->book.figures.best_at;
 }
 
-static void see_day(void *visitor, const struct notify_miner *miner)
+static void see_day(void *context, const struct view_miner *miner)
 {
-    struct money_check *look = visitor;
-    struct payee_day *payee = payee_of(look->watch, miner->payout);
-    if (miner->workers == 0 && payee->payments == 0)
+    struct money_check *check = context;
+    struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
+    uint64_t workers =
+        miner->workers_mining + miner->workers.of[WORKER_SILENT] + miner->workers.of[WORKER_AWAY];
+    if (workers == 0 && payee->payments == 0)
         return;
-    struct notify_fact *fact = add_fact(&look->facts, miner->payout);
-    fact->workers = miner->workers;
-    fact->mining = miner->mining;
-    fact->value = miner->hashrate_day;
+    struct notify_fact *fact = add_fact(&check->facts, &miner->book.payout);
+    fact->workers = workers;
+    fact->mining = miner->workers_mining;
+    fact->value = miner->book.figures.hashrates[RATE_1D];
     fact->payments = payee->payments;
     fact->sats = payee->sats[COIN_OWN];
     fact->aux_sats = payee->sats[COIN_AUX];
-    memcpy(fact->coin, look->watch->coins[COIN_OWN], sizeof(fact->coin));
-    memcpy(fact->aux_coin, look->watch->coins[COIN_AUX], sizeof(fact->aux_coin));
+    memcpy(fact->coin, check->watch->coins[COIN_OWN], sizeof(fact->coin));
+    memcpy(fact->aux_coin, check->watch->coins[COIN_AUX], sizeof(fact->aux_coin));
     payee->sats[COIN_OWN] = payee->sats[COIN_AUX] = payee->payments = 0;
 }
 
-static void look_for_summary(struct money_check *look, const struct notify_source *source,
-                             int64_t zone_s)
+static void look_for_summary(struct money_check *check, int64_t zone_s)
 {
-    struct watch_money *watch = look->watch;
-    int64_t day = (wall_seconds(look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
+    struct watch_money *watch = check->watch;
+    int64_t day = (wall_seconds(check->look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
     // A clock that was set back over the hour of the summary must not repeat it.
-    if (!book_clock_is_confirmed(source->clock) || day == watch->summary_day ||
+    if (!book_clock_is_confirmed(check->look->clock) || day == watch->summary_day ||
         day + 1 == watch->summary_day)
         return;
     bool is_news = watch->summary_day != 0 && day > watch->summary_day;
@@ -214,14 +218,13 @@ static void look_for_summary(struct money_check *look, const struct notify_sourc
     watch->has_changed = true;
     if (!is_news)
         return;
-    source->each_miner(source->context, see_day, look);
-    notify(look, "summary");
+    view_each_miner(check->look->view, check->look->now, see_day, check);
+    notify(check, "summary");
 }
 
-void watch_money_look(struct watch_money *watch, const struct notify_source *source, int64_t zone_s,
-                      struct now now)
+void watch_money_look(struct watch_money *watch, const struct look *look, int64_t zone_s)
 {
-    struct money_check look = {.watch = watch, .now = now};
+    struct money_check check = {.watch = watch, .look = look};
     watch->look++;
     for (int i = 0; i < COINS_COUNT; i++) {
         if (!watch->progress[i].has_begun) {
@@ -229,22 +232,22 @@ void watch_money_look(struct watch_money *watch, const struct notify_source *sou
             enum coin coin = (enum coin)i;
             struct coin_progress *progress = &watch->progress[i];
             progress->paid_height =
-                source->each_payment(source->context, coin, INT64_MAX, see_payment, &look);
+                view_each_new_payment(look->view, coin, INT64_MAX, see_payment, &check);
             progress->block_number =
-                source->each_block(source->context, coin, UINT64_MAX, see_payment, &look);
+                view_each_new_block(look->view, coin, UINT64_MAX, see_payment, &check);
             progress->has_begun = progress->paid_height >= 0;
             watch->has_changed = watch->has_changed || progress->has_begun;
             continue;
         }
-        look_for_blocks(&look, source, (enum coin)i);
-        look_for_payments(&look, source, (enum coin)i);
+        look_for_blocks(&check, (enum coin)i);
+        look_for_payments(&check, (enum coin)i);
     }
-    source->each_miner(source->context, see_best, &look);
-    double difficulty = source->block_difficulty(source->context);
-    for (size_t i = 0; i < look.facts.count; i++)
-        look.facts.items[i].usual = difficulty;
-    notify(&look, "best_share");
-    look_for_summary(&look, source, zone_s);
+    view_each_miner(look->view, look->now, see_best, &check);
+    double difficulty = view_network_difficulty(look->view);
+    for (size_t i = 0; i < check.facts.count; i++)
+        check.facts.items[i].usual = difficulty;
+    notify(&check, "best_share");
+    look_for_summary(&check, zone_s);
     // Remove addresses that the node has forgotten: strangers can invent any number.
     size_t cursor = 0;
     struct hash256 key;

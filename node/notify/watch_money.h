@@ -6,7 +6,7 @@
 #include "node/base/codec.h"
 #include "node/base/env.h"
 #include "node/notify/event.h"
-#include "node/notify/source.h"
+#include "node/notify/look.h"
 
 struct watch_money;
 
@@ -14,8 +14,7 @@ struct watch_money *watch_money_new(const struct env *env, notify_happened *happ
                                     void *context);
 void watch_money_free(struct watch_money *watch);
 // zone_s: offset of the local time zone, for the hour of the summary.
-void watch_money_look(struct watch_money *watch, const struct notify_source *source, int64_t zone_s,
-                      struct now now);
+void watch_money_look(struct watch_money *watch, const struct look *look, int64_t zone_s);
 bool watch_money_has_changed(struct watch_money *watch);
 void watch_money_save(struct watch_money *watch, struct codec *codec);
 void watch_money_load(struct watch_money *watch, struct codec *codec);

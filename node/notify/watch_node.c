@@ -2,12 +2,13 @@
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/view/view_problems.h"
 
-struct problems_check {
-    struct watch_node *watch;
-    struct now now;
-    bool is_seen[WATCH_PROBLEMS_MAX];
-};
+// A problem that is not urgent is reported after this time, and so is the end of any problem.
+static int64_t wait_ms_of(const struct look *look)
+{
+    return look->away_ms / 10;
+}
 
 static void set_there(struct watched_problem *problem, bool is_there, struct now now)
 {
@@ -18,34 +19,40 @@ static void set_there(struct watched_problem *problem, bool is_there, struct now
     problem->ended_at = now.wall;
 }
 
-static void see(void *visitor, const struct notify_problem *seen)
+static bool has_lasted(const struct watched_problem *problem, int64_t wait_ms, struct now now)
 {
-    struct problems_check *look = visitor;
-    struct watch_node *watch = look->watch;
-    size_t i = 0;
-    while (i < watch->count && strcmp(watch->problems[i].code, seen->code) != 0)
-        i++;
-    if (i == WATCH_PROBLEMS_MAX)
-        return;
-    if (seen->urgency == NOTIFY_UNDECIDED) {
-        look->is_seen[i] = true;
-        return;
+    return now.mono.ms - problem->since.ms >= wait_ms;
+}
+
+static struct watched_problem *find(struct watch_node *watch, const char *code)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        if (strcmp(watch->problems[i].code, code) == 0)
+            return &watch->problems[i];
     }
-    struct watched_problem *problem = &watch->problems[i];
-    if (i == watch->count) {
+    return NULL;
+}
+
+void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
+                    const struct look *look)
+{
+    struct watched_problem *problem = find(watch, seen->code);
+    if (problem == NULL && watch->count == WATCH_PROBLEMS_MAX)
+        return;
+    if (problem == NULL) {
+        problem = &watch->problems[watch->count++];
         *problem = (struct watched_problem){.began_at = look->now.wall};
         snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
-        watch->count++;
     }
     // A later text may be more precise. Once one is sent it stays, because the reader matches the
-    // message about the end with the first one by its title.
+    // message about the end with the last one by its title.
     if (!problem->is_notified) {
         snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
         snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
     }
-    problem->is_urgent = seen->urgency == NOTIFY_URGENT;
+    problem->is_urgent = seen->is_urgent;
+    problem->is_seen = true;
     set_there(problem, true, look->now);
-    look->is_seen[i] = true;
 }
 
 static void append(char out[2 * WATCH_TEXT_SIZE], const char *text)
@@ -58,11 +65,6 @@ static void append(char out[2 * WATCH_TEXT_SIZE], const char *text)
 static bool is_news(const struct watched_problem *problem, bool is_there)
 {
     return problem->is_there == is_there && problem->is_notified != is_there;
-}
-
-static bool has_lasted(const struct watched_problem *problem, int64_t wait_ms, struct now now)
-{
-    return now.mono.ms - problem->since.ms >= wait_ms;
 }
 
 // Whether the news of a problem that is not urgent has lasted for `wait_ms`.
@@ -117,14 +119,14 @@ static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now 
     }
 }
 
-void watch_node_look(struct watch_node *watch, const struct notify_source *source, int64_t wait_ms,
-                     struct now now)
+void watch_node_report(struct watch_node *watch, const struct look *look)
 {
-    struct problems_check look = {.watch = watch, .now = now};
-    source->each_problem(source->context, see, &look);
+    const int64_t wait_ms = wait_ms_of(look);
+    const struct now now = look->now;
     for (size_t i = 0; i < watch->count; i++) {
-        if (!look.is_seen[i])
+        if (!watch->problems[i].is_seen)
             set_there(&watch->problems[i], false, now);
+        watch->problems[i].is_seen = false;
     }
     notify_urgent(watch, wait_ms, now);
     if (is_due(watch, true, wait_ms, now))
@@ -137,6 +139,53 @@ void watch_node_look(struct watch_node *watch, const struct notify_source *sourc
             watch->problems[kept++] = watch->problems[i];
     }
     watch->count = kept;
+}
+
+// The problem neither begins nor ends in this look.
+static void leave_undecided(struct watch_node *watch, enum problem_kind kind, enum coin coin)
+{
+    struct watched_problem *problem = find(watch, view_problem_code(kind, coin));
+    if (problem != NULL)
+        problem->is_seen = true;
+}
+
+struct problems_check {
+    struct watch_node *watch;
+    const struct look *look;
+    bool is_work_refused;
+};
+
+static void see_problem(void *context, const struct view_problem *problem)
+{
+    struct problems_check *check = context;
+    if (problem->is_intended)
+        return;
+    if (problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN)
+        check->is_work_refused = true;
+    // The message about refused work, which is visited earlier, says that miners are not served.
+    if (problem->kind == PROBLEM_PAUSED && check->is_work_refused) {
+        leave_undecided(check->watch, problem->kind, problem->coin);
+        return;
+    }
+    // A daemon's verdict on a block is no short interruption that might end by itself.
+    const struct watch_problem seen = {.code = view_problem_code(problem->kind, problem->coin),
+                                       .text = problem->text,
+                                       .advice = problem->advice,
+                                       .is_urgent = view_problem_is_verdict(problem->kind)};
+    watch_node_see(check->watch, &seen, check->look);
+}
+
+void watch_node_look(struct watch_node *watch, const struct look *look)
+{
+    view_each_problem(look->view, see_problem,
+                      &(struct problems_check){.watch = watch, .look = look});
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
+        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+            if (view_problem_is_undecided(look->view, kind, coin))
+                leave_undecided(watch, kind, coin);
+        }
+    }
+    watch_node_report(watch, look);
 }
 
 bool watch_node_has_changed(struct watch_node *watch)

@@ -1,15 +1,22 @@
-// Reports problems of the node that last, and their end. The problems are those of the dashboard
-// (source.h); short interruptions are not reported, unless the problem is urgent. The end of a
-// problem is reported with the text of its beginning. The state survives a restart.
+// Reports problems of the node that last, and their end. Short interruptions are not reported,
+// unless the problem is urgent. The end of a problem is reported with the text of its beginning.
+// The state survives a restart.
 #ifndef SHOAL_NODE_NOTIFY_WATCH_NODE_H
 #define SHOAL_NODE_NOTIFY_WATCH_NODE_H
 
 #include "node/base/codec.h"
 #include "node/notify/event.h"
-#include "node/notify/source.h"
+#include "node/notify/look.h"
 
 #define WATCH_PROBLEMS_MAX 24
 #define WATCH_TEXT_SIZE    400
+
+// A problem as one look finds it.
+struct watch_problem {
+    const char *code; // the same for as long as it lasts
+    const char *text, *advice;
+    bool is_urgent; // it is reported at once, in a message of its own
+};
 
 struct watched_problem {
     char code[24];
@@ -17,7 +24,8 @@ struct watched_problem {
     struct wall_time began_at, ended_at;
     struct mono_time since; // of the current state
     bool is_there, is_notified;
-    bool is_urgent; // not stored: the source says it again after a start
+    bool is_urgent; // not stored: the next look says it again
+    bool is_seen;   // in the present look
 };
 
 struct watch_node {
@@ -28,9 +36,12 @@ struct watch_node {
     bool has_changed;
 };
 
-// wait_ms: a problem that is not urgent is reported after this time, and the end of any problem.
-void watch_node_look(struct watch_node *watch, const struct notify_source *source, int64_t wait_ms,
-                     struct now now);
+// Finds the problems of the view, except those that the operator intends, and reports them.
+void watch_node_look(struct watch_node *watch, const struct look *look);
+// The two halves of a look at other problems: call the first for each one, the worst first.
+void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
+                    const struct look *look);
+void watch_node_report(struct watch_node *watch, const struct look *look);
 bool watch_node_has_changed(struct watch_node *watch);
 void watch_node_save(struct watch_node *watch, struct codec *codec);
 void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now);

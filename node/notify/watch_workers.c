@@ -8,6 +8,8 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
+#include "node/view/view_earnings.h"
+#include "node/view/view_stratum.h"
 
 // After an outage of the node, miners return from their backup pools one by one: they have this
 // multiple of the limit.
@@ -59,9 +61,10 @@ struct watch_workers {
 // Arguments of a look.
 struct workers_check {
     struct watch_workers *watch;
+    const struct view *view;
+    const struct book_clock *clock;
     int64_t away_ms;
     struct now now;
-    const struct book_clock *clock;
 };
 
 struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
@@ -108,16 +111,16 @@ static struct watched *add(struct watch_workers *watch, const struct script *pay
 }
 
 // Time without work counts from the end of an outage of the node on.
-static bool is_away(const struct workers_check *look, const struct notify_worker *worker)
+static bool is_away(const struct workers_check *look, const struct view_worker *worker)
 {
     const struct watch_workers *watch = look->watch;
-    int64_t away_ms = look->now.wall.ms - worker->stopped_at.ms;
+    int64_t away_ms = look->now.wall.ms - worker->book.since.ms;
     int64_t served_ms = look->now.mono.ms - watch->serving_since.ms;
     bool is_after_outage = away_ms >= served_ms;
     int64_t limit_ms = is_after_outage ? RETURN_FACTOR * look->away_ms : look->away_ms;
     int64_t counted_ms = is_after_outage ? served_ms : away_ms;
     // The second half of the limit collects others.
-    return !worker->is_mining && worker->stopped_at.ms >= watch->began_at.ms &&
+    return !worker->is_mining && worker->book.since.ms >= watch->began_at.ms &&
            counted_ms >= limit_ms - look->away_ms / 2;
 }
 
@@ -167,15 +170,22 @@ static bool is_far(double value, double saved)
 
 // Returns whether the efficiency is current.
 static bool follow_device(const struct workers_check *look, struct watched *watched,
-                          const struct notify_worker *figures)
+                          const struct examined_worker *worker)
 {
     struct watch_workers *watch = look->watch;
     const struct efficiency *known = &watched->efficiency, *saved = &watched->saved_efficiency;
-    if (figures->device.family != IP_NONE && !ip_equal(&figures->device, &watched->device)) {
-        watched->device = figures->device;
+    const struct view_device *device = &worker->device;
+    struct efficiency_sample sample = {.is_mining = worker->figures->is_mining,
+                                       .work = worker->figures->book.figures.work_accepted};
+    if (device->address.family != IP_NONE && !ip_equal(&device->address, &watched->device)) {
+        watched->device = device->address;
         watch->has_changed = true;
     }
-    if (!efficiency_meter_add(&watched->meter, figures, look->now.mono, &watched->efficiency))
+    if (!isnan(device->watts)) {
+        sample.watts = device->watts;
+        sample.aux_part = view_aux_part(look->view, &watched->payout);
+    }
+    if (!efficiency_meter_add(&watched->meter, &sample, look->now.mono, &watched->efficiency))
         return false;
     if (has_reported(watch, watched) &&
         (is_far(known->hashrate, saved->hashrate) || is_far(known->watts, saved->watts)))
@@ -197,29 +207,34 @@ static void examine(const struct workers_check *look, struct watched *watched,
     }
 }
 
-static void see(void *visitor, const struct notify_worker *figures)
+static void see(void *context, const struct view_worker *figures)
 {
-    const struct workers_check *look = visitor;
+    const struct workers_check *look = context;
     struct watch_workers *watch = look->watch;
-    struct examined_worker worker = {.figures = figures, .is_away = is_away(look, figures)};
-    bool is_wanted = figures->device.family != IP_NONE || has_trouble(watch, &worker);
+    if (figures->book.state == WORKER_INACTIVE)
+        return;
+    struct examined_worker worker = {.figures = figures,
+                                     .device = view_device(look->view, figures, look->now),
+                                     .is_away = is_away(look, figures)};
+    bool is_wanted = worker.device.address.family != IP_NONE || has_trouble(watch, &worker);
     if (!is_wanted && map_count(watch->watched) == 0)
         return; // the usual case
-    struct hash256 key = worker_key(figures->payout, figures->name);
+    struct hash256 key = worker_key(figures->payout, figures->book.name);
     struct watched *watched = map_find(watch->watched, &key);
     if (watched == NULL && is_wanted)
-        watched = add(watch, figures->payout, figures->name);
+        watched = add(watch, figures->payout, figures->book.name);
     if (watched == NULL)
         return;
     watched->look = watch->look;
     if (!figures->is_mining) {
-        watched->stopped_at = figures->stopped_at;
-        watched->is_after_outage = look->now.wall.ms - figures->stopped_at.ms >=
+        watched->stopped_at = figures->book.since;
+        watched->is_after_outage = look->now.wall.ms - figures->book.since.ms >=
                                    look->now.mono.ms - watch->serving_since.ms;
     }
     // A connection alone is no work.
-    worker.has_returned = figures->is_mining && figures->share_at.ms > watched->stopped_at.ms;
-    worker.is_measured = follow_device(look, watched, figures);
+    worker.has_returned =
+        figures->is_mining && figures->book.figures.share_at.ms > watched->stopped_at.ms;
+    worker.is_measured = follow_device(look, watched, &worker);
     examine(look, watched, &worker);
 }
 
@@ -251,8 +266,12 @@ static void see_forgotten(const struct workers_check *look)
         if (!outlasts_worker(look, watched))
             continue;
         watched->look = look->watch->look;
-        const struct notify_worker absent = {.payout = &watched->payout, .name = watched->name};
-        examine(look, watched, &(struct examined_worker){.figures = &absent});
+        const struct view_worker absent = {
+            .payout = &watched->payout,
+            .book = {.name = watched->name, .pace = &(struct worker_pace){.is_checked = false}}};
+        examine(look, watched,
+                &(struct examined_worker){.figures = &absent,
+                                          .device = {.watts = NAN, .temperature_c = NAN}});
     }
 }
 
@@ -343,28 +362,28 @@ static void drop_quiet(struct watch_workers *watch)
     }
 }
 
-void watch_workers_look(struct watch_workers *watch, const struct notify_source *source,
-                        int64_t away_ms, struct now now)
+void watch_workers_look(struct watch_workers *watch, const struct look *look)
 {
-    struct workers_check look = {watch, away_ms, now, source->clock};
+    const struct now now = look->now;
+    struct workers_check check = {watch, look->view, look->clock, look->away_ms, now};
     bool was_serving = watch->is_serving;
-    watch->is_serving = source->is_serving(source->context);
+    watch->is_serving = view_is_serving(look->view);
     if (!watch->is_serving)
         return;
     if (!was_serving)
         watch->serving_since = now.mono;
-    if (book_clock_is_confirmed(source->clock) && watch->began_at.ms > now.wall.ms) {
+    if (book_clock_is_confirmed(look->clock) && watch->began_at.ms > now.wall.ms) {
         watch->began_at = now.wall; // the clock was ahead at the first start
         watch->has_changed = true;
     }
     watch->look++;
-    struct view_market market = source->market(source->context);
+    struct view_market market = view_market(look->view);
     market_average_add(&watch->market, &market, now.mono);
-    source->each_worker(source->context, see, &look);
-    see_forgotten(&look);
+    view_each_worker(look->view, NULL, now, see, &check);
+    see_forgotten(&check);
     for (size_t i = 0; i < watch->kinds_count; i++) {
-        report_group(&look, i, FOUND, away_ms / 2);
-        report_group(&look, i, ENDED, away_ms / 5);
+        report_group(&check, i, FOUND, look->away_ms / 2);
+        report_group(&check, i, ENDED, look->away_ms / 5);
     }
     drop_quiet(watch);
 }

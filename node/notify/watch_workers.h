@@ -9,16 +9,14 @@
 #include "node/base/codec.h"
 #include "node/base/env.h"
 #include "node/notify/event.h"
-#include "node/notify/source.h"
+#include "node/notify/look.h"
 
 struct watch_workers;
 
 struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
                                         void *context, struct now now);
 void watch_workers_free(struct watch_workers *watch);
-// away_ms: a worker is reported when it has not mined for this time.
-void watch_workers_look(struct watch_workers *watch, const struct notify_source *source,
-                        int64_t away_ms, struct now now);
+void watch_workers_look(struct watch_workers *watch, const struct look *look);
 // True once after each change of what was reported.
 bool watch_workers_has_changed(struct watch_workers *watch);
 void watch_workers_save(struct watch_workers *watch, struct codec *codec);

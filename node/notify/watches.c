@@ -43,12 +43,11 @@ static int64_t zone_seconds(struct now now)
     return local.tm_gmtoff;
 }
 
-void watches_look(struct watches *watches, const struct notify_source *source, int64_t away_ms,
-                  struct now now)
+void watches_look(struct watches *watches, const struct look *look)
 {
-    watch_node_look(&watches->node, source, away_ms / 10, now);
-    watch_workers_look(watches->workers, source, away_ms, now);
-    watch_money_look(watches->money, source, zone_seconds(now), now);
+    watch_node_look(&watches->node, look);
+    watch_workers_look(watches->workers, look);
+    watch_money_look(watches->money, look, zone_seconds(look->now));
 }
 
 bool watches_save(struct watches *watches, struct buffer *out)

@@ -5,7 +5,7 @@
 #define SHOAL_NODE_NOTIFY_WATCHES_H
 
 #include "node/notify/event.h"
-#include "node/notify/source.h"
+#include "node/notify/look.h"
 #include "node/base/bytes.h"
 #include "node/base/env.h"
 
@@ -15,9 +15,7 @@ struct watches;
 struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
                             struct now now);
 void watches_free(struct watches *watches); // NULL is allowed
-// away_ms: a worker is reported when it has not mined for this time; other limits follow from it.
-void watches_look(struct watches *watches, const struct notify_source *source, int64_t away_ms,
-                  struct now now);
+void watches_look(struct watches *watches, const struct look *look);
 // Writes the record. False if nothing has changed since the last call, or if it does not fit.
 bool watches_save(struct watches *watches, struct buffer *out);
 // Ignores a record of an unknown version.

@@ -5,7 +5,7 @@
 #include "node/api/metrics/meter.h"
 #include "node/notify/watch_workers.h"
 #include "node/api/documents/report_table.h"
-#include "node/api/documents/report_notify.h"
+#include "node/view/view_power.h"
 #include "tests/support/idle_node.h"
 #include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"
@@ -192,18 +192,16 @@ static double metrics_ns(struct farm *farm)
     return bench_cpu_ns() - begin;
 }
 
-static void ignore_worker(void *visitor, const struct notify_worker *worker)
+static void read_device(void *view, const struct view_worker *worker)
 {
-    size_t *count = visitor;
-    *count += worker->is_mining ? 1 : 0;
+    view_device(view, worker, view_now(view));
 }
 
 static double notify_ns(struct farm *farm)
 {
-    struct notify_source source = report_notify_source(idle_node_sources(&farm->node));
-    size_t mining = 0;
     double begin = bench_cpu_ns();
-    source.each_worker(source.context, ignore_worker, &mining);
+    view_each_worker(farm->node.view, NULL, view_now(farm->node.view), read_device,
+                     farm->node.view);
     return bench_cpu_ns() - begin;
 }
 

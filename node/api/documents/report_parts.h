@@ -132,10 +132,8 @@ extern const struct schema report_aux_earnings_schema;
 void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner);
 
 // Members of the document "status". Their rows are the structs of the view with the same names.
-extern const struct schema report_banner_schema, report_job_schema, report_income_schema,
-    report_daemons_summary_schema, report_network_schema, report_stratum_schema,
-    report_upstream_schema, report_self_check_schema;
-column_source report_put_banner;
+extern const struct schema report_job_schema, report_income_schema, report_daemons_summary_schema,
+    report_network_schema, report_stratum_schema, report_upstream_schema, report_self_check_schema;
 
 // The columns of a struct view_upgrade.
 extern const struct schema report_upgrade_schema;
@@ -184,26 +182,8 @@ struct report_page {
     size_t next; // "from" of the next page; 0: this is the last one
 };
 struct report_page report_page(const struct report_call *call, size_t count);
-// A problem of the node. Codes stay the same for as long as it lasts; texts may change.
-struct report_problem {
-    const char *code;   // "daemon"
-    const char *level;  // "error" or "warning"
-    const char *text;   // a sentence
-    const char *advice; // what to do
-    bool is_intended;   // the operator's own doing, such as draining
-};
-typedef void report_problem_seen(void *context, const struct report_problem *problem);
-// Calls `seen` for all problems, the most important first. Dashboard, command line and
-// notifications show these.
-void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
-                         void *context);
 
-// What it means for miners that the node has no work of the auxiliary chain.
-const char *report_aux_loss_effect(const struct report_sources *sources);
-
-// Puts the first problem. Operators get the name of a failing receiver.
-void report_put_banner_for(struct sink *sink, enum api_role role);
-// The notifications in the status (report_notify.c).
+// The notifications in the status (report_receivers.c).
 extern const struct schema report_delivery_schema;
 void report_put_delivery(struct sink *sink, enum api_role role);
 

@@ -1,5 +1,6 @@
 // The document "status": a summary of the whole node. Its larger members have files of their own.
-#include "node/api/documents/report_judged.h"
+#include "node/api/documents/report_parts.h"
+#include "node/api/documents/report_problems.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_node.h"
@@ -298,8 +299,8 @@ static void put_status(const struct report_sources *sources, struct report_call 
                   .links = node.links_found,
                   .blocks = ledger_count_found(sources->ledger, COIN_OWN, false),
                   .solo_blocks = ledger_count_found(sources->ledger, COIN_OWN, true),
-                  .rejected_blocks = report_judged_count_rejected(sources, false),
-                  .rejected_solo_blocks = report_judged_count_rejected(sources, true)},
+                  .rejected_blocks = view_count_rejected_blocks(view, false),
+                  .rejected_solo_blocks = view_count_rejected_blocks(view, true)},
         .network_difficulty = view_network_difficulty(view),
         .self_check = view_self_check(view, COIN_OWN),
         .has_aux_daemon = view_has_daemon(view, COIN_AUX),

@@ -1,5 +1,6 @@
 #include "node/api/server/web_event_kinds.h"
 
+#include "node/api/documents/report_problems.h"
 #include "node/api/documents/report_parts.h"
 #include "node/view/view_network.h"
 #include "node/view/view_stratum.h"

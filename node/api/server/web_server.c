@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/documents/report_problems.h"
 #include "node/api/actions/http_port.h"
 #include "node/api/routing/openapi.h"
 #include "node/api/routing/rate.h"
@@ -130,40 +131,30 @@ static void answer_openapi(void *context, const struct api_call *call, struct ht
     reply->body = http_body_ref(web->openapi);
 }
 
-// Why miners are not served; NULL while they are.
-static const char *not_ready(const struct node_dashboard *dashboard, struct stratum_totals *totals)
-{
-    *totals = view_stratum_totals(dashboard->sources->view);
-    return totals->is_paused ? totals->pause_reason : NULL;
-}
-
 static void answer_ready(const struct node_dashboard *dashboard, struct http_reply *reply)
 {
-    struct stratum_totals totals;
-    const char *reason = not_ready(dashboard, &totals);
-    if (reason == NULL) {
-        if (totals.pause_reason == NULL)
-            write_text(reply->text, "ready: miners are served\n");
-        else
-            write_format(reply->text, "ready: miners work for another pool: %s\n",
-                         totals.pause_reason);
-        return;
+    struct view_readiness readiness = view_readiness(dashboard->sources->view);
+    if (!readiness.is_ready) {
+        reply->status = 503;
+        write_format(reply->text, "not ready: %s\n", readiness.reason);
+    } else if (readiness.reason != NULL) {
+        write_format(reply->text, "ready: miners work for another pool: %s\n", readiness.reason);
+    } else {
+        write_text(reply->text, "ready: miners are served\n");
     }
-    reply->status = 503;
-    write_format(reply->text, "not ready: %s\n", reason);
 }
 
 // Only the code: any client may read the health, and the texts contain addresses.
-static void write_problem(void *context, const struct report_problem *problem)
+static void write_problem(void *context, const struct view_problem *problem)
 {
-    json_write_text(context, NULL, problem->code);
+    json_write_text(context, NULL, view_problem_code(problem->kind, problem->coin));
 }
 
 static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)
 {
     struct json_writer writer;
-    struct stratum_totals totals;
-    const char *reason = not_ready(dashboard, &totals);
+    struct view_readiness readiness = view_readiness(dashboard->sources->view);
+    const char *reason = readiness.is_ready ? NULL : readiness.reason;
     reply->status = reason == NULL ? 200 : 503;
     reply->content_type = "application/json";
     json_writer_init(&writer, reply->text);

@@ -17,8 +17,8 @@ static size_t apply(const struct event *event, struct notify_message *first)
     const struct notify_options options = {.loop = net_loop_new(),
                                            .env = &farm.env,
                                            .store = store_memory_new(),
-                                           .pool = "pool",
-                                           .source = farm_source(&farm)};
+                                           .pool = farm_pool(),
+                                           .view = farm_look(&farm).view};
     struct notify *notify = notify_new(&options, &error);
     assert_true(notify_add(notify, "http://127.0.0.1/hook", id));
     notify_apply(notify, event);

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "node/notify/compose.h"
 #include "node/notify/format.h"
 #include "node/base/thread.h"
 #include "tests/unit/node/notify/small_farm.h"
@@ -186,12 +187,11 @@ static void write_input(void *context, const struct script *payout,
 
 static int run_event(struct fixture *fixture, const char *kind, struct ip device, int64_t at_ms)
 {
-    struct notify_source source = farm_source(NULL);
     struct notify_fact fact = {.payout = maker_script(1), .name = "s9", .device = device};
     struct notify_event event = {.kind = kind, .at = {at_ms}, .facts = &fact, .count = 1};
     struct buffer input;
     buffer_init(&input, 4096);
-    message_make_for_program(&event, &source, write_input, &input);
+    compose_for_program(&event, farm_pool(), write_input, &input);
     int status = run(fixture, (const char *)input.data, GUARD_MS);
     buffer_clear(&input);
     return status;

@@ -80,12 +80,34 @@ static void numbers_of_kinds_keep_their_meaning(void **state)
     buffer_clear(&names);
 }
 
+static void codes_of_problems_stay(void **state)
+{
+    (void)state;
+    struct buffer codes;
+    buffer_init(&codes, 1000);
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
+        const char *own = view_problem_code(kind, COIN_OWN);
+        const char *aux = view_problem_code(kind, COIN_AUX);
+        write_format(&codes, "%s ", own);
+        if (strcmp(own, aux) != 0)
+            write_format(&codes, "%s ", aux);
+    }
+    write_u8(&codes, 0);
+    assert_string_equal((const char *)codes.data,
+                        "stopping disk clock daemon aux_daemon work_refused aux_work_refused "
+                        "headers daemon_slow drained identity network upstream_rejects upstream "
+                        "solo paused block_rejected aux_block_rejected daemon_refuses "
+                        "aux_daemon_refuses share_refused aux_share_refused rule_change "
+                        "daemon_version workers notify ");
+    buffer_clear(&codes);
+}
+
 static void pass(struct farm *farm, struct watches *watches, int64_t ms)
 {
-    const struct notify_source source = farm_source(farm);
     for (; ms > 0; ms -= MINUTE_MS) {
         farm_pass(farm, MINUTE_MS);
-        watches_look(watches, &source, AWAY_MS, farm->now);
+        const struct look look = farm_look(farm);
+        watches_look(watches, &look);
     }
 }
 
@@ -114,8 +136,8 @@ static void what_was_reported_is_not_repeated_and_its_end_is_news(void **state)
     farm.workers[2].has_rejects = true;
     farm.workers[3].watts = 2;
     farm.income = 1;
-    farm.problems[0] = "disk";
-    farm.payments[farm.payments_count++] = (struct notify_payment){
+    farm.problems[0] = &(struct view_problem){.kind = PROBLEM_DISK, .text = "Full.", .advice = ""};
+    farm.payments[farm.payments_count++] = (struct view_news){
         .payout = &farm.workers[0].payout, .coin = "BTC", .height = 9, .sats = 700};
     struct watches *watches = watches_new(&farm.env, farm_happened, &farm, farm.now);
     watches_load(watches, record, sizeof(record), farm.now);
@@ -145,6 +167,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(waiting_message_is_read_whole),
         cmocka_unit_test(numbers_of_kinds_keep_their_meaning),
+        cmocka_unit_test(codes_of_problems_stay),
         cmocka_unit_test(what_was_reported_is_not_repeated_and_its_end_is_news),
     };
     setenv("TZ", "UTC", 1); // the hour of the summary

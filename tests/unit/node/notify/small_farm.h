@@ -11,7 +11,9 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/notify/event.h"
-#include "node/notify/source.h"
+#include "node/notify/look.h"
+#include "node/view/view_news.h"
+#include "node/view/view_problems.h"
 #include "tests/support/share_maker.h"
 
 #define FARM_MAX    600
@@ -34,19 +36,29 @@ struct farm_worker {
     struct wall_time stopped_at, share_at;
 };
 
+// The stand-in of farm_view.c.
+struct view {
+    struct farm *farm;
+};
+
 struct farm {
+    struct view view;
     struct maker_random random;
     struct env env;
     struct now now;
     struct farm_worker workers[FARM_MAX];
     size_t count;
+    size_t visited; // the worker at which a walk stands
     bool is_serving;
     double income, aux_income;
-    double aux_yield;                  // of the usual one
-    const char *problems[PROBLEM_MAX]; // codes
-    struct notify_payment payments[8], blocks[8];
+    double aux_yield; // of the usual one
+    const struct view_problem *problems[PROBLEM_MAX];
+    bool is_unchecked; // the self-check has no result yet
+    // Instead of the workers and payments: so many addresses, which the blocks 1 and 2 pay.
+    uint32_t site_addresses;
+    struct view_news payments[8], blocks[8];
     size_t payments_count, blocks_count;
-    struct notify_payment aux_blocks[2];
+    struct view_news aux_blocks[2];
     size_t aux_count;
     double best_difficulty;
     struct wall_time best_at;
@@ -85,126 +97,15 @@ static inline void farm_expect(struct farm *farm, const char *kind, size_t count
     farm->events_count = 0;
 }
 
-static inline bool farm_is_serving(void *context)
-{
-    const struct farm *farm = context;
-    return farm->is_serving;
-}
+// A look at the farm now. Its view is the stand-in of farm_view.c.
+struct look farm_look(struct farm *farm);
 
-static inline void farm_each_worker(void *context, notify_worker_seen *seen, void *visitor)
+// A pool on Bitcoin's chain.
+static inline const struct pool *farm_pool(void)
 {
-    struct farm *farm = context;
-    for (size_t i = 0; i < farm->count; i++) {
-        struct farm_worker *worker = &farm->workers[i];
-        if (worker->is_mining && worker->share_at.ms > 0)
-            worker->work += (double)(farm->now.wall.ms - worker->share_at.ms) / 10;
-        if (worker->is_mining)
-            worker->share_at = farm->now.wall;
-        struct notify_worker view = {.payout = &worker->payout,
-                                     .name = worker->name,
-                                     .is_mining = worker->is_mining,
-                                     .stopped_at = worker->stopped_at,
-                                     .share_at = worker->share_at,
-                                     .work = worker->work,
-                                     .watts = worker->watts,
-                                     .aux_part = worker->aux_part,
-                                     .is_checked = true,
-                                     .is_low = worker->is_low,
-                                     .has_rejects = worker->has_rejects,
-                                     .hashrate = worker->is_slow ? 40 : 100,
-                                     .usual = worker->is_slow && !worker->is_low ? 60 : 100,
-                                     .rejected_part = worker->has_rejects ? 0.2 : 0};
-        if (worker->is_mining && worker->watts > 0)
-            view.device = (struct ip){IP_V4, {192, 168, 1, (uint8_t)i}};
-        if (!worker->is_forgotten)
-            seen(visitor, &view);
-    }
-}
-
-static inline void farm_each_problem(void *context, notify_problem_seen *seen, void *visitor)
-{
-    const struct farm *farm = context;
-    for (size_t i = 0; i < PROBLEM_MAX && farm->problems[i] != NULL; i++) {
-        char text[64];
-        snprintf(text, sizeof(text), "Problem with %s 1.5.", farm->problems[i]);
-        seen(visitor,
-             &(struct notify_problem){farm->problems[i], text, "Repair it.", NOTIFY_LASTING});
-    }
-}
-
-static inline void farm_each_miner(void *context, notify_miner_seen *seen, void *visitor)
-{
-    const struct farm *farm = context;
-    struct notify_miner miner = {.payout = &farm->workers[0].payout,
-                                 .workers = farm->count,
-                                 .mining = farm->count,
-                                 .hashrate_day = 1e12,
-                                 .best_difficulty = farm->best_difficulty,
-                                 .best_at = farm->best_at};
-    seen(visitor, &miner);
-}
-
-static inline int64_t farm_each_payment(void *context, enum coin coin, int64_t above,
-                                        notify_payment_seen *seen, void *visitor)
-{
-    const struct farm *farm = context;
-    int64_t height = 0;
-    for (size_t i = 0; coin == COIN_OWN && i < farm->payments_count; i++) {
-        height = farm->payments[i].height;
-        if (height > above)
-            seen(visitor, &farm->payments[i]);
-    }
-    return height;
-}
-
-static inline uint64_t farm_each_block(void *context, enum coin coin, uint64_t after,
-                                       notify_payment_seen *seen, void *visitor)
-{
-    const struct farm *farm = context;
-    for (size_t i = 0; coin == COIN_AUX && i < farm->aux_count; i++)
-        if (i >= after && after != UINT64_MAX)
-            seen(visitor, &farm->aux_blocks[i]);
-    if (coin == COIN_AUX)
-        return farm->aux_count;
-    for (size_t i = 0; after != UINT64_MAX && i < farm->blocks_count; i++) {
-        if (i >= after)
-            seen(visitor, &farm->blocks[i]);
-    }
-    return farm->blocks_count;
-}
-
-static inline double farm_block_difficulty(void *context)
-{
-    (void)context;
-    return 1e14;
-}
-
-static inline struct view_market farm_market(void *context)
-{
-    const struct farm *farm = context;
-    return (struct view_market){
-        {0.01, 0.01 * farm->aux_yield}, {farm->income, farm->aux_income}, 1000.0 / 24};
-}
-
-static inline bool farm_address(void *context, const struct script *payout, char out[96])
-{
-    (void)context;
-    snprintf(out, 96, "bc1qfarm%02x%02xaddress", payout->bytes[2], payout->bytes[3]);
-    return true;
-}
-
-static inline struct notify_source farm_source(struct farm *farm)
-{
-    return (struct notify_source){.context = farm,
-                                  .is_serving = farm_is_serving,
-                                  .each_worker = farm_each_worker,
-                                  .each_problem = farm_each_problem,
-                                  .each_miner = farm_each_miner,
-                                  .each_payment = farm_each_payment,
-                                  .each_block = farm_each_block,
-                                  .block_difficulty = farm_block_difficulty,
-                                  .market = farm_market,
-                                  .address = farm_address};
+    static struct pool pool = {.name = "pool"};
+    pool.chain = chain_params_by_name("bitcoin");
+    return &pool;
 }
 
 static inline void farm_open(struct farm *farm, size_t count)

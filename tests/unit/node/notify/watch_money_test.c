@@ -1,6 +1,6 @@
 // Blocks, payments, records and the daily summary.
 #include "node/notify/watch_money.h"
-#include "node/notify/message.h"
+#include "node/notify/compose.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct fixture {
@@ -14,11 +14,10 @@ static int set_up(void **state)
     struct farm *farm = &fixture->farm;
     farm_open(farm, 2);
     for (size_t i = 0; i < 8; i++) {
-        farm->payments[i] = farm->blocks[i] =
-            (struct notify_payment){.payout = &farm->workers[0].payout,
-                                    .coin = "BTC",
-                                    .height = 100 + (int64_t)i,
-                                    .sats = 1000};
+        farm->payments[i] = farm->blocks[i] = (struct view_news){.payout = &farm->workers[0].payout,
+                                                                 .coin = "BTC",
+                                                                 .height = 100 + (int64_t)i,
+                                                                 .sats = 1000};
     }
     farm->payments_count = farm->blocks_count = 2; // history
     fixture->watch = watch_money_new(&farm->env, farm_happened, farm);
@@ -37,10 +36,10 @@ static int tear_down(void **state)
 
 static void pass(struct fixture *fixture, int64_t ms)
 {
-    struct notify_source source = farm_source(&fixture->farm);
     for (int64_t passed = 0; passed < ms; passed += MINUTE_MS) {
         farm_pass(&fixture->farm, MINUTE_MS);
-        watch_money_look(fixture->watch, &source, 3600, fixture->farm.now);
+        const struct look look = farm_look(&fixture->farm);
+        watch_money_look(fixture->watch, &look, 3600);
     }
 }
 
@@ -146,36 +145,8 @@ static void summary_comes_at_eight_and_sums_up_payments(void **state)
 
 #define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
-#define SITE_ADDRESSES 4096 // as many as the book of miners holds
-
-static void site_each_miner(void *context, notify_miner_seen *seen, void *visitor)
-{
-    (void)context;
-    for (uint32_t i = 1; i <= SITE_ADDRESSES; i++) {
-        struct script payout = maker_script(i);
-        seen(visitor, &(struct notify_miner){.payout = &payout, .workers = 1, .mining = 1});
-    }
-}
-
-// The blocks 1 and 2 pay each address.
-static int64_t site_each_payment(void *context, enum coin coin, int64_t above,
-                                 notify_payment_seen *seen, void *visitor)
-{
-    (void)context;
-    if (coin != COIN_OWN || above == INT64_MAX)
-        return 0;
-    for (uint32_t i = 0; above == 0 && i < 2 * SITE_ADDRESSES; i++) {
-        struct script payout = maker_script(1 + i % SITE_ADDRESSES);
-        seen(visitor,
-             &(struct notify_payment){
-                 .payout = &payout, .coin = "BTC", .height = 1 + i / SITE_ADDRESSES, .sats = 1000});
-    }
-    return 2;
-}
-
 // The last messages for the operator.
 struct site_news {
-    struct notify_source source;
     struct notify_message payment, summary;
 };
 
@@ -184,19 +155,18 @@ static void site_happened(void *context, const struct notify_event *event)
     struct site_news *news = context;
     bool is_summary = strcmp(event->kind, "summary") == 0;
     assert_true(
-        message_make(event, &news->source, NULL, is_summary ? &news->summary : &news->payment));
+        compose_message(event, farm_pool(), NULL, is_summary ? &news->summary : &news->payment));
 }
 
 static void payments_and_summary_have_all_addresses_of_a_full_book(void **state)
 {
     struct farm *farm = &((struct fixture *)*state)->farm;
     static struct site_news news;
-    news.source = farm_source(farm);
-    news.source.each_miner = site_each_miner;
-    news.source.each_payment = site_each_payment;
+    farm->site_addresses = 4096; // as many as the book of miners holds
     struct watch_money *watch = watch_money_new(&farm->env, site_happened, &news);
     for (int i = 0; i < 2; i++) {
-        watch_money_look(watch, &news.source, 0, farm->now);
+        const struct look look = farm_look(farm);
+        watch_money_look(watch, &look, 0);
         farm_pass(farm, 12 * HOUR_MS);
     }
     assert_non_null(strstr(news.payment.text, "To 4096 addresses, from blocks 1 to 2."));

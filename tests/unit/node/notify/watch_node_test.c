@@ -4,12 +4,37 @@
 
 static void pass(struct farm *farm, struct watch_node *watch, int64_t ms)
 {
-    struct notify_source source = farm_source(farm);
     for (int64_t passed = 0; passed < ms; passed += 10000) {
         farm_pass(farm, 10000);
-        watch_node_look(watch, &source, MINUTE_MS, farm->now);
+        const struct look look = farm_look(farm);
+        watch_node_look(watch, &look);
     }
 }
+
+static void pass_with(struct farm *farm, struct watch_node *watch,
+                      const struct view_problem *problem, int64_t ms)
+{
+    farm->problems[0] = problem;
+    pass(farm, watch, ms);
+}
+
+static void restart(struct farm *farm, struct watch_node *watch)
+{
+    struct buffer saved;
+    buffer_init(&saved, 10000);
+    struct codec codec = codec_writer(CODEC_PACKED, &saved);
+    watch_node_save(watch, &codec);
+    *watch = (struct watch_node){.happened = farm_happened, .context = farm};
+    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
+    watch_node_load(watch, &codec, farm->now);
+    assert_true(codec_is_done(&codec));
+    buffer_clear(&saved);
+}
+
+static const struct view_problem no_daemon = {
+    .kind = PROBLEM_NO_DAEMON, .text = "No daemon 1.5.", .advice = "Repair it."};
+static const struct view_problem paused = {
+    .kind = PROBLEM_PAUSED, .text = "Paused 1.5.", .advice = "Wait."};
 
 static void lasting_problem_is_reported_with_its_effects(void **state)
 {
@@ -17,15 +42,15 @@ static void lasting_problem_is_reported_with_its_effects(void **state)
     struct farm farm;
     struct watch_node watch = {.happened = farm_happened, .context = &farm};
     farm_open(&farm, 1);
-    farm.problems[0] = "daemon";
+    farm.problems[0] = &no_daemon;
     pass(&farm, &watch, 50000);
     farm.problems[0] = NULL; // a restart of the daemon
     pass(&farm, &watch, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
-    farm.problems[0] = "daemon";
-    farm.problems[1] = "paused";
+    farm.problems[0] = &no_daemon;
+    farm.problems[1] = &paused;
     pass(&farm, &watch, HOUR_MS);
-    assert_string_equal(farm.events[0].text, "Problem with daemon 1.5. Problem with paused 1.5.");
+    assert_string_equal(farm.events[0].text, "No daemon 1.5. Paused 1.5.");
     assert_string_equal(farm.events[0].advice, "Repair it.");
     farm_expect(&farm, "problem", 1);
     farm.problems[0] = farm.problems[1] = NULL;
@@ -40,69 +65,40 @@ static void restart_does_not_repeat_a_problem(void **state)
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm}, next = watch;
-    struct buffer saved;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm};
     farm_open(&farm, 1);
-    farm.problems[0] = "disk";
+    farm.problems[0] = &no_daemon;
     pass(&farm, &watch, HOUR_MS);
     farm_expect(&farm, "problem", 1);
-    buffer_init(&saved, 10000);
-    struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_node_save(&watch, &codec);
-    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    watch_node_load(&next, &codec, farm.now);
-    assert_true(codec_is_done(&codec));
-    pass(&farm, &next, HOUR_MS);
+    restart(&farm, &watch);
+    pass(&farm, &watch, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     farm.problems[0] = NULL;
-    pass(&farm, &next, HOUR_MS);
+    pass(&farm, &watch, HOUR_MS);
     farm_expect(&farm, "solved", 1);
-    buffer_clear(&saved);
     maker_env_clear(&farm.env);
-}
-
-static void see_the_one(void *context, notify_problem_seen *seen, void *visitor)
-{
-    const struct notify_problem *problem = context;
-    if (problem->code != NULL)
-        seen(visitor, problem);
-}
-
-static void pass_with(struct farm *farm, struct watch_node *watch, struct notify_problem problem,
-                      int64_t ms)
-{
-    const struct notify_source source = {.context = &problem, .each_problem = see_the_one};
-    for (int64_t passed = 0; passed < ms; passed += 10000) {
-        farm_pass(farm, 10000);
-        watch_node_look(watch, &source, MINUTE_MS, farm->now);
-    }
 }
 
 static void end_has_the_text_that_was_sent_also_after_a_restart(void **state)
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm}, next = watch;
-    struct notify_problem problem = {"network", "The node searches.", "", NOTIFY_LASTING};
-    struct buffer saved;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct view_problem problem = {
+        .kind = PROBLEM_NETWORK, .text = "The node searches.", .advice = ""};
     farm_open(&farm, 1);
-    pass_with(&farm, &watch, problem, 10000);
+    pass_with(&farm, &watch, &problem, 10000);
     problem.text = "DHT not reachable.";
-    pass_with(&farm, &watch, problem, HOUR_MS);
+    pass_with(&farm, &watch, &problem, HOUR_MS);
     assert_string_equal(farm.events[0].text, "DHT not reachable.");
     farm_expect(&farm, "problem", 1);
     problem.text = "The node is syncing.";
-    pass_with(&farm, &watch, problem, MINUTE_MS);
-    buffer_init(&saved, 10000);
-    struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_node_save(&watch, &codec);
-    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    watch_node_load(&next, &codec, farm.now);
-    pass_with(&farm, &next, problem, MINUTE_MS);
-    pass_with(&farm, &next, (struct notify_problem){.code = NULL}, HOUR_MS);
+    pass_with(&farm, &watch, &problem, MINUTE_MS);
+    restart(&farm, &watch);
+    pass_with(&farm, &watch, &problem, MINUTE_MS);
+    pass_with(&farm, &watch, NULL, HOUR_MS);
     assert_string_equal(farm.events[0].text, "DHT not reachable.");
     farm_expect(&farm, "solved", 1);
-    buffer_clear(&saved);
     maker_env_clear(&farm.env);
 }
 
@@ -111,22 +107,42 @@ static void urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_
     (void)state;
     struct farm farm;
     struct watch_node watch = {.happened = farm_happened, .context = &farm};
-    const struct notify_problem urgent = {"share_refused", "Refused.", "", NOTIFY_URGENT},
-                                undecided = {"share_refused", "", "", NOTIFY_UNDECIDED},
-                                none = {.code = NULL};
+    const struct view_problem urgent = {
+        .kind = PROBLEM_SHARE_REFUSED, .text = "Refused.", .advice = ""};
     farm_open(&farm, 1);
-    pass_with(&farm, &watch, undecided, HOUR_MS);
+    farm.is_unchecked = true;
+    pass_with(&farm, &watch, NULL, HOUR_MS);
+    farm.is_unchecked = false;
     assert_int_equal(farm.events_count, 0);
-    pass_with(&farm, &watch, urgent, 10000);
+    pass_with(&farm, &watch, &urgent, 10000);
     farm_expect(&farm, "problem", 1);
     for (int i = 0; i < 10; i++) {
-        pass_with(&farm, &watch, none, 30000);
-        pass_with(&farm, &watch, urgent, 10000);
+        pass_with(&farm, &watch, NULL, 30000);
+        pass_with(&farm, &watch, &urgent, 10000);
     }
-    pass_with(&farm, &watch, undecided, HOUR_MS);
+    farm.is_unchecked = true;
+    pass_with(&farm, &watch, NULL, HOUR_MS);
+    farm.is_unchecked = false;
     assert_int_equal(farm.events_count, 0);
-    pass_with(&farm, &watch, none, HOUR_MS);
+    pass_with(&farm, &watch, NULL, HOUR_MS);
     farm_expect(&farm, "solved", 1);
+    maker_env_clear(&farm.env);
+}
+
+static void intended_problem_and_pause_after_refused_work_are_no_news(void **state)
+{
+    (void)state;
+    struct farm farm;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct view_problem problem = {
+        .kind = PROBLEM_DRAINED, .is_intended = true, .text = "Drained.", .advice = ""};
+    farm_open(&farm, 1);
+    pass_with(&farm, &watch, &problem, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+    problem = (struct view_problem){.kind = PROBLEM_WORK_REFUSED, .text = "Refused.", .advice = ""};
+    farm.problems[1] = &paused;
+    pass(&farm, &watch, HOUR_MS);
+    farm_expect(&farm, "problem", 1);
     maker_env_clear(&farm.env);
 }
 
@@ -137,6 +153,7 @@ int main(void)
         cmocka_unit_test(restart_does_not_repeat_a_problem),
         cmocka_unit_test(end_has_the_text_that_was_sent_also_after_a_restart),
         cmocka_unit_test(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes),
+        cmocka_unit_test(intended_problem_and_pause_after_refused_work_are_no_news),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -29,10 +29,10 @@ static int tear_down(void **state)
 // Looks every half a minute.
 static void pass(struct fixture *fixture, int64_t ms)
 {
-    struct notify_source source = farm_source(&fixture->farm);
     for (int64_t passed = 0; passed < ms; passed += MINUTE_MS / 2) {
         farm_pass(&fixture->farm, MINUTE_MS / 2);
-        watch_workers_look(fixture->watch, &source, AWAY_MS, fixture->farm.now);
+        const struct look look = farm_look(&fixture->farm);
+        watch_workers_look(fixture->watch, &look);
     }
 }
 

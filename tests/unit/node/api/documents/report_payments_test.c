@@ -10,7 +10,7 @@
 #include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/books/payments/payments.h"
-#include "node/api/documents/report_notify.h"
+#include "node/view/view_news.h"
 #include "node/base/text/calendar.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
@@ -86,7 +86,7 @@ static void connect_miner(struct idle_node *node, uint32_t script)
     miner_book_connected(node->books.miner_book, &view, net_loop_now(node->loop));
 }
 
-static void count_payment(void *visitor, const struct notify_payment *payment)
+static void count_payment(void *visitor, const struct view_news *payment)
 {
     size_t *count = visitor;
     *count += payment->sats > 0 ? 1 : 0;
@@ -97,7 +97,6 @@ static void block_is_paid_although_its_share_arrives_many_headers_later(void **s
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct notify_source source = report_notify_source(idle_node_sources(node));
     size_t payments = 0;
     connect_miner(node, 1);
     node_fixture_grow(fixture, 60, 3);
@@ -110,7 +109,7 @@ static void block_is_paid_although_its_share_arrives_many_headers_later(void **s
     node_fixture_add_link(fixture);
     node_fixture_follow(fixture);
     assert_non_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
-    assert_true(source.each_payment(source.context, COIN_OWN, before, count_payment, &payments) >
+    assert_true(view_each_new_payment(node->view, COIN_OWN, before, count_payment, &payments) >
                 before);
     assert_int_equal(payments, 1);
     struct payment_list recorded = read_payments(fixture, 1);

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/address.h"
-#include "node/api/documents/report_notify.h"
+#include "node/view/view_news.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
 
@@ -162,7 +162,7 @@ struct told {
     uint64_t sats;
 };
 
-static void note_payment(void *visitor, const struct notify_payment *payment)
+static void note_payment(void *visitor, const struct view_news *payment)
 {
     struct told *told = visitor;
     told->count++;
@@ -174,17 +174,16 @@ static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct notify_source source = report_notify_source(idle_node_sources(node));
     struct told found = {0}, paid = {0};
     const struct ledger_block *block = find_solo_block(fixture);
     int64_t height = block->height;
-    source.each_block(source.context, COIN_OWN, 0, note_payment, &found);
+    view_each_new_block(node->view, COIN_OWN, 0, note_payment, &found);
     assert_int_equal(found.sats, VALUE);
-    source.each_payment(source.context, COIN_OWN, height - 1, note_payment, &paid);
+    view_each_new_payment(node->view, COIN_OWN, height - 1, note_payment, &paid);
     assert_int_equal(paid.count, 0);
     node_fixture_grow(fixture, 30, 3);
     node_fixture_follow(fixture);
-    source.each_payment(source.context, COIN_OWN, height - 1, note_payment, &paid);
+    view_each_new_payment(node->view, COIN_OWN, height - 1, note_payment, &paid);
     assert_int_equal(paid.count, 1);
     assert_int_equal(paid.sats, VALUE);
 }

@@ -1,10 +1,11 @@
-#include "node/notify/message.h"
+#include "node/notify/compose.h"
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/notify/draft.h"
 #include "node/base/memory.h"
+#include "node/coin/address.h"
 
 // By name, with shed-2 before shed-10; payments and blocks by height.
 static int compare_facts(const void *a, const void *b)
@@ -33,12 +34,12 @@ static void fill_in_times(const struct draft *draft)
 
 static void fill_in(const struct draft *draft, const struct script *payout)
 {
-    const struct notify_source *source = draft->source;
+    char address[ADDRESS_SIZE_MAX];
     struct notify_message *message = draft->message;
     const struct notify_kind *kind = message->kind;
     qsort(draft->facts, draft->count, sizeof(*draft->facts), compare_facts);
-    if (payout != NULL)
-        source->address(source->context, payout, message->address);
+    if (payout != NULL && address_encode(draft->pool->chain, payout, address))
+        snprintf(message->address, sizeof(message->address), "%s", address);
     if (kind->subject == NOTIFY_OF_WORKERS || draft->event->code != NULL)
         fill_in_times(draft);
     if (kind->subject == NOTIFY_OF_WORKERS) {
@@ -59,10 +60,10 @@ static void fill_in(const struct draft *draft, const struct script *payout)
     kind->write(draft);
 }
 
-bool message_make(const struct notify_event *event, const struct notify_source *source,
-                  const struct script *payout, struct notify_message *message)
+bool compose_message(const struct notify_event *event, const struct pool *pool,
+                     const struct script *payout, struct notify_message *message)
 {
-    struct draft draft = {.event = event, .source = source, .message = message};
+    struct draft draft = {.event = event, .pool = pool, .message = message};
     *message = (struct notify_message){.kind = notify_kind_find(event->kind), .at = event->at};
     assert(message->kind != NULL);
     draft.facts = memory_new(event->count + 1, sizeof(*draft.facts));
@@ -78,12 +79,12 @@ bool message_make(const struct notify_event *event, const struct notify_source *
     return is_news;
 }
 
-void message_make_for_program(const struct notify_event *event, const struct notify_source *source,
-                              message_made *made, void *context)
+void compose_for_program(const struct notify_event *event, const struct pool *pool,
+                         message_made *made, void *context)
 {
     struct notify_message message;
     if (notify_kind_find(event->kind)->subject != NOTIFY_OF_WORKERS) {
-        if (message_make(event, source, NULL, &message))
+        if (compose_message(event, pool, NULL, &message))
             made(context, NULL, &message);
         return;
     }
@@ -92,7 +93,7 @@ void message_make_for_program(const struct notify_event *event, const struct not
         part.facts = &event->facts[i];
         assert(part.facts != NULL);
         part.count = 1;
-        if (!message_make(&part, source, &part.facts->payout, &message))
+        if (!compose_message(&part, pool, &part.facts->payout, &message))
             continue;
         ip_to_text(&part.facts->device, message.device);
         made(context, &part.facts->payout, &message);

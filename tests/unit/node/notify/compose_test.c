@@ -1,5 +1,5 @@
 // The texts of notifications, for everybody and for one address, and their history.
-#include "node/notify/message.h"
+#include "node/notify/compose.h"
 #include "node/notify/backlog.h"
 #include "node/notify/history.h"
 #include "tests/support/raw_store.h"
@@ -19,9 +19,8 @@ static struct notify_fact worker_fact(const char *name, uint32_t script)
 static bool make(const char *kind, const struct notify_fact *facts, size_t count,
                  const struct script *payout, struct notify_message *message)
 {
-    struct notify_source source = farm_source(NULL);
     struct notify_event event = {.kind = kind, .at = {NOW_MS}, .facts = facts, .count = count};
-    return message_make(&event, &source, payout, message);
+    return compose_message(&event, farm_pool(), payout, message);
 }
 
 static void expect(const struct notify_message *message, const char *title, const char *text)
@@ -46,7 +45,7 @@ static void one_worker_is_named_in_the_title(void **state)
            "4.00 TH/s instead of 10.0 TH/s. Check temperature, fans and hashboards.");
     fact.name[0] = '\0';
     assert_true(make("worker_usual", &fact, 1, NULL, &message));
-    assert_non_null(strstr(message.title, "The miner of bc1qfarm...ddress is back"));
+    assert_non_null(strstr(message.title, "The miner of bc1qqyqq...ugekmn is back"));
 }
 
 static void many_workers_are_one_message_with_the_first_names(void **state)
@@ -82,14 +81,13 @@ static void every_kind_has_a_title_and_a_text(void **state)
 {
     (void)state;
     const struct notify_kind *kind;
-    struct notify_source source = farm_source(NULL);
     struct notify_fact fact = worker_fact("rig1", 1);
     struct notify_event event = {
         .at = {NOW_MS}, .facts = &fact, .count = 1, .code = "disk", .text = "Full.", .advice = ""};
     for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
         struct notify_message message;
         event.kind = kind->name;
-        assert_true(message_make(&event, &source, NULL, &message));
+        assert_true(compose_message(&event, farm_pool(), NULL, &message));
         if (message.title[0] == '\0' || message.text[0] == '\0')
             fail_msg("%s lacks a title or a text", kind->name);
     }
@@ -181,7 +179,6 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
 {
     (void)state;
     struct notify_message message;
-    struct notify_source source = farm_source(NULL);
     struct notify_fact fact = {.since = {NOW_MS}, .until = {NOW_MS}};
     struct script owner = maker_script(1);
     struct notify_event event = {.kind = "problem",
@@ -191,12 +188,12 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
                                  .code = "clock",
                                  .text = "The clock is 3.5 h ahead. No work.",
                                  .advice = "Set it."};
-    assert_true(message_make(&event, &source, NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
     expect(&message, "The clock is 3.5 h ahead", "No work. Set it.");
     assert_string_equal(message.code, "clock");
-    assert_false(message_make(&event, &source, &owner, &message));
+    assert_false(compose_message(&event, farm_pool(), &owner, &message));
     event.kind = "solved";
-    assert_true(message_make(&event, &source, NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
     expect(&message, "Solved: The clock is 3.5 h ahead", "The problem lasted 0 s.");
 }
 
@@ -204,16 +201,15 @@ static void change_of_the_chain_is_for_the_operator_only(void **state)
 {
     (void)state;
     struct notify_message message;
-    struct notify_source source = farm_source(NULL);
     struct notify_fact fact = {.links_left = 412};
     struct script owner = maker_script(1);
     struct notify_event event = {.kind = "deep_fork", .at = {NOW_MS}, .facts = &fact, .count = 1};
-    assert_true(message_make(&event, &source, NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
     assert_non_null(strstr(message.text, "left 412 links"));
     event.kind = "chain_replaced";
-    assert_true(message_make(&event, &source, NULL, &message));
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
     assert_string_equal(message.title, "Share-chain replaced");
-    assert_false(message_make(&event, &source, &owner, &message));
+    assert_false(compose_message(&event, farm_pool(), &owner, &message));
 }
 
 static void payments_are_summed_up(void **state)
@@ -286,11 +282,10 @@ static bool count_record(void *count, const void *key, size_t key_size, const vo
 // One for the node, and one for the address of each fact.
 static void add_messages(struct notify_history *history, const struct notify_event *event)
 {
-    struct notify_source source = farm_source(NULL);
     struct notify_message message;
     for (size_t i = 0; i <= event->count; i++) {
         const struct script *payout = i == 0 ? NULL : &event->facts[i - 1].payout;
-        assert_true(message_make(event, &source, payout, &message));
+        assert_true(compose_message(event, farm_pool(), payout, &message));
         history_add(history, payout, &message);
     }
 }

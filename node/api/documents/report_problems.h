@@ -1,0 +1,19 @@
+// The problems of the node in the status, in live events and in the probe of health.
+#ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_PROBLEMS_H
+#define SHOAL_NODE_API_DOCUMENTS_REPORT_PROBLEMS_H
+
+#include "node/api/documents/report.h"
+#include "node/view/view_problems.h"
+
+// Visits all problems, the most important first, with texts that visitors may see.
+void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
+                         void *context);
+
+// The row of a problem.
+extern const struct schema report_banner_schema;
+// Puts the most important problem, with the names that this role may see.
+void report_put_banner_for(struct sink *sink, enum api_role role);
+// The same for visitors; and the verdicts of daemons on this node's blocks.
+column_source report_put_banner, report_put_block_problems;
+
+#endif

@@ -1,0 +1,16 @@
+// One look of the watches at the node. notify.c takes one every few seconds.
+#ifndef SHOAL_NODE_NOTIFY_LOOK_H
+#define SHOAL_NODE_NOTIFY_LOOK_H
+
+#include "node/books/book_clock.h"
+#include "node/view/view.h"
+
+struct look {
+    const struct view *view;
+    const struct book_clock *clock;
+    // A worker is reported when it has not mined for this time. The other delays follow from it.
+    int64_t away_ms;
+    struct now now; // by the clock
+};
+
+#endif

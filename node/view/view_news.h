@@ -1,0 +1,34 @@
+// The payments and blocks of this node's miners since a mark. A caller that keeps the returned mark
+// gets each of them once, also over a restart. Only the blocks in the ledger's memory are read.
+#ifndef SHOAL_NODE_VIEW_VIEW_NEWS_H
+#define SHOAL_NODE_VIEW_VIEW_NEWS_H
+
+#include "node/base/coin.h"
+#include "node/coin/script.h"
+#include "node/view/view.h"
+
+// A payment to an address that mines here, or a block that a miner of this node has found.
+struct view_news {
+    const struct script *payout;     // of the miner
+    const struct script *aux_script; // what a payment of the auxiliary chain went to; else NULL
+    const char *coin;                // "BTC"
+    int64_t height;
+    uint64_t sats;
+    int64_t at_s;     // Unix time of the block
+    const char *user; // the worker that has found a block; NULL for a payment
+    bool is_solo;     // the block pays this miner alone
+    bool is_repeated; // the previous payment again, for another miner with the same aux_script
+};
+typedef void view_news_visit(void *context, const struct view_news *news);
+
+// Visits the payments of blocks above this height that are deep enough to stay. Returns the height
+// up to which all are visited, so a long backlog takes several calls; below 0: not known yet.
+// INT64_MAX visits none, and returns the mark to begin with.
+int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
+                              view_news_visit *visit, void *context);
+// Visits the blocks after this number that a daemon has accepted. Returns the number of the last
+// one that is decided. UINT64_MAX visits none, and returns the mark to begin with.
+uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
+                             view_news_visit *visit, void *context);
+
+#endif

@@ -1,0 +1,41 @@
+#include "node/view/view_problem_kinds.h"
+#include <stddef.h>
+
+static const struct {
+    const char *code;
+    const char *aux_code; // NULL: the same for both coins
+    bool is_verdict;
+} kinds[PROBLEM_KINDS_COUNT] = {
+    [PROBLEM_STOPPING] = {.code = "stopping"},
+    [PROBLEM_DISK] = {.code = "disk"},
+    [PROBLEM_CLOCK] = {.code = "clock"},
+    [PROBLEM_NO_DAEMON] = {.code = "daemon", .aux_code = "aux_daemon"},
+    [PROBLEM_WORK_REFUSED] = {"work_refused", "aux_work_refused", .is_verdict = true},
+    [PROBLEM_HEADERS] = {.code = "headers"},
+    [PROBLEM_DAEMON_SLOW] = {.code = "daemon_slow"},
+    [PROBLEM_DRAINED] = {.code = "drained"},
+    [PROBLEM_TWIN] = {.code = "identity"},
+    [PROBLEM_NETWORK] = {.code = "network"},
+    [PROBLEM_UPSTREAM_REJECTS] = {.code = "upstream_rejects"},
+    [PROBLEM_UPSTREAM] = {.code = "upstream"},
+    [PROBLEM_SOLO] = {.code = "solo"},
+    [PROBLEM_PAUSED] = {.code = "paused"},
+    [PROBLEM_BLOCK_REJECTED] = {"block_rejected", "aux_block_rejected", .is_verdict = true},
+    [PROBLEM_DAEMON_REFUSES] = {"daemon_refuses", "aux_daemon_refuses", .is_verdict = true},
+    [PROBLEM_SHARE_REFUSED] = {"share_refused", "aux_share_refused", .is_verdict = true},
+    [PROBLEM_RULE_CHANGE] = {.code = "rule_change"},
+    [PROBLEM_DAEMON_VERSION] = {.code = "daemon_version"},
+    [PROBLEM_BOOK_FULL] = {.code = "workers"},
+    [PROBLEM_RECEIVER] = {.code = "notify"},
+};
+
+const char *view_problem_code(enum problem_kind kind, enum coin coin)
+{
+    return coin == COIN_AUX && kinds[kind].aux_code != NULL ? kinds[kind].aux_code
+                                                            : kinds[kind].code;
+}
+
+bool view_problem_is_verdict(enum problem_kind kind)
+{
+    return kinds[kind].is_verdict;
+}

@@ -1,0 +1,38 @@
+// The kinds of problems that a node can have, and their public names. view_problems.h finds them.
+#ifndef SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
+#define SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
+
+#include <stdbool.h>
+#include "node/base/coin.h"
+
+enum problem_kind {
+    PROBLEM_STOPPING,
+    PROBLEM_DISK,
+    PROBLEM_CLOCK,
+    PROBLEM_NO_DAEMON,
+    PROBLEM_WORK_REFUSED, // the self-check has stopped the own work
+    PROBLEM_HEADERS,
+    PROBLEM_DAEMON_SLOW,
+    PROBLEM_DRAINED,
+    PROBLEM_TWIN,
+    PROBLEM_NETWORK,
+    PROBLEM_UPSTREAM_REJECTS,
+    PROBLEM_UPSTREAM, // miners work for a fall-back pool
+    PROBLEM_SOLO,
+    PROBLEM_PAUSED,
+    PROBLEM_BLOCK_REJECTED, // a found block is lost
+    PROBLEM_DAEMON_REFUSES, // the self-check has failed at one daemon, and another is in use
+    PROBLEM_SHARE_REFUSED,  // the self-check has found the fault of a miner
+    PROBLEM_RULE_CHANGE,
+    PROBLEM_DAEMON_VERSION,
+    PROBLEM_BOOK_FULL,
+    PROBLEM_RECEIVER, // a receiver of notifications fails; only node/notify finds this one
+    PROBLEM_KINDS_COUNT,
+};
+
+// The member `code` of the API and of notifications: "aux_daemon". It is stored, and never changes.
+const char *view_problem_code(enum problem_kind kind, enum coin coin);
+// True for a daemon's verdict on a block of this node, be it a found one or that of the self-check.
+bool view_problem_is_verdict(enum problem_kind kind);
+
+#endif

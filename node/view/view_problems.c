@@ -1,0 +1,567 @@
+// Each function `find_*` examines one part of the node. If it finds a problem, it writes text and
+// advice into the search, and calls `add`. `find_all` has the order of importance.
+#include "node/view/view_problems.h"
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/text/units.h"
+#include "node/coin/chain_names.h"
+#include "node/io/pool/pool_coins.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_network.h"
+#include "node/view/view_state.h"
+#include "node/view/view_stratum.h"
+#include "node/view/view_upstream.h"
+
+// A rejected block is a problem for this long. The next block may be years away, so it cannot end
+// the problem. Neither can the self-check, which leaves out the proof of work.
+#define REJECTED_S 86400
+// One daemon may reject a block that another one accepts. The others get this long to answer.
+#define OTHER_DAEMONS_S 60
+
+// Pools and miners choose these texts. They get no room that the advice needs.
+#define POOL_REASON_SIZE 201
+#define WORKER_SIZE      64
+
+struct search {
+    const struct view *view;
+    struct mining *mining;
+    bool names_seeds;
+    view_problem_visit *visit;
+    void *context;
+    struct buffer text, advice; // of the next problem
+};
+
+static const char *finish(struct buffer *text)
+{
+    write_u8(text, 0);
+    return (const char *)text->data;
+}
+
+static void end_sentence(struct buffer *text)
+{
+    if (text->size == 0 || text->data[text->size - 1] != '.')
+        write_text(text, ".");
+}
+
+// The parts of mining word their troubles in lower case, because log lines continue with them.
+static void begin_sentence(struct buffer *text, const char *words)
+{
+    if (words[0] >= 'a' && words[0] <= 'z')
+        write_u8(text, (uint8_t)(*words++ - 'a' + 'A'));
+    write_text(text, words);
+}
+
+static void add(struct search *search, struct view_problem problem)
+{
+    end_sentence(&search->text);
+    problem.text = finish(&search->text);
+    problem.advice = finish(&search->advice);
+    search->visit(search->context, &problem);
+    buffer_reset(&search->text);
+    buffer_reset(&search->advice);
+}
+
+// For a problem that has its texts already.
+static void add_worded(struct search *search, struct view_problem problem)
+{
+    begin_sentence(&search->text, problem.text);
+    write_text(&search->advice, problem.advice);
+    add(search, problem);
+}
+
+static const char *title_of(const struct search *search, enum coin coin)
+{
+    return chain_title(pool_coins_chain(search->view->pool, coin));
+}
+
+static void find_stopping(struct search *search)
+{
+    if (search->view->core->is_stopping)
+        add_worded(search, (struct view_problem){.kind = PROBLEM_STOPPING,
+                                                 .is_intended = true,
+                                                 .text = "The node is stopping.",
+                                                 .advice = "Miners switch to their backup pool."});
+}
+
+static void find_disk(struct search *search)
+{
+    struct error trouble;
+    store_health_text(search->view->core->store, &trouble);
+    if (!error_is_set(&trouble))
+        return;
+    begin_sentence(&search->text, trouble.text);
+    write_text(&search->advice,
+               "Keep the node running until then: stopping it loses the unsaved data.");
+    add(search, (struct view_problem){.kind = PROBLEM_DISK, .is_error = true});
+}
+
+// The error of a single daemon includes the advice.
+static const char *daemons_advice(const struct backend_view *daemons)
+{
+    if (daemons->daemons_count == 1 && error_is_set(&daemons->daemons[0].error))
+        return daemons->daemons[0].error.text;
+    return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
+}
+
+// A clock that is wrong enough to stop the work is the likely cause of failing daemons.
+static void find_clock_and_daemons(struct search *search, const struct clock_view *clock,
+                                   const struct backend_view *daemons)
+{
+    const struct view_problem wrong_clock = {.kind = PROBLEM_CLOCK,
+                                             .is_error = true,
+                                             .text = clock->text,
+                                             .advice = clock_advice(clock)};
+    if (clock->is_refused)
+        add_worded(search, wrong_clock);
+    if (daemons->is_failing)
+        add_worded(search, (struct view_problem){.kind = PROBLEM_NO_DAEMON,
+                                                 .is_error = true,
+                                                 .text = "No coin daemon is ready.",
+                                                 .advice = daemons_advice(daemons)});
+    if (clock->ahead_s != 0 && !clock->is_refused)
+        add_worded(search, wrong_clock);
+}
+
+// What it means for miners that the node has no work of the auxiliary chain.
+static const char *aux_loss_effect(const struct view *view)
+{
+    return view->config->aux_required
+               ? "Miners with an address on that chain switch to their backup pool."
+               : "Miners earn the pool's own coin only.";
+}
+
+// Daemons that are slow at the start count, too, once miners get work without their template.
+static void find_aux_daemons(struct search *search)
+{
+    const struct node_merged *merged = &search->mining->merged;
+    struct backend_view daemons;
+    backend_get_view(search->mining->aux_daemons.backend, &daemons);
+    bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
+    if (!daemons.is_failing && !is_late)
+        return;
+    write_format(&search->text, "No %s daemon is ready.", title_of(search, COIN_AUX));
+    write_text(&search->advice, daemons_advice(&daemons));
+    end_sentence(&search->advice);
+    write_format(
+        &search->advice, " %s",
+        merged->block_template != NULL
+            ? "For up to ten minutes, miners work on its last block, which is soon outdated."
+            : aux_loss_effect(search->view));
+    add(search, (struct view_problem){.kind = PROBLEM_NO_DAEMON,
+                                      .coin = COIN_AUX,
+                                      .is_error = search->view->config->aux_required});
+}
+
+// A slow daemon that another one has replaced does not affect miners.
+static bool find_slow_daemon(struct search *search, enum coin coin)
+{
+    const struct mining *mining = search->mining;
+    struct backend_view daemons;
+    backend_get_view(coin == COIN_AUX ? mining->aux_daemons.backend : mining->daemons.backend,
+                     &daemons);
+    for (size_t i = 0; i < daemons.daemons_count; i++) {
+        if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
+            continue;
+        add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_SLOW,
+                                                 .coin = coin,
+                                                 .text = "A coin daemon is slow.",
+                                                 .advice = daemons.daemons[i].error.text});
+        return true;
+    }
+    return false;
+}
+
+static void find_headers(struct search *search, const struct backend_view *daemons)
+{
+    char progress[UNITS_PROGRESS_SIZE];
+    if (daemons->headers_wanted == 0)
+        return;
+    units_progress(100 * daemons->headers_fetched / daemons->headers_wanted, -1, progress);
+    write_text(&search->text, "The node is fetching block headers from the coin daemon.");
+    write_format(&search->advice,
+                 "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
+                 (long long)daemons->headers_fetched, (long long)daemons->headers_wanted, progress);
+    add(search, (struct view_problem){.kind = PROBLEM_HEADERS});
+}
+
+static void find_old_daemon(struct search *search, const struct backend_view *daemons)
+{
+    size_t i = 0;
+    while (i < daemons->daemons_count && !error_is_set(&daemons->daemons[i].warning))
+        i++;
+    if (i < daemons->daemons_count)
+        add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_VERSION,
+                                                 .text = "A coin daemon is too old.",
+                                                 .advice = daemons->daemons[i].warning.text});
+}
+
+static void find_drained(struct search *search)
+{
+    const char *reason = work_drain_reason(&search->mining->work);
+    if (reason == NULL)
+        return;
+    begin_sentence(&search->text, reason);
+    write_text(&search->advice, "Run \"shoal undrain\" or restart the node to serve miners again.");
+    add(search, (struct view_problem){.kind = PROBLEM_DRAINED, .is_intended = true});
+}
+
+static bool find_twin(struct search *search)
+{
+    struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
+    if (twin.text == NULL)
+        return false;
+    add_worded(search, (struct view_problem){.kind = PROBLEM_TWIN,
+                                             .is_error = true,
+                                             .text = twin.text,
+                                             .advice = twin.advice});
+    return true;
+}
+
+static void find_network(struct search *search, const char *clock_hint)
+{
+    struct swarm *swarm = search->mining->swarm;
+    char progress[VIEW_PROGRESS_SIZE] = "";
+    struct swarm_problem network = swarm_problem(swarm);
+    struct swarm_view parts;
+    struct network_stats stats;
+    if (network.text == NULL)
+        return;
+    swarm_view(swarm, &parts);
+    if (parts.network != NULL) {
+        network_stats(parts.network, &stats);
+        view_sync_progress(&stats.sync, progress);
+    }
+    const char *seeds = search->names_seeds ? swarm_problem_seeds(swarm) : NULL;
+    begin_sentence(&search->text, network.text);
+    if (seeds != NULL)
+        write_format(&search->text, ": %s", seeds);
+    write_format(&search->advice, "%s%s%s", progress, network.advice, clock_hint);
+    add(search, (struct view_problem){.kind = PROBLEM_NETWORK});
+}
+
+static void find_rule_change(struct search *search)
+{
+    struct swarm_problem rules = swarm_rules_problem(search->mining->swarm);
+    if (rules.text != NULL)
+        add_worded(search, (struct view_problem){.kind = PROBLEM_RULE_CHANGE,
+                                                 .text = rules.text,
+                                                 .advice = rules.advice});
+}
+
+static void find_rejecting_upstream(struct search *search)
+{
+    char host[VIEW_HOST_SIZE], reason[POOL_REASON_SIZE];
+    const char *words;
+    if (!view_upstream_rejecting(search->view, host, &words))
+        return;
+    view_quote(words, reason, sizeof(reason));
+    write_format(&search->text, "Fall-back to %s failed: %s", host, reason);
+    write_text(&search->advice,
+               "Miners use the next fall-back pool or their own backup pool, and try this one "
+               "again later. If it keeps failing, replace it in upstream-url.");
+    add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
+}
+
+static void find_upstream(struct search *search)
+{
+    char host[VIEW_HOST_SIZE];
+    if (!view_upstream_host(search->view, host))
+        return;
+    write_format(&search->text, "Miners work for %s.", host);
+    write_text(&search->advice, "That pool pays for this work. Miners return by themselves when "
+                                "this node has had work of its own for some minutes.");
+    add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM});
+}
+
+static void find_solo(struct search *search)
+{
+    if (!work_is_alone(&search->mining->work))
+        return;
+    write_text(&search->text, "Miners mine solo.");
+    write_text(&search->advice, "A block pays only the miner that finds it. Miners return to the "
+                                "pool by themselves when this node has synced with a peer.");
+    add(search, (struct view_problem){.kind = PROBLEM_SOLO});
+}
+
+struct view_readiness view_readiness(const struct view *view)
+{
+    struct stratum_totals totals = view_stratum_totals(view);
+    return (struct view_readiness){.is_ready = !totals.is_paused, .reason = totals.pause_reason};
+}
+
+static void find_pause(struct search *search)
+{
+    struct view_readiness readiness = view_readiness(search->view);
+    if (readiness.is_ready)
+        return;
+    bool is_intended =
+        work_drain_reason(&search->mining->work) != NULL || search->view->core->is_stopping;
+    add_worded(search, (struct view_problem){.kind = PROBLEM_PAUSED,
+                                             .is_error = true,
+                                             .is_intended = is_intended,
+                                             .text = readiness.reason,
+                                             .advice = view_pause_effect(search->view)});
+}
+
+static void find_full_book(struct search *search)
+{
+    if (!miner_book_is_full(search->view->books->miner_book, view_now(search->view)))
+        return;
+    write_text(&search->text, "More workers mine here than the node can list.");
+    write_text(&search->advice, "All are paid, but some are missing in the lists and "
+                                "notifications. Connect a part of them to a second node.");
+    add(search, (struct view_problem){.kind = PROBLEM_BOOK_FULL});
+}
+
+static void find_refused_work(struct search *search, enum coin coin)
+{
+    const struct self_check_result *check = &search->mining->self_checks[coin];
+    char reason[VIEW_REASON_SIZE], host[VIEW_HOST_SIZE];
+    if (check->state != SELF_CHECK_STOPPED)
+        return;
+    view_quote(check->reason, reason, sizeof(reason));
+    write_format(
+        &search->text,
+        "The %s daemon refuses the blocks of this node. Own work for this coin has stopped. ",
+        title_of(search, coin));
+    if (coin == COIN_AUX)
+        write_text(&search->text, aux_loss_effect(search->view));
+    else if (view_upstream_host(search->view, host))
+        write_format(&search->text, "Miners work for %s.", host);
+    else
+        write_text(&search->text, view_pause_effect(search->view));
+    write_format(&search->advice,
+                 "Reason: %s. Update shoal and the daemon; if that does not help, report a bug "
+                 "with both logs. The node checks again each minute, and resumes by itself.",
+                 reason);
+    add(search,
+        (struct view_problem){.kind = PROBLEM_WORK_REFUSED, .coin = coin, .is_error = true});
+}
+
+// A refused block without a miner stops the work, unless another daemon has taken over.
+static void find_refusing_daemon(struct search *search, enum coin coin)
+{
+    const struct self_check_result *check = &search->mining->self_checks[coin];
+    char reason[VIEW_REASON_SIZE];
+    if (check->state != SELF_CHECK_REFUSED || check->user[0] != '\0')
+        return;
+    view_quote(check->reason, reason, sizeof(reason));
+    write_format(&search->text,
+                 "One %s daemon refused a test block of this node. Its address is %s.",
+                 title_of(search, coin), check->daemon);
+    write_format(&search->advice,
+                 "Reason: %s. Mining continues with another daemon. Update this one, or remove it "
+                 "from the configuration.",
+                 reason);
+    add(search, (struct view_problem){.kind = PROBLEM_DAEMON_REFUSES, .coin = coin});
+}
+
+// The user name is ADDRESS.WORKER, or an address alone.
+static const char *worker_or_address(const char *user)
+{
+    const char *point = strchr(user, '.');
+    return point == NULL || point[1] == '\0' ? user : point + 1;
+}
+
+// This is only a warning, because a stranger's miner must not make `status --check` fail.
+static void find_refused_share(struct search *search, enum coin coin)
+{
+    const struct self_check_result *check = &search->mining->self_checks[coin];
+    char reason[VIEW_REASON_SIZE], worker[WORKER_SIZE];
+    if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
+        return;
+    view_quote(check->reason, reason, sizeof(reason));
+    view_quote(worker_or_address(check->user), worker, sizeof(worker));
+    write_format(&search->text,
+                 "The %s daemon refused the test block of a miner. The worker is \"%s\".",
+                 title_of(search, coin), worker);
+    write_format(&search->advice,
+                 "Reason: %s. The node's own test block was not refused, so the miner is the "
+                 "likely cause, and a block that it finds would be lost. Check its firmware and "
+                 "any proxy before it. Mining continues.",
+                 reason);
+    add(search, (struct view_problem){.kind = PROBLEM_SHARE_REFUSED, .coin = coin});
+}
+
+bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
+{
+    bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED;
+    bool is_mined = coin == COIN_OWN || view_has_daemon(view, COIN_AUX);
+    return is_of_self_check && is_mined &&
+           view->mining->self_checks[coin].state == SELF_CHECK_NOT_YET;
+}
+
+// A block that has lost a race is stale or inconclusive, never rejected.
+static bool is_rejected(const struct ledger_block *block)
+{
+    return block->find.has_fate && block->find.fate == BLOCK_REJECTED;
+}
+
+uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo)
+{
+    struct ledger_list found = ledger_found(view->books->ledger, COIN_OWN);
+    uint64_t count = 0;
+    for (size_t i = 0; i < found.count; i++)
+        count += found.items[i]->is_solo == is_solo && is_rejected(found.items[i]) ? 1 : 0;
+    return count;
+}
+
+// The ledger has the fate, so the problem survives a restart. It keeps the bytes of a rejected
+// block only while a daemon has yet to answer. The age counts in both directions, because a clock
+// that was years ahead must not leave the problem standing for years.
+static bool is_alarming(const struct ledger_block *block, int64_t now_s)
+{
+    int64_t age_s = llabs(now_s - block->find.found_at);
+    return is_rejected(block) && age_s < REJECTED_S &&
+           (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
+}
+
+static void find_rejected_block(struct search *search, enum coin coin)
+{
+    struct ledger_list found = ledger_found(search->view->books->ledger, coin);
+    int64_t now_s = wall_seconds(view_now(search->view).wall);
+    const struct ledger_block *newest = NULL;
+    size_t count = 0;
+    char reason[VIEW_REASON_SIZE];
+    for (size_t i = 0; i < found.count; i++) {
+        if (!is_alarming(found.items[i], now_s))
+            continue;
+        newest = found.items[i];
+        count++;
+    }
+    if (newest == NULL)
+        return;
+    view_quote(newest->find.reason, reason, sizeof(reason));
+    write_format(&search->text, "The %s daemon rejected %sblock %" PRId64 " of this node.",
+                 title_of(search, coin), newest->is_solo ? "solo " : "", newest->height);
+    if (count > 1)
+        write_format(&search->text, " It has rejected %zu blocks within a day.", count);
+    write_format(
+        &search->advice,
+        "Reason: %s. The block pays nothing, and the next one may fail, too. Update shoal "
+        "and the daemon, and report a bug with both logs. This problem is shown for a day.",
+        reason);
+    add(search,
+        (struct view_problem){.kind = PROBLEM_BLOCK_REJECTED, .coin = coin, .is_error = true});
+}
+
+static void for_each_coin(struct search *search, void (*find)(struct search *, enum coin))
+{
+    find(search, COIN_OWN);
+    if (search->view->pool->aux_chain != NULL)
+        find(search, COIN_AUX);
+}
+
+// These verdicts do not stop the own work.
+static void find_verdicts_beside_work(struct search *search)
+{
+    for_each_coin(search, find_rejected_block);
+    for_each_coin(search, find_refusing_daemon);
+    for_each_coin(search, find_refused_share);
+}
+
+static void find_verdicts(struct search *search)
+{
+    for_each_coin(search, find_refused_work);
+    find_verdicts_beside_work(search);
+}
+
+// The worst problem first, and causes before their effects: a wrong clock stops daemons and
+// separates the node from its peers.
+static void find_all(struct search *search)
+{
+    struct mining *mining = search->mining;
+    struct backend_view daemons;
+    struct clock_view clock;
+    backend_get_view(mining->daemons.backend, &daemons);
+    clock_view(&mining->clock, mining->work.block_template, &clock);
+    // While the first template is requested, missing work is not a problem.
+    bool has_begun = !daemons.is_checking || mining->work.block_template != NULL;
+    find_stopping(search);
+    find_disk(search);
+    find_clock_and_daemons(search, &clock, &daemons);
+    for_each_coin(search, find_refused_work);
+    find_headers(search, &daemons);
+    bool is_slow = find_slow_daemon(search, COIN_OWN);
+    if (has_begun)
+        find_aux_daemons(search);
+    if (!is_slow)
+        find_slow_daemon(search, COIN_AUX);
+    find_drained(search);
+    // A twin loses its peers repeatedly, and each loss would cause a notification.
+    if (!find_twin(search))
+        find_network(search, clock.hint);
+    find_rejecting_upstream(search);
+    find_upstream(search);
+    find_solo(search);
+    if (has_begun)
+        find_pause(search);
+    find_verdicts_beside_work(search);
+    find_rule_change(search);
+    find_old_daemon(search, &daemons);
+    find_full_book(search);
+}
+
+static void run(struct search search, void (*find)(struct search *))
+{
+    search.mining = search.view->mining;
+    buffer_init(&search.text, SIZE_MAX);
+    buffer_init(&search.advice, SIZE_MAX);
+    find(&search);
+    buffer_clear(&search.text);
+    buffer_clear(&search.advice);
+}
+
+void view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
+{
+    run((struct search){.view = view, .visit = visit, .context = context}, find_all);
+}
+
+void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context)
+{
+    run((struct search){.view = view, .visit = visit, .context = context}, find_verdicts);
+}
+
+struct banner {
+    const struct view *view;
+    view_problem_visit *visit;
+    void *context;
+    bool is_found;
+};
+
+// While a fall-back pool pays the miners, no problem is more than a warning.
+static void visit_first(void *context, const struct view_problem *problem)
+{
+    struct banner *banner = context;
+    struct view_problem shown = *problem;
+    struct buffer text;
+    char host[VIEW_HOST_SIZE];
+    if (banner->is_found)
+        return;
+    banner->is_found = true;
+    bool names_pool = problem->kind == PROBLEM_UPSTREAM ||
+                      (problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN);
+    buffer_init(&text, SIZE_MAX);
+    write_text(&text, problem->text);
+    if (!names_pool && view_upstream_host(banner->view, host)) {
+        write_format(&text, " Miners work for %s.", host);
+        shown.is_error = false;
+    } else if (problem->kind != PROBLEM_SOLO && work_is_alone(&banner->view->mining->work)) {
+        write_text(&text, " Miners mine solo.");
+    }
+    shown.text = finish(&text);
+    banner->visit(banner->context, &shown);
+    buffer_clear(&text);
+}
+
+bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *visit,
+                 void *context)
+{
+    struct banner banner = {.view = view, .visit = visit, .context = context};
+    run(
+        (struct search){
+            .view = view, .names_seeds = names_seeds, .visit = visit_first, .context = &banner},
+        find_all);
+    return banner.is_found;
+}

@@ -1,0 +1,44 @@
+// Decides what counts as a problem of the node, and says it in words. The status, the banner of the
+// dashboard, the probes of health and readiness, and notifications show these answers.
+#ifndef SHOAL_NODE_VIEW_VIEW_PROBLEMS_H
+#define SHOAL_NODE_VIEW_VIEW_PROBLEMS_H
+
+#include <stdint.h>
+#include "node/view/view.h"
+#include "node/view/view_problem_kinds.h"
+
+// Kind and coin stay the same for as long as a problem lasts; its texts may change.
+struct view_problem {
+    enum problem_kind kind;
+    enum coin coin;     // COIN_OWN for a problem that is not about one coin
+    bool is_error;      // miners or payouts are affected; otherwise it is a warning
+    bool is_intended;   // the operator has caused it, for example by draining
+    const char *text;   // sentences; the first one names the problem
+    const char *advice; // what to do
+};
+// The texts are valid during the call.
+typedef void view_problem_visit(void *context, const struct view_problem *problem);
+
+// Visits all problems, the most important first. Their texts may be shown to visitors.
+void view_each_problem(const struct view *view, view_problem_visit *visit, void *context);
+// The same for the verdicts of daemons only (view_problem_is_verdict).
+void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context);
+// Visits the most important problem, with a sentence on where miners work meanwhile. False if there
+// is none. names_seeds: the reader may see the addresses of seeds that fail.
+bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *visit,
+                 void *context);
+// True while the node cannot tell whether it has this problem. A restart forgets the result of the
+// self-check and solves nothing, so only the next result decides.
+bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
+
+// Miners that work for a fall-back pool count as served.
+struct view_readiness {
+    bool is_ready;      // miners are served
+    const char *reason; // why they get no own work of the node; NULL while they do
+};
+struct view_readiness view_readiness(const struct view *view);
+
+// The blocks of the pool's own coin, pool or solo, that were found here and rejected.
+uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo);
+
+#endif

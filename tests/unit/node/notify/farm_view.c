@@ -1,0 +1,151 @@
+// The view of a small farm. The linker takes these functions in place of those of node/view, so the
+// watches run without a node. A program that calls farm_look gets all of them.
+#include <math.h>
+#include "node/view/view_earnings.h"
+#include "node/view/view_power.h"
+#include "node/view/view_stratum.h"
+#include "tests/unit/node/notify/small_farm.h"
+
+struct look farm_look(struct farm *farm)
+{
+    farm->view.farm = farm;
+    return (struct look){.view = &farm->view, .away_ms = AWAY_MS, .now = farm->now};
+}
+
+bool view_is_serving(const struct view *view)
+{
+    return view->farm->is_serving;
+}
+
+// A mining worker has 100 hashes a second, and has just sent a share.
+static void mine(struct farm_worker *worker, struct now now)
+{
+    if (worker->share_at.ms > 0)
+        worker->work += (double)(now.wall.ms - worker->share_at.ms) / 10;
+    worker->share_at = now.wall;
+}
+
+void view_each_worker(const struct view *view, const struct script *payout, struct now now,
+                      view_worker_visit *visit, void *context)
+{
+    assert_null(payout);
+    for (size_t i = 0; i < view->farm->count; i++) {
+        struct farm_worker *worker = &view->farm->workers[i];
+        if (worker->is_mining)
+            mine(worker, now);
+        const struct worker_pace pace = {.is_checked = true,
+                                         .is_low = worker->is_low,
+                                         .has_rejects = worker->has_rejects,
+                                         .hashrate = worker->is_slow ? 40 : 100,
+                                         .usual = worker->is_slow && !worker->is_low ? 60 : 100,
+                                         .rejected_part = worker->has_rejects ? 0.2 : 0};
+        enum worker_state listed = worker->is_mining ? WORKER_MINING : WORKER_AWAY;
+        const struct view_worker seen = {
+            .payout = &worker->payout,
+            .book = {.name = worker->name,
+                     .state = worker->is_forgotten ? WORKER_INACTIVE : listed,
+                     .since = worker->stopped_at,
+                     .pace = &pace,
+                     .figures = {.share_at = worker->share_at, .work_accepted = worker->work}},
+            .is_mining = worker->is_mining};
+        view->farm->visited = i;
+        visit(context, &seen);
+    }
+}
+
+struct view_device view_device(const struct view *view, const struct view_worker *worker,
+                               struct now now)
+{
+    double watts = view->farm->workers[view->farm->visited].watts;
+    struct view_device device = {.is_known = watts > 0, .watts = watts > 0 ? watts : NAN};
+    (void)now;
+    if (worker->is_mining && watts > 0)
+        device.address = (struct ip){IP_V4, {192, 168, 1, (uint8_t)view->farm->visited}};
+    return device;
+}
+
+double view_aux_part(const struct view *view, const struct script *payout)
+{
+    (void)payout;
+    return view->farm->workers[view->farm->visited].aux_part;
+}
+
+struct view_market view_market(const struct view *view)
+{
+    const struct farm *farm = view->farm;
+    return (struct view_market){
+        {0.01, 0.01 * farm->aux_yield}, {farm->income, farm->aux_income}, 1000.0 / 24};
+}
+
+double view_network_difficulty(const struct view *view)
+{
+    (void)view;
+    return 1e14;
+}
+
+void view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
+{
+    for (size_t i = 0; i < PROBLEM_MAX && view->farm->problems[i] != NULL; i++)
+        visit(context, view->farm->problems[i]);
+}
+
+bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
+{
+    return view->farm->is_unchecked && kind == PROBLEM_SHARE_REFUSED && coin == COIN_OWN;
+}
+
+void view_each_miner(const struct view *view, struct now now, view_miner_visit *visit,
+                     void *context)
+{
+    const struct farm *farm = view->farm;
+    (void)now;
+    for (uint32_t i = 1; i <= farm->site_addresses; i++)
+        visit(context, &(struct view_miner){.book.payout = maker_script(i), .workers_mining = 1});
+    if (farm->site_addresses > 0)
+        return;
+    visit(context,
+          &(struct view_miner){.book = {.payout = farm->workers[0].payout,
+                                        .figures = {.hashrates[RATE_1D] = 1e12,
+                                                    .best_difficulty = farm->best_difficulty,
+                                                    .best_at = farm->best_at}},
+                               .workers_mining = farm->count});
+}
+
+static int64_t each_site_payment(uint32_t addresses, int64_t above, view_news_visit *visit,
+                                 void *context)
+{
+    for (uint32_t i = 0; above == 0 && i < 2 * addresses; i++) {
+        struct script payout = maker_script(1 + i % addresses);
+        visit(context,
+              &(struct view_news){
+                  .payout = &payout, .coin = "BTC", .height = 1 + i / addresses, .sats = 1000});
+    }
+    return above == INT64_MAX ? 0 : 2;
+}
+
+int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
+                              view_news_visit *visit, void *context)
+{
+    const struct farm *farm = view->farm;
+    int64_t height = 0;
+    if (coin != COIN_OWN)
+        return 0;
+    if (farm->site_addresses > 0)
+        return each_site_payment(farm->site_addresses, above, visit, context);
+    for (size_t i = 0; i < farm->payments_count; i++) {
+        height = farm->payments[i].height;
+        if (height > above)
+            visit(context, &farm->payments[i]);
+    }
+    return height;
+}
+
+uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
+                             view_news_visit *visit, void *context)
+{
+    const struct farm *farm = view->farm;
+    size_t count = coin == COIN_AUX ? farm->aux_count : farm->blocks_count;
+    for (uint64_t i = after; i < count; i++)
+        visit(context, coin == COIN_AUX ? &farm->aux_blocks[i] : &farm->blocks[i]);
+    return count;
+}
