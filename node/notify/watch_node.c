@@ -33,6 +33,15 @@ static struct watched_problem *find(struct watch_node *watch, const char *code)
     return NULL;
 }
 
+// An incident begins when it happens, so the stored beginning tells which one was reported last.
+// A further one waits, because on a test chain nearly each share is a block.
+static bool has_happened_again(const struct watched_problem *problem,
+                               const struct watch_problem *seen, const struct look *look)
+{
+    return seen->happened_at.ms != 0 && seen->happened_at.ms != problem->began_at.ms &&
+           has_lasted(problem, wait_ms_of(look), look->now);
+}
+
 void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
                     const struct look *look)
 {
@@ -44,11 +53,17 @@ void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
         *problem = (struct watched_problem){.began_at = look->now.wall};
         snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
     }
+    if (problem->is_notified && has_happened_again(problem, seen, look)) {
+        problem->is_notified = false;
+        problem->since = look->now.mono;
+    }
     // A later text may be more precise. Once one is sent it stays, because the reader matches the
     // message about the end with the last one by its title.
     if (!problem->is_notified) {
         snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
         snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
+        if (seen->happened_at.ms != 0)
+            problem->began_at = seen->happened_at;
     }
     problem->is_urgent = seen->is_urgent;
     problem->is_seen = true;
@@ -171,7 +186,8 @@ static void see_problem(void *context, const struct view_problem *problem)
     const struct watch_problem seen = {.code = view_problem_code(problem->kind, problem->coin),
                                        .text = problem->text,
                                        .advice = problem->advice,
-                                       .is_urgent = view_problem_is_verdict(problem->kind)};
+                                       .is_urgent = view_problem_is_verdict(problem->kind),
+                                       .happened_at = problem->happened_at};
     watch_node_see(check->watch, &seen, check->look);
 }
 

@@ -15,7 +15,8 @@
 struct watch_problem {
     const char *code; // the same for as long as it lasts
     const char *text, *advice;
-    bool is_urgent; // it is reported at once, in a message of its own
+    bool is_urgent;               // it is reported at once, in a message of its own
+    struct wall_time happened_at; // as in struct view_problem: each new time is reported again
 };
 
 struct watched_problem {

@@ -442,8 +442,10 @@ static void find_rejected_block(struct search *search, enum coin coin)
         "Reason: %s. The block pays nothing, and the next one may fail, too. Update shoal "
         "and the daemon, and report a bug with both logs. This problem is shown for a day.",
         reason);
-    add(search,
-        (struct view_problem){.kind = PROBLEM_BLOCK_REJECTED, .coin = coin, .is_error = true});
+    add(search, (struct view_problem){.kind = PROBLEM_BLOCK_REJECTED,
+                                      .coin = coin,
+                                      .is_error = true,
+                                      .happened_at = {1000 * newest->find.found_at}});
 }
 
 static void for_each_coin(struct search *search, void (*find)(struct search *, enum coin))

@@ -15,6 +15,8 @@ struct view_problem {
     bool is_intended;   // the operator has caused it, for example by draining
     const char *text;   // sentences; the first one names the problem
     const char *advice; // what to do
+    // For a problem that is an incident and not a state: the time of the newest one. Else 0.
+    struct wall_time happened_at;
 };
 // The texts are valid during the call.
 typedef void view_problem_visit(void *context, const struct view_problem *problem);

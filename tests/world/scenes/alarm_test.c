@@ -60,6 +60,22 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     assert_contains(text_at(message, "text"), "A rejected block pays nothing.");
 }
 
+WORLD_TEST(second_rejected_block_of_a_day_has_its_own_message)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare(world);
+    start_with_hook(&scene);
+    coin_daemon_break(scene.daemon, FAULT_REJECT, NULL);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(inbox_count(hook, "block_rejected"), 1);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 5 * SECOND);
+    assert_int_equal(inbox_count(hook, "It has rejected 2 blocks within a day."), 1);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(inbox_count(hook, "block_rejected"), 2);
+}
+
 WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
 {
     struct inbox *hook = inbox_new(world, "hook");

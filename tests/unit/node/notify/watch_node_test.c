@@ -146,6 +146,41 @@ static void intended_problem_and_pause_after_refused_work_are_no_news(void **sta
     maker_env_clear(&farm.env);
 }
 
+static void each_further_incident_is_reported_once_and_at_most_one_a_minute(void **state)
+{
+    (void)state;
+    struct farm farm;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct view_problem block = {.kind = PROBLEM_BLOCK_REJECTED, .text = "First.", .advice = ""};
+    farm_open(&farm, 1);
+    block.happened_at = farm.now.wall;
+    pass_with(&farm, &watch, &block, HOUR_MS);
+    farm_expect(&farm, "problem", 1);
+    block.text = "Second.";
+    block.happened_at = farm.now.wall;
+    pass(&farm, &watch, 10000);
+    assert_string_equal(farm.events[0].text, "Second.");
+    farm_expect(&farm, "problem", 1);
+    block.happened_at = farm.now.wall;
+    pass(&farm, &watch, 50000);
+    assert_int_equal(farm.events_count, 0);
+    pass(&farm, &watch, 10000);
+    farm_expect(&farm, "problem", 1);
+    restart(&farm, &watch);
+    pass(&farm, &watch, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+    // The node stops before its next look.
+    block.text = "Fourth.";
+    block.happened_at = farm.now.wall;
+    restart(&farm, &watch);
+    pass(&farm, &watch, HOUR_MS);
+    farm_expect(&farm, "problem", 1);
+    pass_with(&farm, &watch, NULL, HOUR_MS);
+    assert_string_equal(farm.events[0].text, "Fourth.");
+    farm_expect(&farm, "solved", 1);
+    maker_env_clear(&farm.env);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -154,6 +189,7 @@ int main(void)
         cmocka_unit_test(end_has_the_text_that_was_sent_also_after_a_restart),
         cmocka_unit_test(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes),
         cmocka_unit_test(intended_problem_and_pause_after_refused_work_are_no_news),
+        cmocka_unit_test(each_further_incident_is_reported_once_and_at_most_one_a_minute),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
