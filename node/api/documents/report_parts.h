@@ -110,16 +110,7 @@ void report_put_outputs(struct sink *sink, enum coin coin, const struct coinbase
 // The same of a stored share; no rows for others.
 void report_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id);
 
-// A payment of one block to one address.
-struct report_payment {
-    int64_t height;
-    struct hash256 id;
-    const struct script *aux_script; // only in report_aux_payment_schema
-    uint64_t amount_sats;
-    int64_t found_at;
-    bool is_solo;
-    struct view_maturity maturity;
-};
+// The columns of a struct view_payment; those of the auxiliary chain also have its address.
 extern const struct schema report_payment_schema, report_aux_payment_schema;
 
 // Parts of the document "address": its newest payments, and what it earns on the auxiliary chain

@@ -1,129 +1,39 @@
 // The documents "payments" and "payments_csv": what the pool's blocks have paid to an address, of
 // any age, with sums by day, month or year, and what they have paid to its miner in the other coin.
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include "node/books/payments/payments.h"
 #include "node/api/documents/report_records.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/payment_csv.h"
-
-// An address with its payments in the requested days, the oldest first.
-struct paid_script {
-    enum coin coin;
-    struct script script;
-    struct payment_list list;
-    bool is_read;   // the list
-    bool is_shared; // an auxiliary address that was named with several payout addresses
-};
+#include "node/view/view_payments.h"
 
 struct payments_call {
     struct report_period period;
-    bool is_aux;    // the requested address
-    bool has_other; // its coin was mined together with another one
-    enum coin other;
-    // The requested address, then those of the other chain that miners have named with it.
-    struct paid_script payees[1 + PAYMENTS_SCRIPTS_MAX];
-    size_t count;
-    bool has_more;
-    int64_t unpaired_until_s; // as from payments_read_unpaired
+    struct view_payments paid;
 };
 
-// Times of blocks are not quite in the order of their heights.
-static int compare_times(const void *a, const void *b)
-{
-    const struct payment *left = a, *right = b;
-    if (left->time != right->time)
-        return left->time < right->time ? -1 : 1;
-    return left->height < right->height ? -1 : left->height > right->height;
-}
-
-// The functions that read return false if a read is late.
-static bool read_list(struct store *store, const struct report_period *period,
-                      struct paid_script *payee)
-{
-    struct payment_list *list = &payee->list;
-    size_t kept = 0;
-    if (payments_read(store, payee->coin, &payee->script, list) == FOUND_LATER)
-        return false;
-    for (size_t i = 0; i < list->count; i++) {
-        if (report_period_has(period, list->items[i].time))
-            list->items[kept++] = list->items[i];
-    }
-    list->count = kept;
-    if (kept > 0)
-        qsort(list->items, kept, sizeof(list->items[0]), compare_times);
-    payee->is_read = true;
-    return true;
-}
-
-static void add_related(struct payments_call *payments, const struct payments_scripts *scripts)
-{
-    for (size_t i = 0; i < scripts->count; i++)
-        payments->payees[payments->count++] =
-            (struct paid_script){.coin = payments->other, .script = scripts->items[i]};
-    payments->has_more = scripts->has_more;
-}
-
-static bool read_aux_side(struct store *store, struct payments_call *payments)
-{
-    struct payments_scripts scripts;
-    if (payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts) ==
-        FOUND_LATER)
-        return false;
-    add_related(payments, &scripts);
-    for (size_t i = 1; i < payments->count; i++) {
-        struct paid_script *payee = &payments->payees[i];
-        if (!read_list(store, &payments->period, payee) ||
-            payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
-            return false;
-        payee->is_shared = scripts.count > 1;
-    }
-    return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
-}
-
-// An auxiliary address that several miners share, such as that of an exchange, has no other side
-// that is worth reading.
-static bool read_own_side(struct store *store, struct payments_call *payments)
-{
-    struct payments_scripts scripts;
-    if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
-        return false;
-    add_related(payments, &scripts);
-    return scripts.count != 1 || read_list(store, &payments->period, &payments->payees[1]);
-}
-
-// False if the call has failed. Call clear_call in any case.
+// False if the call has failed. Clear the payments in any case.
 static bool read_call(const struct report_sources *sources, struct report_call *call,
                       struct payments_call *payments)
 {
-    struct paid_script *asked = &payments->payees[0];
-    *payments = (struct payments_call){.count = 1};
+    struct view_payments *paid = &payments->paid;
+    struct view_paid *asked = &paid->payees[0];
+    *payments = (struct payments_call){.paid.count = 0};
     if (!report_coins_read_address(sources, call, &asked->coin, &asked->script) ||
         !report_period_read(call, &payments->period))
         return false;
-    payments->is_aux = report_coins_is_aux(sources, asked->coin);
-    payments->has_other = report_coins_find_other(sources, asked->coin, &payments->other);
-    bool is_read = read_list(sources->store, &payments->period, asked);
-    if (is_read && payments->has_other)
-        is_read = (payments->is_aux ? read_own_side : read_aux_side)(sources->store, payments);
-    if (!is_read)
-        report_found(call, FOUND_LATER);
-    return is_read;
-}
-
-static void clear_call(struct payments_call *payments)
-{
-    for (size_t i = 0; i < payments->count; i++)
-        free(payments->payees[i].list.items);
+    report_period_bounds(&payments->period, &paid->since_s, &paid->end_s);
+    paid->is_aux = report_coins_is_aux(sources, asked->coin);
+    paid->has_other = report_coins_find_other(sources, asked->coin, &paid->other);
+    return report_found(call, view_payments_read(sources->view, paid));
 }
 
 // True for a payout address whose miner can have auxiliary payments. One that came after the pool
 // of the auxiliary coin has no address for it.
 static bool has_aux_side(const struct payments_call *payments)
 {
-    return payments->has_other && !payments->is_aux &&
-           (payments->other == COIN_AUX || payments->count > 1);
+    return payments->paid.has_other && !payments->paid.is_aux &&
+           (payments->paid.other == COIN_AUX || payments->paid.count > 1);
 }
 
 struct note_row {
@@ -138,15 +48,15 @@ static void each_note(const struct report_sources *sources, const struct payment
     struct note_row note;
     if (!has_aux_side(payments))
         return;
-    const char *coin = report_coin_label(sources, payments->other);
-    int64_t unpaired_day = zone_day(&payments->period.zone, payments->unpaired_until_s);
-    if (payments->count == 1 || payments->has_more) {
+    const char *coin = report_coin_label(sources, payments->paid.other);
+    int64_t unpaired_day = zone_day(&payments->period.zone, payments->paid.unpaired_until_s);
+    if (payments->paid.count == 1 || payments->paid.has_more) {
         snprintf(note.text, sizeof(note.text),
                  "Payments of %s may be missing because the records have %s for this miner. "
                  "Request them by the address that received them.",
-                 coin, payments->has_more ? "too many such addresses" : "no such address");
+                 coin, payments->paid.has_more ? "too many such addresses" : "no such address");
         seen(context, &note);
-    } else if (payments->unpaired_until_s != 0 && payments->period.first_day <= unpaired_day) {
+    } else if (payments->paid.unpaired_until_s != 0 && payments->period.first_day <= unpaired_day) {
         char day[CALENDAR_TEXT_SIZE];
         calendar_write_day(unpaired_day, CALENDAR_DAY, day);
         snprintf(note.text, sizeof(note.text),
@@ -155,8 +65,8 @@ static void each_note(const struct report_sources *sources, const struct payment
                  coin, day);
         seen(context, &note);
     }
-    for (size_t i = 1; i < payments->count; i++) {
-        const struct paid_script *payee = &payments->payees[i];
+    for (size_t i = 1; i < payments->paid.count; i++) {
+        const struct view_paid *payee = &payments->paid.payees[i];
         char address[ADDRESS_SIZE_MAX] = "";
         if (!payee->is_shared || payee->list.count == 0)
             continue;
@@ -178,7 +88,7 @@ struct payments_page {
 // The sums of one address.
 struct paid_sums_row {
     const struct payments_page *page;
-    const struct paid_script *paid;
+    const struct view_paid *paid;
     struct view_payee payee;
     const char *chain, *coin;
     bool is_aux, is_earlier_coin, is_read;
@@ -188,7 +98,7 @@ struct paid_sums_row {
 static struct paid_sums_row make_sums(const struct report_sources *sources,
                                       const struct payments_page *page, size_t i)
 {
-    const struct paid_script *paid = &page->call.payees[i];
+    const struct view_paid *paid = &page->call.paid.payees[i];
     const struct chain_params *params = report_chain_params(sources, paid->coin);
     return (struct paid_sums_row){.page = page,
                                   .paid = paid,
@@ -254,39 +164,19 @@ static const struct column related_columns[] = {
 };
 static const struct schema related_schema = SCHEMA(paid_sums_row, related_columns);
 
-static struct report_payment make_payment(const struct report_sources *sources, enum coin coin,
-                                          const struct payment *payment)
-{
-    const struct ledger_block *block =
-        coin < COINS_COUNT ? ledger_find(sources->ledger, coin, &payment->id) : NULL;
-    return (struct report_payment){
-        .height = payment->height,
-        .id = payment->id,
-        .amount_sats = payment->amount_sats,
-        .found_at = payment->time,
-        .is_solo = block != NULL && block->is_solo,
-        .maturity = view_paid_maturity(sources->view, coin, payment->height),
-    };
-}
-
-struct txid_row {
-    struct report_payment payment;
-    struct hash256 txid;
-};
-
 static const struct column payment_columns[] = {
-    INLINE(txid_row, payment, report_payment_schema),
-    COLUMN_TXID(txid_row, txid),
+    INLINE_SELF(view_payment, report_payment_schema),
+    COLUMN_TXID(view_payment, txid),
 };
-static const struct schema payment_schema = SCHEMA(txid_row, payment_columns);
+static const struct schema payment_schema = SCHEMA(view_payment, payment_columns);
 
 static void put_page_payments(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    const struct paid_script *asked = &page->call.payees[0];
+    const struct report_sources *sources = sink->context;
+    const struct view_paid *asked = &page->call.paid.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
-        const struct payment *payment = &asked->list.items[i - 1];
-        struct txid_row row = {make_payment(sink->context, asked->coin, payment), payment->txid};
+        struct view_payment row = view_recorded_payment(sources->view, asked, i - 1);
         SINK_PUT(sink, &row);
     }
 }
@@ -300,7 +190,7 @@ static void put_asked(struct sink *sink, const void *parent)
 static void put_related(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    for (size_t i = 1; i < page->call.count; i++) {
+    for (size_t i = 1; i < page->call.paid.count; i++) {
         struct paid_sums_row row = make_sums(sink->context, page, i);
         SINK_PUT(sink, &row);
     }
@@ -309,9 +199,9 @@ static void put_related(struct sink *sink, const void *parent)
 static void put_gaps(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    report_put_gaps(sink, page->call.payees[0].coin, &page->call.period);
+    report_put_gaps(sink, page->call.paid.payees[0].coin, &page->call.period);
     if (has_aux_side(&page->call))
-        report_put_gaps(sink, page->call.other, &page->call.period);
+        report_put_gaps(sink, page->call.paid.other, &page->call.period);
 }
 
 static const struct column note_columns[] = {COLUMN("text", note_row, text, TEXT, NULL)};
@@ -332,7 +222,7 @@ static const struct column payments_columns[] = {
     INLINE_BY(put_asked, paid_schema),
     COLUMN("zone", payments_page, call.period.zone.name, TEXT,
            "Time zone of the periods, such as Europe/London or UTC+01:00."),
-    COLUMN("total", payments_page, call.payees[0].list.count, COUNT,
+    COLUMN("total", payments_page, call.paid.payees[0].list.count, COUNT,
            "Payments in the requested days."),
     LIST("related", put_related, related_schema,
          "Addresses of the other chain that miners have ever named together with this one."),
@@ -360,13 +250,13 @@ static void put_payments(const struct report_sources *sources, struct report_cal
     struct payments_page page = {.unit = read_unit(call)};
     if (read_call(sources, call, &page.call)) {
         uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
-        size_t count = page.call.payees[0].list.count;
+        size_t count = page.call.paid.payees[0].list.count;
         // Payments are numbered from 1, the oldest, so that new ones do not move a page.
         page.end = from == 0 || from > count ? count : (size_t)from;
         page.first = page.end > limit ? page.end - (size_t)limit : 0;
         SINK_PUT(sink, &page);
     }
-    clear_call(&page.call);
+    view_payments_clear(&page.call.paid);
 }
 
 // clang-format off
@@ -406,13 +296,14 @@ const struct report_document report_payments_document = {
 static bool read_prices(struct report_call *call, const struct payments_call *payments,
                         struct prices *prices)
 {
-    enum coin coin = payments->payees[0].coin, aux = payments->is_aux ? coin : payments->other;
+    enum coin coin = payments->paid.payees[0].coin,
+              aux = payments->paid.is_aux ? coin : payments->paid.other;
     const struct api_value *price = report_value(call, "price");
     const struct api_value *aux_price = report_value(call, "aux_price");
     struct error error;
-    if (aux_price->is_given && !payments->is_aux && !payments->has_other)
+    if (aux_price->is_given && !payments->paid.is_aux && !payments->paid.has_other)
         report_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
-    else if (aux_price->is_given && price->is_given && payments->is_aux)
+    else if (aux_price->is_given && price->is_given && payments->paid.is_aux)
         report_fail(call, 400, "price",
                     "the file of an auxiliary address has one coin: give only one price");
     else if (price->is_given && !prices_read(&prices[coin], price->text, &error))
@@ -422,7 +313,7 @@ static bool read_prices(struct report_call *call, const struct payments_call *pa
     return call->status == 200;
 }
 
-static void add_rows(const struct report_sources *sources, const struct paid_script *paid,
+static void add_rows(const struct report_sources *sources, const struct view_paid *paid,
                      struct payment_csv *file)
 {
     struct payment_csv_payee payee = {.coin = paid->coin};
@@ -454,9 +345,9 @@ static void add_note(void *file, const struct note_row *note)
 static void add_coin(const struct report_sources *sources, const struct payments_call *payments,
                      enum coin coin, struct payment_csv *file)
 {
-    for (size_t i = 0; i < payments->count; i++) {
-        if (payments->payees[i].coin == coin)
-            add_rows(sources, &payments->payees[i], file);
+    for (size_t i = 0; i < payments->paid.count; i++) {
+        if (payments->paid.payees[i].coin == coin)
+            add_rows(sources, &payments->paid.payees[i], file);
     }
     report_each_gap(sources, coin, &payments->period, add_gap, file);
 }
@@ -468,17 +359,17 @@ static void report_payments_csv(const struct report_sources *sources, struct rep
     struct payment_csv file = {.csv = {.form = csv_form(report_value(call, "format")->text),
                                        .zone = &payments.period.zone}};
     if (read_call(sources, call, &payments) && read_prices(call, &payments, file.prices)) {
-        enum coin coin = payments.payees[0].coin;
+        enum coin coin = payments.paid.payees[0].coin;
         file.labels[coin] = report_coin_label(sources, coin);
-        if (payments.has_other)
-            file.labels[payments.other] = report_coin_label(sources, payments.other);
+        if (payments.paid.has_other)
+            file.labels[payments.paid.other] = report_coin_label(sources, payments.paid.other);
         add_coin(sources, &payments, coin, &file);
         if (has_aux_side(&payments))
-            add_coin(sources, &payments, payments.other, &file);
+            add_coin(sources, &payments, payments.paid.other, &file);
         each_note(sources, &payments, add_note, &file);
         payment_csv_write(&file, out);
     }
-    clear_call(&payments);
+    view_payments_clear(&payments.paid);
     payment_csv_clear(&file);
 }
 

@@ -42,12 +42,6 @@ bool report_period_read(struct report_call *call, struct report_period *period)
     return false;
 }
 
-bool report_period_has(const struct report_period *period, int64_t seconds)
-{
-    int64_t day = zone_day(&period->zone, seconds);
-    return day >= period->first_day && day < period->end_day;
-}
-
 // Offsets of zones are below a day, so the day begins within one of its midnight in UTC.
 static int64_t first_second(const struct zone *zone, int64_t day)
 {

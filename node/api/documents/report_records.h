@@ -18,7 +18,6 @@ struct report_period {
 };
 // Reads "since", "until" and "zone". False if one is invalid; the call has then failed.
 bool report_period_read(struct report_call *call, struct report_period *period);
-bool report_period_has(const struct report_period *period, int64_t seconds);
 // The same period as its first second and the first one after it.
 void report_period_bounds(const struct report_period *period, int64_t *since_s, int64_t *end_s);
 

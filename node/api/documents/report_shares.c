@@ -3,6 +3,7 @@
 #include "node/coin/pow/target.h"
 #include "node/api/documents/report_parts.h"
 #include "node/view/view_work.h"
+#include "node/view/view_payments.h"
 
 #define COUNTED_SHOWN_MAX 50 // listed blocks that paid for a share
 
@@ -185,14 +186,14 @@ static bool counts_next(const struct report_sources *sources, uint32_t height)
 }
 
 static const struct column counted_columns[] = {
-    COLUMN("id", report_payment, id, BLOCK_ID, "Hash of the block."),
-    COLUMN("height", report_payment, height, COUNT, "Height of the block."),
-    COLUMN("found_at", report_payment, found_at, TIME, "Time in the header of the block."),
-    INLINE(report_payment, maturity, report_maturity_schema),
-    COLUMN("amount_sats", report_payment, amount_sats, SATS,
+    COLUMN("id", view_payment, id, BLOCK_ID, "Hash of the block."),
+    COLUMN("height", view_payment, height, COUNT, "Height of the block."),
+    COLUMN("found_at", view_payment, time_s, TIME, "Time in the header of the block."),
+    INLINE(view_payment, maturity, report_maturity_schema),
+    COLUMN("amount_sats", view_payment, amount_sats, SATS,
            "What the block paid to the address of the share, for all its work."),
 };
-static const struct schema counted_schema = SCHEMA(report_payment, counted_columns);
+static const struct schema counted_schema = SCHEMA(view_payment, counted_columns);
 
 struct share_page {
     struct share_view view;
@@ -235,10 +236,10 @@ static void put_counted(struct sink *sink, const struct share_page *page, enum c
         coin == COIN_AUX ? &page->view.aux_script : &page->view.payout_script;
     for (size_t i = 0; i < page->counted_in_total[coin] && i < COUNTED_SHOWN_MAX; i++) {
         const struct ledger_block *paid = page->counted_in[coin][i];
-        struct report_payment row = {.height = paid->height,
-                                     .id = paid->id,
-                                     .found_at = paid->time,
-                                     .maturity = view_maturity(sources->view, paid)};
+        struct view_payment row = {.height = paid->height,
+                                   .id = paid->id,
+                                   .time_s = paid->time,
+                                   .maturity = view_maturity(sources->view, paid)};
         for (size_t j = 0; j < paid->outputs_count; j++) {
             if (script_equal(&paid->outputs[j].script, script))
                 row.amount_sats += paid->outputs[j].amount;

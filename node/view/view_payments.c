@@ -1,0 +1,152 @@
+#include "node/view/view_payments.h"
+#include <stdlib.h>
+#include "node/view/view_state.h"
+
+#define RECENT_MAX 100
+
+static struct view_payment payment_of(const struct view *view, const struct ledger_block *block,
+                                      size_t output)
+{
+    return (struct view_payment){.script = block->outputs[output].script,
+                                 .amount_sats = block->outputs[output].amount,
+                                 .id = block->id,
+                                 .txid = block->txid,
+                                 .height = block->height,
+                                 .time_s = block->time,
+                                 .is_solo = block->is_solo,
+                                 .maturity = view_maturity(view, block)};
+}
+
+static bool is_wanted(const struct view_payment_filter *filter, const struct script *script)
+{
+    for (size_t i = 0; i < filter->pairs_count; i++) {
+        if (script_equal(&filter->pairs[i].aux, script))
+            return true;
+    }
+    return filter->coin == COIN_OWN && script_equal(script, filter->payout);
+}
+
+// A block of the pool is listed even if it pays nothing, so that a miner sees what became of it.
+static bool is_listed(const struct view_payment_filter *filter, const struct ledger_block *block)
+{
+    if (block->is_solo)
+        return block_is_paying(block) && script_equal(&block->payout_script, filter->payout);
+    return block->coin == COIN_AUX ? !ledger_is_unseen(block)
+                                   : ledger_is_pool_block(block) || block_is_paying(block);
+}
+
+void view_each_recent_payment(const struct view *view, const struct view_payment_filter *filter,
+                              view_payment_visit *visit, void *context)
+{
+    struct ledger_list blocks = ledger_blocks(view->books->ledger, filter->coin);
+    size_t count = 0;
+    for (size_t i = blocks.count; i > 0 && count < RECENT_MAX; i--) {
+        const struct ledger_block *block = blocks.items[i - 1];
+        size_t outputs = is_listed(filter, block) ? block->outputs_count : 0;
+        for (size_t j = 0; j < outputs; j++) {
+            if (!block->is_solo && !is_wanted(filter, &block->outputs[j].script))
+                continue;
+            struct view_payment payment = payment_of(view, block, j);
+            visit(context, &payment);
+            count++;
+        }
+    }
+}
+
+// Times of blocks are not quite in the order of their heights.
+static int compare_times(const void *a, const void *b)
+{
+    const struct payment *left = a, *right = b;
+    if (left->time != right->time)
+        return left->time < right->time ? -1 : 1;
+    return left->height < right->height ? -1 : left->height > right->height;
+}
+
+// The functions that read return false if a read is late.
+static bool read_list(struct store *store, const struct view_payments *payments,
+                      struct view_paid *payee)
+{
+    struct payment_list *list = &payee->list;
+    size_t kept = 0;
+    if (payments_read(store, payee->coin, &payee->script, list) == FOUND_LATER)
+        return false;
+    for (size_t i = 0; i < list->count; i++) {
+        if (list->items[i].time >= payments->since_s && list->items[i].time < payments->end_s)
+            list->items[kept++] = list->items[i];
+    }
+    list->count = kept;
+    if (kept > 0)
+        qsort(list->items, kept, sizeof(list->items[0]), compare_times);
+    payee->is_read = true;
+    return true;
+}
+
+static void add_related(struct view_payments *payments, const struct payments_scripts *scripts)
+{
+    for (size_t i = 0; i < scripts->count; i++)
+        payments->payees[payments->count++] =
+            (struct view_paid){.coin = payments->other, .script = scripts->items[i]};
+    payments->has_more = scripts->has_more;
+}
+
+static bool read_aux_side(struct store *store, struct view_payments *payments)
+{
+    struct payments_scripts scripts;
+    if (payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts) ==
+        FOUND_LATER)
+        return false;
+    add_related(payments, &scripts);
+    for (size_t i = 1; i < payments->count; i++) {
+        struct view_paid *payee = &payments->payees[i];
+        if (!read_list(store, payments, payee) ||
+            payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
+            return false;
+        payee->is_shared = scripts.count > 1;
+    }
+    return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
+}
+
+// An auxiliary address that several miners share, such as that of an exchange, has no other side
+// that is worth reading.
+static bool read_own_side(struct store *store, struct view_payments *payments)
+{
+    struct payments_scripts scripts;
+    if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
+        return false;
+    add_related(payments, &scripts);
+    return scripts.count != 1 || read_list(store, payments, &payments->payees[1]);
+}
+
+enum found view_payments_read(const struct view *view, struct view_payments *payments)
+{
+    struct store *store = view->core->store;
+    payments->count = 1;
+    bool is_read = read_list(store, payments, &payments->payees[0]);
+    if (is_read && payments->has_other)
+        is_read = (payments->is_aux ? read_own_side : read_aux_side)(store, payments);
+    return is_read ? FOUND_YES : FOUND_LATER;
+}
+
+void view_payments_clear(struct view_payments *payments)
+{
+    for (size_t i = 0; i < payments->count; i++)
+        free(payments->payees[i].list.items);
+}
+
+// The records do not say whether a block was solo, but the ledger keeps all that were found here.
+struct view_payment view_recorded_payment(const struct view *view, const struct view_paid *paid,
+                                          size_t i)
+{
+    const struct payment *payment = &paid->list.items[i];
+    enum coin coin = paid->coin;
+    const struct ledger_block *block =
+        coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
+    return (struct view_payment){.script = paid->script,
+                                 .amount_sats = payment->amount_sats,
+                                 .id = payment->id,
+                                 .txid = payment->txid,
+                                 .height = payment->height,
+                                 .time_s = payment->time,
+                                 .is_solo = block != NULL && block->is_solo,
+                                 .maturity = view_paid_maturity(view, coin, payment->height)};
+}

@@ -1,0 +1,67 @@
+// What blocks pay to an address. Two questions have the same kind of answer:
+//
+//   recorded   of any age, from the store: only blocks in the daemon's chain. A read may be late.
+//   recent     of the blocks that the ledger has in memory, also pending and orphaned ones, which
+//              the store lacks. It needs no disk, so the page of a miner never waits for it.
+#ifndef SHOAL_NODE_VIEW_VIEW_PAYMENTS_H
+#define SHOAL_NODE_VIEW_VIEW_PAYMENTS_H
+
+#include "node/books/payments/aux_book.h"
+#include "node/view/view_chain.h"
+
+// One output of a block's coinbase.
+struct view_payment {
+    struct script script;
+    uint64_t amount_sats;
+    // Of its block
+    struct hash256 id;
+    struct hash256 txid; // zero: unknown
+    int64_t height, time_s;
+    bool is_solo;
+    struct view_maturity maturity;
+};
+typedef void view_payment_visit(void *context, const struct view_payment *payment);
+
+// What belongs to a miner in one coin: its solo blocks, and the outputs to its payout script or,
+// with COIN_AUX, to the auxiliary scripts of the pairs.
+struct view_payment_filter {
+    enum coin coin;
+    const struct script *payout;
+    const struct aux_pair *pairs;
+    size_t pairs_count;
+};
+// Visits its recent payments, the highest block first. Ends with the block that reaches a hundred.
+void view_each_recent_payment(const struct view *view, const struct view_payment_filter *filter,
+                              view_payment_visit *visit, void *context);
+
+// An address with its recorded payments in a period, the oldest first.
+struct view_paid {
+    enum coin coin; // also one of an earlier pool
+    struct script script;
+    struct payment_list list;
+    bool is_read;   // the list
+    bool is_shared; // an auxiliary address that was named with several payout addresses
+};
+
+// The recorded payments of a miner in both coins. The caller sets the first group of members, and
+// coin and script of the first payee.
+struct view_payments {
+    int64_t since_s, end_s;
+    bool is_aux;    // the first payee
+    bool has_other; // its coin was mined together with another one
+    enum coin other;
+
+    // The requested address, then those of the other chain that miners have named with it.
+    struct view_paid payees[1 + PAYMENTS_SCRIPTS_MAX];
+    size_t count;
+    bool has_more;
+    int64_t unpaired_until_s; // as from payments_read_unpaired
+};
+// FOUND_YES, also without any payment, or FOUND_LATER. Clear it after any result.
+MUST_USE enum found view_payments_read(const struct view *view, struct view_payments *payments);
+void view_payments_clear(struct view_payments *payments);
+// The payment at this index of the list, with the state of its block.
+struct view_payment view_recorded_payment(const struct view *view, const struct view_paid *paid,
+                                          size_t i);
+
+#endif
