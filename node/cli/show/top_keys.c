@@ -1,7 +1,7 @@
 // The keys of `shoal top`.
 #include "node/cli/show/top_parts.h"
 
-static enum top_action go_to(struct top *top, enum view view)
+static enum top_action go_to(struct top *top, enum top_screen view)
 {
     top->view = view;
     top->scroll = 0;
@@ -34,7 +34,7 @@ static enum top_action type_letter(struct top *top, uint8_t key)
 {
     for (size_t i = 0; i < VIEWS_COUNT; i++) {
         if (key == (uint8_t)top_views[i].key || key == '1' + i)
-            return go_to(top, (enum view)i);
+            return go_to(top, (enum top_screen)i);
     }
     switch (key) {
     case 'q':
@@ -49,7 +49,7 @@ static enum top_action type_letter(struct top *top, uint8_t key)
     case '?':
         return go_to(top, VIEW_KEYS);
     case '\t':
-        return go_to(top, (enum view)((top->view + 1u) % VIEWS_COUNT));
+        return go_to(top, (enum top_screen)((top->view + 1u) % VIEWS_COUNT));
     case '>':
     case '.':
         return sort_by_next(top, true);
@@ -93,9 +93,9 @@ static enum top_action type_sequence(struct top *top, const uint8_t *keys, size_
     case '4':
         return scroll_by(top, (long)top->scroll_most);
     case 'C':
-        return go_to(top, (enum view)((top->view + 1u) % VIEWS_COUNT));
+        return go_to(top, (enum top_screen)((top->view + 1u) % VIEWS_COUNT));
     case 'D':
-        return go_to(top, (enum view)((top->view + VIEWS_COUNT - 1u) % VIEWS_COUNT));
+        return go_to(top, (enum top_screen)((top->view + VIEWS_COUNT - 1u) % VIEWS_COUNT));
     default:
         return TOP_NOTHING;
     }

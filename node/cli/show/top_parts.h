@@ -14,7 +14,7 @@
 enum document { STATUS, MINERS, PEERS, BLOCKS, PAYOUTS, WORKERS };
 #define DOCUMENTS_COUNT 6
 
-enum view {
+enum top_screen {
     VIEW_OVERVIEW,
     VIEW_MINERS,
     VIEW_PEERS,
@@ -36,7 +36,7 @@ struct view_row {
 struct top {
     bool has_colours;
     size_t columns, rows;
-    enum view view;
+    enum top_screen view;
     size_t sorts[VIEWS_COUNT];
     bool is_reversed[VIEWS_COUNT];
     size_t scroll;      // rows of the list above the screen
