@@ -68,17 +68,16 @@ static void payment_fields(struct codec *codec, struct payment *payment)
     codec_u64(codec, "amount_sats", &payment->amount_sats);
 }
 
-enum found payments_find(struct store *store, const struct ledger_block *block, uint32_t *time)
+static MUST_USE enum found find_output(struct store *store, const struct ledger_block *block,
+                                       size_t output, uint32_t *time)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     struct payment payment = {.time = 0};
-    if (block->outputs_count == 0)
-        return FOUND_NO;
-    struct payment_key first = key_of(block, 0);
+    struct payment_key key = key_of(block, output);
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     enum found found =
-        record_get(store, RECORD_PAYMENT, (struct bytes_view){first.bytes, first.size}, &value);
+        record_get(store, RECORD_PAYMENT, (struct bytes_view){key.bytes, key.size}, &value);
     if (found != FOUND_YES)
         return found;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
@@ -88,26 +87,35 @@ enum found payments_find(struct store *store, const struct ledger_block *block, 
     return FOUND_YES;
 }
 
+enum found payments_find(struct store *store, const struct ledger_block *block, uint32_t *time)
+{
+    return block->outputs_count == 0 ? FOUND_NO : find_output(store, block, 0, time);
+}
+
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
-    uint32_t time;
-    enum found saved = payments_find(store, block, &time);
-    if (saved == FOUND_LATER)
+    uint32_t time = block->time;
+    // Outputs are saved and removed from the last to the first. If a crash has interrupted that,
+    // the store has exactly one of these two.
+    enum found first = payments_find(store, block, &time);
+    enum found last = first == FOUND_LATER || block->outputs_count < 2
+                          ? first
+                          : find_output(store, block, block->outputs_count - 1, &time);
+    if (last == FOUND_LATER)
         return false;
-    if ((saved == FOUND_YES) == is_in_chain)
+    if (first == last && (first == FOUND_YES) == is_in_chain)
         return true;
     if (is_in_chain)
         coinbases_save(store, block);
-    // The first output is written last: if it is on disk, so are the others.
     for (size_t i = block->outputs_count; i > 0; i--) {
         struct payment_key key = key_of(block, i - 1);
         const struct bytes_view name = {key.bytes, key.size};
         buffer_init_fixed(&value, bytes, sizeof(bytes));
         struct codec codec = codec_writer(CODEC_PACKED, &value);
-        payment_fields(&codec, &(struct payment){.time = block->time,
-                                                 .amount_sats = block->outputs[i - 1].amount});
+        payment_fields(
+            &codec, &(struct payment){.time = time, .amount_sats = block->outputs[i - 1].amount});
         if (is_in_chain)
             record_put(store, RECORD_PAYMENT, name, view_of(&value));
         else

@@ -12,8 +12,8 @@
 #include "sharechain/store/record.h"
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
-// Saved ones are not written again: they keep their time. False if a read is late; nothing has
-// changed then.
+// Saved ones keep their time, and a change that a crash has interrupted is completed. False if a
+// read is late; nothing has changed then.
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
 // Finds the saved payments of the block, and sets *time to theirs.
 MUST_USE enum found payments_find(struct store *store, const struct ledger_block *block,
