@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include "tests/support/hanging_store.h"
 #include "tests/unit/node/node_fixture.h"
 
 static const uint8_t bytes[] = "the whole block";
@@ -89,6 +90,35 @@ static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **
     assert_int_equal(submissions(fixture), 2);
 }
 
+static void block_is_submitted_again_when_the_disk_has_supplied_its_bytes(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    struct hanging_store hanging;
+    keep_block(fixture);
+    hanging_store_hang(&hanging, node->store);
+    blocks_resume(&node->mining.blocks);
+    hanging_store_respond(&hanging, node->store);
+    assert_int_equal(submissions(fixture), 0);
+    blocks_turn_ended(&node->mining.blocks, true, net_loop_now(node->mining.core->loop));
+    assert_int_equal(submissions(fixture), 1);
+}
+
+static void block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_reached(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct ledger_block *block = keep_block(fixture);
+    node_fixture_place(fixture, block, -1); // the first submission has no result yet
+    assert_int_equal(submissions(fixture), 0);
+    judge(fixture, block, BLOCK_UNREACHABLE, false);
+    node_fixture_place(fixture, block, -1);
+    assert_int_equal(submissions(fixture), 1);
+    assert_int_equal(block->find.offer, OFFER_SENT);
+    judge(fixture, block, BLOCK_INCONCLUSIVE, false);
+    node_fixture_place(fixture, block, -1);
+    assert_int_equal(block->find.offer, OFFER_NONE);
+}
+
 static void bytes_of_an_orphan_go_when_it_cannot_return(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -141,6 +171,8 @@ int main(void)
         NODE_TEST(taken_block_is_kept_until_it_is_mature),
         NODE_TEST(block_that_a_daemon_has_lost_goes_to_it_again),
         NODE_TEST(block_that_nobody_took_goes_to_the_daemons_at_the_next_start),
+        NODE_TEST(block_is_submitted_again_when_the_disk_has_supplied_its_bytes),
+        NODE_TEST(block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_reached),
         NODE_TEST(bytes_of_an_orphan_go_when_it_cannot_return),
         NODE_TEST(refused_block_is_not_told_as_an_orphan),
         NODE_TEST(block_that_others_delivered_is_known),

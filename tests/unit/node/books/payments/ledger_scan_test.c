@@ -198,6 +198,19 @@ static void reorganisation_below_an_unread_range_is_read_again(void **state)
     assert_all_read(test, 1, 2050);
 }
 
+static void scan_steps_back_over_blocks_that_a_reorganisation_has_replaced(void **state)
+{
+    struct test *test = *state;
+    restart(test, 50);
+    supply_all(test);
+    test->fork = 47;
+    make_chain(test);
+    memset(&test->is_read[48], 0, 3);
+    set_tip(test, 51);
+    supply_all(test);
+    assert_all_read(test, 1, 51);
+}
+
 // The daemon has the blocks of another chain, of which the scan reads some.
 static void report_high_tip(struct test *test)
 {
@@ -557,6 +570,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         SCAN_TEST(newest_blocks_come_first_and_restarts_lose_no_range),
         SCAN_TEST(reorganisation_below_an_unread_range_is_read_again),
+        SCAN_TEST(scan_steps_back_over_blocks_that_a_reorganisation_has_replaced),
         SCAN_TEST(scan_returns_from_a_tip_that_was_far_too_high),
         SCAN_TEST(blocks_found_while_the_tip_was_far_too_high_are_read),
         SCAN_TEST(first_start_with_a_tip_that_was_far_too_high_is_repeated),

@@ -342,6 +342,300 @@ static void mature_finds_of_the_first_release_are_paid_out(void **state)
     assert_int_equal(ledger_found(test->ledger, COIN_OWN).items[0]->state, BLOCK_MATURE);
 }
 
+static struct ledger_block *add_three_outputs(struct test *test, int64_t height)
+{
+    struct coinbase_output outputs[] = {
+        {1000, maker_aux_script(2)}, {1000, maker_aux_script(3)}, {1000, maker_aux_script(4)}};
+    return ledger_add(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                           .id = id_at(test, height),
+                                                           .height = height,
+                                                           .outputs = outputs,
+                                                           .outputs_count = 3});
+}
+
+static size_t count_paid_outputs(const struct test *test)
+{
+    size_t count = 0;
+    for (uint32_t i = 2; i <= 4; i++) {
+        const struct script script = maker_aux_script(i);
+        count += payments_find_any(test->node.store, COIN_AUX, &script) == FOUND_YES ? 1 : 0;
+    }
+    return count;
+}
+
+// After a crash, the disk has the puts up to some number.
+struct crash {
+    struct store_kind kind; // must be first
+    const struct store_kind *working;
+    size_t puts_left;
+};
+
+static uint64_t add_until_crash(struct store *store, struct store_entry *entry)
+{
+    struct crash *crash = (struct crash *)(uintptr_t)store->kind;
+    if (crash->puts_left == 0) {
+        free(entry);
+        return 0;
+    }
+    crash->puts_left--;
+    return crash->working->add(store, entry);
+}
+
+// The daemon is on a branch from height 1 on. The node crashes after any number of puts while it
+// follows the daemon to `during`, and finds it on `after` when it has started again. The block at
+// height 1 is that of branch 0.
+static void crash_at_each_put(bool is_paid_before, uint8_t during, uint8_t after, int64_t tip)
+{
+    struct crash crash = {.puts_left = 0};
+    for (size_t puts = 0; crash.puts_left == 0; puts++) {
+        void *state;
+        set_up(&state);
+        struct test *test = state;
+        add(test, 2, id_at(test, 2)); // the highest mature block is checked in any case
+        if (is_paid_before)
+            add_three_outputs(test, 1);
+        answer_at(test, tip);
+        crash = (struct crash){*test->node.store->kind, test->node.store->kind, puts};
+        crash.kind.add = add_until_crash;
+        test->node.store->kind = &crash.kind;
+        add_three_outputs(test, 1);
+        test->branch = during;
+        answer_at(test, tip);
+        test->node.store->kind = crash.working;
+        reopen(test);
+        test->branch = 0;
+        add_three_outputs(test, 1); // its share is read again
+        test->branch = after;
+        answer_at(test, tip);
+        assert_int_equal(count_paid_outputs(test), after == 0 ? 3 : 0);
+        tear_down(&state);
+    }
+}
+
+static void crash_while_a_mature_block_is_paid_loses_no_payment(void **state)
+{
+    (void)state;
+    crash_at_each_put(false, 0, 0, 1000);
+}
+
+static void crash_while_an_orphan_loses_its_payments_leaves_none(void **state)
+{
+    (void)state;
+    crash_at_each_put(true, 1, 1, 1000);
+}
+
+static void block_that_is_orphaned_after_a_crash_keeps_no_part_of_its_payments(void **state)
+{
+    (void)state;
+    crash_at_each_put(false, 0, 1, 3);
+}
+
+static void orphan_that_returns_after_a_crash_gets_all_its_payments(void **state)
+{
+    (void)state;
+    crash_at_each_put(true, 1, 0, 3);
+}
+
+static void late_removal_of_payments_is_repeated_without_a_daemon(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    const struct ledger_block *block = add_three_outputs(test, 1);
+    answer_at(test, 1);
+    test->branch = 1;
+    hanging_store_hang(&hanging, test->node.store);
+    ask(test, COIN_AUX, 1000);
+    hanging_store_respond(&hanging, test->node.store);
+    assert_true(block->state == BLOCK_ORPHANED && !block->upkeep.is_settled);
+    assert_int_equal(count_paid_outputs(test), 3);
+    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    ledger_follow(test->ledger);
+    assert_int_equal(count_paid_outputs(test), 0);
+}
+
+static void block_is_not_mature_before_its_late_payments_are_saved(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    const struct ledger_block *block = add_three_outputs(test, 1);
+    hanging_store_hang(&hanging, test->node.store);
+    ask(test, COIN_AUX, 1000);
+    hanging_store_respond(&hanging, test->node.store);
+    assert_int_equal(block->state, BLOCK_IN_CHAIN);
+    ledger_follow(test->ledger);
+    assert_int_equal(count_paid_outputs(test), 3);
+    ask(test, COIN_AUX, 1000);
+    assert_int_equal(block->state, BLOCK_MATURE);
+}
+
+static void block_with_payments_is_in_the_chain_before_the_daemon_answers(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    hanging_store_hang(&hanging, test->node.store);
+    const struct ledger_block *block = add_three_outputs(test, 1);
+    hanging_store_respond(&hanging, test->node.store);
+    assert_true(payments_set(test->node.store, block, true));
+    assert_int_equal(block->state, BLOCK_PENDING);
+    ledger_follow(test->ledger);
+    assert_int_equal(block->state, BLOCK_IN_CHAIN);
+}
+
+static void answer_does_not_judge_a_block_that_came_after_the_question(void **state)
+{
+    struct test *test = *state;
+    struct watch_question question;
+    const struct hash256 id = id_at(test, 5);
+    add(test, 5, id);
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id, 5});
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
+    test->branch = 1;
+    const struct ledger_block *later = add_three_outputs(test, 5);
+    ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){&question, &id, NULL, NULL});
+    assert_int_equal(later->state, BLOCK_PENDING);
+}
+
+static void answer_about_a_block_that_has_left_the_ledger_is_ignored(void **state)
+{
+    const struct test *test = *state;
+    const struct watch_question question = {.is_by_id = true, .id = {{9}}};
+    ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){.question = &question});
+    assert_null(ledger_find(test->ledger, COIN_AUX, &question.id));
+}
+
+static void one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all(void **state)
+{
+    struct test *test = *state;
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    answer_at(test, 10);
+    for (int64_t height = 1; height <= 10; height++)
+        add(test, height, id_at(test, height));
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX), 4);
+    assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
+    answer_at(test, 10);
+    assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), 0); // none is scanned yet
+    ledger_set_tip(test->ledger, COIN_AUX, NULL);
+    assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
+}
+
+static void settled_orphan_costs_no_question_until_a_restart(void **state)
+{
+    struct test *test = *state;
+    add_three_outputs(test, 1);
+    answer_at(test, 1);
+    test->branch = 1;
+    answer_at(test, 1000);
+    answer_at(test, 1001);
+    assert_int_equal(test->questions, 0);
+    reopen(test);
+    test->branch = 0;
+    answer_at(test, 1002);
+    assert_int_equal(count_paid_outputs(test), 3);
+}
+
+static void block_that_is_not_final_stays_beyond_the_limit(void **state)
+{
+    struct test *test = *state;
+    const struct hash256 lowest = id_at(test, 1);
+    add(test, 1, lowest);
+    answer_at(test, 1);
+    // The daemon changes between many branches, so that no block gets deep.
+    test->fork = 1;
+    for (int64_t i = 0; i < LEDGER_AUX_MAX; i++) {
+        test->branch = (uint8_t)(i / 2);
+        add(test, 2 + i % 2, id_at(test, 2 + i % 2));
+        answer_at(test, 2 + i % 2);
+    }
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_AUX_MAX + 1);
+    answer_at(test, 1000);
+    assert_null(ledger_find(test->ledger, COIN_AUX, &lowest));
+}
+
+static size_t count_stated_gaps(const struct test *test)
+{
+    struct gaps gaps;
+    ledger_gaps(test->ledger, COIN_AUX, test->pool.genesis_time, &gaps);
+    return gaps.count;
+}
+
+static struct ledger_block *add_share_without_outputs(struct test *test, int64_t height)
+{
+    return ledger_add(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                           .id = id_at(test, height),
+                                                           .height = height,
+                                                           .share = {{2}},
+                                                           .payout_script = maker_script(2),
+                                                           .link_height = 1});
+}
+
+static struct ledger_block *add_find(struct test *test, int64_t height)
+{
+    return ledger_add_found(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                                 .id = id_at(test, height),
+                                                                 .height = height,
+                                                                 .share = {{1}},
+                                                                 .payout_script = maker_script(1)});
+}
+
+static void block_without_outputs_is_a_gap_once_the_scan_has_passed_it(void **state)
+{
+    struct test *test = *state;
+    struct hash256 prev = {{1}};
+    answer_at(test, 2);
+    scan(test, 0, &prev);
+    add_share_without_outputs(test, 2);
+    answer_at(test, 2);
+    assert_int_equal(count_stated_gaps(test), 0);
+    add_share_without_outputs(test, 1);
+    answer_at(test, 2);
+    assert_int_equal(count_stated_gaps(test), 1);
+    add_three_outputs(test, 1);
+    assert_int_equal(count_paid_outputs(test), 3);
+    reopen(test);
+    assert_int_equal(count_stated_gaps(test), 0);
+}
+
+static void mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart(void **state)
+{
+    struct test *test = *state;
+    struct hash256 prev = {{1}};
+    add_find(test, 1);
+    answer_at(test, 1000);
+    scan(test, 0, &prev);
+    reopen(test);
+    assert_int_equal(add_share_without_outputs(test, 1)->state, BLOCK_MATURE);
+    assert_int_equal(count_stated_gaps(test), 0);
+}
+
+static void find_keeps_its_number_and_its_own_share(void **state)
+{
+    struct test *test = *state;
+    const struct ledger_block *block = add_find(test, 1);
+    const struct script finder = maker_script(1);
+    add_find(test, 1);
+    add_share_without_outputs(test, 1);
+    assert_int_equal(ledger_found(test->ledger, COIN_AUX).count, 1);
+    assert_true(block->find.number == 1 && block->share.bytes[0] == 1);
+    assert_true(script_equal(&block->payout_script, &finder));
+}
+
+static void cut_records_are_skipped_whole(void **state)
+{
+    struct test *test = *state;
+    const uint8_t coin = COIN_AUX, number[8] = {0x80, [7] = 1};
+    const uint8_t one_gap[] = {1, 1, GAP_NO_SHARES}, find[] = {2, 7};
+    add_find(test, 1);
+    add_find(test, 2);
+    record_put(test->node.store, RECORD_GAPS, (struct bytes_view){&coin, 1},
+               (struct bytes_view){one_gap, sizeof(one_gap)});
+    record_put(test->node.store, RECORD_FIND, (struct bytes_view){number, sizeof(number)},
+               (struct bytes_view){find, sizeof(find)});
+    reopen(test);
+    assert_int_equal(count_stated_gaps(test), 0);
+    assert_int_equal(ledger_found(test->ledger, COIN_AUX).count, 1);
+    assert_int_equal(add_find(test, 3)->find.number, 3);
+}
+
 int main(void)
 {
 #define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -356,6 +650,22 @@ int main(void)
         LEDGER_TEST(slow_disk_neither_changes_nor_loses_a_payment),
         LEDGER_TEST(late_read_leaves_mature_blocks_mature),
         LEDGER_TEST(mature_finds_of_the_first_release_are_paid_out),
+        cmocka_unit_test(crash_while_a_mature_block_is_paid_loses_no_payment),
+        cmocka_unit_test(crash_while_an_orphan_loses_its_payments_leaves_none),
+        cmocka_unit_test(block_that_is_orphaned_after_a_crash_keeps_no_part_of_its_payments),
+        cmocka_unit_test(orphan_that_returns_after_a_crash_gets_all_its_payments),
+        LEDGER_TEST(late_removal_of_payments_is_repeated_without_a_daemon),
+        LEDGER_TEST(block_is_not_mature_before_its_late_payments_are_saved),
+        LEDGER_TEST(block_with_payments_is_in_the_chain_before_the_daemon_answers),
+        LEDGER_TEST(answer_does_not_judge_a_block_that_came_after_the_question),
+        LEDGER_TEST(answer_about_a_block_that_has_left_the_ledger_is_ignored),
+        LEDGER_TEST(one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all),
+        LEDGER_TEST(settled_orphan_costs_no_question_until_a_restart),
+        LEDGER_TEST(block_that_is_not_final_stays_beyond_the_limit),
+        LEDGER_TEST(block_without_outputs_is_a_gap_once_the_scan_has_passed_it),
+        LEDGER_TEST(mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart),
+        LEDGER_TEST(find_keeps_its_number_and_its_own_share),
+        LEDGER_TEST(cut_records_are_skipped_whole),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
