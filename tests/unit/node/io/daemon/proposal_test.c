@@ -13,28 +13,28 @@
 
 static struct proposal *proposal; // conditions have no argument for it
 
-static bool has_verdict(struct world *world)
+static bool has_verdict(struct harness *harness)
 {
-    (void)world;
+    (void)harness;
     return proposal_verdict(proposal) != PROPOSAL_PENDING;
 }
 
-// Starts the world, and runs it until the daemon has answered a proposal with this.
-static void propose(struct world *world, int status, const char *body)
+// Starts the harness, and runs it until the daemon has answered a proposal with this.
+static void propose(struct harness *harness, int status, const char *body)
 {
-    struct fake_daemon_settings *settings = fake_daemon_settings(world->daemons[0]);
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness->daemons[0]);
     uint8_t block[100];
-    world_start(world);
-    world_run_until(world, has_work);
+    harness_start(harness);
+    harness_run_until(harness, has_work);
     settings->recorded_method = "getblocktemplate";
     settings->recorded_status = status;
     settings->recorded_body = body;
     settings->refused_logins = 0;
-    world_make_block(world, block);
-    proposal = proposal_new(world->backend);
+    harness_make_block(harness, block);
+    proposal = proposal_new(harness->backend);
     proposal_write(proposal, block, sizeof(block));
-    proposal_send(proposal, world->backend);
-    world_run_until(world, has_verdict);
+    proposal_send(proposal, harness->backend);
+    harness_run_until(harness, has_verdict);
 }
 
 static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
@@ -58,32 +58,32 @@ static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct world world;
-        world_init(&world, 1);
-        propose(&world, rows[i].status, rows[i].body);
+        struct harness harness;
+        harness_init(&harness, 1);
+        propose(&harness, rows[i].status, rows[i].body);
         if (proposal_verdict(proposal) != rows[i].verdict ||
             strstr(proposal_reason(proposal), rows[i].reason) == NULL)
             fail_msg("%s: %d, %s", rows[i].body, (int)proposal_verdict(proposal),
                      proposal_reason(proposal));
         proposal_free(proposal);
-        world_clear(&world);
+        harness_clear(&harness);
     }
 }
 
 static void pasted_login_is_sent_in_the_form_that_has_worked(void **state)
 {
-    struct world world;
+    struct harness harness;
     (void)state;
-    world_init(&world, 1);
-    struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+    harness_init(&harness, 1);
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
     settings->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ=="; // alice:opensesame
-    world.config.daemons[0].user = "alice";
-    world.config.daemons[0].password = "rpcpassword=opensesame";
-    propose(&world, 200, RESULT("null"));
+    harness.config.daemons[0].user = "alice";
+    harness.config.daemons[0].password = "rpcpassword=opensesame";
+    propose(&harness, 200, RESULT("null"));
     assert_int_equal(proposal_verdict(proposal), PROPOSAL_VALID);
     assert_int_equal(settings->refused_logins, 0);
     proposal_free(proposal);
-    world_clear(&world);
+    harness_clear(&harness);
 }
 
 int main(void)
