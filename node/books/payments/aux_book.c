@@ -8,16 +8,17 @@
 
 // Blocks until credits count for payouts (docs/protocol.md, section 8).
 #define EPOCH_BLOCKS 6
-// Links per call.
+// The most links that one call reads, so that it does not hold up the event loop.
 #define LINKS_AT_ONCE 4
 // Links whose work is compared with the tips of the own daemon: half an hour.
 #define TIPS_LINKS 60
-// Enough for these links, at one block a minute.
+// The daemon's tips that are remembered: enough for these links, at one block a minute.
 #define TIPS_MAX 128
-// Links after the first known tip that can still build on an earlier one.
+// The first links after the daemon's first tip may build on an older tip, which the book never saw.
+// This many are left out of the comparison.
 #define TIPS_DELAY 4
 
-// A part of one link's work.
+// The work in one link that has the same pair of addresses and the same auxiliary tip.
 struct aux_part {
     struct aux_pair *pair;
     struct hash256 tip;
@@ -33,7 +34,7 @@ struct aux_link {
     size_t count, capacity;
 };
 
-// The pairs of one payout address together.
+// The work of all pairs with one payout address.
 struct aux_sums {
     struct u256 all, with_address;
     uint64_t shares;
@@ -96,6 +97,7 @@ static void sums_change(struct aux_book *book, const struct aux_part *part, bool
         free(map_remove(book->sums, &key));
 }
 
+// Subtracts a part's work from its pair, and frees a pair that has no shares left.
 static void pair_take(struct aux_book *book, const struct aux_part *part)
 {
     struct aux_pair *pair = part->pair;
@@ -208,6 +210,7 @@ static uint32_t first_height(const struct aux_book *book, const struct link_view
     return first > known_from ? first : known_from;
 }
 
+// Removes the links that a reorganisation has replaced, and those below the height `first`.
 static void drop_links(struct aux_book *book, uint32_t first)
 {
     struct link_view there;
@@ -219,7 +222,8 @@ static void drop_links(struct aux_book *book, uint32_t first)
         link_remove(book, book->oldest);
 }
 
-// Reads the next newer link, or the next older one.
+// Reads the next newer link up to `last`, or else the next older one down to `first`. FOUND_NO:
+// there is none to read.
 static MUST_USE enum found add_link(struct aux_book *book, uint32_t first, uint32_t last)
 {
     struct aux_link *newest = book->newest, *oldest = book->oldest;
@@ -267,16 +271,18 @@ void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
         return;
     uint32_t first = first_height(book, &tip);
     struct link_view known;
+    // If the share-chain was replaced, its heights have changed, so the comparison begins again.
     if (book->newest != NULL && !sharechain_link(book->chain, &book->newest->id, &known))
-        book->aux_tips_from = tip.height + TIPS_DELAY; // the chain was replaced, and its heights
+        book->aux_tips_from = tip.height + TIPS_DELAY;
     drop_links(book, first);
     for (unsigned i = 0; i < LINKS_AT_ONCE; i++) {
         enum found added = add_link(book, first, tip.height);
         if (added == FOUND_YES)
             continue;
+        // After a late read the tip is not noted, so that the next call continues.
         if (added == FOUND_NO)
             book->tip = tip.id;
-        return; // without the tip: the next call continues
+        return;
     }
     book->has_more = true;
 }

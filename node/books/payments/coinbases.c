@@ -8,10 +8,10 @@
 #define VALUE_SIZE      (1 + 32 + 4)
 // After this many records of other blocks, a seek is cheaper than reading on.
 #define MISSES_MAX 256
-// Of one step in the background: the records that it reads, and those that it adds.
+// One step of the search runs on the event loop. These limit the records that it reads and adds.
 #define STEP_RECORDS 512
 #define STEP_BLOCKS  64
-// Records that one question about a time reads: those of twenty years with 2.5 blocks a day.
+// The most records that coinbases_may_have_time reads: twenty years with 2.5 blocks a day.
 #define TIMES_MAX 20000
 
 static void write_key(const struct block_coinbase *coinbase, uint8_t key[KEY_SIZE])
@@ -92,6 +92,8 @@ struct completing {
     size_t misses;
 };
 
+// Records come from the highest block down, so the payments are completed from the end of their
+// list.
 static bool complete_payments(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct completing *completing = context;
@@ -165,6 +167,8 @@ static bool search_payment(void *context, struct bytes_view key, struct bytes_vi
     return !searching->is_stopped;
 }
 
+// No key of a payment has only one byte, so that size stands for the end of the search. False if
+// the read is late.
 static bool load_search(struct store *store, const uint8_t *coin, struct coinbase_search *search)
 {
     struct buffer value;
@@ -193,6 +197,7 @@ enum found coinbases_search(struct store *store, enum coin coin, struct coinbase
                                                                 .count_max = STEP_RECORDS,
                                                                 .visitor = search_payment,
                                                                 .context = &searching});
+    // These puts had to wait, because a visitor must not write.
     for (size_t i = 0; i < searching.missing_count; i++)
         coinbases_put(store, &searching.missing[i]);
     bool has_ended = found != FOUND_LATER && !searching.is_stopped;
@@ -210,6 +215,7 @@ struct time_walk {
     bool may_have;
 };
 
+// A record that is damaged or has no time may be of that period, and so may those beyond the limit.
 static bool compare_time(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct time_walk *walk = context;

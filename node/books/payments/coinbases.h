@@ -33,7 +33,7 @@ MUST_USE enum found coinbases_complete(struct store *store, enum coin coin,
 MUST_USE enum found coinbases_may_have_time(struct store *store, enum coin coin, int64_t since_s,
                                             int64_t end_s);
 
-// Begins zeroed.
+// The position of the search. The caller sets it to zero, and the first step loads it.
 struct coinbase_search {
     bool is_loaded;
     uint8_t last[STORE_KEY_SIZE_MAX]; // as in the record

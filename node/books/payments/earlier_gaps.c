@@ -1,6 +1,7 @@
-// RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps
-// The record of GAP_LEFT_POOL also has all gaps of the pool's ledger. Of two copies, the one that
-// is as of the later time counts.
+// Each earlier pool has a record for each coin and cause:
+//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps
+// The record of GAP_LEFT_POOL also has all gaps of the pool's ledger. Records pass from store to
+// store with each change of pool, so two copies can meet. The one as of the later time counts.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/payments/ledger.h"
@@ -70,7 +71,9 @@ static bool copy_record(void *context, struct bytes_view key, struct bytes_view 
     return true;
 }
 
-// A pool pays work until it has left the window. False if the store cannot be read.
+// Reads the gaps of the earlier ledger. If miners worked there, it adds one for the time after the
+// node left, because a pool goes on paying until their work has left the window. False if the store
+// cannot be read.
 static bool read_left(const struct pool_merge *merge, enum coin coin, struct gaps_record *record)
 {
     const struct pool *pool = merge->from_pool;
@@ -138,7 +141,9 @@ bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]
 }
 
 struct gaps_loading {
-    struct gaps_record own; // after a return, the ledger has these gaps itself
+    // The record of the current pool is skipped. It exists if the node has left this pool and
+    // returned, and the ledger then has the newer state of these gaps.
+    struct gaps_record own;
     struct gaps *gaps;
 };
 

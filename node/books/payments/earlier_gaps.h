@@ -7,8 +7,8 @@
 #include "node/io/pool/pool_kept.h"
 #include "node/io/pool/pool_merge.h"
 
-// Takes the gaps of the earlier store's pool, with one for the time in which that pool may have
-// gone on paying, and those that it has of other pools.
+// Copies the gaps of the earlier store: those of its own pool, and those that it has from pools
+// before it. Adds one for the time in which its pool may have gone on paying.
 void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE]);
 // Saves that any payment of an earlier store may be missing, with GAP_DAMAGED or GAP_NOT_TAKEN.
 void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,

@@ -33,6 +33,8 @@ static void remove_at(struct gaps *gaps, size_t i)
     memmove(&gaps->items[i], &gaps->items[i + 1], (gaps->count - i) * sizeof(gaps->items[0]));
 }
 
+// The joined gap keeps the cause of the first one. If it covers several blocks, it loses its
+// height, so that the payment of one of them does not close it.
 static void join_with_next(struct gaps *gaps, size_t i)
 {
     struct gap *gap = &gaps->items[i];

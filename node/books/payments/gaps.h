@@ -28,7 +28,7 @@ struct gap {
 };
 
 struct gaps {
-    struct gap items[GAPS_MAX + 1]; // the oldest first
+    struct gap items[GAPS_MAX + 1]; // the oldest first; gaps_add needs one spare entry
     size_t count;
 };
 

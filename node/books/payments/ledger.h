@@ -76,7 +76,7 @@ void ledger_free(struct ledger *ledger); // NULL is allowed
 // False if the store could not be read at the start.
 bool ledger_is_loaded(const struct ledger *ledger);
 
-// Adding
+// Adding blocks
 
 // Adds a block, or what its record lacks so far. `facts` has no state; its outputs are copied.
 // Records stay at their address until the next ledger_follow, those found here for good.
@@ -86,7 +86,8 @@ struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block
 struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger_block *facts);
 // Commits a change of the block's fate, and checks its state again.
 void ledger_save_fate(struct ledger *ledger, struct ledger_block *block);
-// The whole block of a find. ledger_read_bytes appends it.
+// Store, remove and read the whole block of a find, so that it can be submitted again. Storing
+// commits at once; reading appends to `out`.
 void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
                        size_t size);
 void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block);
@@ -95,8 +96,9 @@ MUST_USE enum found ledger_read_bytes(struct ledger *ledger, const struct ledger
 // As payments_add_pair, but cheap for a pair that was added lately.
 void ledger_add_pair(struct ledger *ledger, const struct payee *payee);
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap);
-// Adds the blocks that new shares prove, one for each coin at most. Call it at every turn of the
-// event loop; it is cheap if there is nothing new. True if the next call should follow soon.
+// Takes one step of the work that needs no daemon: it adds the block of a new share, repeats late
+// payments, and removes an old block. Call it at every turn of the event loop; it is cheap if there
+// is nothing new. True if the next call should follow soon.
 bool ledger_follow(struct ledger *ledger);
 
 // The state of blocks
@@ -129,8 +131,8 @@ bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *he
 // Takes the beginning of that block; NULL: the daemon does not supply it. Returns true if this
 // begins a gap. After a late read of the store, the same block is the next one again.
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
-// The same for the blocks that were passed: after a long time off, or because no daemon supplied
-// them. They come newest first. Refused ones come again after ledger_retry.
+// The same for the blocks that the scan has passed, after a long outage or because no daemon
+// supplied them. They come newest first.
 bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height);
 bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // The same for the blocks of payments that lack their transaction id. ledger_seek_txid looks for
@@ -138,13 +140,14 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
 bool ledger_seek_txid(struct ledger *ledger, enum coin coin);
 bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *height);
 void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
+// Makes the ledger request the blocks again that no daemon has supplied.
 void ledger_retry(struct ledger *ledger, enum coin coin);
 // True if no daemon works, or if more than its newest block is unread.
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
 // Sets whether that has lasted so long that the unread blocks count as a gap.
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
 
-// Reading; nothing of it waits for the disk
+// Reading. The functions that take a ledger read only its memory.
 
 // NULL if unknown.
 struct ledger_block *ledger_find(const struct ledger *ledger, enum coin coin,
@@ -161,8 +164,8 @@ struct ledger_list ledger_blocks(const struct ledger *ledger, enum coin coin);
 struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin);
 // The number of solo blocks found here, or of the others.
 size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo);
-// True for a block with a share of the pool that is or was in the coin's chain, and is among the
-// newest.
+// True if the block has a share of this pool, is or was in the coin's chain, and is new enough to
+// have its outputs.
 bool ledger_is_pool_block(const struct ledger_block *block);
 // True if a share proves this auxiliary block, but the daemon never received it.
 bool ledger_is_unseen(const struct ledger_block *block);
@@ -178,7 +181,8 @@ int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
 // The times in which payments of this coin may be missing, as of `now_s`. It may be a coin of an
 // earlier pool.
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
-// The same from a store that no ledger has loaded. FOUND_NO: there is none.
+// The same from a store that no ledger has loaded, such as that of an earlier pool.
+// FOUND_NO: there is none.
 MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s,
                                      struct gaps *gaps);
 // Sets *until_s to the time of the last block that such a store has read, if it has read any. False

@@ -1,4 +1,5 @@
-// Blocks of coins that the pool does not pay have the values of ledger_store.c:
+// Blocks and finds of coins that the pool does not pay have keys of their own, and the same values
+// as in ledger_store.c:
 //   RECORD_EARLIER_BLOCK   coin || key of RECORD_BLOCK
 //   RECORD_EARLIER_FIND    coin || be32 height || id
 #include "node/books/payments/ledger_merge.h"
@@ -53,7 +54,8 @@ static bool is_later(enum block_state state, enum block_state other)
     return ranks[state] > ranks[other];
 }
 
-// Either store may have payments from before the block was orphaned.
+// The merge has copied all payments of both stores. One of them may not have seen that the block
+// was orphaned, and still have its payments.
 static void remove_payments(const struct coin_merge *coin, struct ledger_block block)
 {
     struct pool_merge *merge = coin->merge;
@@ -69,6 +71,7 @@ static enum block_state state_of(enum found found, const struct buffer *value)
                : BLOCK_PENDING;
 }
 
+// Saves the later one of the states that the two stores have for a block, and returns it.
 static enum block_state merge_state(struct coin_merge *coin, struct bytes_view block_key)
 {
     uint8_t bytes[BLOCK_KEY_SIZE + 1] = {0};
@@ -91,9 +94,11 @@ static bool merge_block(void *context, struct bytes_view key, struct bytes_view 
     struct ledger_block read = {.coin = coin->role};
     struct reader name = reader_init(key.data, key.size);
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    if (key.size != BLOCK_KEY_SIZE) // a state
+    // A longer key is that of a state, which merge_state reads together with its block.
+    if (key.size != BLOCK_KEY_SIZE)
         return true;
     ledger_block_fields(&codec, &read);
+    // Only time and outputs are kept. The block's share belongs to the other pool.
     struct ledger_block block = {.coin = coin->role,
                                  .height = read_u32_be(&name),
                                  .time = read.time,
@@ -145,7 +150,7 @@ static bool list_find(void *context, struct bytes_view key, struct bytes_view va
     return true;
 }
 
-// The key of the find in the store in use; a new one gets the next number.
+// Writes the key of the find in the store in use. A find that is new there gets the next number.
 static void write_find_key(struct coin_merge *coin, const struct ledger_block *find,
                            struct buffer *key)
 {
@@ -186,7 +191,8 @@ static bool merge_find(void *context, struct bytes_view earlier_key, struct byte
         ledger_find_fields(&codec, &find);
         pool_merge_put(coin->merge, place, view_of(&key), view_of(&coin->value));
     }
-    // The book of miners loses its last minute in a crash.
+    // The finder has mined at this node. The book of miners may not know that, because a crash
+    // loses its last minute.
     pool_merge_add(coin->merge, (struct merge_place){.kind = RECORD_MINED_HERE},
                    (struct bytes_view){find.payout_script.bytes, find.payout_script.size},
                    RECORD_NO_KEY);
@@ -210,7 +216,7 @@ static void merge_finds(struct coin_merge *coin)
     free(coin->known);
 }
 
-// A known transaction id replaces one that is still to be read.
+// The earlier store's record is taken if the store in use has none, or has one without the txid.
 static bool merge_coinbase(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct coin_merge *coin = context;
@@ -246,7 +252,8 @@ void ledger_merge(struct pool_merge *merge)
         pool_merge_each(merge, blocks_of(coin.coin.from), merge_block, &coin);
         merge_finds(&coin);
         buffer_clear(&coin.value);
-        const uint8_t number = (uint8_t)coin.coin.to; // more payments may lack their txid now
+        // The merged payments may lack their txids, so the search for such payments begins again.
+        const uint8_t number = (uint8_t)coin.coin.to;
         record_remove(merge->to, RECORD_COINBASE_SEARCH, (struct bytes_view){&number, 1});
     }
 }

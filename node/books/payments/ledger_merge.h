@@ -9,7 +9,7 @@
 #include "node/books/payments/ledger_block.h"
 #include "node/io/pool/pool_merge.h"
 
-// Follows the merge of the payments, because it removes those of orphaned blocks.
+// Call it after the payments have been merged, because it removes those of orphaned blocks.
 void ledger_merge(struct pool_merge *merge);
 
 #endif

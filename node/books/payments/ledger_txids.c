@@ -11,6 +11,7 @@ bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block)
         hash_is_zero(&block->txid) ? coinbases_get(ledger->store, &coinbase) : FOUND_YES;
     if (found == FOUND_NO) {
         coinbases_put(ledger->store, &coinbase);
+        // The new record may be above the position of the work, so that begins again at the top.
         ledger->books[block->coin].txids = (struct txid_work){.is_done = false};
     }
     return found != FOUND_LATER;
@@ -19,6 +20,7 @@ bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block)
 bool ledger_seek_txid(struct ledger *ledger, enum coin coin)
 {
     struct txid_work *work = &ledger->books[coin].txids;
+    // Blocks are requested only after the search has listed all, so that the newest come first.
     if (coinbases_search(ledger->store, coin, &ledger->books[coin].search) != FOUND_NO)
         return true;
     if (work->is_done || work->is_wanted)
@@ -45,12 +47,14 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
     work->is_wanted = false;
     if (bytes == NULL || !block_payouts_txid(bytes, size, coin == COIN_AUX, &coinbase.txid)) {
         work->has_refusal = true;
+        // Several refusals in a row point to a pruned daemon, which lacks all older blocks, too.
         work->is_done = ++work->refusals == REFUSALS_MAX;
         return;
     }
     work->refusals = 0;
     header_id(bytes, &id);
-    // If the daemon is on another branch, the block may still have payments. Its record stays.
+    // A daemon on another branch supplies another block, whose txid is not that of these payments.
+    // The record then stays without one.
     if (hash_equal(&id, &coinbase.id))
         coinbases_put(ledger->store, &coinbase);
 }

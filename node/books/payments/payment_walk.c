@@ -9,7 +9,8 @@
 #define SEEKS_MAX   200
 #define RECORDS_MAX 4000
 
-// Records that one seek asks for. The first is alone, because it often only shows the next script.
+// The first seek asks for one record, because that often only shows the next script. While the walk
+// does not jump, each further one asks for COUNT_GROWTH times as many.
 #define COUNT_GROWTH 8
 #define COUNT_MAX    512
 
@@ -22,7 +23,7 @@
 struct walking {
     struct payment_walk *walk;
     struct payment_page *page;
-    struct script wanted; // the filter has accepted it last
+    struct script wanted; // the last script that the filter has accepted
     size_t records;
     size_t visited; // since the last seek
     bool has_jumped, is_late;
@@ -31,6 +32,8 @@ struct walking {
     uint32_t heights[WITNESSES]; // of the last early ones
 };
 
+// Moves the cursor to the first payment of this script at this height or above. UINT32_MAX passes
+// the script.
 static void jump(struct walking *walking, const struct script *script, uint32_t height)
 {
     struct payment_cursor *cursor = &walking->walk->cursor;
@@ -50,7 +53,8 @@ static void pass(struct payment_cursor *cursor, struct bytes_view key)
     cursor->key_size = size + 1;
 }
 
-// False if the walk does not continue with the payments of this script.
+// Asks the filter about a new script. If its payments are not wanted, or the answer is late, it
+// returns false, and the cursor is where the walk continues.
 static bool enter(struct walking *walking, const struct script *script)
 {
     struct payment_walk *walk = walking->walk;
@@ -74,6 +78,8 @@ static bool enter(struct walking *walking, const struct script *script)
     return false;
 }
 
+// Narrows the heights that can belong to the period, after WITNESSES payments in a row whose times
+// are far outside it.
 static void learn_heights(struct walking *walking, const struct payment *payment)
 {
     struct payment_walk *walk = walking->walk;
@@ -140,7 +146,8 @@ static int compare_heights(const void *a, const void *b)
     return memcmp(left->id.bytes, right->id.bytes, sizeof(left->id.bytes));
 }
 
-// The addresses of a page share their blocks, so one pass over these serves them all.
+// The addresses of a page are paid by the same blocks, so one pass over the records of these blocks
+// completes all payments.
 static MUST_USE enum found add_txids(struct store *store, enum coin coin, struct payment_list *list)
 {
     if (list->count == 0)
@@ -157,7 +164,8 @@ static MUST_USE enum found add_txids(struct store *store, enum coin coin, struct
     return found;
 }
 
-// Without this, days without a block would cost a seek for each address.
+// At its beginning, a walk checks whether any block is of its period. Otherwise days without a
+// block would cost a seek for each address.
 static MUST_USE enum found may_have_payments(struct store *store, const struct payment_walk *walk)
 {
     if (walk->cursor.key_size > 1)

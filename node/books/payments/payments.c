@@ -182,7 +182,7 @@ enum found payments_read(struct store *store, enum coin coin, const struct scrip
     return list->count > 0 ? FOUND_YES : FOUND_NO;
 }
 
-// Keys that continue with a script, which its size precedes.
+// A walk over the scripts in keys of the form prefix || size of script || script || more.
 struct script_keys {
     enum record_kind kind;
     struct bytes_view prefix;
@@ -201,7 +201,8 @@ static bool read_script(void *context, struct bytes_view key, struct bytes_view 
     return false;
 }
 
-// Seeks the next script of an address, so the cost does not grow with the payments.
+// Advances to the next script that has an address. It seeks past the records of the last one, so
+// the cost does not grow with the payments.
 static MUST_USE enum found next_script(struct store *store, struct script_keys *keys)
 {
     do {

@@ -46,7 +46,7 @@ void payments_write_key(struct buffer *key, enum coin coin, const struct script 
 // Decodes a record, without its txid. False if it is of a newer version.
 bool payments_decode(struct bytes_view key, struct bytes_view value, struct script *script,
                      struct payment *payment);
-// Finds whether there is any.
+// Finds whether the script has any payment.
 MUST_USE enum found payments_find_any(struct store *store, enum coin coin,
                                       const struct script *script);
 
@@ -77,7 +77,8 @@ MUST_USE enum found payments_read_payouts(struct store *store, const struct scri
                                           const struct script *after,
                                           struct payments_scripts *page);
 
-// Saves that the auxiliary payments up to this time may lack their pairs:
+// Earlier releases saved no pairs. Saves a mark that the auxiliary payments up to this time may
+// lack theirs, so that documents can say so:
 //   RECORD_UNPAIRED   -> version || time
 void payments_mark_unpaired(struct store *store, int64_t until_s);
 // Sets *until_s to that time, or to 0 without the mark. It takes one read.

@@ -49,7 +49,8 @@ size_t statement_group(struct statement_row *rows, size_t count)
         size_t size = worker_group_size(rows[i].name, common);
         memset(rows[i].name + size, 0, sizeof(rows[i].name) - size);
     }
-    if (count > 0) // "ana2-1" is between "ana-1" and "ana_2"
+    // Cutting the names can change their order: "ana2-1" was between "ana-1" and "ana_2".
+    if (count > 0)
         qsort(rows, count, sizeof(*rows), compare_names);
     for (size_t i = 0; i < count; i++) {
         struct statement_row *last = groups == 0 ? NULL : &rows[groups - 1];

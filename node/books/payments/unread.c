@@ -10,7 +10,7 @@ void unread_remove(struct unread *unread, struct unread_range *range)
     memmove(range, range + 1, (size_t)(end - range) * sizeof(*range));
 }
 
-// The blocks in between are read a second time, which changes nothing.
+// The joined range includes the blocks in between. They are read a second time, which is harmless.
 static void join(struct unread_range *older, const struct unread_range *newer)
 {
     older->low = newer->low < older->low ? newer->low : older->low;
@@ -37,6 +37,7 @@ static void keep_within_limit(struct unread *unread)
 bool unread_add(struct unread *unread, const struct unread_range *range)
 {
     struct unread_range *last = unread->count == 0 ? NULL : &unread->items[unread->count - 1];
+    // A range that is known only by its times has bounds instead of heights, so it joins no other.
     if (last != NULL && last->stop_s == 0 && range->stop_s == 0 && last->high + 1 >= range->low) {
         bool is_new = last->cause != range->cause;
         join(last, range);
@@ -65,6 +66,7 @@ bool unread_has_open_outage(const struct unread *unread)
     return last != NULL && last->until_s == 0 && last->cause == GAP_NO_DAEMON;
 }
 
+// A range is read from the top down, past the blocks that were refused.
 static int64_t next_height(const struct unread_range *range)
 {
     return range->is_seeking ? (range->below + range->high + 1) / 2 : range->high - range->refusals;
@@ -97,6 +99,8 @@ bool unread_refuse(struct unread_range *range)
 bool unread_seek(struct unread_range *range, int64_t time_s)
 {
     int64_t height = next_height(range);
+    // A block that is clearly newer than the range lowers its upper bound, and begins or continues
+    // the bisection. Any other block is within the range or below it.
     if (range->stop_s != 0 && range->until_s != 0 && time_s > range->until_s + DISORDER_S &&
         height > range->low) {
         range->below = range->is_seeking ? range->below : range->low;
@@ -121,6 +125,8 @@ bool unread_take(struct unread *unread, struct unread_range *range, int64_t time
                                    .until_s = range->until_s,
                                    .cause = GAP_NO_BLOCKS,
                                    .refusals = range->refusals};
+    // The refused blocks above this one need a range of their own. Without room for that, the whole
+    // range waits for the next retry.
     if (range->refusals > 0 && unread->count == UNREAD_MAX) {
         range->refusals = REFUSALS_MAX;
         return false;
@@ -161,8 +167,9 @@ void unread_add_gaps(const struct unread *unread, int64_t now_s, struct gaps *ga
     for (size_t i = 0; i < unread->count; i++) {
         const struct unread_range *range = &unread->items[i];
         int64_t until_s = range->until_s == 0 ? now_s : range->until_s;
+        // A range that ends before the pool began has no payments.
         if (range->is_first && range->until_s != 0 && until_s <= range->since_s)
-            continue; // before the pool's beginning
+            continue;
         gaps_add(gaps, &(struct gap){range->cause, range->since_s,
                                      until_s > range->since_s ? until_s : range->since_s, 0});
     }

@@ -17,25 +17,25 @@ struct unread_range {
     int64_t since_s;      // time of the block below
     int64_t until_s;      // time of the block above; 0: the scan has not read one yet
     enum gap_cause cause; // GAP_NO_BLOCKS or GAP_NO_DAEMON
-    uint32_t mark;        // of the block below, as in struct scan; 0: unknown
+    uint32_t mark;        // the scan's mark of the block below; 0: unknown
     bool is_first;        // the blocks below are never read, and since_s is the pool's beginning
     // Earlier releases saved only the times of a gap. The heights are then mere bounds, and the
     // blocks from stop_s to until_s are unread. 0: the heights are exact.
     int64_t stop_s;
 
     // Not stored
-    unsigned refusals; // of the blocks from `high` down
-    bool is_seeking;   // the height of until_s, by bisection between `below` and `high`
+    unsigned refusals; // the number of blocks from `high` down that no daemon has supplied
+    bool is_seeking;   // a bisection between `below` and `high` looks for the height of until_s
     int64_t below;
 };
 
 struct unread {
-    struct unread_range items[UNREAD_MAX + 1]; // the oldest first
+    struct unread_range items[UNREAD_MAX + 1]; // the oldest first; unread_add needs one spare entry
     size_t count;
 };
 
-// Adds the newest range, or extends the one that it touches. True if the newest range had another
-// cause or did not touch it.
+// Adds a range above all others, or extends the newest one if it touches that. True if this begins
+// a gap: the range is new, or its cause has changed.
 bool unread_add(struct unread *unread, const struct unread_range *range);
 // The scan has read a block with this time. True if that ends a range.
 bool unread_end(struct unread *unread, int64_t time_s);
@@ -44,9 +44,10 @@ bool unread_has_open_outage(const struct unread *unread);
 
 // The newest range that has a block to request, and that block's height. NULL if there is none.
 struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int64_t *height);
-// No daemon supplies that block. True if the range had another cause so far.
+// Records that no daemon supplies that block. True if this changes the cause of the gap.
 bool unread_refuse(struct unread_range *range);
-// Takes the time of that block. True if it has only narrowed the bounds of the range.
+// Call first with the time of a supplied block. True if the block has only narrowed the bounds of a
+// range that is known by its times; it then stays unread.
 bool unread_seek(struct unread_range *range, int64_t time_s);
 // Takes that block out of the range. It keeps the part below, which may be empty; refused blocks
 // above become a range of their own. False if there is no room for that: the range stays whole.
