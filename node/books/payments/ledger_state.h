@@ -105,7 +105,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 // Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
 #define LEDGER_AUX_NUMBER ((uint64_t)1 << 63)
 // The members of a coin_book that have a record each.
-enum progress { PROGRESS_SCAN, PROGRESS_UNREAD, PROGRESS_GAPS };
+enum progress_part { PROGRESS_SCAN, PROGRESS_UNREAD, PROGRESS_GAPS };
 // The values of the records of a block and of a find. Reading a block allocates its outputs.
 void ledger_block_fields(struct codec *codec, struct ledger_block *block);
 void ledger_find_fields(struct codec *codec, struct ledger_block *block);
@@ -116,7 +116,7 @@ void ledger_store_block(struct ledger *ledger, struct ledger_block *block);
 void ledger_unstore_block(struct ledger *ledger, struct ledger_block *block);
 // Saves the state wherever the block has a record, and all of its find.
 void ledger_store_state(struct ledger *ledger, struct ledger_block *block);
-void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress part);
+void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part);
 
 // ledger_shares.c
 // Adds the block of the next share that has one. True if the next call should follow soon.

@@ -198,7 +198,7 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
                (struct bytes_view){value.data, value.size});
 }
 
-static void progress_fields(struct codec *codec, struct coin_book *book, enum progress part)
+static void progress_fields(struct codec *codec, struct coin_book *book, enum progress_part part)
 {
     switch (part) {
     case PROGRESS_SCAN:
@@ -213,7 +213,7 @@ static void progress_fields(struct codec *codec, struct coin_book *book, enum pr
     }
 }
 
-void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress part)
+void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)
 {
     const uint8_t key = (uint8_t)book->coin;
     uint8_t bytes[PROGRESS_SIZE_MAX];
@@ -303,7 +303,7 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
 
 // This function and the following ones return false if the disk has failed. A record that is absent
 // or damaged leaves the book as it is.
-static bool load_part(struct store *store, struct coin_book *book, enum progress part)
+static bool load_part(struct store *store, struct coin_book *book, enum progress_part part)
 {
     const uint8_t key = (uint8_t)book->coin;
     uint8_t bytes[PROGRESS_SIZE_MAX];
