@@ -34,7 +34,7 @@ static bool mines_here(const struct view *view, const struct script *payout)
     return miner_book_find(view->books->miner_book, payout, now_of(view), &miner);
 }
 
-struct payment_walk {
+struct news_walk {
     const struct view *view;
     view_news_visit *visit;
     void *context;
@@ -57,7 +57,7 @@ static bool is_pair_before(const void *item, const void *aux_script)
     return script_compare(&(*(const struct aux_pair *const *)item)->aux, aux_script) < 0;
 }
 
-static void list_pairs(struct payment_walk *walk)
+static void list_pairs(struct news_walk *walk)
 {
     const size_t size = sizeof(const struct aux_pair *);
     const struct aux_pair *pair;
@@ -71,14 +71,14 @@ static void list_pairs(struct payment_walk *walk)
         qsort(walk->pairs, walk->pairs_count, size, compare_pairs);
 }
 
-static void see_payment(struct payment_walk *walk, const struct view_news *payment)
+static void see_payment(struct news_walk *walk, const struct view_news *payment)
 {
     walk->count++;
     walk->visit(walk->context, payment);
 }
 
 // Each miner of this node that names the auxiliary address gets the payment.
-static void see_aux_payment(struct payment_walk *walk, struct view_news *payment)
+static void see_aux_payment(struct news_walk *walk, struct view_news *payment)
 {
     size_t i = sorted_index(payment->aux_script, walk->pairs, walk->pairs_count,
                             sizeof(const struct aux_pair *), is_pair_before);
@@ -89,7 +89,7 @@ static void see_aux_payment(struct payment_walk *walk, struct view_news *payment
     }
 }
 
-static void see_outputs(struct payment_walk *walk, const struct ledger_block *block)
+static void see_outputs(struct news_walk *walk, const struct ledger_block *block)
 {
     const struct view *view = walk->view;
     for (size_t i = 0; i < block->outputs_count; i++) {
@@ -128,7 +128,7 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
     if (deep <= above || (coin == COIN_AUX && !aux_book_is_current(view->books->aux_book)))
         return above;
     struct ledger_list blocks = ledger_blocks(view->books->ledger, coin);
-    struct payment_walk walk = {.view = view, .visit = visit, .context = context};
+    struct news_walk walk = {.view = view, .visit = visit, .context = context};
     if (coin == COIN_AUX)
         list_pairs(&walk);
     for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {

@@ -23,7 +23,7 @@
 #define POOL_REASON_SIZE 201
 #define WORKER_SIZE      64
 
-struct search {
+struct problem_search {
     const struct view *view;
     struct mining *mining;
     bool names_seeds;
@@ -52,7 +52,7 @@ static void begin_sentence(struct buffer *text, const char *words)
     write_text(text, words);
 }
 
-static void add(struct search *search, struct view_problem problem)
+static void add(struct problem_search *search, struct view_problem problem)
 {
     end_sentence(&search->text);
     problem.text = finish(&search->text);
@@ -63,19 +63,19 @@ static void add(struct search *search, struct view_problem problem)
 }
 
 // For a problem that has its texts already.
-static void add_worded(struct search *search, struct view_problem problem)
+static void add_worded(struct problem_search *search, struct view_problem problem)
 {
     begin_sentence(&search->text, problem.text);
     write_text(&search->advice, problem.advice);
     add(search, problem);
 }
 
-static const char *title_of(const struct search *search, enum coin coin)
+static const char *title_of(const struct problem_search *search, enum coin coin)
 {
     return chain_title(pool_coins_chain(search->view->pool, coin));
 }
 
-static void find_stopping(struct search *search)
+static void find_stopping(struct problem_search *search)
 {
     if (search->view->core->is_stopping)
         add_worded(search, (struct view_problem){.kind = PROBLEM_STOPPING,
@@ -84,7 +84,7 @@ static void find_stopping(struct search *search)
                                                  .advice = "Miners switch to their backup pool."});
 }
 
-static void find_disk(struct search *search)
+static void find_disk(struct problem_search *search)
 {
     struct error trouble;
     store_health_text(search->view->core->store, &trouble);
@@ -105,7 +105,7 @@ static const char *daemons_advice(const struct backend_view *daemons)
 }
 
 // A clock that is wrong enough to stop the work is the likely cause of failing daemons.
-static void find_clock_and_daemons(struct search *search, const struct clock_view *clock,
+static void find_clock_and_daemons(struct problem_search *search, const struct clock_view *clock,
                                    const struct backend_view *daemons)
 {
     const struct view_problem wrong_clock = {.kind = PROBLEM_CLOCK,
@@ -132,7 +132,7 @@ static const char *aux_loss_effect(const struct view *view)
 }
 
 // Daemons that are slow at the start count, too, once miners get work without their template.
-static void find_aux_daemons(struct search *search)
+static void find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
     struct backend_view daemons;
@@ -154,7 +154,7 @@ static void find_aux_daemons(struct search *search)
 }
 
 // A slow daemon that another one has replaced does not affect miners.
-static bool find_slow_daemon(struct search *search, enum coin coin)
+static bool find_slow_daemon(struct problem_search *search, enum coin coin)
 {
     const struct mining *mining = search->mining;
     struct backend_view daemons;
@@ -172,7 +172,7 @@ static bool find_slow_daemon(struct search *search, enum coin coin)
     return false;
 }
 
-static void find_headers(struct search *search, const struct backend_view *daemons)
+static void find_headers(struct problem_search *search, const struct backend_view *daemons)
 {
     char progress[UNITS_PROGRESS_SIZE];
     if (daemons->headers_wanted == 0)
@@ -185,7 +185,7 @@ static void find_headers(struct search *search, const struct backend_view *daemo
     add(search, (struct view_problem){.kind = PROBLEM_HEADERS});
 }
 
-static void find_old_daemon(struct search *search, const struct backend_view *daemons)
+static void find_old_daemon(struct problem_search *search, const struct backend_view *daemons)
 {
     size_t i = 0;
     while (i < daemons->daemons_count && !error_is_set(&daemons->daemons[i].warning))
@@ -196,7 +196,7 @@ static void find_old_daemon(struct search *search, const struct backend_view *da
                                                  .advice = daemons->daemons[i].warning.text});
 }
 
-static void find_drained(struct search *search)
+static void find_drained(struct problem_search *search)
 {
     const char *reason = work_drain_reason(&search->mining->work);
     if (reason == NULL)
@@ -206,7 +206,7 @@ static void find_drained(struct search *search)
     add(search, (struct view_problem){.kind = PROBLEM_DRAINED, .is_intended = true});
 }
 
-static bool find_twin(struct search *search)
+static bool find_twin(struct problem_search *search)
 {
     struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
     if (twin.text == NULL)
@@ -218,7 +218,7 @@ static bool find_twin(struct search *search)
     return true;
 }
 
-static void find_network(struct search *search, const char *clock_hint)
+static void find_network(struct problem_search *search, const char *clock_hint)
 {
     struct swarm *swarm = search->mining->swarm;
     char progress[VIEW_PROGRESS_SIZE] = "";
@@ -240,7 +240,7 @@ static void find_network(struct search *search, const char *clock_hint)
     add(search, (struct view_problem){.kind = PROBLEM_NETWORK});
 }
 
-static void find_rule_change(struct search *search)
+static void find_rule_change(struct problem_search *search)
 {
     struct swarm_problem rules = swarm_rules_problem(search->mining->swarm);
     if (rules.text != NULL)
@@ -249,7 +249,7 @@ static void find_rule_change(struct search *search)
                                                  .advice = rules.advice});
 }
 
-static void find_rejecting_upstream(struct search *search)
+static void find_rejecting_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE], reason[POOL_REASON_SIZE];
     const char *words;
@@ -263,7 +263,7 @@ static void find_rejecting_upstream(struct search *search)
     add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
 }
 
-static void find_upstream(struct search *search)
+static void find_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];
     if (!view_upstream_host(search->view, host))
@@ -274,7 +274,7 @@ static void find_upstream(struct search *search)
     add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM});
 }
 
-static void find_solo(struct search *search)
+static void find_solo(struct problem_search *search)
 {
     if (!work_is_alone(&search->mining->work))
         return;
@@ -290,7 +290,7 @@ struct view_readiness view_readiness(const struct view *view)
     return (struct view_readiness){.is_ready = !totals.is_paused, .reason = totals.pause_reason};
 }
 
-static void find_pause(struct search *search)
+static void find_pause(struct problem_search *search)
 {
     struct view_readiness readiness = view_readiness(search->view);
     if (readiness.is_ready)
@@ -304,7 +304,7 @@ static void find_pause(struct search *search)
                                              .advice = view_pause_effect(search->view)});
 }
 
-static void find_full_book(struct search *search)
+static void find_full_book(struct problem_search *search)
 {
     if (!miner_book_is_full(search->view->books->miner_book, view_now(search->view)))
         return;
@@ -314,7 +314,7 @@ static void find_full_book(struct search *search)
     add(search, (struct view_problem){.kind = PROBLEM_BOOK_FULL});
 }
 
-static void find_refused_work(struct search *search, enum coin coin)
+static void find_refused_work(struct problem_search *search, enum coin coin)
 {
     const struct self_check_result *check = &search->mining->self_checks[coin];
     char reason[VIEW_REASON_SIZE], host[VIEW_HOST_SIZE];
@@ -340,7 +340,7 @@ static void find_refused_work(struct search *search, enum coin coin)
 }
 
 // A refused block without a miner stops the work, unless another daemon has taken over.
-static void find_refusing_daemon(struct search *search, enum coin coin)
+static void find_refusing_daemon(struct problem_search *search, enum coin coin)
 {
     const struct self_check_result *check = &search->mining->self_checks[coin];
     char reason[VIEW_REASON_SIZE];
@@ -365,7 +365,7 @@ static const char *worker_or_address(const char *user)
 }
 
 // This is only a warning, because a stranger's miner must not make `status --check` fail.
-static void find_refused_share(struct search *search, enum coin coin)
+static void find_refused_share(struct problem_search *search, enum coin coin)
 {
     const struct self_check_result *check = &search->mining->self_checks[coin];
     char reason[VIEW_REASON_SIZE], worker[WORKER_SIZE];
@@ -417,7 +417,7 @@ static bool is_alarming(const struct ledger_block *block, int64_t now_s)
            (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
 }
 
-static void find_rejected_block(struct search *search, enum coin coin)
+static void find_rejected_block(struct problem_search *search, enum coin coin)
 {
     struct ledger_list found = ledger_found(search->view->books->ledger, coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
@@ -448,7 +448,8 @@ static void find_rejected_block(struct search *search, enum coin coin)
                                       .happened_at = {1000 * newest->find.found_at}});
 }
 
-static void for_each_coin(struct search *search, void (*find)(struct search *, enum coin))
+static void for_each_coin(struct problem_search *search,
+                          void (*find)(struct problem_search *, enum coin))
 {
     find(search, COIN_OWN);
     if (search->view->pool->aux_chain != NULL)
@@ -456,14 +457,14 @@ static void for_each_coin(struct search *search, void (*find)(struct search *, e
 }
 
 // These verdicts do not stop the own work.
-static void find_verdicts_beside_work(struct search *search)
+static void find_verdicts_beside_work(struct problem_search *search)
 {
     for_each_coin(search, find_rejected_block);
     for_each_coin(search, find_refusing_daemon);
     for_each_coin(search, find_refused_share);
 }
 
-static void find_verdicts(struct search *search)
+static void find_verdicts(struct problem_search *search)
 {
     for_each_coin(search, find_refused_work);
     find_verdicts_beside_work(search);
@@ -471,7 +472,7 @@ static void find_verdicts(struct search *search)
 
 // The worst problem first, and causes before their effects: a wrong clock stops daemons and
 // separates the node from its peers.
-static void find_all(struct search *search)
+static void find_all(struct problem_search *search)
 {
     struct mining *mining = search->mining;
     struct backend_view daemons;
@@ -505,7 +506,7 @@ static void find_all(struct search *search)
     find_full_book(search);
 }
 
-static void run(struct search search, void (*find)(struct search *))
+static void run(struct problem_search search, void (*find)(struct problem_search *))
 {
     search.mining = search.view->mining;
     buffer_init(&search.text, SIZE_MAX);
@@ -517,12 +518,12 @@ static void run(struct search search, void (*find)(struct search *))
 
 void view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
 {
-    run((struct search){.view = view, .visit = visit, .context = context}, find_all);
+    run((struct problem_search){.view = view, .visit = visit, .context = context}, find_all);
 }
 
 void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context)
 {
-    run((struct search){.view = view, .visit = visit, .context = context}, find_verdicts);
+    run((struct problem_search){.view = view, .visit = visit, .context = context}, find_verdicts);
 }
 
 struct banner {
@@ -562,7 +563,7 @@ bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *
 {
     struct banner banner = {.view = view, .visit = visit, .context = context};
     run(
-        (struct search){
+        (struct problem_search){
             .view = view, .names_seeds = names_seeds, .visit = visit_first, .context = &banner},
         find_all);
     return banner.is_found;

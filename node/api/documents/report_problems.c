@@ -3,27 +3,27 @@
 #include "node/api/documents/report_problems.h"
 #include "node/notify/notify.h"
 
-struct problem_row {
+struct banner_row {
     const char *code, *level, *text, *advice;
 };
 
 static const struct column banner_columns[] = {
-    COLUMN("code", problem_row, code, TEXT, "Kind of the problem, as in notifications."),
-    COLUMN("level", problem_row, level, TEXT,
+    COLUMN("code", banner_row, code, TEXT, "Kind of the problem, as in notifications."),
+    COLUMN("level", banner_row, level, TEXT,
            "\"error\" if miners or payouts are affected, otherwise \"warning\".",
            .words = "warning error"),
-    COLUMN("text", problem_row, text, TEXT, "The problem, in one sentence."),
-    COLUMN("advice", problem_row, advice, TEXT, "What to do about it."),
+    COLUMN("text", banner_row, text, TEXT, "The problem, in one sentence."),
+    COLUMN("advice", banner_row, advice, TEXT, "What to do about it."),
 };
 const struct schema report_banner_schema =
-    SCHEMA(problem_row, banner_columns, .name = "Banner", .doc = "A problem of the node.");
+    SCHEMA(banner_row, banner_columns, .name = "Banner", .doc = "A problem of the node.");
 
 static void put_problem(void *sink, const struct view_problem *problem)
 {
-    struct problem_row row = {.code = view_problem_code(problem->kind, problem->coin),
-                              .level = problem->is_error ? "error" : "warning",
-                              .text = problem->text,
-                              .advice = problem->advice};
+    struct banner_row row = {.code = view_problem_code(problem->kind, problem->coin),
+                             .level = problem->is_error ? "error" : "warning",
+                             .text = problem->text,
+                             .advice = problem->advice};
     SINK_PUT(sink, &row);
 }
 
