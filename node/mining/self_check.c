@@ -23,8 +23,11 @@
 #define POLL_MS  1000
 // For this long, a check waits for a share of another miner, or for any share, before it makes do.
 #define PATIENCE_MS 30000
-#define REFUSAL_MS  3600000
-#define CALM_MS     86400000
+// A daemon goes on with a call that the node has given up, and makes no template meanwhile. So a
+// call that has taken this long without a verdict is not repeated soon.
+#define SLOW_MS    30000
+#define REFUSAL_MS 3600000
+#define CALM_MS    86400000
 
 // The coinbases of these differ in their structure, so each has its own checks.
 enum coinbase_kind { KIND_SOLO, KIND_PAYS_FINDER, KIND_SHARED, KINDS_COUNT };
@@ -49,12 +52,14 @@ struct self_check {
     // The check under way
     enum self_check_step step;
     struct self_check_attempt attempt;
+    struct mono_time asked_at; // of STEP_ASKING
     struct net_lane *lane;
     struct net_timer *timer;
     // The next checks
     char daemon[PROPOSAL_URL_SIZE];   // the last one whose template was in use
     struct hash256 tips[COINS_COUNT]; // the last ones seen
     struct mono_time quiet_until;
+    struct mono_time rest_until; // after a slow call
     struct mono_time share_at[KINDS_COUNT];
     struct mono_time fresh_at;              // MONO_NEVER: no fresh job is wanted
     int64_t retry_ms;                       // the last wait; 0 after a valid share
@@ -247,8 +252,15 @@ static void take_refused(struct self_check *check, const struct self_check_resul
     check->fresh_at = mono_after(now.mono, STOPPED_EVERY_MS);
 }
 
+static void rest_if_slow(struct self_check *check, struct now now)
+{
+    if (check->step == STEP_ASKING && mono_is_due(mono_after(check->asked_at, SLOW_MS), now))
+        check->rest_until = mono_after(now.mono, RETRY_MOST_MS);
+}
+
 static void take_inconclusive(struct self_check *check, const char *reason, struct now now)
 {
+    rest_if_slow(check, now);
     check->result->inconclusive_count++;
     log_event(check->core->log, LOG_INFO, "check", "block check without a result, trying again",
               LOG_TEXT("chain", chain_name(check)), LOG_TEXT("daemon", check->daemon),
@@ -412,6 +424,7 @@ static void watch_daemon(struct self_check *check, struct now now)
         return;
     snprintf(check->daemon, sizeof(check->daemon), "%s", daemon);
     want_shares_at(check, now.mono);
+    check->rest_until = now.mono;
     if (check->is_stopped)
         return;
     int64_t wait_ms = is_refusal_open(check, now) ? 0 : PATIENCE_MS;
@@ -420,7 +433,8 @@ static void watch_daemon(struct self_check *check, struct now now)
 
 static bool is_quiet(const struct self_check *check, struct now now)
 {
-    return mono_is_due(check->quiet_until, now) && !check->work->is_wanted &&
+    bool is_resting = !check->is_stopped && !mono_is_due(check->rest_until, now);
+    return !is_resting && mono_is_due(check->quiet_until, now) && !check->work->is_wanted &&
            !stratum_owes_clean_jobs(check->work->stratum) &&
            proposal_is_welcome(check->daemons->backend);
 }
@@ -434,6 +448,7 @@ static void drop_if_overtaken(struct self_check *check, struct now now)
         return;
     if (check->daemons->backend != NULL)
         check->fresh_at = mono_min(check->fresh_at, mono_after(now.mono, PATIENCE_MS));
+    rest_if_slow(check, now);
     end_attempt(check);
 }
 
@@ -454,6 +469,7 @@ static void take_step(struct self_check *check, struct now now)
     if (check->step == STEP_BUILT && is_quiet(check, now)) {
         proposal_send(attempt->proposal, check->daemons->backend);
         check->step = STEP_ASKING;
+        check->asked_at = now.mono;
     }
 }
 

@@ -18,7 +18,8 @@
 //   valid         the next of its kind in an hour       the own work returns
 //   refused       a fresh job at once                   another daemon, once; then the own work
 //                                                       stops, and a fresh job each minute
-//   none          a later share, or a fresh job if no share has a verdict in time
+//   none          a later share, or a fresh job if no share has a verdict in time;
+//                 after a time-out in ten minutes, unless the work is stopped
 //   unsupported   the own work returns; another try in ten minutes
 //
 // The result is STOPPED while the own work is stopped, else REFUSED while a refusal is open, else

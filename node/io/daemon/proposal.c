@@ -5,7 +5,6 @@
 #include "node/base/memory.h"
 #include "node/io/daemon/internal.h"
 
-#define TIMEOUT_MS 30000
 // A verdict is a few words. A longer answer is a template, which must not be parsed on the loop.
 #define VERDICT_SIZE_MAX 4096
 #define CALL_SIZE_MAX    512 // without the block
@@ -185,12 +184,15 @@ static void on_answer(void *context, const struct daemon_answer *answer)
 void proposal_send(struct proposal *proposal, struct backend *backend)
 {
     struct error error = {.text = "the system lacks resources for the HTTP client"};
+    // A daemon also checks each of its templates, so the two calls take about the same time.
     const struct daemon_call_spec spec = {.body = &proposal->body,
-                                          .timeout_ms = TIMEOUT_MS,
+                                          .timeout_ms = backend_long_timeout_ms(backend),
                                           .answered = on_answer,
                                           .context = proposal};
     proposal->daemon = &backend->daemons[backend->templates.daemon];
-    proposal->daemon->proposal_until = mono_after(net_loop_now(proposal->loop).mono, TIMEOUT_MS);
+    // After this shorter time, a second daemon can take over before the work becomes unsafe.
+    proposal->daemon->proposal_until =
+        mono_after(net_loop_now(proposal->loop).mono, backend->config.template_timeout_ms);
     proposal->client.http = http_client_new(proposal->loop);
     if (proposal->client.http == NULL ||
         !daemon_call_start(&proposal->call, &proposal->client, &spec, &error))

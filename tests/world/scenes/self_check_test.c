@@ -471,11 +471,42 @@ WORLD_TEST(time_out_is_no_fault_of_the_daemon_and_a_fresh_job_follows)
     coin_daemon_script_proposals(scene.daemon, (struct proposal_script){.is_held = true});
     offer(world, scene.rig);
     world_advance(world, 3 * MINUTE);
-    assert_in_range(shoal_logged(scene.node, "block check without a result"), 2, 4);
+    assert_int_equal(shoal_logged(scene.node, "block check without a result"), 1);
     assert_int_equal(shoal_logged(scene.node, "coin daemon not usable"), 0);
     assert_true(rig_is_connected(scene.rig));
     answer_next(scene.daemon, 0, NULL);
-    world_until(world, shoal_logged(scene.node, VALID) == 1, 3 * MINUTE);
+    world_until(world, shoal_logged(scene.node, VALID) == 1, 9 * MINUTE);
+}
+
+WORLD_TEST(time_out_does_not_delay_the_end_of_a_stop)
+{
+    struct scene scene = scene_prepare(world);
+    overpay(&scene, scene.daemon);
+    coin_daemon_script_proposals(scene.daemon, (struct proposal_script){.is_held = true});
+    world_until(world, shoal_logged(scene.node, "block check without a result") == 1, 3 * MINUTE);
+    answer_next(scene.daemon, 0, NULL);
+    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    world_until(world, has_work(scene.node), MINUTE + QUIET_MS);
+}
+
+WORLD_TEST(daemon_that_needs_35_s_for_each_block_is_checked_once_and_keeps_its_miners)
+{
+    struct scene scene = begin(world);
+    coin_daemon_set_slow(scene.daemon, 35 * SECOND, 35 * SECOND);
+    offer(world, scene.rig);
+    mine_for(world, scene.rig, 10 * MINUTE);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 1);
+    assert_int_equal(shoal_logged(scene.node, VALID), 1);
+    assert_int_equal(shoal_logged(scene.node, "no valid work"), 0);
+}
+
+WORLD_TEST(check_that_has_blocked_the_daemon_for_too_long_is_not_repeated_soon)
+{
+    struct scene scene = begin(world);
+    coin_daemon_set_slow(scene.daemon, 0, 70 * SECOND);
+    offer(world, scene.rig);
+    world_advance(world, 9 * MINUTE);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), 1);
 }
 
 WORLD_TEST(block_that_the_daemon_cannot_decode_is_refused)
@@ -558,6 +589,18 @@ WORLD_TEST(second_daemon_that_gives_no_verdict_keeps_the_work)
     assert_int_equal(coin_daemon_height(second), 1);
     mine_for(world, scene.rig, 8 * MINUTE);
     assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
+}
+
+WORLD_TEST(second_daemon_is_checked_soon_after_a_time_out_of_the_first)
+{
+    struct scene scene = scene_prepare(world);
+    add_second_daemon(&scene);
+    start(&scene);
+    coin_daemon_script_proposals(scene.daemon, (struct proposal_script){.is_held = true});
+    offer(world, scene.rig);
+    world_until(world, shoal_logged(scene.node, "block check without a result") == 1, 2 * MINUTE);
+    coin_daemon_stop(scene.daemon);
+    world_until(world, shoal_logged(scene.node, VALID) == 1, MINUTE);
 }
 
 WORLD_TEST(work_stops_if_both_daemons_refuse_and_returns_with_either)
