@@ -232,9 +232,13 @@ static bool open_documents(struct node *node, struct error *error)
     if (node->access == NULL)
         return false;
     access_serve(node->access, core->loop);
-    node->sources = report_sources_of(&node->mining, &node->upgrade);
-    node->sources.view = node->view;
-    node->sources.access = node->access;
+    node->sources = (struct report_sources){.config = core->config,
+                                            .pool = core->pool,
+                                            .view = node->view,
+                                            .books = &node->books,
+                                            .sharechain = core->sharechain,
+                                            .store = core->store,
+                                            .access = node->access};
     node->queue = report_queue_new(core->loop, core->store);
     node->meter = meter_new(&node->sources, node->options.log_output);
     struct notify_options notify = {.loop = core->loop,

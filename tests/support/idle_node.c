@@ -68,9 +68,13 @@ struct report_sources *idle_node_sources(struct idle_node *node)
 {
     node->core.store = node->store;
     node->core.sharechain = node->sharechain;
-    node->sources = report_sources_of(&node->mining, &node->upgrade);
-    node->sources.view = node->view;
-    node->sources.access = node->access;
+    node->sources = (struct report_sources){.config = node->config,
+                                            .pool = node->pool,
+                                            .view = node->view,
+                                            .books = &node->books,
+                                            .sharechain = node->sharechain,
+                                            .store = node->store,
+                                            .access = node->access};
     node->operate.access = node->access;
     return &node->sources;
 }

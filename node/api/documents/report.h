@@ -1,4 +1,4 @@
-// The documents of a running node: read-only JSON views of its engines. The control socket and the
+// The documents of a running node: read-only JSON views of its state. The control socket and the
 // HTTP API serve the same documents.
 //
 // A document is a route with a schema and the function that fills it; report_table.h has the list.
@@ -15,46 +15,20 @@
 #include "node/base/ip.h"
 #include "node/base/sink.h"
 #include "node/base/time.h"
+#include "node/books/books.h"
 #include "node/view/view.h"
 
-// What the documents show. All is borrowed.
+// What the documents show. All is borrowed. Whatever needs mining is a question to the view.
 struct report_sources {
     const struct config *config;
     const struct pool *pool;
     const struct view *view;
-    struct net_loop *loop;
-    const struct node_core *core;
-
-    // Engines and books
-    struct store *store;
+    const struct books *books;
     struct sharechain *sharechain;
-    const struct book_clock *book_clock;
-    struct standings *standings;
-    struct stratum *stratum;
-    struct feeds *feeds;
-    struct swarm *swarm;
-    const struct miner_book *miner_book;
-    struct work_days *work_days;
-    const struct ledger *ledger;
-    struct aux_book *aux_book;
+    struct store *store;
     const struct access *access; // NULL in tests without accounts
     struct notify *notify;       // NULL in tests without notifications
-
-    // Parts of mining
-    const struct node_daemons *daemons, *aux_daemons;
-    const struct node_work *work;
-    const struct node_merged *merged;
-    const struct node_miners *miners;
-    const struct node_own_shares *own_shares;
-    const struct self_check_result *self_checks; // by coin
-    struct node_clock *clock;
-    const struct stopwatch *stopwatch;
-    const struct node_upgrade *upgrade;
 };
-
-struct mining;
-// All but `view`, `access` and `notify`. Needs open books.
-struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade);
 
 // Size limit of a document.
 #define REPORT_SIZE_MAX (16u << 20)

@@ -175,10 +175,10 @@ static void put_block(const struct report_sources *sources, struct report_call *
     struct block_page page = {.block = NULL};
     struct share_view share;
     report_hash(call, "id", true, &page.id);
-    page.block = ledger_find(sources->ledger, COIN_AUX, &page.id);
+    page.block = ledger_find(sources->books->ledger, COIN_AUX, &page.id);
     page.is_aux = page.block != NULL;
     if (!page.is_aux)
-        page.block = ledger_find(sources->ledger, COIN_OWN, &page.id);
+        page.block = ledger_find(sources->books->ledger, COIN_OWN, &page.id);
     if (page.block != NULL || sharechain_share(sources->sharechain, &page.id, &share))
         SINK_PUT(sink, &page);
     else
@@ -244,7 +244,7 @@ static const struct ledger_block **select_blocks(const struct report_sources *so
                                                  bool (*is_wanted)(const struct ledger_block *),
                                                  size_t *count)
 {
-    struct ledger_list all = ledger_blocks(sources->ledger, coin);
+    struct ledger_list all = ledger_blocks(sources->books->ledger, coin);
     const struct ledger_block **blocks = memory_new(all.count, sizeof(struct ledger_block *));
     *count = 0;
     for (size_t i = 0; i < all.count; i++) {
@@ -310,9 +310,9 @@ static void put_blocks(const struct report_sources *sources, struct report_call 
 {
     uint64_t limit = report_number(call, "limit");
     struct blocks_row row = {
-        .own = make_found_page(ledger_found(sources->ledger, COIN_OWN), report_number(call, "from"),
-                               limit),
-        .aux = make_found_page(ledger_found(sources->ledger, COIN_AUX),
+        .own = make_found_page(ledger_found(sources->books->ledger, COIN_OWN),
+                               report_number(call, "from"), limit),
+        .aux = make_found_page(ledger_found(sources->books->ledger, COIN_AUX),
                                report_number(call, "aux_from"), limit),
         .has_aux = sources->pool->aux_chain != NULL,
     };

@@ -5,7 +5,7 @@
 
 static bool has_coin(const struct report_sources *sources, enum coin coin)
 {
-    return ledger_earlier(sources->ledger)->has_coin[coin];
+    return ledger_earlier(sources->books->ledger)->has_coin[coin];
 }
 
 bool report_coins_is_aux(const struct report_sources *sources, enum coin coin)

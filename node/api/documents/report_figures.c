@@ -109,8 +109,8 @@ static void put_stretches(struct sink *sink, const struct report_history *of,
                           enum miner_history history)
 {
     const struct report_sources *sources = sink->context;
-    struct miner_span span = {history, net_loop_now(sources->loop), of->worker};
-    miner_book_each_stretch(sources->miner_book, of->payout, &span, put_stretch, sink);
+    struct miner_span span = {history, view_now(sources->view), of->worker};
+    miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch, sink);
 }
 
 static void put_day(struct sink *sink, const void *history)

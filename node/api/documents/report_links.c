@@ -27,7 +27,7 @@ static const struct schema link_schema = SCHEMA(link_row, link_columns);
 
 static struct link_row make_link(const struct report_sources *sources, const struct link_view *view)
 {
-    const struct ledger_block *block = ledger_find(sources->ledger, COIN_OWN, &view->id);
+    const struct ledger_block *block = ledger_find(sources->books->ledger, COIN_OWN, &view->id);
     return (struct link_row){*view, block != NULL && block_is_found_here(block)};
 }
 

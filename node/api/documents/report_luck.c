@@ -75,7 +75,7 @@ static void add_expected(const struct report_sources *sources, struct luck_span 
 static void add_found(const struct report_sources *sources, struct luck_span *spans,
                       size_t spans_count)
 {
-    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
+    struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
         bool is_here = block_is_found_here(block) && !block->is_solo;
@@ -92,7 +92,7 @@ static int64_t known_since(const struct report_sources *sources)
     struct link_view first;
     return sharechain_link_at(sources->sharechain, report_first_known(sources), &first)
                ? (int64_t)first.time
-               : wall_seconds(net_loop_now(sources->loop).wall);
+               : wall_seconds(view_now(sources->view).wall);
 }
 
 static void put_spans(struct sink *sink, const void *parent)
@@ -103,7 +103,7 @@ static void put_spans(struct sink *sink, const void *parent)
                                 {.name = "week", .length_s = 7 * DAY_S},
                                 {.name = "all"}};
     const size_t count = sizeof(spans) / sizeof(spans[0]);
-    int64_t now = wall_seconds(net_loop_now(sources->loop).wall);
+    int64_t now = wall_seconds(view_now(sources->view).wall);
     int64_t known = known_since(sources); // earlier blocks do not count
     for (size_t i = 0; i < count; i++) {
         int64_t begin = spans[i].length_s == 0 ? 0 : now - spans[i].length_s;
@@ -136,7 +136,7 @@ static const struct schema round_schema = SCHEMA(luck_round, round_columns);
 
 static int64_t last_block_time(const struct report_sources *sources)
 {
-    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
+    struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     for (size_t i = blocks.count; i > 0; i--) {
         if (!blocks.items[i - 1]->is_solo && block_is_paying(blocks.items[i - 1]))
             return blocks.items[i - 1]->time;
@@ -149,7 +149,7 @@ static double expected_ever(const struct report_sources *sources)
 {
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
-    struct u256 all = standings_work(sources->standings, STANDINGS_ALL);
+    struct u256 all = standings_work(sources->books->standings, STANDINGS_ALL);
     double work = block_work_at(sources, &tip);
     return work > 0 ? u256_to_double(&all) / work : 0;
 }

@@ -162,7 +162,7 @@ static const struct schema miners_schema = SCHEMA(miners_page, miners_columns, .
 static void put_miners(const struct report_sources *sources, struct report_call *call,
                        struct sink *sink)
 {
-    struct now now = net_loop_now(sources->loop);
+    struct now now = view_now(sources->view);
     const struct api_value *worker = report_value(call, "worker");
     bool has_address = report_value(call, "address")->is_given;
     struct script payout;
@@ -172,7 +172,7 @@ static void put_miners(const struct report_sources *sources, struct report_call 
         .is_private = report_is_private(call),
         .list = view_sessions(sources->view, has_address ? &payout : NULL,
                               worker->is_given ? worker->text : NULL),
-        .workers = miner_book_count_workers(sources->miner_book, NULL, now),
+        .workers = miner_book_count_workers(sources->books->miner_book, NULL, now),
         .bans = {report_is_private(call) ? put_miner_bans : NULL},
     };
     page.page = report_page(call, page.list.count);

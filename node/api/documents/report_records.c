@@ -99,7 +99,7 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
     struct gaps gaps;
     if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
         return;
-    ledger_gaps(sources->ledger, coin, wall_seconds(net_loop_now(sources->loop).wall), &gaps);
+    ledger_gaps(sources->books->ledger, coin, wall_seconds(view_now(sources->view).wall), &gaps);
     for (size_t i = 0; i < gaps.count; i++) {
         const struct gap *gap = &gaps.items[i];
         if (zone_day(&period->zone, gap->until_s) < period->first_day ||
@@ -155,10 +155,10 @@ static bool has_found_here(const struct ledger *ledger, enum coin coin, const st
 static bool is_known_here(const struct report_sources *sources, const struct script *payout)
 {
     struct miner_view view;
-    return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view) ||
-           earlier_book_has_miner(ledger_earlier(sources->ledger), payout) ||
-           has_found_here(sources->ledger, COIN_OWN, payout) ||
-           has_found_here(sources->ledger, COIN_AUX, payout);
+    return miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
+           earlier_book_has_miner(ledger_earlier(sources->books->ledger), payout) ||
+           has_found_here(sources->books->ledger, COIN_OWN, payout) ||
+           has_found_here(sources->books->ledger, COIN_AUX, payout);
 }
 
 static void add_script(struct report_scripts *scripts, const struct script *script)
@@ -175,12 +175,12 @@ static void add_miner(void *scripts, const struct miner_view *view)
 
 void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts)
 {
-    const struct earlier_book *earlier = ledger_earlier(sources->ledger);
+    const struct earlier_book *earlier = ledger_earlier(sources->books->ledger);
     for (size_t i = 0; i < earlier->miners_count; i++)
         add_script(scripts, &earlier->miners[i]);
-    miner_book_each(sources->miner_book, net_loop_now(sources->loop), add_miner, scripts);
+    miner_book_each(sources->books->miner_book, view_now(sources->view), add_miner, scripts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct ledger_list found = ledger_found(sources->ledger, coin);
+        struct ledger_list found = ledger_found(sources->books->ledger, coin);
         for (size_t i = 0; i < found.count; i++)
             add_script(scripts, &found.items[i]->payout_script);
     }

@@ -216,7 +216,7 @@ static void find_counted_in(const struct report_sources *sources, enum coin coin
     uint32_t height = page->view.credited_height;
     size_t *total = &page->counted_in_total[coin];
     struct window_view window;
-    struct ledger_list blocks = ledger_blocks(sources->ledger, coin);
+    struct ledger_list blocks = ledger_blocks(sources->books->ledger, coin);
     for (size_t i = blocks.count; i > 0 && height > 0; i--) {
         const struct ledger_block *paid = blocks.items[i - 1];
         if (!ledger_is_pool_block(paid) || paid->link_height <= height ||

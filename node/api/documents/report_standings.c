@@ -86,10 +86,10 @@ static struct period_row make_period(const struct report_sources *sources,
                                      const struct report_call *call)
 {
     struct period_row row = {.name = report_value(call, "period")->text};
-    standings_view(sources->standings, &row.counted.view);
+    standings_view(sources->books->standings, &row.counted.view);
     if (row.counted.view.is_known)
         row.begins_at =
-            standings_period_start(sources->standings, requested_period(call), &row.seconds);
+            standings_period_start(sources->books->standings, requested_period(call), &row.seconds);
     return row;
 }
 
@@ -174,9 +174,9 @@ static struct rank_row make_rank(const struct report_sources *sources,
         .has_shares = entry->shares > 0,
     };
     if (entry->subject == STANDINGS_TEAMS)
-        row.members_count = standings_members(sources->standings, &entry->team);
+        row.members_count = standings_members(sources->books->standings, &entry->team);
     if (entry->subject == STANDINGS_ADDRESSES &&
-        !standings_main_team(sources->standings, &entry->script, &row.team))
+        !standings_main_team(sources->books->standings, &entry->script, &row.team))
         row.team.name[0] = '\0';
     return row;
 }
@@ -207,7 +207,7 @@ static struct ranking make_ranking(const struct report_sources *sources,
                                    const struct report_call *call, enum standings_subject subject)
 {
     enum standings_period period = requested_period(call);
-    struct u256 work = standings_work(sources->standings, period);
+    struct u256 work = standings_work(sources->books->standings, period);
     return (struct ranking){
         .query = {.subject = subject, .kind = STANDINGS_HASHRATE, .period = period},
         .period = make_period(sources, call),
@@ -218,7 +218,7 @@ static struct ranking make_ranking(const struct report_sources *sources,
 static void put_ranking(struct sink *sink, const struct report_call *call, struct ranking *ranking)
 {
     const struct report_sources *sources = sink->context;
-    ranking->entries = standings_rank(sources->standings, &ranking->query, &ranking->count);
+    ranking->entries = standings_rank(sources->books->standings, &ranking->query, &ranking->count);
     ranking->page = report_page(call, ranking->count);
     SINK_PUT(sink, ranking);
     free(ranking->entries);
@@ -319,7 +319,7 @@ static void put_team(const struct report_sources *sources, struct report_call *c
     if (!requested_team(call, "name", &ranking.query.team))
         return;
     struct standings_entry team = {.subject = STANDINGS_TEAMS, .team = ranking.query.team};
-    if (!standings_find(sources->standings, &team, ranking.query.period, &team)) {
+    if (!standings_find(sources->books->standings, &team, ranking.query.period, &team)) {
         report_fail(call, 404, "name", "no work was credited to a team \"%s\"",
                     ranking.query.team.name);
         return;
@@ -409,7 +409,7 @@ static void put_milestone_rows(struct sink *sink, const void *parent)
     const struct milestones_page *page = parent;
     struct milestone_row row = {.kind = NULL};
     uint64_t count = 0;
-    for (size_t i = 0; standings_milestone(sources->standings, i, &row.milestone); i++) {
+    for (size_t i = 0; standings_milestone(sources->books->standings, i, &row.milestone); i++) {
         if ((page->from != 0 && row.milestone.number > page->from) ||
             (page->script != NULL && !script_equal(&row.milestone.script, page->script)))
             continue;
@@ -446,7 +446,7 @@ static void put_milestones(const struct report_sources *sources, struct report_c
         .limit = report_number(call, "limit"),
         .next = &(struct report_next){0},
     };
-    standings_view(sources->standings, &page.counted.view);
+    standings_view(sources->books->standings, &page.counted.view);
     SINK_PUT(sink, &page);
 }
 

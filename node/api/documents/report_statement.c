@@ -81,7 +81,7 @@ static bool read_days(const struct report_sources *sources, struct report_call *
                       struct statement *statement)
 {
     int64_t first, end;
-    int64_t today = calendar_day(wall_seconds(net_loop_now(sources->loop).wall), 0);
+    int64_t today = calendar_day(wall_seconds(view_now(sources->view).wall), 0);
     if (!report_days(call, &first, &end))
         return false;
     statement->last_day = end - 1 < today ? end - 1 : today;
@@ -145,7 +145,8 @@ static bool read_work(const struct report_sources *sources, struct report_call *
     double left = statement->last;
     size_t days_count = 0, workers_count = 0;
     for (int64_t day = statement->last_day; day >= statement->first_day; day--) {
-        enum found found = work_days_read(sources->work_days, &statement->script, day, &list);
+        enum found found =
+            work_days_read(sources->books->work_days, &statement->script, day, &list);
         days_count++;
         if (!report_found(call, found))
             continue;
@@ -159,7 +160,7 @@ static bool read_work(const struct report_sources *sources, struct report_call *
     work_list_clear(&list);
     if (call->status == REPORT_LATE)
         return false;
-    work_days_charge(sources->work_days, days_count, workers_count);
+    work_days_charge(sources->books->work_days, days_count, workers_count);
     return true;
 }
 
@@ -185,7 +186,7 @@ static bool make_statement(const struct report_sources *sources, struct report_c
         !read_method(call, statement) || !read_days(sources, call, statement))
         return false;
     if (call->role == API_PUBLIC &&
-        !work_days_may_read(sources->work_days, net_loop_now(sources->loop))) {
+        !work_days_may_read(sources->books->work_days, view_now(sources->view))) {
         report_fail(call, 429, NULL,
                     "the node is busy with other statements: try again in a few seconds");
         return false;

@@ -31,7 +31,7 @@ static void put_earlier_chains(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     (void)parent;
     for (enum coin coin = COINS_COUNT; coin < COINS_RECORDED_MAX; coin++) {
-        if (!ledger_earlier(sources->ledger)->has_coin[coin])
+        if (!ledger_earlier(sources->books->ledger)->has_coin[coin])
             continue;
         struct earlier_chain_row row = {report_chain_params(sources, coin)->name};
         SINK_PUT(sink, &row);
@@ -297,8 +297,8 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .pool = make_pool(sources->pool),
         .found = {.shares = node.shares_found,
                   .links = node.links_found,
-                  .blocks = ledger_count_found(sources->ledger, COIN_OWN, false),
-                  .solo_blocks = ledger_count_found(sources->ledger, COIN_OWN, true),
+                  .blocks = ledger_count_found(sources->books->ledger, COIN_OWN, false),
+                  .solo_blocks = ledger_count_found(sources->books->ledger, COIN_OWN, true),
                   .rejected_blocks = view_count_rejected_blocks(view, false),
                   .rejected_solo_blocks = view_count_rejected_blocks(view, true)},
         .network_difficulty = view_network_difficulty(view),
@@ -312,7 +312,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
     sharechain_counts(sources->sharechain, &page.counts);
     page.pool_hashrate = view_pool_hashrate(view, &page.tip);
     if (page.pool.has_aux)
-        page.aux_tips = aux_book_tips(sources->aux_book);
+        page.aux_tips = aux_book_tips(sources->books->aux_book);
     page.has_job = view_job(view, &page.job);
     page.has_upstream = view_upstream(view, &page.upstream);
     view_network(view, &page.network);

@@ -97,7 +97,7 @@ static void write_json(const struct report_sources *sources, struct report_call 
     struct json_writer writer;
     json_writer_init(&writer, out);
     struct sink sink =
-        api_answer_begin(&call->document->route, net_loop_now(sources->loop), &writer, sources);
+        api_answer_begin(&call->document->route, view_now(sources->view), &writer, sources);
     if (call->document->put != NULL)
         call->document->put(sources, call, &sink);
     else

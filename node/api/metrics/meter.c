@@ -25,7 +25,7 @@ void meter_apply(struct meter *meter, const struct event *event)
     if (event->kind == EVENT_TEMPLATE && !event->is_new_block)
         meter->templates_refreshed++;
     if (event->kind == EVENT_JOB)
-        meter->work_made_ms = net_loop_now(meter->sources->loop).mono.ms;
+        meter->work_made_ms = view_now(meter->sources->view).mono.ms;
     if (event->kind == EVENT_LINK && event->link->depth > 0) {
         meter->reorganisations++;
         meter->links_left += event->link->depth;

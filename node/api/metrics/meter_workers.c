@@ -109,7 +109,7 @@ static void write_metric(struct series *series, const struct column_metric *metr
     series->schema = schema;
     metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
                   metric->label);
-    miner_book_each(series->sources->miner_book, series->now, write_miner, series);
+    miner_book_each(series->sources->books->miner_book, series->now, write_miner, series);
 }
 
 // Writes the metrics of the columns of `schema`. Each pass uses a copy of the worker's schema that
@@ -135,7 +135,7 @@ static void write_columns(struct series *series, const struct schema *schema, st
 
 void meter_write_workers(const struct report_sources *sources, struct buffer *out)
 {
-    struct series series = {.sources = sources, .now = net_loop_now(sources->loop), .out = out};
+    struct series series = {.sources = sources, .now = view_now(sources->view), .out = out};
     struct schema narrow;
     write_columns(&series, &report_worker_schema, &narrow, &narrow);
     write_metric(&series, &shares_metric, NULL);

@@ -55,9 +55,9 @@ static void write_connections(struct metrics_text *text, const struct stratum_to
 
 static void write_miners(const struct report_sources *sources, struct metrics_text *text)
 {
-    struct now now = net_loop_now(sources->loop);
+    struct now now = view_now(sources->view);
     struct stratum_totals totals = view_stratum_totals(sources->view);
-    struct worker_counts workers = miner_book_count_workers(sources->miner_book, NULL, now);
+    struct worker_counts workers = miner_book_count_workers(sources->books->miner_book, NULL, now);
     metrics_write(text, "shoal_miners_served",
                   "1 while the node serves miners, 0 while it has no work for them or is drained.",
                   totals.is_paused ? 0 : 1);
@@ -76,7 +76,7 @@ static void write_template(const struct meter *meter, const struct backend_view 
 {
     struct view_work work = view_work(meter->sources->view);
     const struct block_template *made = work.templates[COIN_OWN];
-    int64_t now_ms = net_loop_now(meter->sources->loop).mono.ms;
+    int64_t now_ms = view_now(meter->sources->view).mono.ms;
     bool has_work = work.is_served && meter->work_made_ms >= 0;
     metrics_begin(text, "shoal_templates_total",
                   "Templates from the daemons: for a new block, or refreshed transactions.",
@@ -169,7 +169,7 @@ static void write_self_check(const struct report_sources *sources, enum coin coi
                              const char *const metrics[3][2], struct metrics_text *text)
 {
     struct view_self_check check = view_self_check(sources->view, coin);
-    int64_t age_ms = net_loop_now(sources->loop).wall.ms - check.checked_at.ms;
+    int64_t age_ms = view_now(sources->view).wall.ms - check.checked_at.ms;
     metrics_begin(text, metrics[0][0], metrics[0][1], "state");
     for (size_t i = 0; i < VIEW_SELF_CHECK_STATES_COUNT; i++)
         metrics_add(text, view_self_check_states[i],
@@ -196,7 +196,7 @@ static void write_work(const struct meter *meter, struct metrics_text *text)
     view_daemons(meter->sources->view, COIN_OWN, &daemons);
     write_template(meter, &daemons.backend, text);
     write_daemons(&daemons.backend, text);
-    write_blocks(ledger_found(meter->sources->ledger, COIN_OWN), metrics, text);
+    write_blocks(ledger_found(meter->sources->books->ledger, COIN_OWN), metrics, text);
     write_self_check(meter->sources, COIN_OWN, checks, text);
 }
 
@@ -232,8 +232,8 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
     write_ready(view, "shoal_aux_daemon_ready", "1 if the auxiliary daemon can supply work.", text);
     metrics_write(text, "shoal_aux_blocks_found_total",
                   "Auxiliary blocks found by this node's miners, also before a restart.",
-                  (double)ledger_count_found(sources->ledger, COIN_AUX, false));
-    write_blocks(ledger_found(sources->ledger, COIN_AUX), metrics, text);
+                  (double)ledger_count_found(sources->books->ledger, COIN_AUX, false));
+    write_blocks(ledger_found(sources->books->ledger, COIN_AUX), metrics, text);
     write_self_check(sources, COIN_AUX, checks, text);
 }
 
@@ -242,7 +242,7 @@ static void write_chain(const struct meter *meter, struct metrics_text *text)
     const struct report_sources *sources = meter->sources;
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
-    double now_s = (double)net_loop_now(sources->loop).wall.ms / 1e3;
+    double now_s = (double)view_now(sources->view).wall.ms / 1e3;
     metrics_write(text, "shoal_chain_tip_age_seconds",
                   "Time since the timestamp of the best link; NaN before the first link.",
                   tip.height > 0 ? fmax(now_s - tip.time, 0) : NAN);

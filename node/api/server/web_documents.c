@@ -111,7 +111,7 @@ static MUST_USE enum found make(struct web_documents *documents, struct report_c
     wanted->body = http_body_new(reply->text->data, reply->text->size);
     buffer_reset(reply->text);
     wanted->good_until =
-        mono_after(net_loop_now(sources->loop).mono, report_life_ms(sources, call->document));
+        mono_after(view_now(sources->view).mono, report_life_ms(sources, call->document));
     keep(documents, wanted);
     return FOUND_YES;
 }
@@ -121,7 +121,7 @@ static bool fill(struct web_documents *documents, struct report_call *call,
                  struct http_reply *reply)
 {
     const struct report_document *document = call->document;
-    struct mono_time now = net_loop_now(documents->sources->loop).mono;
+    struct mono_time now = view_now(documents->sources->view).mono;
     struct cached_document wanted = {
         .document = document,
         .role = document->has_private_part ? call->role : API_PUBLIC,

@@ -223,13 +223,13 @@ struct event_target {
 // Asked first, so that an event over the rate limit costs nothing.
 static bool is_wanted(const struct event_target *to, enum api_event_kind kind)
 {
-    return api_events_wanted(to->events, kind, net_loop_now(to->sources->loop));
+    return api_events_wanted(to->events, kind, view_now(to->sources->view));
 }
 
 static void send_row(const struct event_target *to, enum api_event_kind kind, const void *row,
                      size_t size)
 {
-    struct json_writer *writer = api_event_begin(to->events, kind, net_loop_now(to->sources->loop));
+    struct json_writer *writer = api_event_begin(to->events, kind, view_now(to->sources->view));
     struct sink sink = sink_make(&sink_json, writer, web_event_schemas[kind], to->sources);
     sink_put(&sink, row, size);
     api_event_end(to->events);

@@ -78,11 +78,11 @@ static void answer_client(void *context, const struct api_call *call, struct htt
         return;
     }
     begin(&writer, call, reply);
-    if (miner_book_find(sources->miner_book, &payout, now, &miner))
+    if (miner_book_find(sources->books->miner_book, &payout, now, &miner))
         json_write_double(&writer, "bestDifficulty", miner.figures.best_difficulty);
     struct worker_writer list = {.writer = &writer};
     json_begin_array(&writer, "workers");
-    miner_book_each_worker(sources->miner_book, &payout, now, write_worker, &list);
+    miner_book_each_worker(sources->books->miner_book, &payout, now, write_worker, &list);
     json_end_array(&writer);
     json_write_u64(&writer, "workersCount", list.count);
     json_end_object(&writer);
@@ -91,7 +91,7 @@ static void answer_client(void *context, const struct api_call *call, struct htt
 // The node does not know the workers of other nodes.
 static void write_blocks(struct json_writer *writer, const struct report_sources *sources)
 {
-    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
+    struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     json_begin_array(writer, "blocksFound");
     for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];

@@ -13,6 +13,7 @@
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
 #include "node/view/view_network.h"
+#include "node/mining/upstream/feeds.h"
 
 // Blocks go on while the pool has found no link yet, or none for long.
 static void status_tells_a_new_pool_from_one_without_links_for_long(void **state)
