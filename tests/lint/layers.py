@@ -37,6 +37,8 @@ NETWORK: dict[str, list[str]] = {
     "dht/gossip": ["dht/transport"],
     "dht/sync": ["dht/transport", "dht/gossip"],
 }
+# These ask node/view. They get no header of node/mining, not even through another header.
+ASKERS = ("node/api/documents/", "node/api/metrics/", "node/notify/")
 # No I/O, threads or clocks.
 PURE = ["node/base", "node/coin", "node/coin/pow", *ENGINES, *NETWORK]
 
@@ -78,6 +80,8 @@ def may_use(path: str, other: str) -> bool:
     folder, target = posixpath.dirname(path), posixpath.dirname(other)
     if folder in NETWORK and layer_of(other) == "dht":
         return target == folder or target in NETWORK[folder]
+    if path.startswith(ASKERS) and layer_of(other) == "node/mining":
+        return False
     return layer_of(other) in [layer_of(path), *KNOWN.get(layer_of(path), [])]
 
 
@@ -133,6 +137,27 @@ def check_circles(tree: Tree) -> Iterator[Finding]:
         yield Finding(circle[0].path, circle[0].line, parts.describe(circle))
 
 
+def way_to_mining(tree: Tree, header: str, seen: set[str]) -> list[str]:
+    """The headers from this one to one of node/mining; empty if it leads to none."""
+    if layer_of(header) == "node/mining":
+        return [header]
+    if header in seen:
+        return []
+    seen.add(header)
+    for _, is_own, other in includes(tree.texts.get(header, "")):
+        if is_own and (way := way_to_mining(tree, other, seen)):
+            return [header, *way]
+    return []
+
+
+def check_askers(tree: Tree) -> Iterator[Finding]:
+    for path in tree.paths(".c", ".h"):
+        seen: set[str] = set()
+        for line, is_own, header in includes(tree.texts[path] if path.startswith(ASKERS) else ""):
+            if is_own and (way := way_to_mining(tree, header, seen)):
+                yield Finding(path, line, f"includes {', and so '.join(way)}: ask node/view")
+
+
 def own(path: str, header: str) -> dict[str, str]:
     return {path: f'#include "{header}"\n', header: ""}
 
@@ -161,6 +186,7 @@ RULES = [
             own("node/node.c", "testnet/common/clock.h"),
             own("node/node.c", "sharechain/state.h"),
             own("node/api/metrics/meter.c", "node/mining/swarm/swarm_state.h"),
+            own("node/api/documents/report.c", "node/mining/work.h"),
             own("dht/transport/transport.c", "dht/gossip/gossip.h"),
             own("node/other/a.c", "node/base/hex.h"),
             {"node/base/hex.c": '#include "hex.h"\n', "node/base/hex.h": ""},
@@ -181,12 +207,24 @@ RULES = [
             own("node/node.c", "stratum/stratum.h"),
             own("node/main.c", "node/cli/command/command_line.h"),
             own("node/cli/command/command_node.c", "node/node.h"),
-            own("node/api/documents/report.c", "node/mining/work.h"),
+            own("node/api/actions/operate.c", "node/mining/work.h"),
             own("tests/unit/node/io/net/tcp_test.c", "node/io/net/uv_state.h"),
             system("node/io/net/uv_state.h", "uv.h"),
             system("sharechain/store/lmdb_writer.c", "pthread.h"),
             system("tests/bench/pow_bench.c", "openssl/sha.h"),
             system("node/base/log.c", "string.h"),
+        ],
+    ),
+    Rule(
+        "only the view looks inside mining",
+        check_askers,
+        refused=[
+            own(f"{folder}a.c", "node/view/b.h") | own("node/view/b.h", "node/mining/c.h")
+            for folder in ASKERS
+        ],
+        accepted=[
+            own("node/notify/a.c", "node/view/b.h") | own("node/view/b.c", "node/mining/c.h"),
+            own("node/api/actions/a.c", "node/mining/b.h"),
         ],
     ),
     Rule(
