@@ -236,7 +236,7 @@ struct question {
     double times_ms[BENCH_ROUNDS_MAX];
 };
 
-#define QUESTIONS_MAX 40
+#define QUESTIONS_MAX 64
 
 struct questions {
     struct question items[QUESTIONS_MAX];
