@@ -156,7 +156,6 @@ static void set_options(struct channel *channel, const struct login_fields *fiel
 static void explain_fault(const struct channel *channel, enum login_fields_fault fault,
                           struct error *message)
 {
-
     switch (fault) {
     case LOGIN_FIELDS_OK:
         break;

@@ -111,7 +111,7 @@ bool config_check_origin(const char *value, struct error *wrong)
     size_t size =
         strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.:[]");
     if (host[size] == '/')
-        return error_set(wrong, "%s",
+        return error_set(wrong,
                          "has a slash after the host: write only http://HOST or http://HOST:PORT");
     if (host[size] != '\0')
         return error_set(wrong, "has a character that is not allowed in a host name");

@@ -109,7 +109,7 @@ static bool call(struct rpc_client *client, const char *method, const struct par
 
 static bool fail(struct rpc_client *client, const char *text)
 {
-    return error_set(client->error, " %s", text);
+    return error_set(client->error, "%s", text);
 }
 
 static bool check_chain(struct rpc_client *client, int64_t *height)
@@ -260,7 +260,7 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
     struct error problem;
     client->loop = net_loop_new();
     if (client->loop == NULL)
-        return error_set(client->error, " cannot start the event loop: %s", strerror(errno));
+        return error_set(client->error, "cannot start the event loop: %s", strerror(errno));
     client->http = http_client_new(client->loop);
     if (client->http == NULL)
         return fail(client, "the system lacks resources for the HTTP client");

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_table.h"
+#include "node/io/daemon/daemon.h"
 #include "node/io/pool/pool_daemon.h"
 #include "node/mining/trial/trial_daemon.h"
 #include "tests/support/fake_daemon.h"
@@ -232,6 +233,19 @@ static void first_block_names_the_coin_of_a_syncing_daemon_on_any_port(void **st
     assert_string_equal(found.chain->name, "litecoin");
 }
 
+static void refusal_of_the_settings_is_passed_on_unchanged(void **state)
+{
+    (void)state;
+    struct error error, cause;
+    struct daemon_client client = {.http = NULL};
+    struct pool pool = {.chain = chain_params_by_name("regtest")};
+    const struct backend_daemon_config config = {.url = "ftp://127.0.0.1"};
+    assert_false(daemon_client_init(&client, &config, pool.chain, &cause));
+    daemon_client_clear(&client);
+    assert_false(pool_daemon_anchor(&(struct pool_daemon){.url = config.url}, &pool, &error));
+    assert_string_equal(error.text, cause.text);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -241,6 +255,7 @@ int main(void)
         cmocka_unit_test(pool_is_not_anchored_in_the_chain_of_other_rules),
         cmocka_unit_test(check_tells_closed_port_wrong_chain_and_usable_daemon_apart),
         cmocka_unit_test(successor_keeps_all_settings_but_those_of_grains),
+        cmocka_unit_test(refusal_of_the_settings_is_passed_on_unchanged),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
