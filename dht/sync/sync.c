@@ -26,17 +26,21 @@
 //
 // A reorganisation. Sync never chooses the best chain: it adds shares, and the share-chain follows
 // the most work. Each step reads the own tip again and compares all claims with it, and a fetch
-// ends as soon as the own chain is as good. If a peer changes its chain during a proof, the proof
-// starts again without a penalty. During a fetch, that peer only lacks the data, and others are
-// asked.
+// ends as soon as the own chain is as good. A change of the own chain does not disturb a proof. If
+// a peer's answer no longer continues its proof, the proof starts again without a penalty; the
+// fourth time, that peer's claim has to wait. If its new chain ends below its claim, that is a
+// FALSE_CLAIM. During a fetch, such a peer only lacks the data, and others are asked.
 //
-// A slow disk. The proof keeps its last answer and requests nothing more. The first batch waits,
-// while later ones are downloaded up to 32 MB. Both ask the share-chain every 4 ms whether it is
-// ready. The wait counts against no peer, and a read that is late never leads to a penalty.
+// A slow disk. The share-chain is not ready while an object waits for a late read, or more than
+// 8 MB wait to be written. The proof then keeps its last answer and requests nothing more. The
+// first batch waits, while later ones are downloaded up to 32 MB in all. Both ask the share-chain
+// again every 4 ms. Missing objects and loose shares are added without that wait. The wait counts
+// against no peer, and a read that is late never leads to a penalty.
 //
 // A time-out (after 10 s or more, sync_request.c) is never penalised. A proof is paused for the
 // next peer, and the late peer's claim waits for 10 s or more. A batch, a missing object and the
-// search for loose shares go to the next peer.
+// search for loose shares go to the next peer. If no other peer may have a batch, a late one is
+// asked again, until sync_fetch.c gives up.
 //
 // Penalties. A peer is penalised only for what an honest one cannot have sent:
 //

@@ -3,7 +3,7 @@
 // but sync_add.c adds only the first one to the share-chain. What can go wrong with a batch:
 //
 //   a request times out     another peer is asked, or the same one again. The first batch does not
-//                           wait for that: after HEDGE_MS it is also requested from another peer
+//                           wait for that: after 2 s it is also requested from another peer
 //   a peer lacks something  the next one is asked. If all lack a share, the body that names it may
 //                           be false, and is fetched from another peer
 //   a link stays invalid    the batch starts again without the peer that sent it

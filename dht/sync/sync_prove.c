@@ -4,10 +4,11 @@
 //   NONE           -> WANTS_LINKS    sync_claim.c has chosen a claim
 //   PAUSED         -> RESUMES        the same, while the proof of an earlier peer is kept
 //   PAUSED         -> NONE           no peer claims more work any longer
-//   RESUMES        -> WANTS_LINKS    the first answer; the kept proof is dropped unless it
-//   continues WANTS_LINKS    -> WANTS_HEADERS  a skeleton builds on an unknown header; back when
-//   that arrives WANTS_LINKS    -> HOLDS_LINKS    the answer waits for its hashes or for the disk
-//   WANTS_HEADERS  -> HOLDS_HEADERS  the same
+//   RESUMES        -> WANTS_LINKS    the first answer either continues or replaces the kept proof
+//   WANTS_LINKS    -> WANTS_HEADERS  a skeleton builds on an unknown header
+//   WANTS_HEADERS  -> WANTS_LINKS    that header has arrived
+//   WANTS_LINKS    -> HOLDS_LINKS    the answer waits for its hashes or for the disk
+//   WANTS_HEADERS  -> HOLDS_HEADERS  the headers wait for their hashes or for the disk
 //   WANTS_LINKS    -> HOLDS_RESULT   the proof is complete, but accepting it waits for the disk
 //   HOLDS_*        -> back           the share-chain is ready; it is asked every READY_POLL_MS
 //   WANTS_LINKS    -> NONE           the proof is complete; a fetch begins if it shows more work
@@ -280,8 +281,9 @@ static void begin(struct sync *sync, const struct sync_peer *peer, struct now no
     request_links(sync, now);
 }
 
-// Keeps the skeletons from `item` on, to check them later. False if they do not fit.
-static bool keep_rest(struct proving *proving, const struct peer_message *message, size_t offset,
+// Keeps the skeletons from `item` on, to check them later. They fit, because the decoder has
+// limited the size of the whole answer.
+static void keep_rest(struct proving *proving, const struct peer_message *message, size_t offset,
                       struct bytes_view item)
 {
     struct buffer rest;
@@ -291,10 +293,9 @@ static bool keep_rest(struct proving *proving, const struct peer_message *messag
     while (peer_item_next(message, &offset, &item));
     buffer_clear(&proving->rest);
     proving->rest = rest;
-    return !rest.failed;
 }
 
-enum following { FOLLOWED, WAITS_FOR_HEADER, WAITS_FOR_DISK, INVALID, GIVEN_UP };
+enum following { FOLLOWED, WAITS_FOR_HEADER, WAITS_FOR_DISK, INVALID };
 
 static enum following follow(struct sync *sync, const struct peer_message *message)
 {
@@ -314,9 +315,11 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
         case CHAIN_PROOF_BAD:
             return INVALID;
         case CHAIN_PROOF_LACKS_HEADER:
-            return keep_rest(proving, message, offset, item) ? WAITS_FOR_HEADER : GIVEN_UP;
+            keep_rest(proving, message, offset, item);
+            return WAITS_FOR_HEADER;
         case CHAIN_PROOF_AGAIN:
-            return keep_rest(proving, message, offset, item) ? WAITS_FOR_DISK : GIVEN_UP;
+            keep_rest(proving, message, offset, item);
+            return WAITS_FOR_DISK;
         }
     }
     return FOLLOWED;
@@ -374,9 +377,6 @@ static void follow_answer(struct sync *sync, const struct peer_message *message,
         return;
     case INVALID:
         penalise(sync, PEER_FAULT_BAD_PROOF, now);
-        return;
-    case GIVEN_UP:
-        give_up(sync, now);
         return;
     }
 }

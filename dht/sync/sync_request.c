@@ -3,7 +3,7 @@
 // A request times out after SYNC_TIMEOUT_MS plus twice the time that its answer should take at the
 // peer's measured rate. That is no fault, and one late answer is then dropped without a penalty. A
 // peer that has answered nothing since the request was sent is "silent": others are asked first for
-// SILENT_MS, or until it answers. Any other answer without a request is penalised.
+// a minute, or until it answers. Any other answer without a request is penalised.
 #include "dht/sync/sync_state.h"
 
 #define BYTES_MS_GUESSED   200   // for a peer that has sent nothing yet

@@ -376,9 +376,8 @@ static void true_body_that_does_not_fit_a_stored_share_costs_nothing(void **stat
     toynet_free(toynet);
 }
 
-// Returns the height of node 0 after a minute. Node 1 has proven a chain of its own, and answers
-// just often enough.
-static uint32_t height_after_a_slow_chain(struct sync_toynet *toynet, uint32_t link_work)
+// Node 1 has proven a chain of its own, and answers just often enough.
+static void begin_slow_chain(struct sync_toynet *toynet, uint32_t link_work)
 {
     struct toynet_node *slow = &toynet->nodes[1];
     toy_clear(&slow->toy);
@@ -391,6 +390,11 @@ static uint32_t height_after_a_slow_chain(struct sync_toynet *toynet, uint32_t l
         toynet_connect(toynet, 0, i);
     for (size_t i = 1; i < toynet->count; i++)
         sync_peer_set_outbound(toynet->nodes[0].sync, (uint32_t)i + 1);
+}
+
+static uint32_t height_after_a_slow_chain(struct sync_toynet *toynet, uint32_t link_work)
+{
+    begin_slow_chain(toynet, link_work);
     toynet_run(toynet, 60000);
     return toy_tip(&toynet->nodes[0].toy).height;
 }
@@ -708,6 +712,171 @@ static void batch_that_reconnecting_peers_spoil_is_given_up_at_last(void **state
     toynet_free(toynet);
 }
 
+static bool no_recent_work(const struct chain_proof *proof, uint32_t blocks, struct u256 *work)
+{
+    (void)proof;
+    (void)blocks;
+    *work = u256_from_u64(0);
+    return true;
+}
+
+// The chain has more work than that of the others, but none at the coin height of their claims.
+static void slow_chain_is_outvoted_by_its_recent_work(void **state)
+{
+    (void)state;
+    struct sync_toynet *toynet = toynet_of(4);
+    begin_slow_chain(toynet, 30);
+    toynet->nodes[0].served.proof_work = no_recent_work;
+    toynet_run(toynet, 31000);
+    assert_int_equal(sync_find_peer(toynet->nodes[0].sync, 2)->failed_fetches, 1);
+    toynet_free(toynet);
+}
+
+static void only_the_first_batch_grows_while_memory_is_full(void **state)
+{
+    (void)state;
+    const size_t large = 8u << 20;
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    const struct fetching *fetching = &node->sync->fetching;
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
+    node->toy.is_busy = true;
+    toynet_run(toynet, 1);
+    assert_true(fetching->count >= 3);
+    for (size_t i = 0; i < 3; i++)
+        assert_true(buffer_reserve(&fetching->batches[i]->bytes, large));
+    toynet_run(toynet, 1000);
+    assert_true(sync_batch_memory(fetching->batches[0]) > large);
+    assert_true(sync_batch_memory(fetching->batches[1]) < large); // it has started again
+    node->toy.is_busy = false;
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    toynet_free(toynet);
+}
+
+// The last link stands for a side link: the peer has its body, and the first batch does not.
+static bool anchor_on_the_last_link(const struct chain_proof *proof, const struct bytes_view *share,
+                                    struct hash256 *id)
+{
+    (void)share;
+    return toy_table(NULL).proof_link(proof, plain.links, id);
+}
+
+static void side_body_that_is_no_longer_awaited_costs_its_sender_nothing(void **state)
+{
+    (void)state;
+    struct sync_toynet *toynet = toynet_of(2);
+    struct toynet_node *node = &toynet->nodes[0];
+    node->served.side_anchor = anchor_on_the_last_link;
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
+    node->toy.is_busy = true;
+    const struct batch *batch = node->sync->fetching.batches[0];
+    while (batch->stage < BATCH_WANTS_SIDE_BODIES)
+        toynet_run(toynet, 1);
+    toynet->nodes[1].latency_ms = 4000;
+    toynet_run(toynet, 3000);
+    assert_true(sync_batch_is_received(batch) && batch->requests == 1);
+    toynet->nodes[1].latency_ms = 20;
+    toynet_run(toynet, 2000);
+    assert_int_equal(batch->requests, 0);
+    node->toy.is_busy = false;
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    toynet_free(toynet);
+}
+
+// A share of node 2 waits for one that no peer has.
+static size_t lack_of_node_2(void *context, const struct link_lack *wanted, struct hash256 *ids,
+                             uint32_t *sources, size_t count_max)
+{
+    (void)context;
+    (void)count_max;
+    ids[0] = (struct hash256){{9}};
+    sources[0] = 3;
+    return wanted->kind == MISSING_SHARE ? 1 : 0;
+}
+
+static void sender_of_a_waiting_share_is_suspected_before_that_of_the_link(void **state)
+{
+    (void)state;
+    struct sync_toynet *toynet = toynet_of(3);
+    struct toynet_node *node = &toynet->nodes[0];
+    node->served.add_share = add_all_but_the_tip;
+    toynet_connect(toynet, 0, 1);
+    toynet_run(toynet, 8000);
+    assert_int_equal(toy_tip(&node->toy).height, plain.links - 1);
+    toynet_connect(toynet, 0, 2);
+    node->served.link_lacking = lack_of_node_2;
+    const struct batch *batch = node->sync->fetching.batches[0];
+    for (unsigned failures = 1; failures <= 2; failures++) {
+        while (batch->failures < failures)
+            toynet_run(toynet, 1);
+        assert_true(peer_set_has(&batch->failed, 1));
+        assert_int_equal(peer_set_has(&batch->failed, 0), failures == 2);
+    }
+    toynet_free(toynet);
+}
+
+static void body_that_does_not_fit_into_its_batch_stays_missing(void **state)
+{
+    (void)state;
+    static const uint8_t items[] = {1, 0, 0, 0, 0}; // one body without grains
+    struct hash256 id = {{9}};
+    const struct peer_message answer = {
+        .type = PEER_BODIES, .ids = {id.bytes, sizeof id}, .items = {items, sizeof items}};
+    for (size_t room = 0; room <= 1; room++) {
+        size_t added;
+        struct batch *batch = sync_batch_new(1);
+        batch->bodies[batch->links_count++].id = id;
+        assert_true(buffer_reserve(&batch->bytes, BATCH_BYTES_MAX));
+        batch->bytes.size = BATCH_BYTES_MAX - room;
+        assert_true(sync_batch_add_bodies(batch, &answer, 2, &added));
+        assert_int_equal(added, room);
+        assert_int_equal(batch->bodies[0].size, room);
+        sync_batch_free(batch);
+    }
+}
+
+// A batch outlasts FAILURES_MAX failures if the share-chain waits for the daemon at that time.
+static void batch_remembers_a_bounded_number_of_suspects(void **state)
+{
+    (void)state;
+    struct batch *batch = sync_batch_new(1);
+    write_u8(&batch->bytes, 0);
+    batch->bodies[batch->links_count++].size = 1;
+    for (size_t i = 0; i <= FAILURES_MAX; i++)
+        sync_batch_suspect(batch, 0);
+    assert_int_equal(batch->suspects_count, FAILURES_MAX);
+    assert_int_equal(batch->rounds, 0);
+    sync_batch_free(batch);
+}
+
+// Without this deadline, the engine would look at the claim every millisecond.
+static void claim_of_a_peer_with_a_full_queue_waits_for_its_retry(void **state)
+{
+    (void)state;
+    struct sync_toynet *toynet = toynet_of(2);
+    connect_all(toynet);
+    assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 120000));
+    struct sync *sync = toynet->nodes[0].sync;
+    struct sync_peer *peer = sync_find_peer(sync, 2);
+    peer->claims_more = true;
+    peer->better_since = (struct mono_time){0};
+    peer->full_until = mono_after(toynet_now(toynet).mono, FULL_RETRY_MS);
+    assert_int_equal(sync_claim_deadline(sync).ms, peer->full_until.ms);
+    toynet_free(toynet);
+}
+
+static void request_numbers_wrap_around(void **state)
+{
+    (void)state;
+    struct sync_toynet *toynet = toynet_of(2);
+    toynet->nodes[0].sync->last_request = UINT32_MAX;
+    connect_all(toynet);
+    expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
+    toynet_free(toynet);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -747,6 +916,14 @@ int main(void)
         cmocka_unit_test(batches_whose_links_arrive_by_gossip_are_dropped),
         cmocka_unit_test(batch_is_requested_again_after_a_full_queue),
         cmocka_unit_test(batch_that_reconnecting_peers_spoil_is_given_up_at_last),
+        cmocka_unit_test(slow_chain_is_outvoted_by_its_recent_work),
+        cmocka_unit_test(only_the_first_batch_grows_while_memory_is_full),
+        cmocka_unit_test(side_body_that_is_no_longer_awaited_costs_its_sender_nothing),
+        cmocka_unit_test(sender_of_a_waiting_share_is_suspected_before_that_of_the_link),
+        cmocka_unit_test(body_that_does_not_fit_into_its_batch_stays_missing),
+        cmocka_unit_test(batch_remembers_a_bounded_number_of_suspects),
+        cmocka_unit_test(claim_of_a_peer_with_a_full_queue_waits_for_its_retry),
+        cmocka_unit_test(request_numbers_wrap_around),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
