@@ -264,7 +264,8 @@ static int sync_name(struct lmdb_committer *committer)
 }
 
 // After a hand-over, this is the first write of the new process. The process before may have left
-// a store.new, and its own number in the lock.
+// a store.new, and its own number in the lock. A failed commit closes the environment too, and a
+// sweep then continues where it was.
 static int open_env(struct lmdb_committer *committer)
 {
     if (committer->env.env != NULL)
@@ -464,10 +465,10 @@ static bool add_to_step(void *context, struct lmdb_item *item)
     }
     step->bytes += sizeof(struct store_entry) + item->key_size + item->value_size;
     enum lmdb_record record = lmdb_checksum_check(pass->table, step->is_sealed, item);
-    if (record == LMDB_RECORD_DAMAGED)
+    if (record == LMDB_RECORD_DAMAGED) {
         pass->loss.records[pass->table]++;
-    if (record == LMDB_RECORD_DAMAGED && pass->kind == PASS_SWEEP)
-        lmdb_batch_add(&step->batch, pass->table, item, true);
+        lmdb_batch_add(&step->batch, pass->table, item, true); // has no effect on a new file
+    }
     if (record == LMDB_RECORD_OLD ||
         (record == LMDB_RECORD_INTACT && pass->kind == PASS_COMPACTION))
         lmdb_batch_add(&step->batch, pass->table, item, false);

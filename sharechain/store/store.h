@@ -17,7 +17,8 @@
 // in memory until they are durable, without a limit. At 256 MB the node stops the miners' work.
 //
 //   slow disk     Puts gather in memory and share larger commits. Reads are late for longer. A
-//                 miner's answer waits for the commit of its share for one second at most.
+//                 miner's answer waits for the commit of its share for one second at most. Catching
+//                 up with peers pauses while more than 8 MB wait.
 //   hanging disk  store_health is STORE_DISK_ERROR while a commit has taken over 4 s. store_reading
 //                 is STORE_SILENT while a read has received nothing for 5 s. Both end by themselves
 //                 when the disk responds, and the commit and the read then finish.
@@ -45,6 +46,7 @@
 //   4. The new process reads what was added (store_reread), and releases its store.
 //
 // If the new process fails before that, it has written nothing, and the old one releases its store.
+// The same holds if the old store does not settle in time: its puts keep waiting, and none is lost.
 #ifndef SHOAL_SHARECHAIN_STORE_STORE_H
 #define SHOAL_SHARECHAIN_STORE_STORE_H
 

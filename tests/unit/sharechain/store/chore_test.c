@@ -457,6 +457,52 @@ static void small_file_is_not_compacted_although_it_is_mostly_free(void **state)
     lmdb_committer_close(file);
 }
 
+static unsigned steps_of_a_migration(struct sample *sample, bool has_failed_commit)
+{
+    unsigned steps = 0;
+    unlink(sample->path);
+    sample_write_old(sample, 0, OLD_END, 1);
+    struct lmdb_committer *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+    for (; lmdb_committer_has_chore(file); steps++) {
+        disk()->is_full = has_failed_commit && steps == 2;
+        assert_int_equal(commit_one(file, STORE_META, 1, false), disk()->is_full ? ENOSPC : 0);
+        disk()->is_full = false;
+        assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+        lmdb_committer_do_chore(file);
+    }
+    lmdb_committer_close(file);
+    return steps;
+}
+
+static void sweep_continues_where_it_was_after_a_failed_commit(void **state)
+{
+    unsigned steps = steps_of_a_migration(*state, false);
+    assert_true(steps > 2);
+    assert_int_equal(steps_of_a_migration(*state, true), steps);
+}
+
+static void compaction_leaves_out_a_damaged_record_and_reports_it(void **state)
+{
+    struct sample *sample = *state;
+    struct store_notice notice;
+    sample_open(sample);
+    sample_put(sample->store, 0, 100);
+    sample_close(sample);
+    struct lmdb_committer *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_OLD_LINKS, 1, true), 0);
+    flip_record(sample, 48 + STORE_SHARES);
+    assert_int_equal(truncate(sample->path, 40 << 20), 0); // the added space counts as free
+    assert_int_equal(commit_one(file, STORE_OLD_LINKS, 1, true), 0);
+    lmdb_committer_do_chore(file);
+    assert_true(lmdb_committer_next_notice(file, &notice));
+    assert_string_equal(notice.lost, "shares: 1");
+    assert_in_range(size_of(sample, "store.mdb"), 1, 4 << 20);
+    lmdb_committer_close(file);
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, 100), 99);
+}
+
 #define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
 
 int main(void)
@@ -478,6 +524,8 @@ int main(void)
         WITH_SAMPLE(small_file_is_not_compacted_although_it_is_mostly_free),
         WITH_SAMPLE(compaction_is_no_lack_of_room_and_does_not_hide_a_lost_commit),
         WITH_SAMPLE(large_file_is_compacted_only_if_a_third_is_free),
+        WITH_SAMPLE(sweep_continues_where_it_was_after_a_failed_commit),
+        WITH_SAMPLE(compaction_leaves_out_a_damaged_record_and_reports_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
