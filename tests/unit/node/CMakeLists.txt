@@ -72,6 +72,7 @@ target_link_options(chain_port_hostile_peer_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_compile_definitions(books_intake_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_compile_definitions(notify_kinds_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_compile_definitions(notify_program_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+target_link_options(upstream_upstreams_test PRIVATE -Wl,--wrap=client_stream_open)
 target_sources(upgrade_hand_over_test PRIVATE ${support}/deaf_stratum.c)
 target_compile_definitions(upgrade_hand_over_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_compile_definitions(miners_miner_book_store_test

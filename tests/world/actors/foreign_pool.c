@@ -257,6 +257,8 @@ static void submit(struct foreign_session *session, uint64_t id, const struct fo
         send_error(session, id, error);
     else
         send_result(session, id, "true");
+    if (session->pool->settings.sends_job_after_share)
+        foreign_pool_send_job(session->pool, false);
 }
 
 static void authorize(struct foreign_session *session, uint64_t id,

@@ -34,10 +34,11 @@ struct foreign_settings {
     // The bits of a share replace those of the job within the mask, as BIP 310 says. Otherwise they
     // are ORed into the job's version, as ckpool and DATUM do.
     bool replaces_version;
-    struct hash256 rejected;  // the hash of a share that it rejects although it is valid
-    bool ignores_configure;   // does not answer mining.configure
-    const char *refused_user; // a user name that it refuses; NULL: none
-    const char *password;     // that it demands; NULL: any
+    struct hash256 rejected;    // the hash of a share that it rejects although it is valid
+    bool ignores_configure;     // does not answer mining.configure
+    bool sends_job_after_share; // to all connections, right behind its answer
+    const char *refused_user;   // a user name that it refuses; NULL: none
+    const char *password;       // that it demands; NULL: any
     // The parameters of a client.reconnect that follows each login, in place of the job, except on
     // the side port; NULL: none.
     const char *reconnect;

@@ -200,6 +200,56 @@ WORLD_TEST(suspension_ends_all_connections_to_its_pool_and_no_other)
     assert_int_equal(foreign_pool_counts(stage.second).connections, 3);
 }
 
+// The pool sends a job right behind the answer that suspends it. Connections that still wait for
+// their first job receive it in the same turn of the node's loop.
+static void suspend_with_a_job(const struct stage *stage, struct rig *rig)
+{
+    foreign_pool_settings(stage->first)->fault = FOREIGN_WORKS;
+    foreign_pool_settings(stage->first)->sends_job_after_share = true;
+    send_share(stage, rig, true);
+    world_advance(stage->world, SECOND);
+    assert_string_equal(text_at(status_of(stage), "upstream.pools.0.problem"), REJECTS);
+}
+
+static void reject_eleven_shares(const struct stage *stage, struct rig *rig)
+{
+    for (int i = 0; i < 11; i++) {
+        send_share(stage, rig, true);
+        world_advance(stage->world, 5 * SECOND);
+    }
+}
+
+WORLD_TEST(first_job_of_a_login_does_not_clear_a_pool_that_was_just_suspended)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    reject_eleven_shares(&stage, stage.rig);
+    foreign_pool_settings(stage.first)->fault = FOREIGN_SILENT;
+    foreign_pool_send_reconnect(stage.first, "[]");
+    world_advance(world, SECOND);
+    assert_int_equal(foreign_pool_counts(stage.first).open, 2);
+    suspend_with_a_job(&stage, stage.rig);
+}
+
+// The node has chosen the second pool, and tests the first. One miner works there already, because
+// the second refuses its name.
+WORLD_TEST(first_job_of_a_test_does_not_clear_a_pool_that_was_just_suspended)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    struct rig *refused = rig_new(stage.node, &(struct rig_options){.name = "ben.rig"});
+    foreign_pool_settings(stage.second)->refused_user = rig_user(refused);
+    foreign_pool_stop(stage.first);
+    world_until(world, rig_works_on(stage.rig, foreign_pool_tip(stage.second)), MINUTE);
+    foreign_pool_start(stage.first);
+    assert_true(rig_connect(refused));
+    world_until(world, rig_works_on(refused, foreign_pool_tip(stage.first)), MINUTE);
+    reject_eleven_shares(&stage, refused);
+    foreign_pool_settings(stage.first)->fault = FOREIGN_SILENT;
+    world_until(world, foreign_pool_counts(stage.first).open == 2, MINUTE);
+    world_advance(world, SECOND);
+    assert_true(rig_works_on(stage.rig, foreign_pool_tip(stage.second)));
+    suspend_with_a_job(&stage, refused);
+}
+
 WORLD_TEST(late_answer_does_not_count_for_the_pool_that_has_taken_the_place)
 {
     struct stage stage = begin(world, ONE_POOL);

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/io/http/client_stream.h"
 #include "node/io/net/tcp.h"
 #include "tests/support/test_loop.h"
 #include "tests/unit/stratum/rig.h"
@@ -462,6 +463,37 @@ static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **st
     assert_int_equal(site->mocks[1].count, 0);
 }
 
+#define HOST_WITHOUT_RESOURCES "127.0.0.2"
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+typedef struct client_stream *stream_opener(struct net_loop *loop,
+                                            const struct client_stream_options *options,
+                                            const struct client_stream_events *events,
+                                            void *context);
+stream_opener __real_client_stream_open, __wrap_client_stream_open;
+
+struct client_stream *__wrap_client_stream_open(struct net_loop *loop,
+                                                const struct client_stream_options *options,
+                                                const struct client_stream_events *events,
+                                                void *context)
+{
+    if (strcmp(options->host, HOST_WITHOUT_RESOURCES) == 0)
+        return NULL;
+    return __real_client_stream_open(loop, options, events, context);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+static void pool_is_passed_over_if_the_system_lacks_resources_for_it(void **state)
+{
+    struct site *site = *state;
+    struct upstreams_view view;
+    snprintf(site->config.upstream_url.items[0], CONFIG_TEXT_SIZE, HOST_WITHOUT_RESOURCES ":1");
+    assert_true(upstreams_configure(site->upstreams, &site->config));
+    await_work(site, open_miner(site, ANA), 1);
+    upstreams_view(site->upstreams, &view);
+    assert_non_null(strstr(view.pools[0].error, "lacks resources"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -482,6 +514,7 @@ int main(void)
         TEST(solo_miner_stays_solo_at_the_own_pool),
         TEST(own_pool_is_passed_over_if_no_node_serves_miners),
         TEST(other_nodes_of_the_own_pool_are_tried_before_the_next_pool),
+        TEST(pool_is_passed_over_if_the_system_lacks_resources_for_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
