@@ -348,6 +348,11 @@ void shoal_hold_disk(struct shoal *shoal, bool is_held)
     disks_resume(running(shoal)->loop);
 }
 
+void shoal_begin_chore(struct shoal *shoal)
+{
+    running(shoal)->loop->has_disk_chore = true;
+}
+
 void shoal_delay_reads(struct shoal *shoal, uint64_t seed)
 {
     shoal->host->late_seed = seed;

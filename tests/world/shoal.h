@@ -36,14 +36,19 @@ void shoal_kill(struct shoal *shoal);   // SIGKILL: what was not committed is lo
 void shoal_reload(struct shoal *shoal); // SIGHUP
 // Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
 bool shoal_upgrade(struct shoal *shoal);
-// What happens to the new process of the next upgrade in the world.
+// What happens to the new process of the next upgrade in the world. Each one that starts writes
+// "a warning" to standard error.
 enum successor_fault {
     SUCCESSOR_WORKS,
     SUCCESSOR_CANNOT_START,
-    SUCCESSOR_EXITS, // at once, after two lines on standard error; the last is "no library"
+    SUCCESSOR_EXITS, // at once, after a second line: "no library"
     SUCCESSOR_NEVER_LOADS,
     SUCCESSOR_GETS_NO_SOCKETS, // as above its limit of open files
     SUCCESSOR_ENDS_BEFORE_GO,
+    SUCCESSOR_GETS_OTHER_TIP, // in the state, than its store has
+    SUCCESSOR_GETS_OTHER_ROOT,
+    SUCCESSOR_GETS_NO_ENGINE,   // the state lacks the record of the Stratum engine
+    SUCCESSOR_GETS_NO_TEMPLATE, // for the jobs in the state
 };
 void shoal_break_successor(enum successor_fault fault);
 // SIGTERM, without advancing.
@@ -53,6 +58,8 @@ bool shoal_is_running(const struct shoal *shoal);
 // While held, the store commits nothing, and reads of the disk are late. It is silent once a read
 // has waited for STORE_SILENT_MS.
 void shoal_hold_disk(struct shoal *shoal, bool is_held);
+// The store is in a step of a compaction when it is held next. The step ends if that is awaited.
+void shoal_begin_chore(struct shoal *shoal);
 // From the next start on, any read of the store may be late: about every second one, a walk also
 // after some of its records. The answer takes up to 20 ms. Seed 0 turns that off. With
 // SHOAL_ALL_LATE, every record and every walk is late at first, so that rare reads are, too.

@@ -213,6 +213,8 @@ bool net_predecessor_find(struct net_predecessor *predecessor)
 
 void net_predecessor_share_errors(struct net_predecessor *predecessor)
 {
+    // The start has got this far, so earlier lines must not be taken for the cause of a later end.
+    (void)!ftruncate(2, 0);
     dup2(predecessor->errors, 2);
     close(predecessor->errors);
     predecessor->errors = -1;

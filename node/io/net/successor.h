@@ -33,7 +33,7 @@ struct net_predecessor {
 };
 // Returns false if this process was started in any other way. Call it before there are threads.
 bool net_predecessor_find(struct net_predecessor *predecessor);
-// From now on, standard error is that of the running process.
+// From now on, standard error is that of the running process. Earlier lines are discarded.
 void net_predecessor_share_errors(struct net_predecessor *predecessor);
 // Ends this process, the successor, at once and as failed. Closes nothing.
 void net_successor_quit(void);

@@ -43,6 +43,23 @@ static void connection_fields(struct codec *codec, struct miners_connection *con
         peer->ip = ip_v6(ip);
 }
 
+static void append(struct upgrade_connections *connections,
+                   const struct miners_connection *connection)
+{
+    connections->items = memory_grow(connections->items, connections->count, &connections->capacity,
+                                     sizeof(*connections->items));
+    connections->items[connections->count++] = *connection;
+}
+
+bool upgrade_connections_add(struct upgrade_connections *connections,
+                             const struct miners_connection *connection)
+{
+    if (connections->count == UPGRADE_CONNECTIONS_MAX)
+        return false;
+    append(connections, connection);
+    return true;
+}
+
 void upgrade_connection_records(struct codec *state, struct upgrade_connections *connections)
 {
     struct codec record;
@@ -54,12 +71,10 @@ void upgrade_connection_records(struct codec *state, struct upgrade_connections 
         }
         return;
     }
-    for (size_t cursor = 0, capacity = 0; codec_next(state, CONNECTION, &cursor, &record);) {
-        connections->items = memory_grow(connections->items, connections->count, &capacity,
-                                         sizeof(*connections->items));
-        struct miners_connection *connection = &connections->items[connections->count++];
-        *connection = (struct miners_connection){.descriptor = -1};
-        connection_fields(&record, connection);
+    for (size_t cursor = 0; codec_next(state, CONNECTION, &cursor, &record);) {
+        struct miners_connection connection = {.descriptor = -1};
+        connection_fields(&record, &connection);
+        append(connections, &connection);
     }
 }
 

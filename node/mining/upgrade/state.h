@@ -29,11 +29,17 @@ struct upgrade_facts {
     struct upstreams_shares upstream; // shares for fall-back pools
 };
 
+#define UPGRADE_CONNECTIONS_MAX 65536 // further miners have to reconnect
+
 // The connections that pass on, in the order of their descriptors.
 struct upgrade_connections {
     struct miners_connection *items;
-    size_t count;
+    size_t count, capacity;
 };
+
+// Appends a copy; false if the list is full. The caller frees the items.
+bool upgrade_connections_add(struct upgrade_connections *connections,
+                             const struct miners_connection *connection);
 
 // The hand-over is a named record of three parts. Each function writes or reads its part.
 

@@ -16,13 +16,12 @@
 #include "node/mining/upstream/feeds.h"
 #include "stratum/save.h"
 
-#define LOOK_MS     20      // between two polls of the store or of the new process
-#define LOAD_MS     1800000 // enough for the largest share-chain on a slow disk
-#define PENDING_MS  10000   // hashes have a low priority, and a busy machine delays them
-#define ANSWERS_MS  1000    // of that time, for fall-back pools to answer the last shares
-#define SETTLE_MS   10000   // for a commit during the switch
-#define READY_MS    10000   // miners wait meanwhile
-#define SOCKETS_MAX 65536   // further miners have to reconnect
+#define LOOK_MS    20      // between two polls of the store or of the new process
+#define LOAD_MS    1800000 // enough for the largest share-chain on a slow disk
+#define PENDING_MS 10000   // hashes have a low priority, and a busy machine delays them
+#define ANSWERS_MS 1000    // of that time, for fall-back pools to answer the last shares
+#define SETTLE_MS  10000   // for a commit during the switch
+#define READY_MS   10000   // miners wait meanwhile
 
 static const char too_busy[] =
     "the node did not finish its pending work in time: try again when the machine or its disk has "
@@ -56,14 +55,28 @@ static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
     upgrade->attempt = NULL;
 }
 
+static void report_failure(struct node_upgrade *upgrade)
+{
+    upgrade->state = UPGRADE_FAILED;
+    log_event(upgrade->mining->core->log, LOG_ERROR, "upgrade",
+              "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem.text));
+}
+
 static void fail(struct node_upgrade *upgrade, const char *reason)
+{
+    error_set(&upgrade->problem, "%s", reason);
+    upgrade_close(upgrade);
+    report_failure(upgrade);
+}
+
+// A program that ends before it can send messages, for example because of its configuration or a
+// missing library, gives the cause in its last line on standard error. After any other failure,
+// such a line is only a warning, and would hide the cause.
+static void fail_with_last_line(struct node_upgrade *upgrade)
 {
     struct buffer errors;
     buffer_init(&errors, 1 << 20);
-    error_set(&upgrade->problem, "%s", reason);
     end_attempt(upgrade, &errors);
-    // A program that fails before it can send messages, for example because of its configuration or
-    // a missing library, gives the cause in its last line on standard error.
     size_t end = errors.size;
     while (end > 0 && errors.data[end - 1] == '\n')
         end--;
@@ -72,10 +85,10 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
         begin--;
     if (end > begin)
         error_set(&upgrade->problem, "%.*s", (int)(end - begin), (const char *)errors.data + begin);
+    else
+        error_set(&upgrade->problem, "the new program ended without a message");
     buffer_clear(&errors);
-    upgrade->state = UPGRADE_FAILED;
-    log_event(upgrade->mining->core->log, LOG_ERROR, "upgrade",
-              "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem.text));
+    report_failure(upgrade);
 }
 
 // The reason for the operator if the expected message has not arrived.
@@ -113,13 +126,9 @@ struct hand_over {
 static bool pass_on(void *context, uint64_t session)
 {
     struct hand_over *hand_over = context;
-    struct upgrade_connections *connections = &hand_over->connections;
-    if (connections->count == SOCKETS_MAX ||
-        !miners_pass_on(&hand_over->upgrade->mining->miners, session,
-                        &connections->items[connections->count]))
-        return false;
-    connections->count++;
-    return true;
+    struct miners_connection connection;
+    return miners_pass_on(&hand_over->upgrade->mining->miners, session, &connection) &&
+           upgrade_connections_add(&hand_over->connections, &connection);
 }
 
 static void save_work(void *context, void *owner, struct codec *codec)
@@ -192,8 +201,6 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     struct hand_over hand_over = {.upgrade = upgrade};
     struct buffer state;
     buffer_init(&state, SIZE_MAX);
-    hand_over.connections.items =
-        memory_resize(NULL, SOCKETS_MAX, sizeof(*hand_over.connections.items));
     save_all(&hand_over, frozen_ns, &state);
     bool is_sent =
         !state.failed && send_state(socket, &state) && send_connections(socket, &hand_over);
@@ -285,7 +292,7 @@ static void await_load(struct attempt *attempt)
         look_again(attempt, LOOK_MS);
         return;
     case NET_MESSAGE_ENDED:
-        fail(upgrade, "the new program ended without a message");
+        fail_with_last_line(upgrade);
         return;
     case NET_MESSAGE_ARRIVED:
         break;

@@ -256,6 +256,8 @@ static uint64_t disk_flush(struct store *store)
 static bool disk_settle(struct store *store, unsigned timeout_ms)
 {
     (void)timeout_ms;
+    if (store->is_held)
+        disk_of(store)->loop->has_disk_chore = false;
     return commit(disk_of(store)) || store->is_held;
 }
 
@@ -263,7 +265,8 @@ static bool disk_hold(struct store *store, bool is_held)
 {
     if (!is_held)
         disk_flush(store);
-    return !is_held || disk_of(store)->hangs_since_ms == WORLD_NEVER;
+    const struct disk *disk = disk_of(store);
+    return !is_held || (disk->hangs_since_ms == WORLD_NEVER && !disk->loop->has_disk_chore);
 }
 
 static struct store_copy *disk_copy(struct store *store)

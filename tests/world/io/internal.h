@@ -67,7 +67,7 @@ struct net_loop {
     bool is_stopped;
     // The process has ended. Its parts are being freed, but nothing leaves them any more.
     bool is_dead;
-    bool are_tasks_held, is_disk_held;
+    bool are_tasks_held, is_disk_held, has_disk_chore;
     bool lacks_threads, lacks_http_clients;
 };
 

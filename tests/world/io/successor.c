@@ -118,10 +118,11 @@ static bool take_message(struct message_queue *queue, struct net_message *messag
 
 void net_successor_end(struct net_successor *successor, struct buffer *errors)
 {
-    static const char lines[] = "a warning\nno library\n";
     struct net_message message;
+    if (upgrade.fault != SUCCESSOR_CANNOT_START)
+        write_text(errors, "a warning\n");
     if (upgrade.fault == SUCCESSOR_EXITS)
-        write_bytes(errors, lines, strlen(lines));
+        write_text(errors, "no library\n");
     upgrade.fault = SUCCESSOR_WORKS;
     if (successor->pid == 0)
         return;
@@ -191,6 +192,36 @@ int net_memory_file(const void *data, size_t size)
     return file;
 }
 
+// The facts come first in the state, and keep their size.
+static void spoil_facts(struct buffer *state)
+{
+    struct upgrade_facts facts = {.root = 0};
+    struct codec reader = codec_reader(CODEC_NAMED, state->data, state->size);
+    upgrade_facts_record(&reader, &facts);
+    facts.tip.bytes[0] ^= upgrade.fault == SUCCESSOR_GETS_OTHER_TIP;
+    facts.root += upgrade.fault == SUCCESSOR_GETS_OTHER_ROOT;
+    struct buffer out;
+    buffer_init_fixed(&out, state->data, state->size);
+    struct codec writer = codec_writer(CODEC_NAMED, &out);
+    upgrade_facts_record(&writer, &facts);
+}
+
+static void hide_records(struct buffer *state, const char *name)
+{
+    for (char *at; (at = memmem(state->data, state->size, name, strlen(name))) != NULL;)
+        *at = '_';
+}
+
+static void spoil(struct buffer *state)
+{
+    if (upgrade.fault == SUCCESSOR_GETS_OTHER_TIP || upgrade.fault == SUCCESSOR_GETS_OTHER_ROOT)
+        spoil_facts(state);
+    if (upgrade.fault == SUCCESSOR_GETS_NO_ENGINE)
+        hide_records(state, "stratum");
+    if (upgrade.fault == SUCCESSOR_GETS_NO_TEMPLATE)
+        hide_records(state, "template");
+}
+
 bool net_memory_read(int file, struct buffer *out)
 {
     uint8_t piece[4096];
@@ -198,6 +229,7 @@ bool net_memory_read(int file, struct buffer *out)
     for (off_t at = 0; (size = pread(file, piece, sizeof(piece), at)) > 0; at += size)
         write_bytes(out, piece, (size_t)size);
     close(file);
+    spoil(out);
     return size == 0 && !out->failed;
 }
 

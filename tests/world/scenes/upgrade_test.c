@@ -220,6 +220,34 @@ WORLD_TEST(old_process_continues_after_a_failure_at_any_step)
     assert_continues(&scene);
 }
 
+WORLD_TEST(new_process_refuses_a_state_that_does_not_fit)
+{
+    struct scene scene = scene_begin(world);
+    assert_fails(&scene, SUCCESSOR_GETS_OTHER_TIP, "share-chain changed");
+    assert_fails(&scene, SUCCESSOR_GETS_OTHER_ROOT, "share-chain changed");
+    assert_fails(&scene, SUCCESSOR_GETS_NO_ENGINE, "not usable");
+    assert_continues(&scene);
+}
+
+WORLD_TEST(job_that_cannot_be_restored_is_replaced)
+{
+    struct scene scene = scene_begin(world);
+    const struct rig_share early = rig_find(scene.rig, SHARE_GRAIN);
+    shoal_break_successor(SUCCESSOR_GETS_NO_TEMPLATE);
+    assert_true(shoal_upgrade(scene.node));
+    world_advance(world, SECOND);
+    assert_string_not_equal(rig_send(scene.rig, &early), "accepted");
+    assert_continues(&scene);
+}
+
+WORLD_TEST(switch_waits_for_a_step_of_a_compaction)
+{
+    struct scene scene = scene_begin(world);
+    begin_upgrade(scene.node);
+    shoal_begin_chore(scene.node);
+    assert_takes_over(scene.node);
+}
+
 WORLD_TEST(new_process_has_half_an_hour_to_load)
 {
     struct scene scene = scene_begin(world);

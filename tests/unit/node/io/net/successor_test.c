@@ -65,9 +65,14 @@ static void sockets_that_are_not_wanted_any_more_are_closed(void **state)
 
 #define LIBRARY_FILE "SUCCESSOR_TEST_FILE" // the descriptor of a library in the old process
 
+#define HAS_STARTED "SUCCESSOR_TEST_STARTED"
+
 // Tells whether the file is open, and then receives nothing.
-static int run_successor(const struct net_predecessor *predecessor)
+static int run_successor(struct net_predecessor *predecessor)
 {
+    fputs("a warning\n", stderr);
+    if (getenv(HAS_STARTED) != NULL)
+        net_predecessor_share_errors(predecessor);
     struct net_message message = {.files_count = 0};
     int file = (int)strtol(getenv(LIBRARY_FILE), NULL, 10);
     snprintf(message.text, sizeof(message.text), "%s",
@@ -136,6 +141,35 @@ static void successor_under_a_service_manager_is_no_child_and_can_be_ended(void 
     close(lock);
 }
 
+static size_t size_of_early_errors(void)
+{
+    struct buffer errors;
+    struct net_message message;
+    struct net_successor successor;
+    int lock = net_memory_file("", 0);
+    setenv(LIBRARY_FILE, "0", 1);
+    assert_true(net_successor_start(&successor, lock, lock));
+    assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
+    buffer_init(&errors, 1 << 16);
+    net_successor_end(&successor, &errors);
+    size_t size = errors.size;
+    buffer_clear(&errors);
+    close(lock);
+    return size;
+}
+
+static void early_lines_of_a_successor_count_only_until_it_has_started(void **state)
+{
+    (void)state;
+#ifdef SHOAL_EMULATED
+    skip(); // the kernel cannot start this program
+#endif
+    assert_true(size_of_early_errors() > 0);
+    setenv(HAS_STARTED, "1", 1);
+    assert_int_equal(size_of_early_errors(), 0);
+    unsetenv(HAS_STARTED);
+}
+
 int main(void)
 {
     struct net_predecessor predecessor;
@@ -146,6 +180,7 @@ int main(void)
         cmocka_unit_test(sockets_that_are_not_wanted_any_more_are_closed),
         cmocka_unit_test(successor_gets_no_other_files_and_blocks_nothing),
         cmocka_unit_test(successor_under_a_service_manager_is_no_child_and_can_be_ended),
+        cmocka_unit_test(early_lines_of_a_successor_count_only_until_it_has_started),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
