@@ -6,21 +6,21 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/io/daemon/proposal.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define RESULT(json)  "{\"result\":" json ",\"error\":null,\"id\":1}"
 #define FAILURE(code) "{\"result\":null,\"error\":{\"code\":" #code ",\"message\":\"no\"},\"id\":1}"
 
-static struct proposal *proposal; // conditions have no argument for it
+#define GIVE_UP_MS 20000
 
-static bool has_verdict(struct harness *harness)
+static bool has_verdict(void *proposal)
 {
-    (void)harness;
     return proposal_verdict(proposal) != PROPOSAL_PENDING;
 }
 
 // Starts the harness, and runs it until the daemon has answered a proposal with this.
-static void propose(struct harness *harness, int status, const char *body)
+static struct proposal *propose(struct harness *harness, int status, const char *body)
 {
     struct fake_daemon_settings *settings = fake_daemon_settings(harness->daemons[0]);
     uint8_t block[100];
@@ -31,10 +31,11 @@ static void propose(struct harness *harness, int status, const char *body)
     settings->recorded_body = body;
     settings->refused_logins = 0;
     harness_make_block(harness, block);
-    proposal = proposal_new(harness->backend);
+    struct proposal *proposal = proposal_new(harness->backend);
     proposal_write(proposal, block, sizeof(block));
     proposal_send(proposal, harness->backend);
-    harness_run_until(harness, has_verdict);
+    assert_true(test_loop_run_until(harness->loop, has_verdict, proposal, GIVE_UP_MS));
+    return proposal;
 }
 
 static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
@@ -60,7 +61,7 @@ static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct harness harness;
         harness_init(&harness, 1);
-        propose(&harness, rows[i].status, rows[i].body);
+        struct proposal *proposal = propose(&harness, rows[i].status, rows[i].body);
         if (proposal_verdict(proposal) != rows[i].verdict ||
             strstr(proposal_reason(proposal), rows[i].reason) == NULL)
             fail_msg("%s: %d, %s", rows[i].body, (int)proposal_verdict(proposal),
@@ -79,7 +80,7 @@ static void pasted_login_is_sent_in_the_form_that_has_worked(void **state)
     settings->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ=="; // alice:opensesame
     harness.config.daemons[0].user = "alice";
     harness.config.daemons[0].password = "rpcpassword=opensesame";
-    propose(&harness, 200, RESULT("null"));
+    struct proposal *proposal = propose(&harness, 200, RESULT("null"));
     assert_int_equal(proposal_verdict(proposal), PROPOSAL_VALID);
     assert_int_equal(settings->refused_logins, 0);
     proposal_free(proposal);
