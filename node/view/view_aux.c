@@ -230,7 +230,7 @@ void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct vie
     earnings->pairs = find_pairs(&earnings->beside, &miner->payout, &earnings->pairs_count);
     earnings->addresses = memory_new(earnings->pairs_count, sizeof(*earnings->addresses));
     view_beside_each(&earnings->beside, &miner->payout, add_address, &outlook);
-    earnings->payment = view_prospect(view, COIN_AUX, miner, outlook.part);
+    earnings->payment = view_aux_prospect(view, miner, outlook.part);
     bool is_paid = earnings->pairs_count == 0 || earnings->addresses_count > 0;
     advise(view, &miner->payout, is_paid, earnings->advice, sizeof(earnings->advice));
     free(outlook.payees.items);

@@ -189,6 +189,12 @@ static double lot_part(const struct view *view, enum coin coin)
     return fmin(part, 1);
 }
 
+// The chance of at least one event in a period.
+static double chance(double period_s, double average_s)
+{
+    return -expm1(-period_s / average_s);
+}
+
 // part: of the address in the payout window. hashrate: of its miners here, for the pool.
 static struct view_prospect make_prospect(const struct view *view, enum coin coin, double part,
                                           double hashrate)
@@ -214,32 +220,24 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
         prospect.sats = block_value(mint, coin);
         prospect.blocks_part = part;
     }
+    prospect.is_expected = isfinite(prospect.wait_s);
+    prospect.chance_month = chance(MONTH_S, prospect.wait_s);
+    prospect.chance_year = chance(YEAR_S, prospect.wait_s);
     return prospect;
 }
 
-// The chance of at least one event in a period.
-static double chance(double period_s, double average_s)
-{
-    return -expm1(-period_s / average_s);
-}
-
-// The hashrate of the miner for the pool, averaged over an hour.
+// The hashrate of the miner for the pool, averaged over an hour. This walks all its workers.
 static double shared_hashrate(const struct view *view, const struct miner_view *miner)
 {
     return miner->figures.hashrates[RATE_1H] *
            (1 - miner_book_solo_part(view->books->miner_book, &miner->payout, view_now(view)));
 }
 
-struct view_prospect view_prospect(const struct view *view, enum coin coin,
-                                   const struct miner_view *miner, double part)
+struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,
+                                       double part)
 {
-    double paid_part = coin == COIN_AUX ? view_aux_part(view, &miner->payout) : 1;
-    struct view_prospect prospect =
-        make_prospect(view, coin, part, shared_hashrate(view, miner) * paid_part);
-    prospect.is_expected = isfinite(prospect.wait_s);
-    prospect.chance_month = chance(MONTH_S, prospect.wait_s);
-    prospect.chance_year = chance(YEAR_S, prospect.wait_s);
-    return prospect;
+    double hashrate = shared_hashrate(view, miner) * view_aux_part(view, &miner->payout);
+    return make_prospect(view, COIN_AUX, part, hashrate);
 }
 
 static struct view_solo make_solo(const struct view *view, double hashrate)
@@ -264,7 +262,7 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
     double hashrate = shared_hashrate(view, miner);
     double aux_hashrate = hashrate * view_aux_part(view, &miner->payout);
     double work = block_work(view, COIN_OWN), difficulty = view_network_difficulty(view);
-    struct view_prospect payment = view_prospect(view, COIN_OWN, miner, part);
+    struct view_prospect payment = make_prospect(view, COIN_OWN, part, hashrate);
     struct view_earnings earnings = {
         .hashrate = hashrate,
         .sats_per_day = view_sats_per_day(view, COIN_OWN, hashrate),

@@ -41,9 +41,9 @@ struct view_prospect {
     double sats, work_part, blocks_part;
     double chance_month, chance_year;
 };
-// part: of the miner in the payout window of that coin.
-struct view_prospect view_prospect(const struct view *view, enum coin coin,
-                                   const struct miner_view *miner, double part);
+// That of the auxiliary chain. part: of the miner's addresses in the window of that chain.
+struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,
+                                       double part);
 
 // The chances of the miners of an address that mine solo.
 struct view_solo {
