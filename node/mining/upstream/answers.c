@@ -15,13 +15,13 @@
 // A single suspect waits so long for the first answers of the other miners. Some never have any,
 // because they are too small for the pool's difficulty.
 #define WITNESS_MS 300000
+// So many miners whose last sample is bad, and so recent, need no suspect among them.
+#define CROWD_MINERS 12
+#define CROWD_MS     300000
 
 struct miner_answers {
     uint64_t id;
-    uint32_t bad;                   // a bit for each sample; the lowest is the newest
-    unsigned samples;               // up to SAMPLES
-    int64_t surplus;                // rejected less accepted shares in the newest sample
-    struct mono_time sample_at;     // when the newest sample began
+    struct answer_samples samples;
     struct mono_time suspect_since; // MONO_NEVER: it is no suspect
 };
 
@@ -31,17 +31,34 @@ void answers_clear(struct pool_answers *answers)
     *answers = (struct pool_answers){.miners = NULL};
 }
 
-static unsigned bad_among_last(const struct miner_answers *miner, unsigned samples)
+static unsigned bad_among_last(const struct answer_samples *samples, unsigned last)
 {
     unsigned count = 0;
-    for (unsigned i = 0; i < samples; i++)
-        count += miner->bad >> i & 1;
+    for (unsigned i = 0; i < last; i++)
+        count += samples->bad >> i & 1;
     return count;
+}
+
+static bool are_suspect(const struct answer_samples *samples)
+{
+    return bad_among_last(samples, SAMPLES) >= SUSPECT_SAMPLES;
+}
+
+static void sample(struct answer_samples *samples, bool is_rejected, struct now now)
+{
+    if (samples->count == 0 || mono_is_due(mono_after(samples->began_at, SAMPLE_MS), now)) {
+        samples->bad <<= 1;
+        samples->count += samples->count < SAMPLES ? 1 : 0;
+        samples->surplus = 0;
+        samples->began_at = now.mono;
+    }
+    samples->surplus += is_rejected ? 1 : -1;
+    samples->bad = (samples->bad & ~1u) | (samples->surplus > 0 ? 1 : 0);
 }
 
 static bool has_answer_within(const struct miner_answers *miner, int64_t ms, struct now now)
 {
-    return !mono_is_due(mono_after(miner->sample_at, ms), now);
+    return !mono_is_due(mono_after(miner->samples.began_at, ms), now);
 }
 
 // The position of the miner, or the one at which it belongs.
@@ -93,34 +110,36 @@ bool answers_count(struct pool_answers *answers, uint64_t miner, bool is_rejecte
     struct miner_answers *own = find(answers, miner);
     if (own == NULL)
         own = add(answers, miner, now);
-    if (own->samples == 0 || !has_answer_within(own, SAMPLE_MS, now)) {
-        own->bad <<= 1;
-        own->samples += own->samples < SAMPLES ? 1 : 0;
-        own->surplus = 0;
-        own->sample_at = now.mono;
-    }
-    own->surplus += is_rejected ? 1 : -1;
-    own->bad = (own->bad & ~1u) | (own->surplus > 0 ? 1 : 0);
-    bool is_suspect = bad_among_last(own, SAMPLES) >= SUSPECT_SAMPLES;
+    sample(&own->samples, is_rejected, now);
+    sample(&answers->all, is_rejected, now);
+    bool is_suspect = are_suspect(&own->samples);
     own->suspect_since = is_suspect ? mono_min(own->suspect_since, now.mono) : MONO_NEVER;
     // A verdict visits all miners, which is too much work for each share.
-    if (!is_suspect || !is_rejected || !mono_is_due(answers->judge_at, now))
+    if (!(is_suspect || are_suspect(&answers->all)) || !is_rejected ||
+        !mono_is_due(answers->judge_at, now))
         return false;
     answers->judge_at = mono_after(now.mono, SAMPLE_MS);
     return true;
 }
 
+bool answers_suspect_miner(const struct pool_answers *answers, uint64_t miner)
+{
+    const struct miner_answers *own = find(answers, miner);
+    return own != NULL && are_suspect(&own->samples);
+}
+
 static bool proves_pool(const struct miner_answers *miner, struct now now)
 {
-    return miner->samples >= PROOF_SAMPLES && bad_among_last(miner, PROOF_SAMPLES) == 0 &&
+    return miner->samples.count >= PROOF_SAMPLES &&
+           bad_among_last(&miner->samples, PROOF_SAMPLES) == 0 &&
            has_answer_within(miner, PROOF_MS, now);
 }
 
 bool answers_blame_pool(const struct pool_answers *answers, const uint64_t *miners, size_t count,
                         struct now now)
 {
-    size_t against = 0, in_favour = 0;
-    bool has_waited = count == 1;
+    size_t against = 0, in_favour = 0, recent = 0, recent_bad = 0;
+    bool has_waited = count == 1, has_suspect = false;
     for (size_t i = 0; i < count; i++) {
         const struct miner_answers *miner = find(answers, miners[i]);
         if (miner == NULL || !has_answer_within(miner, VOTE_MS, now))
@@ -128,12 +147,19 @@ bool answers_blame_pool(const struct pool_answers *answers, const uint64_t *mine
         // A proof outweighs all votes, because a hostile miner can open many connections.
         if (proves_pool(miner, now))
             return false;
-        unsigned bad = bad_among_last(miner, VOTE_SAMPLES);
+        unsigned bad = bad_among_last(&miner->samples, VOTE_SAMPLES);
         if (2 * bad > VOTE_SAMPLES)
             against++;
-        else if (bad < miner->samples)
+        else if (bad < miner->samples.count)
             in_favour++;
         has_waited = has_waited || mono_is_due(mono_after(miner->suspect_since, WITNESS_MS), now);
+        has_suspect = has_suspect || are_suspect(&miner->samples);
+        if (has_answer_within(miner, CROWD_MS, now)) {
+            recent++;
+            recent_bad += bad_among_last(&miner->samples, 1);
+        }
     }
-    return against > in_favour && (against > 1 || has_waited);
+    if (are_suspect(&answers->all) && recent_bad >= CROWD_MINERS && 2 * recent_bad > recent)
+        return true;
+    return has_suspect && against > in_favour && (against > 1 || has_waited);
 }

@@ -9,6 +9,10 @@
 //   suspect only when 12 of its last 20 samples are bad, however long they take.
 // - A broken or hostile miner can send any number of shares that the pool rejects. So the pool is
 //   to blame only if the other miners, which have one vote each, confirm the suspect.
+//
+// Hundreds of miners can share a connection, and with it the pool's difficulty, so that each sends
+// a share only now and then. So the answers to all miners together are sampled, too. If 12 of those
+// 20 samples are bad, the pool is to blame once it has lately rejected a dozen miners, and most.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
 #define SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
 
@@ -17,19 +21,30 @@
 #include <stdint.h>
 #include "node/base/time.h"
 
+// The last samples of one miner, or of all together.
+struct answer_samples {
+    uint32_t bad;              // a bit for each sample; the lowest is the newest
+    unsigned count;            // up to 20
+    int64_t surplus;           // rejected less accepted shares in the newest sample
+    struct mono_time began_at; // of the newest sample
+};
+
 // All zero at first. It outlasts connections, because pools end those whose shares they reject.
 struct pool_answers {
     struct miner_answers *miners; // sorted by id
     size_t count, capacity;
+    struct answer_samples all;
     struct mono_time judge_at; // the earliest time of the next verdict
 };
 
 // Forgets all answers and frees their memory.
 void answers_clear(struct pool_answers *answers);
-// Counts the answer to a share of this miner. Returns true if the miner is a suspect and a verdict
-// is due, which is at most once in five seconds.
+// Counts the answer to a share of this miner. Returns true if a verdict is due, which is at most
+// once in five seconds.
 bool answers_count(struct pool_answers *answers, uint64_t miner, bool is_rejected, struct now now);
-// The verdict: true if the pool is to blame, false if the suspect may be. `miners` are the ids of
+// True if the pool has rejected most of the many shares of this miner.
+bool answers_suspect_miner(const struct pool_answers *answers, uint64_t miner);
+// The verdict: true if the pool is to blame, false if a suspect may be. `miners` are the ids of
 // all that work for the pool now.
 bool answers_blame_pool(const struct pool_answers *answers, const uint64_t *miners, size_t count,
                         struct now now);

@@ -682,7 +682,7 @@ static void judge(struct pool_connection *connection, uint64_t miner, const char
     stratum_each_session(upstreams->options.stratum, all.now, add_witness, &all);
     if (answers_blame_pool(answers, all.ids, all.count, all.now))
         suspend(upstreams, all.pool, rejection);
-    else
+    else if (answers_suspect_miner(answers, miner))
         warn_of_suspect(upstreams, &all, rejection);
     free(all.ids);
 }

@@ -141,6 +141,21 @@ WORLD_TEST(rejections_add_up_over_several_connections)
     world_until(world, rig_works_on(stage.rig, foreign_pool_tip(stage.second)), SECOND);
 }
 
+// The pool sets one difficulty for the connection, so each of its miners seldom finds a share.
+WORLD_TEST(pool_that_rejects_the_rare_shares_of_many_miners_is_left)
+{
+    struct stage stage = begin(world, TWO_POOLS "\nupstream-user = account");
+    struct rig *rigs[15];
+    for (size_t i = 0; i < 15; i++)
+        rigs[i] = add_miner(&stage, world_text(world, "ana.rig%zu", i));
+    for (size_t i = 0; i < 15; i++) {
+        assert_first_has_not_failed(&stage);
+        world_advance(world, 5 * SECOND);
+        send_share(&stage, rigs[i], i % 5 != 0);
+    }
+    world_until(world, rig_works_on(stage.rig, foreign_pool_tip(stage.second)), SECOND);
+}
+
 WORLD_TEST(bursts_of_stale_shares_do_not_fail_a_pool)
 {
     struct stage stage = begin(world, TWO_POOLS);
@@ -173,6 +188,17 @@ WORLD_TEST(one_miner_whose_shares_are_rejected_does_not_fail_a_pool)
     assert_int_equal(foreign_pool_counts(stage.first).connections, 1);
     assert_true(shoal_logged(stage.node, rig_user(broken)) > 0);
     assert_contains(text_at(status_of(&stage), "upstream.warning"), "most shares of a miner");
+}
+
+WORLD_TEST(miner_with_one_rejection_is_not_named_in_place_of_a_broken_one)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    struct rig *broken = add_miner(&stage, "ben.broken");
+    for (int i = 0; i < 13; i++) {
+        send_share(&stage, i == 11 ? stage.rig : broken, true);
+        world_advance(world, 5 * SECOND);
+        assert_int_equal(shoal_logged(stage.node, "most shares of one miner"), i == 12);
+    }
 }
 
 WORLD_TEST(suspension_ends_all_connections_to_its_pool_and_no_other)

@@ -147,6 +147,43 @@ static void lucky_miners_of_a_farm_do_not_protect_the_pool(void **state)
     assert_true(samples(rig, 0, true, 9));
 }
 
+static void pool_that_turns_bad_for_slow_miners_fails_within_minutes(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = MINERS;
+    for (uint64_t i = 0; i < 3 * MINERS; i++)
+        assert_false(samples(rig, i % MINERS, false, 1));
+    uint64_t miner = 0;
+    while (miner < MINERS && !samples(rig, miner, true, 1))
+        miner++;
+    assert_in_range(miner * SAMPLE_MS, 2 * MINUTE_MS, 3 * MINUTE_MS);
+}
+
+static void burst_of_rejections_for_many_miners_does_not_fail_the_pool(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = MINERS;
+    for (uint64_t miner = 0; miner < MINERS; miner++)
+        assert_false(answer(rig, miner, true));
+}
+
+static void single_rejections_confirm_a_suspect_only_from_a_dozen_miners(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = MINERS;
+    assert_false(samples(rig, 0, true, 20));
+    for (uint64_t miner = 1; miner < 12; miner++)
+        assert_int_equal(samples(rig, miner, true, 1), miner == 11);
+}
+
+static void few_rejections_of_two_miners_make_no_suspect(void **state)
+{
+    struct rig *rig = *state;
+    rig->miners = 2;
+    assert_false(samples(rig, 0, true, 11));
+    assert_false(samples(rig, 1, true, 11));
+}
+
 static void miners_without_recent_answers_are_forgotten(void **state)
 {
     struct rig *rig = *state;
@@ -170,6 +207,10 @@ int main(void)
         TEST(miner_with_many_connections_cannot_outvote_a_recent_proof),
         TEST(miners_that_have_left_have_no_vote),
         TEST(lucky_miners_of_a_farm_do_not_protect_the_pool),
+        TEST(pool_that_turns_bad_for_slow_miners_fails_within_minutes),
+        TEST(burst_of_rejections_for_many_miners_does_not_fail_the_pool),
+        TEST(single_rejections_confirm_a_suspect_only_from_a_dozen_miners),
+        TEST(few_rejections_of_two_miners_make_no_suspect),
         TEST(miners_without_recent_answers_are_forgotten),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
