@@ -50,7 +50,7 @@ static void offer_again(struct node_blocks *blocks, struct ledger_block *block,
         log_event(blocks->core->log, LOG_WARN, "blocks", "submitting a found block again",
                   LOG_TEXT("reason", reason), LOG_I64("height", block->height),
                   LOG_TEXT("user", block->find.user));
-        backend_submit_block(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
+        backend_submit_again(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
     }
     block->find.offer = kept == FOUND_YES ? OFFER_SENT : kept == FOUND_LATER ? due : OFFER_NONE;
     blocks->has_due |= kept == FOUND_LATER;

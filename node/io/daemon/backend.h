@@ -131,6 +131,10 @@ void backend_continue(struct backend *backend, struct block_template *block_temp
 // Submits a block to every daemon in parallel.
 void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
                           size_t size);
+// The same for a stored block that the daemons may lack. Each daemon gets such blocks one at a
+// time, parents first.
+void backend_submit_again(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
+                          size_t size);
 // Delivers all headers up to `tip` for which has_header is false. One fetch at a time: a new call
 // replaces an unfinished one.
 void backend_fetch_headers(struct backend *backend, const struct hash256 *tip);

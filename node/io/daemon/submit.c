@@ -40,6 +40,7 @@ struct submission {
     struct hash256 hash;
     struct hash256 prev;
     struct mono_time began_at;
+    bool is_repeated;   // see backend_submit_again
     struct buffer body; // the complete call, shared by all deliveries
     struct delivery deliveries[LIMIT_DAEMONS];
 };
@@ -255,8 +256,8 @@ static void send_block(struct delivery *delivery)
         try_later(delivery, error.text);
 }
 
-void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
-                          size_t size)
+static struct submission *add_submission(struct backend *backend, const struct hash256 *hash,
+                                         const uint8_t *block, size_t size)
 {
     struct submission *submission = memory_new(1, sizeof(*submission));
     struct header header;
@@ -275,8 +276,40 @@ void backend_submit_block(struct backend *backend, const struct hash256 *hash, c
     for (size_t i = 0; i < backend->config.daemons_count; i++) {
         submission->deliveries[i].submission = submission;
         submission->deliveries[i].timeout_ms = backend->config.template_timeout_ms;
-        send_block(&submission->deliveries[i]);
     }
+    return submission;
+}
+
+void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
+                          size_t size)
+{
+    struct submission *submission = add_submission(backend, hash, block, size);
+    for (size_t i = 0; i < backend->config.daemons_count; i++)
+        send_block(&submission->deliveries[i]);
+}
+
+void backend_submit_again(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
+                          size_t size)
+{
+    add_submission(backend, hash, block, size)->is_repeated = true;
+    backend_wake(backend);
+}
+
+// A daemon that has crashed may lack many blocks. All at once would fill its queue of calls, so
+// that it refuses polls and new blocks. Dogecoin Core 1.14 can also set its tip back if it connects
+// blocks on two threads. The end of a call wakes the backend, which then sends the next block.
+static bool is_queued(const struct delivery *delivery)
+{
+    const struct submission *own = delivery->submission, *other;
+    if (!own->is_repeated)
+        return false;
+    LIST_FOREACH(other, &own->backend->submissions, list_entry) {
+        const struct delivery *ahead = &other->deliveries[daemon_index(delivery)];
+        if (daemon_call_is_pending(&ahead->call) ||
+            (!ahead->is_settled && hash_equal(&other->hash, &own->prev)))
+            return true;
+    }
+    return false;
 }
 
 // True if every daemon has a result.
@@ -295,7 +328,8 @@ static bool tick_submission(struct submission *submission, struct now now)
             daemon_call_cancel(&delivery->call);
             settle(delivery, last == NULL ? BLOCK_UNREACHABLE : last->fate,
                    last == NULL ? delivery->error.text : last->text);
-        } else if (now.mono.ms >= delivery->try_at.ms && !daemon_call_is_pending(&delivery->call)) {
+        } else if (now.mono.ms >= delivery->try_at.ms && !daemon_call_is_pending(&delivery->call) &&
+                   !is_queued(delivery)) {
             send_block(delivery);
         }
     }

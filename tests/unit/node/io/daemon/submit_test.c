@@ -273,6 +273,68 @@ static void block_is_sent_again_as_soon_as_the_daemon_has_the_one_below(void **s
     harness_clear(&harness);
 }
 
+static size_t submits(const struct harness *harness)
+{
+    return fake_daemon_calls(harness->daemons[0], "submitblock");
+}
+
+static bool has_submit(struct harness *harness)
+{
+    return submits(harness) > 0;
+}
+
+static void repeated_blocks_go_one_at_a_time_but_delay_no_new_block(void **state)
+{
+    (void)state;
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = harness.config.template_timeout_ms = 60000;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    fake_daemon_settings(harness.daemons[0])->submit_delay_ms = 60000;
+    uint8_t block[100];
+    for (uint8_t i = 0; i < 3; i++) {
+        struct hash256 id = harness_make_block_on((struct hash256){{i}}, block);
+        backend_submit_again(harness.backend, &id, block, sizeof(block));
+    }
+    harness_run_until(&harness, has_submit);
+    harness_run_for(&harness, 50);
+    assert_int_equal(submits(&harness), 1);
+    fake_daemon_settings(harness.daemons[0])->submit_delay_ms = 0;
+    struct hash256 found = harness_submit(&harness);
+    harness_run_until(&harness, has_report_of_each);
+    assert_true(hash_equal(&harness.reports[0].hash, &found));
+    assert_int_equal(submits(&harness), 2);
+    harness_clear(&harness);
+}
+
+static void repeated_block_waits_for_the_result_of_its_parent(void **state)
+{
+    (void)state;
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = 60000;
+    fake_daemon_settings(harness.daemons[0])->submit_result = "time-too-new";
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    uint8_t below[100], above[100];
+    struct hash256 below_id = harness_make_block(&harness, below);
+    struct hash256 above_id = harness_make_block_on(below_id, above);
+    backend_submit_again(harness.backend, &above_id, above, sizeof(above));
+    backend_submit_again(harness.backend, &below_id, below, sizeof(below));
+    harness_run_until(&harness, has_submit);
+    harness_run_for(&harness, 50);
+    size_t refused = submits(&harness);
+    char hex[2 * sizeof(below) + 1];
+    hex_encode(below, sizeof(below), hex);
+    assert_string_equal(fake_daemon_submitted(harness.daemons[0]), hex);
+    fake_daemon_settings(harness.daemons[0])->submit_result = NULL;
+    harness_run_until(&harness, has_two_reports);
+    assert_true(hash_equal(&harness.reports[1].hash, &above_id));
+    assert_int_equal(submits(&harness), refused + 2);
+    harness_clear(&harness);
+}
+
 static bool is_second_known(struct harness *harness)
 {
     return harness_daemon_view(harness, 1).state == DAEMON_READY;
@@ -445,6 +507,8 @@ int main(void)
         cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_is_back),
         cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_has_another_tip),
         cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_has_the_one_below),
+        cmocka_unit_test(repeated_blocks_go_one_at_a_time_but_delay_no_new_block),
+        cmocka_unit_test(repeated_block_waits_for_the_result_of_its_parent),
         cmocka_unit_test(daemon_that_reads_its_chain_gets_no_block_before_it_is_done),
         cmocka_unit_test(daemon_that_starts_anew_says_first_whether_it_reads_its_chain),
         cmocka_unit_test(block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon),
