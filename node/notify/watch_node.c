@@ -134,6 +134,21 @@ static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now 
     }
 }
 
+// The message of an urgent problem can name its effect, which is then no news. Its end still is.
+static void skip_told_effects(struct watch_node *watch)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watched_problem *cause = &watch->problems[i];
+        if (!cause->is_urgent || !cause->is_there)
+            continue;
+        for (size_t k = 0; k < watch->count; k++) {
+            struct watched_problem *effect = &watch->problems[k];
+            if (is_news(effect, true) && strstr(cause->text, effect->text) != NULL)
+                effect->is_notified = watch->has_changed = true;
+        }
+    }
+}
+
 void watch_node_report(struct watch_node *watch, const struct look *look)
 {
     const int64_t wait_ms = wait_ms_of(look);
@@ -144,6 +159,7 @@ void watch_node_report(struct watch_node *watch, const struct look *look)
         watch->problems[i].is_seen = false;
     }
     notify_urgent(watch, wait_ms, now);
+    skip_told_effects(watch);
     if (is_due(watch, true, wait_ms, now))
         notify(watch, NULL, true, now);
     if (is_due(watch, false, wait_ms, now))

@@ -185,6 +185,8 @@ WORLD_TEST(stopped_work_names_the_fall_back_pool_and_fails_the_check)
     assert_string_equal(text_at(banner, "level"), "error");
     assert_null(strstr(strstr(text_at(banner, "text"), "Miners work for ") + 1, "Miners"));
     assert_int_equal(shoal_try(scene.node, "status --check").status, 1);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(inbox_count(hook, PROBLEM), 1);
 }
 
 WORLD_TEST(stopped_auxiliary_work_says_what_miners_still_earn)
