@@ -12,9 +12,8 @@
 //   any -> DOWN, WRONG_CHAIN  at the answer that shows it. Its calls for templates are cancelled.
 //   READY -> SYNCING          it is still LAG_BLOCKS below a header that it had LAG_MS ago
 //   others -> SYNCING         it is LAG_BLOCKS below its headers
-//   SYNCING -> READY          it has caught up, has reached its headers within LAG_MS, or has a
-//   block
-//                             that is younger than those headers
+//   SYNCING -> READY          it has caught up, has reached its headers within LAG_MS, or has
+//                             a block that is younger than those headers
 //   others -> READY           at the next probe that passes
 //
 // A READY daemon can have marks, which lower its rank and cancel no call:

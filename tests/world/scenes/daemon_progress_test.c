@@ -232,6 +232,34 @@ WORLD_TEST(wait_for_a_block_is_kept_after_one_slow_template)
     assert_true(truth_at(first_daemon(&site), "has_longpoll"));
 }
 
+WORLD_TEST(daemon_that_stays_slow_is_asked_for_fewer_templates)
+{
+    struct site site = begin(world, BITCOIN, NO_SPARE);
+    coin_daemon_set_slow(site.first, TEMPLATE_MS, 0);
+    world_until(world, integer_at(status_of(&site), "daemons.template_age_ms") > 4 * TEMPLATE_MS,
+                4 * MINUTE);
+    assert_true(works_on_tip(&site, site.first));
+}
+
+WORLD_TEST(found_block_reaches_a_daemon_that_is_slow)
+{
+    struct site site = begin(world, BITCOIN, NO_SPARE);
+    coin_daemon_set_slow(site.first, TEMPLATE_MS, 0);
+    world_until(world, has_banner(&site), MINUTE);
+    rig_submit(site.scene.rig, SHARE_BLOCK);
+    world_until(world, coin_daemon_height(site.first) == 1, TEMPLATE_MS);
+}
+
+WORLD_TEST(found_block_reaches_a_daemon_that_counts_as_syncing)
+{
+    struct site site = begin(world, BITCOIN, SECOND_DAEMON);
+    coin_daemon_set_headers(site.first, 100);
+    world_until(world, is_first(&site, "syncing"), 75 * SECOND);
+    world_advance(world, SECOND);
+    rig_submit(site.scene.rig, SHARE_BLOCK);
+    world_until(world, coin_daemon_height(site.first) == 1, AT_ONCE_MS);
+}
+
 WORLD_TEST(two_slow_daemons_do_not_cancel_each_others_templates)
 {
     struct site site = prepare(world, LITECOIN, SECOND_DAEMON);
@@ -392,6 +420,27 @@ WORLD_TEST(one_header_ahead_is_normal)
     coin_daemon_set_headers(site.first, 1);
     world_advance(world, 5 * MINUTE);
     assert_int_equal(integer_at(first_daemon(&site), "failures"), 0);
+}
+
+// Each of these lasts over several probes, and all together for longer than a minute.
+static void ordinary_events(struct site *site)
+{
+    struct world *world = site->scene.world;
+    for (int i = 0; i < 4; i++) {
+        coin_daemon_set_headers(site->first, coin_daemon_height(site->first) + 2);
+        world_advance(world, 25 * SECOND);
+        coin_daemon_mine(site->first, i % 2 == 0 ? 2 : 1);
+        if (i % 2 != 0)
+            coin_daemon_reorganise(site->first, 2);
+    }
+    world_advance(world, SECOND);
+    assert_true(works_on_tip(site, site->first));
+    assert_int_equal(integer_at(first_daemon(site), "failures"), 0);
+}
+
+WORLD_TEST(two_blocks_at_once_and_reorganisations_are_normal)
+{
+    for_each_coin(world, NO_SPARE, ordinary_events);
 }
 
 WORLD_TEST(daemon_that_keeps_pace_with_fast_blocks_is_ready)

@@ -125,6 +125,37 @@ static void daemons_without_batches_are_asked_singly(void **state)
     }
 }
 
+static bool is_slow(struct harness *harness)
+{
+    return harness_daemon_view(harness, 0).is_slow;
+}
+
+static void batches_are_tried_again_once_a_daemon_turns_out_to_be_slow(void **state)
+{
+    (void)state;
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.template_timeout_ms = 60000;
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
+    settings->batch = BATCH_HTTP_400;
+    know_chain(&harness, 0);
+    start_fetching(&harness);
+    harness_run_until(&harness, is_finished);
+    settings->batch = BATCH_TAKEN;
+    settings->fault = FAULT_HANG;
+    settings->fault_method = "getblocktemplate";
+    harness_run_until(&harness, is_slow);
+
+    fake_daemon_mine(harness.daemons[0], 200, 1);
+    struct hash256 tip = fake_daemon_tip(harness.daemons[0]);
+    size_t requests = fake_daemon_requests(harness.daemons[0]);
+    harness.headers_finished_count = 0;
+    backend_fetch_headers(harness.backend, &tip);
+    harness_run_until(&harness, is_finished);
+    assert_in_range(fake_daemon_requests(harness.daemons[0]) - requests, 1, 200);
+    harness_clear(&harness);
+}
+
 static void batch_that_lacks_a_reply_is_tried_again_later(void **state)
 {
     (void)state;
@@ -317,6 +348,7 @@ int main(void)
         cmocka_unit_test(gap_of_thousands_is_closed_in_batches),
         cmocka_unit_test(every_foot_of_a_long_gap_is_found),
         cmocka_unit_test(daemons_without_batches_are_asked_singly),
+        cmocka_unit_test(batches_are_tried_again_once_a_daemon_turns_out_to_be_slow),
         cmocka_unit_test(batch_that_lacks_a_reply_is_tried_again_later),
         cmocka_unit_test(fork_is_followed_down_to_where_it_left),
         cmocka_unit_test(headers_below_the_floor_are_never_asked_for),

@@ -314,6 +314,29 @@ static void daemon_that_must_not_wait_for_a_height_gets_long_polls(void **state)
 }
 
 // There a block can replace one of the same height, because their work differs.
+static bool has_refused_a_wait(struct harness *harness)
+{
+    return fake_daemon_settings(harness->daemons[0])->recorded_calls > 0;
+}
+
+static void wait_for_a_height_is_repeated_after_a_full_queue(void **state)
+{
+    (void)state;
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.has_tips = true;
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
+    settings->recorded_method = "waitforblockheight";
+    settings->recorded_status = 503;
+    settings->recorded_body = "Work queue depth exceeded";
+    harness_start(&harness);
+    harness_run_until(&harness, has_refused_a_wait);
+    settings->recorded_method = NULL;
+    harness_run_until(&harness, has_wait);
+    assert_int_equal(fake_daemon_longpolls_begun(harness.daemons[0]), 0);
+    harness_clear(&harness);
+}
+
 static void testnet4_daemon_gets_long_polls(void **state)
 {
     (void)state;
@@ -398,6 +421,7 @@ int main(void)
         cmocka_unit_test(template_behind_the_daemons_tip_does_not_replace_a_provisional_one),
         cmocka_unit_test(daemon_that_cannot_wait_for_a_height_gets_long_polls),
         cmocka_unit_test(daemon_that_must_not_wait_for_a_height_gets_long_polls),
+        cmocka_unit_test(wait_for_a_height_is_repeated_after_a_full_queue),
         cmocka_unit_test(testnet4_daemon_gets_long_polls),
         cmocka_unit_test(reported_block_has_work_at_once),
         cmocka_unit_test(unknown_block_costs_one_small_request),
