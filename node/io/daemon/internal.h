@@ -80,8 +80,8 @@ struct coin_daemon {
     // No new long-poll before this time: the last one was abandoned and still holds a thread of the
     // daemon, or it may have held the last thread.
     struct mono_time longpoll_free_at;
-    int64_t
-        longpoll_pause_ms; // for the second reason; 0: a long-poll has left room for other calls
+    // The length of the pause for the second reason; 0: a long-poll has left room for other calls.
+    int64_t longpoll_pause_ms;
 };
 
 struct template_job; // a reply being parsed on another thread
@@ -98,6 +98,7 @@ struct templates_state {
     struct call_slot poll;
     struct template_job *get_job; // of the last getblocktemplate; NULL if none runs
     struct mono_time late_at;     // when the pending getblocktemplate counts as slow
+    int64_t took_ms;              // from the request of the last template to its arrival
     bool wants_template;
     bool wants_poll; // before poll_at
     struct mono_time wanted_at;

@@ -9,8 +9,8 @@
 #define LONGPOLL_USELESS_MAX 3
 #define LONGPOLL_PAUSE_MS    250
 #define BLAMED_MAX_MS        (INT64_C(6) * 3600000) // longest pause of long-polls that block calls
-// A template is renewed no sooner than this many times the time that it took, so that a slow daemon
-// still gets to its own work.
+// A template is renewed no sooner than this many times the time that each of the last two took, so
+// that a slow daemon still gets to its own work.
 #define REFRESH_FACTOR 3
 
 // A getblocktemplate reply that is parsed on another thread. Megabytes of JSON and transactions
@@ -209,7 +209,11 @@ static void apply_template(struct backend *backend, struct template_job *job)
     templates->has_session_prev = true;
     templates->session_prev = fresh->prev;
     plan_longpoll(backend, fresh);
-    int64_t rest_ms = REFRESH_FACTOR * (job->arrived_at.ms - job->asked_at.ms);
+    // One late template is usually a pause. The next one then ends the daemon's mark as slow.
+    int64_t took_ms = job->arrived_at.ms - job->asked_at.ms;
+    int64_t rest_ms =
+        REFRESH_FACTOR * (took_ms < templates->took_ms ? took_ms : templates->took_ms);
+    templates->took_ms = took_ms;
     templates->refresh_at = mono_after(
         now, rest_ms > backend->config.refresh_ms ? rest_ms : backend->config.refresh_ms);
     if (is_step_back(backend, fresh))

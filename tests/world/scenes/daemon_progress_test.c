@@ -232,6 +232,22 @@ WORLD_TEST(wait_for_a_block_is_kept_after_one_slow_template)
     assert_true(truth_at(first_daemon(&site), "has_longpoll"));
 }
 
+// Bitcoin Core writes its coin cache about once an hour.
+WORLD_TEST(one_late_template_causes_no_notification)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct site site = prepare(world, BITCOIN, NO_SPARE);
+    shoal_configure(site.scene.node, "notify = http://hook/");
+    scene_start(&site.scene);
+    coin_daemon_break(site.first, FAULT_SLOW, "getblocktemplate");
+    coin_daemon_mine(site.first, 1);
+    world_advance(world, TEMPLATE_MS);
+    coin_daemon_break(site.first, FAULT_OFF, NULL);
+    world_advance(world, 3 * MINUTE);
+    assert_int_equal(shoal_logged(site.scene.node, "coin daemon is slow"), 1);
+    assert_int_equal(inbox_count(hook, "daemon_slow"), 0);
+}
+
 WORLD_TEST(daemon_that_stays_slow_is_asked_for_fewer_templates)
 {
     struct site site = begin(world, BITCOIN, NO_SPARE);
