@@ -61,7 +61,8 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     view->is_active = daemon->backend->active == daemon->index;
     view->is_slow = coin_daemon_is_slow(daemon);
     bool is_paused = daemon->longpoll_pause_ms > 0 && !mono_is_due(daemon->longpoll_free_at, now);
-    view->has_longpoll = daemon->has_longpoll && !is_paused;
+    bool is_polled = view->is_active && view->is_slow && !templates_can_longpoll(daemon->backend);
+    view->has_longpoll = daemon->has_longpoll && !is_paused && !is_polled;
     view->height = daemon->height;
     view->tip = daemon->tip;
     view->latency_ms = daemon->latency_ms;

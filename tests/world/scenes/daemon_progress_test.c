@@ -223,6 +223,14 @@ WORLD_TEST(template_that_takes_25_s_leads_to_the_second_daemon)
     for_each_coin(world, SECOND_DAEMON, slow_templates);
 }
 
+WORLD_TEST(slow_daemon_that_is_polled_shows_no_long_poll)
+{
+    struct site site = begin(world, LITECOIN, NO_SPARE);
+    coin_daemon_break(site.first, FAULT_SLOW, "getblocktemplate");
+    world_until(world, has_banner(&site), MINUTE);
+    assert_false(truth_at(first_daemon(&site), "has_longpoll"));
+}
+
 WORLD_TEST(wait_for_a_block_is_kept_after_one_slow_template)
 {
     struct site site = begin(world, BITCOIN, NO_SPARE);
