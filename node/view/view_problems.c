@@ -163,8 +163,10 @@ static bool find_slow_daemon(struct problem_search *search, enum coin coin)
     for (size_t i = 0; i < daemons.daemons_count; i++) {
         if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
             continue;
+        bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
         add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_SLOW,
                                                  .coin = coin,
+                                                 .is_error = is_needed && !daemons.has_work,
                                                  .text = "A coin daemon is slow.",
                                                  .advice = daemons.daemons[i].error.text});
         return true;

@@ -265,6 +265,17 @@ WORLD_TEST(daemon_that_stays_slow_is_asked_for_fewer_templates)
     assert_true(works_on_tip(&site, site.first));
 }
 
+WORLD_TEST(slow_daemon_is_an_error_while_miners_have_no_work)
+{
+    struct site site = begin(world, LITECOIN, NO_SPARE);
+    coin_daemon_break(site.first, FAULT_HANG, NULL);
+    world_advance(world, 30 * SECOND);
+    assert_string_equal(text_at(status_of(&site), "banner.level"), "warning");
+    world_until(world, !rig_is_connected(site.scene.rig), 35 * SECOND);
+    assert_string_equal(text_at(status_of(&site), "banner.code"), "daemon_slow");
+    assert_string_equal(text_at(status_of(&site), "banner.level"), "error");
+}
+
 WORLD_TEST(found_block_reaches_a_daemon_that_is_slow)
 {
     struct site site = begin(world, BITCOIN, NO_SPARE);
