@@ -4,6 +4,7 @@
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
 #include "tests/world/command.h"
 
 #define TEMPLATE_MS (25 * SECOND)
@@ -583,6 +584,11 @@ WORLD_TEST(status_shows_the_progress_of_fetching_headers)
     assert_contains(text_at(banner, "text"), "is fetching block headers");
     assert_contains(text_at(banner, "advice"), " of 1000 headers, ");
     assert_contains(shoal_run(site.scene.node, "status"), "% done");
+    struct json_value daemons = shoal_ask(site.scene.node, "daemons");
+    assert_in_range(integer_at(daemons, "headers_fetched"), 0, 999);
+    assert_int_equal(integer_at(daemons, "headers_wanted"), 1000);
+    struct client *client = client_with_role(site.scene.node, "viewer");
+    assert_true(client_metric(client, "shoal_headers_wanted") == 1000);
     struct json_value chain = shoal_ask(site.scene.node, "chain");
     assert_false(truth_at(chain, "may_mint"));
     assert_true(json_is_text(value_at(chain, "problem")));
@@ -591,4 +597,5 @@ WORLD_TEST(status_shows_the_progress_of_fetching_headers)
     scene_await_work(site.scene.node);
     assert_false(has_banner(&site));
     assert_true(truth_at(shoal_ask(site.scene.node, "chain"), "may_mint"));
+    assert_int_equal(integer_at(shoal_ask(site.scene.node, "daemons"), "headers_wanted"), 0);
 }
