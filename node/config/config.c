@@ -58,10 +58,14 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
     char note[PLAIN_TEXT_NOTE_SIZE], shown[128] = "the value";
     struct error wrong;
     // As a path, this password would be in the log and in the public list of the daemons' errors.
-    if (row->kind == CONFIG_PATH && strncmp(value, COOKIE_USER, sizeof(COOKIE_USER) - 1) == 0)
-        return config_reader_fail(reader,
-                                  "%s: the value (%s) is the content of a cookie file; must be %s",
-                                  row->name, where, row->range);
+    // Released versions start with it beside a user and password, so it is only ignored.
+    if (row->kind == CONFIG_PATH && strncmp(value, COOKIE_USER, sizeof(COOKIE_USER) - 1) == 0) {
+        config_reader_warn(reader,
+                           "%s: the value (%s) is ignored, because it is the content of a cookie "
+                           "file; it must be %s",
+                           row->name, where, row->range);
+        return true;
+    }
     if (config_row_set(row, value, reader->config, &wrong))
         return true;
     if (config_row_is_ambiguous(row, value)) {

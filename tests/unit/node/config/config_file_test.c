@@ -306,6 +306,11 @@ static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **st
             assert_says(fixture, "a setting of the coin daemon");
             assert_null(strstr(fixture->error.text, "hunter"));
         }
+        write_file(fixture, "daemon-cookie = __cookie__:hunter\n");
+        assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
+        assert_string_equal(fixture->config.daemon.cookie, "");
+        assert_non_null(strstr(fixture->config.warnings.items[0].text, "content of a cookie file"));
+        assert_null(strstr(fixture->config.warnings.items[0].text, "hunter"));
     }
     assert_file_fails(fixture, "[test]\nwallet=a\n", "[test] is a section of the coin daemon's");
     assert_file_fails(fixture, "[Main]\nlisten=1\n", "[Main] is a section of the coin daemon's");
@@ -313,12 +318,16 @@ static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **st
     static const char *const values[][2] = {
         {"daemon = rpcpassword=hunter\n", "must be a URL"},
         {"daemon = 10.0.0.2 rpcauth=ada:12$hunter\n", "must be a URL"},
-        {"daemon-cookie = __cookie__:hunter\n", "is the content of a cookie file"},
     };
     for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
         assert_file_fails(fixture, values[i][0], values[i][1]);
         assert_null(strstr(fixture->error.text, "hunter"));
     }
+    write_file(fixture, "daemon-cookie = __cookie__:hunter\n");
+    assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
+    assert_string_equal(fixture->config.daemon.cookie, "");
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "content of a cookie file"));
+    assert_null(strstr(fixture->config.warnings.items[0].text, "hunter"));
 }
 
 static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **state)
