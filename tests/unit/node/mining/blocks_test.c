@@ -77,6 +77,18 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
     }
 }
 
+static void block_is_not_submitted_again_during_its_first_submission(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct ledger *ledger = fixture->node.books.ledger;
+    const struct ledger_block *block = keep_block(fixture);
+    struct watch_question question;
+    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){{{1}}, block->height - 1});
+    assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
+    chain_reader_answered(&fixture->node.mining.blocks.reader, &question, NULL);
+    assert_int_equal(submissions(fixture), 0);
+}
+
 static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -170,6 +182,7 @@ int main(void)
         NODE_TEST(refused_block_is_kept_until_every_daemon_has_refused_it),
         NODE_TEST(taken_block_is_kept_until_it_is_mature),
         NODE_TEST(block_that_a_daemon_has_lost_goes_to_it_again),
+        NODE_TEST(block_is_not_submitted_again_during_its_first_submission),
         NODE_TEST(block_that_nobody_took_goes_to_the_daemons_at_the_next_start),
         NODE_TEST(block_is_submitted_again_when_the_disk_has_supplied_its_bytes),
         NODE_TEST(block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_reached),
