@@ -378,14 +378,14 @@ void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_ti
 
 // True if the daemon has to be asked about the block at this tip. Called from the highest block
 // down. A reorganisation that takes any mature block also takes the highest one, so only that is
-// checked; if it has left the chain, the next one is the highest.
+// checked, and those that doubt_mature_below has marked.
 static bool is_due(const struct coin_book *book, const struct ledger_block *block,
                    bool *has_met_mature)
 {
     bool is_above = block->height > book->tip.height;
     bool is_open = !block->upkeep.is_settled;
     if (block->state == BLOCK_MATURE) {
-        is_open = !is_above && !*has_met_mature;
+        is_open = !is_above && (!*has_met_mature || block->upkeep.is_doubted);
         *has_met_mature |= is_open;
     } else if (block->state != BLOCK_IN_CHAIN && is_above) {
         // The answer is known to be "none". It is of use only for a find with its bytes, which the
@@ -445,6 +445,19 @@ static enum block_state next_state(const struct ledger_block *block, const struc
     return block_is_refused(block) && !block_is_paying(block) ? block->state : BLOCK_ORPHANED;
 }
 
+// Called when a block becomes mature or ceases to be. The mature block below it may be of a branch
+// that the daemon has left, and would get no check while a mature one of the new branch is higher.
+static void doubt_mature_below(struct coin_book *book, int64_t height)
+{
+    for (size_t i = coin_book_index(book, height); i > 0; i--) {
+        struct ledger_block *block = book->blocks.items[i - 1];
+        if (block->state == BLOCK_MATURE) {
+            block->upkeep.is_doubted |= block->upkeep.checked != book->serial;
+            return;
+        }
+    }
+}
+
 static void check(struct ledger *ledger, struct ledger_block *block,
                   const struct ledger_answer *answer)
 {
@@ -459,6 +472,7 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     enum block_state next = next_state(block, answer->id, is_deep);
     upkeep->checked = upkeep->asked;
     upkeep->asked = 0;
+    upkeep->is_doubted &= answer->id == NULL;
     // A final block gets no further checks and may leave memory. It therefore becomes final, in
     // memory and in the store, only after its payments are written.
     block->state = next == BLOCK_MATURE && before != BLOCK_MATURE ? BLOCK_IN_CHAIN : next;
@@ -469,6 +483,8 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     if (may_be_final && next == BLOCK_MATURE)
         block->state = BLOCK_MATURE;
     upkeep->is_settled = may_be_final && is_deep && !block_is_paying(block);
+    if ((block->state == BLOCK_MATURE) != (before == BLOCK_MATURE))
+        doubt_mature_below(book, block->height);
     if (block->state != before)
         ledger_store_state(ledger, block);
     book->wants_trim = true;
@@ -497,9 +513,11 @@ void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_a
     }
 }
 
+// A mature block can wait for the disk, too, if its outputs have become known only now.
 static bool is_final(const struct ledger_block *block)
 {
-    return block->state == BLOCK_MATURE || block->upkeep.is_settled;
+    return (block->state == BLOCK_MATURE || block->upkeep.is_settled) &&
+           !is_waiting_for_disk(block);
 }
 
 // Removes the record of a final block. Its payments stay in the store, and so does its find.

@@ -35,25 +35,29 @@
 // What happens after:
 //
 //   a reorganisation  At the new tip, each replaced block becomes ORPHANED and loses its payments.
-//                     That includes mature ones: the highest is always checked, and if it has left
-//                     the chain, the next one. An orphan that returns gets its payments again. A
-//                     settled one is checked again only when the scan meets it, or after a restart.
+//                     That includes mature ones: the highest is always checked, and so is the next
+//                     one below any block that becomes mature or ceases to be. An orphan that
+//                     returns gets its payments again. A settled one is checked again when the
+//                     scan meets it or returns from a far too high tip, and after a restart.
 //                     A reorganisation of the share-chain removes no block and no payment.
 //   a slow disk       Writes never wait. After a late read, the state still follows the daemon, but
 //                     the block does not become final, and its payments stay as they were. Each
 //                     ledger_follow tries again, also without a daemon. After it has succeeded, the
 //                     block is checked once more. The scan and the walk over shares repeat the
 //                     block whose read was late.
-//   a time-out        Nothing changes without an answer, and the question is repeated. No answer
-//                     depends on an earlier one. While no daemon works, the time since the last
-//                     block read is stated as a gap, which closes when the scan has caught up.
+//   a time-out        Nothing changes without an answer, and the question is repeated, at most once
+//                     a second. No answer depends on an earlier one. While no daemon works, the
+//                     time since the last block read is stated as a gap, which closes when the scan
+//                     has caught up. A daemon that names a block but fails five times to supply it
+//                     counts as refusing it; if all do, the block is left unread (ledger_scan.c).
 //   a restart         The store has all finds, the blocks that were seen in the chain, their states
 //                     and payments, and the scan's position. Other blocks return with their shares.
 //                     At the first tip, the open and settled blocks and the highest mature one are
 //                     checked, so a reorganisation during the outage is handled as above.
 //   a crash           Finds and their fates are committed at once, the rest within 30 s. Lost work
 //                     is repeated: the scan resumes at its saved position, and the check at the
-//                     first tip completes payments that were saved or removed in part.
+//                     first tip completes payments that were saved or removed in part. Those of
+//                     mature blocks are completed when the ledger is loaded.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 

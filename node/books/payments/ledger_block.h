@@ -51,6 +51,7 @@ struct block_upkeep {
     enum payments_state payments;
     bool is_stored;   // the store has a record of the block with its outputs
     bool is_settled;  // it is not in the chain, and too deep to return
+    bool is_doubted;  // it is mature, but needs a check even if a higher one is mature, too
     uint64_t arrival; // order in which the blocks were added
     // The serial numbers of the daemon's tips at the open question and at the last answered one.
     uint64_t asked, checked; // 0: none

@@ -12,6 +12,8 @@
 //
 // The scan keeps a *mark*, four bytes of the id, for each of its last 256 blocks. If the next block
 // does not build on the marked one, a reorganisation has replaced that, and the scan steps back.
+// It cannot notice replaced blocks below its marks. If the tip is more than 256 blocks below the
+// scan, the scan returns to 256 blocks below that tip.
 #include <string.h>
 #include "node/books/payments/ledger_state.h"
 

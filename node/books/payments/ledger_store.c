@@ -372,14 +372,17 @@ static bool load_solo_times(struct ledger *ledger, const struct coin_book *book)
     return true;
 }
 
-// After a return to an earlier release, new payments lack the record of their coinbase, although
-// the search for such payments has ended. A mature block gets no further check that would add it.
-static bool list_mature_blocks(struct ledger *ledger, const struct coin_book *book)
+// A mature block gets no further check, so the start adds what it lacks. That can be its payments,
+// if its outputs arrived when it was mature and the node stopped before they were saved. After a
+// return to an earlier release it can be the record of its coinbase, although the search has ended.
+static bool complete_mature_blocks(struct ledger *ledger, const struct coin_book *book)
 {
     for (size_t i = 0; i < book->blocks.count; i++) {
         const struct ledger_block *block = book->blocks.items[i];
-        if (block->state == BLOCK_MATURE && block->outputs != NULL &&
-            !ledger_want_txid(ledger, block))
+        if (block->state != BLOCK_MATURE || block->outputs == NULL)
+            continue;
+        if (!ledger_want_txid(ledger, block) ||
+            (block->upkeep.is_stored && !payments_set(ledger->store, block, true)))
             return false;
     }
     return true;
@@ -416,7 +419,7 @@ bool ledger_load(struct ledger *ledger)
         return false;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct coin_book *book = &ledger->books[coin];
-        if (!load_solo_times(ledger, book) || !list_mature_blocks(ledger, book))
+        if (!load_solo_times(ledger, book) || !complete_mature_blocks(ledger, book))
             return false;
     }
     // The releases that saved no pairs did not scan either, so a store without a scan may be

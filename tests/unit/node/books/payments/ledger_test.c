@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/books/payments/ledger_state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
@@ -636,6 +637,116 @@ static void cut_records_are_skipped_whole(void **state)
     assert_int_equal(add_find(test, 3)->find.number, 3);
 }
 
+// Mines a share that claims an auxiliary block at this height.
+static struct hash256 mine_aux_block(struct test *test, uint32_t height)
+{
+    struct made_share made;
+    const uint32_t time = test->pool.genesis_time + 100;
+    const uint64_t value = test->pool.aux_chain->nominal_value;
+    const struct aux_work work = {
+        .time = time, .bits = 0x207fffff, .height = height, .value = value};
+    const struct maker_spec spec = {.prev =
+                                        header_chain_best(sharechain_headers(test->node.chain))->id,
+                                    .now = {time * INT64_C(1000)},
+                                    .script = maker_script(1),
+                                    .aux_script = maker_aux_script(1),
+                                    .aux_work = &work,
+                                    .want = MAKER_LINK};
+    assert_true(maker_share(test->node.chain, &spec, &made));
+    assert_int_equal(maker_add(test->node.chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+    made_share_clear(&made);
+    return made.id;
+}
+
+static bool has_share(const struct test *test, const struct hash256 *share)
+{
+    struct ledger_list blocks = ledger_blocks(test->ledger, COIN_AUX);
+    for (size_t i = 0; i < blocks.count; i++) {
+        if (hash_equal(&blocks.items[i]->share, share))
+            return true;
+    }
+    return false;
+}
+
+static void block_that_was_dropped_without_a_daemon_returns_with_one(void **state)
+{
+    struct test *test = *state;
+    const struct hash256 share = mine_aux_block(test, 5);
+    while (ledger_follow(test->ledger)) {
+    }
+    assert_true(has_share(test, &share));
+    for (int i = 0; i < 500; i++) // as many claims as the ledger keeps
+        add(test, 4, (struct hash256){{(uint8_t)i, (uint8_t)(i >> 8)}});
+    ledger_follow(test->ledger);
+    assert_false(has_share(test, &share));
+    answer_at(test, 5);
+    assert_true(has_share(test, &share));
+}
+
+static void share_below_the_oldest_block_of_a_full_ledger_adds_none(void **state)
+{
+    struct test *test = *state;
+    for (int64_t height = 2; height < 2 + LEDGER_AUX_MAX; height++)
+        add(test, height, id_at(test, height));
+    answer_at(test, 1000);
+    const struct hash256 below = mine_aux_block(test, 1), at = mine_aux_block(test, 2);
+    answer_at(test, 1000);
+    answer_at(test, 1000);
+    assert_false(has_share(test, &below));
+    assert_true(has_share(test, &at));
+}
+
+static void mature_block_of_the_new_branch_hides_none_of_the_old_one(void **state)
+{
+    struct test *test = *state;
+    for (int64_t height = 10; height <= 50; height += 10)
+        add(test, height, id_at(test, height));
+    answer_at(test, 1000);
+    test->fork = 10;
+    test->branch = 1;
+    add(test, 35, id_at(test, 35));
+    add(test, 60, id_at(test, 60));
+    answer_at(test, 1001);
+    assert_int_equal(count_payments(test, COIN_AUX), 3); // at the heights 10, 35 and 60
+    answer_at(test, 1002);
+    assert_int_equal(test->questions, 1);
+}
+
+// The scan supplies the outputs of a block that is mature already, while the disk hangs.
+static void complete_mature_block_late(struct test *test)
+{
+    struct hanging_store hanging;
+    struct ledger_block *block = add_share_without_outputs(test, 1);
+    ledger_store_block(test->ledger, block);
+    ask(test, COIN_AUX, 1000);
+    assert_int_equal(block->state, BLOCK_MATURE);
+    hanging_store_hang(&hanging, test->node.store);
+    add_three_outputs(test, 1);
+    ledger_follow(test->ledger);
+    hanging_store_respond(&hanging, test->node.store);
+}
+
+static void late_payments_of_a_mature_block_are_saved_at_the_next_start(void **state)
+{
+    struct test *test = *state;
+    add(test, 2, id_at(test, 2)); // the highest mature block is checked in any case
+    complete_mature_block_late(test);
+    reopen(test);
+    answer_at(test, 1000);
+    assert_int_equal(count_paid_outputs(test), 3);
+}
+
+static void mature_block_stays_beyond_the_limit_until_its_late_payments_are_saved(void **state)
+{
+    struct test *test = *state;
+    for (int64_t height = 2; height < 2 + LEDGER_AUX_MAX; height++)
+        add(test, height, id_at(test, height));
+    complete_mature_block_late(test);
+    answer_at(test, 1001);
+    assert_int_equal(count_paid_outputs(test), 3);
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_AUX_MAX);
+}
+
 int main(void)
 {
 #define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -666,6 +777,11 @@ int main(void)
         LEDGER_TEST(mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart),
         LEDGER_TEST(find_keeps_its_number_and_its_own_share),
         LEDGER_TEST(cut_records_are_skipped_whole),
+        LEDGER_TEST(block_that_was_dropped_without_a_daemon_returns_with_one),
+        LEDGER_TEST(share_below_the_oldest_block_of_a_full_ledger_adds_none),
+        LEDGER_TEST(mature_block_of_the_new_branch_hides_none_of_the_old_one),
+        LEDGER_TEST(late_payments_of_a_mature_block_are_saved_at_the_next_start),
+        LEDGER_TEST(mature_block_stays_beyond_the_limit_until_its_late_payments_are_saved),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
