@@ -142,6 +142,11 @@ SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
 TIDY = "tests/lint/tidy"
 E2E = "tests/e2e/run"
+# A node takes each variable SHOAL_* for a setting, so a program gets only those that it reads.
+VARIABLES = {
+    "tests/chain_data/run": ["SHOAL_CHAIN_DATA"],
+    E2E: ["SHOAL_BITCOIND", "SHOAL_DOGECOIND", "SHOAL_RELEASED"],
+}
 
 
 def ctest_step(name: str, level: str, needed: str, *chosen: str) -> Step:
@@ -344,8 +349,9 @@ class Run:
             end_group(process)
 
     def start(self, command: list[str], log: IO[str]) -> subprocess.Popen[bytes]:
+        wanted = {name for word in command for name in VARIABLES.get(word, [])}
         environment = {
-            **os.environ,
+            **{k: v for k, v in os.environ.items() if k in wanted or not k.startswith("SHOAL_")},
             "ASAN_OPTIONS": "detect_stack_use_after_return=1",
             "UBSAN_OPTIONS": "print_stacktrace=1",
         }
