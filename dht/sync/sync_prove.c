@@ -513,7 +513,7 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
         keep_headers(proving, &message->items, now);
 }
 
-// Continues with what was held, if the share-chain is ready for it.
+// Continues the held step, if the share-chain is ready for it.
 static void release(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;

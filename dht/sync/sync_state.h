@@ -97,7 +97,7 @@ enum proof_step {
 struct proving {
     enum proof_step step;
 
-    // What has been proven. This survives a pause.
+    // The proven part of the chain. It survives a pause.
     struct chain_proof *proof;
     struct chain_proof_state state;
     struct hash256 from; // the link after which the proof begins

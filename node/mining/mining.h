@@ -1,8 +1,8 @@
 // All that a node needs to mine, and how its parts are connected. Each part uses only those before
 // it in the struct; what flows the other way arrives by the callbacks in mining.c.
 //
-// Whatever is above learns what happens from the events (node/event.h). It may read the
-// parts, and changes them through their functions only.
+// The layers above follow mining through its events (node/event.h). They may read the
+// parts, and change them through their functions only.
 #ifndef SHOAL_NODE_MINING_MINING_H
 #define SHOAL_NODE_MINING_MINING_H
 

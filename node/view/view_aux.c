@@ -131,7 +131,7 @@ void view_beside_each(const struct view_beside *beside, const struct script *scr
     }
 }
 
-// What the next block of the auxiliary chain pays.
+// The payouts of the next block of the auxiliary chain.
 struct aux_outlook {
     struct view_payees payees;
     double sum;

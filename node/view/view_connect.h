@@ -1,4 +1,4 @@
-// What the owner of a miner needs for its settings. Checks addresses as a login does, and tells
+// The settings that an owner enters in a miner. Checks addresses as a login does, and tells
 // whether miners with them are connected or refused.
 #ifndef SHOAL_NODE_VIEW_VIEW_CONNECT_H
 #define SHOAL_NODE_VIEW_VIEW_CONNECT_H

@@ -69,7 +69,7 @@ static double counting_s(const struct view *view)
     return (double)(VIEW_EPOCH_BLOCKS * view_spacing(view, COIN_OWN));
 }
 
-// What a small device computes.
+// The hashrate of a small device.
 static double usual_hashrate(const struct chain_params *chain)
 {
     return chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;

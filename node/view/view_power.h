@@ -23,7 +23,7 @@ struct view_market {
 };
 struct view_market view_market(const struct view *view);
 
-// What a machine does while it mines. All 0: unknown.
+// The figures of a machine while it mines. All 0: unknown.
 struct efficiency {
     double hashrate, watts;
     double aux_part; // of the hashrate, which also earns the auxiliary coin

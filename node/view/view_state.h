@@ -1,4 +1,4 @@
-// What the files of the view read. Only they see the parts of mining; all is borrowed.
+// The sources of the view. Only its files see the parts of mining; all is borrowed.
 #ifndef SHOAL_NODE_VIEW_VIEW_STATE_H
 #define SHOAL_NODE_VIEW_VIEW_STATE_H
 

@@ -14,7 +14,7 @@ struct view_work {
 };
 struct view_work view_work(const struct view *view);
 
-// What the next block of one coin pays.
+// The payouts of the next block of one coin.
 struct view_next_block {
     enum coin coin;
     bool has_work;  // else the members below are zero

@@ -197,7 +197,7 @@ static struct lmdb_key key_of(const uint8_t *page, size_t index)
     return (struct lmdb_key){node + NODE_HEADER_SIZE, u16_at(node + NODE_KEY_SIZE)};
 }
 
-// What a branch states about a child. The keys are borrowed from the page and from `ref`.
+// The reference from a branch to a child. The keys are borrowed from the page and from `ref`.
 static struct page_ref child_of(const uint8_t *page, const struct page_ref *ref, size_t index)
 {
     return (struct page_ref){.number = node_of(page, index).page,

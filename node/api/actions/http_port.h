@@ -1,4 +1,4 @@
-// What the HTTP server is to run with after a reload: its certificate, and whether its keys have
+// The settings of the HTTP server after a reload: its certificate, and whether its keys have
 // changed. The reload writes it and knows no server; the dashboard (server/dashboard.h) reads it,
 // and replaces its server when a change is due.
 #ifndef SHOAL_NODE_API_ACTIONS_HTTP_PORT_H

@@ -18,7 +18,7 @@
 #include "node/books/books.h"
 #include "node/view/view.h"
 
-// What the documents show. All is borrowed. Whatever needs mining is a question to the view.
+// The sources of the documents, all borrowed. Questions about mining go to the view.
 struct report_sources {
     const struct config *config;
     const struct pool *pool;

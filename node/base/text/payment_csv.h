@@ -38,7 +38,7 @@ struct payment_csv {
     const char *labels[COINS_RECORDED_MAX]; // "BTC"; on test networks the name of the chain
     // Without any, the columns price and value are missing.
     struct prices prices[COINS_RECORDED_MAX];
-    // What was added
+    // The added rows
     struct payment_csv_payee *payees;
     size_t payees_count, payees_capacity;
     struct payment_csv_row *rows;
@@ -58,7 +58,7 @@ void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
 // Writes the payments, the oldest first, and then the notes. To these it adds its own: about
 // unknown miners, old prices, and lines that give no price. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);
-// Frees the prices and what was added.
+// Frees the prices and the added rows.
 void payment_csv_clear(struct payment_csv *file);
 
 #endif

@@ -268,8 +268,8 @@ static void hold_store(struct attempt *attempt)
 {
     struct node_upgrade *upgrade = attempt->upgrade;
     struct node_core *core = upgrade->mining->core;
-    // What is on disk now is loaded while miners are still served, which shortens the switch. Later
-    // puts are not awaited, because a busy node always has some.
+    // The records on disk are loaded while miners are still served, which shortens the switch.
+    // Later puts are not awaited, because a busy node always has some.
     if (attempt->flushed == 0)
         attempt->flushed = store_flush(core->store);
     if (store_durable(core->store) < attempt->flushed || !store_hold(core->store, true)) {

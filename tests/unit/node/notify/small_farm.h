@@ -62,7 +62,7 @@ struct farm {
     size_t aux_count;
     double best_difficulty;
     struct wall_time best_at;
-    // What was reported
+    // The reported messages
     struct {
         const char *kind;
         size_t count;
