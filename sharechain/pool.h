@@ -44,7 +44,7 @@ struct pool {
 struct pool_error {
     unsigned line;
     char key[32];
-    struct error cause; // what is wrong, with the value, and what is valid
+    struct error cause; // the fault, the given value and the valid values
 };
 
 // Parses a pool file in any text encoding of node/base/plain_text.h. Returns false and sets *error

@@ -67,7 +67,7 @@ struct lmdb_snapshot {
 
 // Finds the last commit in the file snapshot->pages.fd, and reads only the few pages that this
 // needs. Returns 0 or an errno, which is also snapshot->error. Damage is no error: the snapshot
-// then describes what is left. A file that has lost its seal or a commit since the last call is
+// then describes the intact part. A file that has lost its seal or a commit since the last call is
 // damaged.
 int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot);
 // Checks the pages that LMDB reads to write the entries from first to last.

@@ -1,4 +1,4 @@
-// A log that keeps its lines, for tests of what is logged. Other tests use log_new_silent.
+// A log that keeps its lines, for tests of log output. Other tests use log_new_silent.
 #ifndef SHOAL_TESTS_SUPPORT_TEST_LOG_H
 #define SHOAL_TESTS_SUPPORT_TEST_LOG_H
 

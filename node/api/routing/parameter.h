@@ -54,7 +54,7 @@ struct api_problem {
     int status;            // HTTP status: 400, 403, 404, 409, 429, 503; 0 for none
     const char *parameter; // the invalid parameter, or NULL; static text
     int64_t retry_after_s; // for status 429
-    struct error detail;   // a sentence: what is wrong, and what is valid
+    struct error detail;   // a sentence with the fault and the valid values
 };
 
 // Fills the problem and returns false.

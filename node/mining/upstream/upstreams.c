@@ -411,7 +411,7 @@ static bool pays(const struct upstream_job *job, const struct script *payout)
             memmem(job->before, job->before_size, payout->bytes, payout->size) != NULL);
 }
 
-// A pool that pays later needs more trust. An operator who has configured an account knows that.
+// Warns of a pool that holds the miners' pay, unless the operator has chosen an account there.
 static void warn_of_payment(const struct pool_connection *connection)
 {
     struct upstreams *upstreams = connection->upstreams;
