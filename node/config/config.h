@@ -125,7 +125,8 @@ struct config {
     char currency[16];
     struct config_receivers notify; // receivers of notifications (receiver.h)
     double notify_away_minutes;
-    char notify_program[512]; // an absolute path; "" for none
+    char notify_program[512];        // an absolute path; "" for none
+    char otlp_url[CONFIG_TEXT_SIZE]; // of a collector of traces, with its whole path; "" for none
     enum log_level log_level;
     enum log_form log_form;
     struct config_warnings warnings;

@@ -1,4 +1,5 @@
 #include "node/config/config_check.h"
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +11,9 @@
 #include "node/config/receiver.h"
 
 #define CUT_PASSWORD "has /, ? or # in its password: write %2F, %3F or %23 instead"
+// The defaults of OTLP/HTTP.
+#define OTLP_PORT ":4318"
+#define OTLP_PATH "/v1/traces"
 
 bool config_parse_count(const char *text, uint64_t max, uint64_t *value)
 {
@@ -145,10 +149,15 @@ static bool has_cut_password(const char *after_scheme)
            strncmp(path, "/wallet/", 8) != 0;
 }
 
+static bool begins_with_scheme(const char *url)
+{
+    return strncmp(url + strcspn(url, ":"), "://", 3) == 0;
+}
+
 bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong)
 {
     struct text_span typed = {url, strcspn(url, ":")};
-    bool has_scheme = strncmp(url + typed.size, "://", 3) == 0;
+    bool has_scheme = begins_with_scheme(url);
     const char *scheme = has_scheme ? daemon_scheme(typed) : "http://";
     const char *rest = has_scheme ? url + typed.size + 3 : url;
     if (scheme == NULL)
@@ -167,6 +176,52 @@ bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong)
     memcpy(url, scheme, scheme_size);
     memset(url + size, 0, CONFIG_TEXT_SIZE - size);
     return config_check_url(url, wrong);
+}
+
+static bool ends_with(struct text_span text, const char *ending)
+{
+    size_t size = strlen(ending);
+    return text.size >= size && strncasecmp(text.at + text.size - size, ending, size) == 0;
+}
+
+// The path of a collector's URL without OTLP_PATH. Manuals give the URL with and without it.
+static struct text_span base_path(const char *after_host)
+{
+    struct text_span path = {after_host, strcspn(after_host, "?#")};
+    while (ends_with(path, "/"))
+        path.size--;
+    if (ends_with(path, OTLP_PATH))
+        path.size -= strlen(OTLP_PATH);
+    return path;
+}
+
+bool config_read_collector(char url[CONFIG_TEXT_SIZE], struct error *wrong)
+{
+    char whole[CONFIG_TEXT_SIZE] = "";
+    bool has_scheme = begins_with_scheme(url);
+    if (has_scheme && strncasecmp(url, "grpc", 4) == 0)
+        return error_set(wrong, "is for OTLP over gRPC");
+    if (has_scheme && strncasecmp(url, "http", 4) != 0)
+        return error_set(wrong, "begins with neither http:// nor https://");
+    if (strpbrk(url, " \t") != NULL)
+        return error_set(wrong, "has a space");
+    if (!config_read_daemon(url, wrong)) // completes the scheme
+        return false;
+    const char *host = strstr(url, "://") + 3, *end = host + strcspn(host, "/?#");
+    size_t digits = 0;
+    while (isdigit((unsigned char)*(end - digits - 1)))
+        digits++;
+    bool has_port = *(end - digits - 1) == ':';
+    struct text_span path = base_path(end);
+    if (ends_with(path, "/v1/metrics") || ends_with(path, "/v1/logs"))
+        return error_set(wrong, "is for metrics or logs, not for traces");
+    const char *query = end + strcspn(end, "?#");
+    int size = snprintf(whole, sizeof(whole), "%.*s%s%.*s" OTLP_PATH "%.*s", (int)(end - url), url,
+                        has_scheme || has_port ? "" : OTLP_PORT, (int)path.size, path.at,
+                        (int)strcspn(query, "#"), query);
+    memcpy(url, whole, sizeof(whole));
+    explicit_bzero(whole, sizeof(whole));
+    return size < CONFIG_TEXT_SIZE || error_set(wrong, "is too long");
 }
 
 bool config_check_origin(const char *value, struct error *wrong)

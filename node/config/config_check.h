@@ -42,6 +42,9 @@ bool config_check_pool(const char *value, struct error *wrong);
 // These also complete the value in place, to the form that the node uses.
 // A coin daemon: as config_check_url, but a missing scheme, or that of a home server, is http.
 bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong);
+// A collector of traces: as config_check_url, and the path ends with /v1/traces. A missing scheme
+// is http, and a missing port is then 4318.
+bool config_read_collector(char url[CONFIG_TEXT_SIZE], struct error *wrong);
 // A seed: as seed_name_parse, but a missing port is CONFIG_PEER_PORT.
 #define CONFIG_PEER_PORT 8400
 bool config_read_seed(char text[CONFIG_TEXT_SIZE], struct error *wrong);

@@ -313,6 +313,12 @@ static const struct config_row rows[] = {
      .help = "Program that the node runs for each notification, with the event as JSON on its "
              "standard input. Can be set in the configuration file only",
      .reload = CONFIG_AT_ONCE},
+    {"otlp-url", "", CONFIG_COLLECTOR, FIELD(otlp_url), "", NO_RANGE, .value_name = "URL",
+     .range = "a URL for OTLP over HTTP, such as http://127.0.0.1:4318",
+     .help = "OpenTelemetry collector that receives traces of new and found blocks, such as "
+             "http://127.0.0.1:4318. The node appends /v1/traces unless the path ends with it. A "
+             "user and password go before the host: https://USER:PASSWORD@HOST",
+     .reload = CONFIG_AT_ONCE},
     {"log-level", "log", CONFIG_LEVEL, FIELD(log_level), "info", NO_RANGE,
      .value_name = "error|warn|info|debug", .range = "error, warn, info or debug",
      .help = "Least severe level that is logged", .reload = CONFIG_AT_ONCE},
@@ -387,6 +393,9 @@ bool config_row_is_secret_value(const struct config_row *row, struct text_span v
     struct error ignored;
     if (row->kind == CONFIG_URLS)
         return memchr(value.at, '@', value.size) != NULL;
+    if (row->kind == CONFIG_COLLECTOR) // some services take a token in the query
+        return memchr(value.at, '@', value.size) != NULL ||
+               memchr(value.at, '?', value.size) != NULL;
     if (row->kind != CONFIG_POOL_VALUE)
         return config_row_is_secret(row);
     bool is_secret = invitation_text_read(value, &invitation, &ignored) == INVITATION_REFUSED ||
@@ -576,6 +585,9 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
         return value[0] == '\0' || config_check_address(field, wrong);
     case CONFIG_CONTACT:
         return set_contact(field, row->size, value, wrong);
+    case CONFIG_COLLECTOR:
+        return set_text(field, row->size, value, wrong) &&
+               (value[0] == '\0' || config_read_collector(field, wrong));
     case CONFIG_URLS:
     case CONFIG_ADDRESSES:
     case CONFIG_SOCKETS:

@@ -16,6 +16,7 @@ enum config_kind {
     CONFIG_POOL_VALUE, // a path or name, or an invitation, which is never shown if it has a secret
     CONFIG_ADDRESS,    // IP:PORT or unix:PATH; may be empty
     CONFIG_CONTACT,    // HOST, HOST:PORT or :PORT; may be empty
+    CONFIG_COLLECTOR,  // a URL for OTLP, never shown if it may have a secret; may be empty
     CONFIG_URLS,       // list
     CONFIG_ADDRESSES,
     CONFIG_SOCKETS,   // IP:PORT

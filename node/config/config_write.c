@@ -58,6 +58,7 @@ void config_row_write(const struct config_row *row, const struct config *config,
         write_text(out, field);
         return;
     case CONFIG_POOL_VALUE:
+    case CONFIG_COLLECTOR:
         write_text(out, config_row_is_secret_value(row, text_span_of(field)) ? "***" : field);
         return;
     case CONFIG_SECRET:
@@ -113,7 +114,7 @@ void config_row_write_whole(const struct config_row *row, const struct config *c
     if (row->kind == CONFIG_PATH || (row->kind == CONFIG_POOL_VALUE && config->pool[0] == '/'))
         data_path_write(field, config->data, out);
     else if (row->kind == CONFIG_SECRET || row->kind == CONFIG_KEY ||
-             row->kind == CONFIG_POOL_VALUE)
+             row->kind == CONFIG_POOL_VALUE || row->kind == CONFIG_COLLECTOR)
         write_text(out, field);
     else if (row->kind == CONFIG_RECEIVERS)
         write_items(config->notify.items, config->notify.count, true, out);

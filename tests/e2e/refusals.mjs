@@ -83,6 +83,7 @@ const WRONG_VALUES = [
     ['notify', ['here', 'https://'], /https:\/\/HOST\/PATH/],
     ['notify-away', ['0', '1441', 'soon'], /0\.01 to 1440/],
     ['notify-program', ['/bin/true'], /set it in the configuration file/],
+    ['otlp-url', ['grpc://127.0.0.1:4317'], /OTLP over HTTP/],
     ['log-level', ['loud', 'INFO', '3'], /error, warn, info or debug/],
     ['log-format', ['xml', 'JSON'], /text or json/],
 ];

@@ -168,6 +168,7 @@ static const char *const other_values[][2] = {
     {"currency", "EUR"},
     {"notify", "https://ntfy.sh/rigs"},
     {"notify-away", "5"},
+    {"otlp-url", "http://127.0.0.1:4318"},
     {"log-level", "error"},
     {"log-format", "json"},
 };
@@ -539,6 +540,65 @@ static void only_the_new_name_is_printed(void **state)
     assert_string_equal(config_row_key(config_row_find("pool")), "pool");
 }
 
+static void collector_url_is_completed_as_people_bring_it(void **state)
+{
+    static const char *const cases[][2] = {
+        {"http://otel:4318", "http://otel:4318/v1/traces"},
+        {"\"HTTP://otel:4318/\"", "http://otel:4318/v1/traces"},
+        {"http://otel:4318/v1/traces/", "http://otel:4318/v1/traces"},
+        {"https://gateway.example/otlp", "https://gateway.example/otlp/v1/traces"},
+        {"https://7:key@gateway.example/otlp/v1/traces",
+         "https://7:key@gateway.example/otlp/v1/traces"},
+        {"https://gateway.example?token=a/b#top", "https://gateway.example/v1/traces?token=a/b"},
+        {"otel:55681", "http://otel:55681/v1/traces"},
+        {"10.0.0.7", "http://10.0.0.7:4318/v1/traces"},
+        {"user:1@[::1]/v1/traces", "http://user:1@[::1]:4318/v1/traces"},
+        {"", ""},
+    };
+    struct fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_true(READ(fixture, REQUIRED, "--otlp-url", cases[i][0]));
+        assert_string_equal(fixture->config.otlp_url, cases[i][1]);
+    }
+}
+
+static void wrong_collector_url_is_refused_with_the_cause(void **state)
+{
+    static const char *const cases[][2] = {
+        {"grpc://otel:4317", "is for OTLP over gRPC"},
+        {"btcrpc://otel", "begins with neither http:// nor https://"},
+        {"http://otel:4318/v1/metrics", "is for metrics or logs"},
+        {"http://otel :4318", "has a space"},
+        {"http://:4318", "has no host"},
+        {"https://7:hush/hush@otel", "in its password"},
+    };
+    struct fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_false(READ(fixture, REQUIRED, "--otlp-url", cases[i][0]));
+        assert_non_null(strstr(fixture->error.text, cases[i][1]));
+        assert_null(strstr(fixture->error.text, "hush"));
+    }
+}
+
+static void collector_url_is_shown_unless_it_may_have_a_secret(void **state)
+{
+    static const char *const cases[][2] = {{"http://otel/v1/traces", "http://otel/v1/traces"},
+                                           {"http://7:hush@otel/v1/traces", "***"},
+                                           {"http://otel/v1/traces?token=hush", "***"}};
+    struct fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char shown[64] = "", whole[64] = "";
+        struct buffer out;
+        assert_true(READ(fixture, REQUIRED, "--otlp-url", cases[i][0]));
+        buffer_init_fixed(&out, shown, sizeof(shown));
+        config_row_write(config_row_find("otlp-url"), &fixture->config, &out);
+        assert_string_equal(shown, cases[i][1]);
+        buffer_init_fixed(&out, whole, sizeof(whole));
+        config_row_write_whole(config_row_find("otlp-url"), &fixture->config, &out);
+        assert_string_equal(whole, cases[i][0]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -572,6 +632,12 @@ int main(void)
         cmocka_unit_test_setup_teardown(comparison_names_the_keys_that_differ, set_up, tear_down),
         cmocka_unit_test_setup_teardown(old_name_works_in_every_layer, set_up, tear_down),
         cmocka_unit_test_setup_teardown(only_the_new_name_is_printed, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(collector_url_is_completed_as_people_bring_it, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(wrong_collector_url_is_refused_with_the_cause, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(collector_url_is_shown_unless_it_may_have_a_secret, set_up,
+                                        tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
