@@ -14,6 +14,7 @@
 #include "node/base/memory.h"
 #include "node/books/intake.h"
 #include "node/io/data_store.h"
+#include "node/io/net/proxy.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
@@ -50,6 +51,7 @@ struct node {
     struct control *control;
     struct node_dashboard dashboard;
 
+    struct net_proxy_watch *proxy_watch;
     struct net_timer *read_timer;
     bool is_read_timed;
     bool wants_restart;
@@ -319,6 +321,8 @@ struct node *node_new(const struct node_options *options, struct error *error)
 {
     struct node *node = memory_new(1, sizeof(*node));
     node->options = *options;
+    net_proxy_set(options->loop, options->config->proxy);
+    node->proxy_watch = net_proxy_watch_new(options->loop, options->log, NULL, NULL);
     if (!open_parts(node, error)) {
         takeover_fail(options->takeover, error->text);
         node_free(node);
@@ -386,6 +390,7 @@ void node_free(struct node *node)
     if (node == NULL)
         return;
     net_loop_each_turn(node->options.loop, NULL, NULL);
+    net_proxy_watch_free(node->proxy_watch);
     upgrade_close(&node->upgrade);
     close_api(node);
     view_free(node->view);

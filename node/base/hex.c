@@ -51,3 +51,18 @@ int hex_percent(const char *text, size_t size)
     uint8_t byte;
     return size >= 3 && text[0] == '%' && hex_decode(text + 1, 2, &byte, 1) ? byte : -1;
 }
+
+bool hex_percent_decode(const char *text, size_t size, char *out, size_t out_size)
+{
+    size_t used = 0, written = 0;
+    while (used < size && written < out_size - 1) {
+        int byte = hex_percent(text + used, size - used);
+        char c = byte >= 0 ? (char)byte : text[used];
+        used += byte >= 0 ? 3 : 1;
+        if ((unsigned char)c < ' ' || c == 0x7f)
+            return false;
+        out[written++] = c;
+    }
+    out[written] = '\0';
+    return used == size;
+}

@@ -457,9 +457,10 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
                             struct config *config, struct error *error)
 {
     struct config_reader reader = {.config = config, .error = error, .setup_path = path};
-    return read_layers(&reader, argc, argv) && check_required(&reader) && check_http(&reader) &&
-           check_public(&reader) && check_upstream(&reader) && check_numbers(&reader) &&
-           check_receivers(&reader) && check_program(&reader);
+    return read_layers(&reader, argc, argv) && check_required(&reader) &&
+           config_apply_proxy(&reader) && check_http(&reader) && check_public(&reader) &&
+           check_upstream(&reader) && check_numbers(&reader) && check_receivers(&reader) &&
+           check_program(&reader);
 }
 
 bool config_read(int argc, const char *const *argv, struct config *config, struct error *error)

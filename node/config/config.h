@@ -85,6 +85,7 @@ struct config {
     char secret[65];                    // 64 hex digits, or ""
     bool setup; // serve a page for the first start while pool or daemon are missing
     char setup_code[65];
+    char proxy[CONFIG_TEXT_SIZE]; // proxy_url.h; "" for none. It switches off keys: config_proxy.c
     bool upnp;
     enum config_choice rendezvous;      // auto: on in built-in pools
     struct config_list rendezvous_node; // "host:port"; replaces the bootstrap hosts

@@ -46,7 +46,8 @@ static bool apply(struct config_reader *reader, const struct invitation *invitat
         if (config_add_seed(&config->seed, invitation->seeds[i]))
             mark_given(config, "seed");
     }
-    if (invitation->has_rendezvous && config->rendezvous == CONFIG_AUTO) {
+    if (invitation->has_rendezvous && config->rendezvous == CONFIG_AUTO &&
+        config->proxy[0] == '\0') {
         config->rendezvous = CONFIG_ON;
         mark_given(config, "rendezvous");
     }

@@ -1,6 +1,6 @@
 // State shared by the readers of file, environment and flags. A later layer overrides an earlier
-// one; within one layer only lists may be set more than once. Used by config.c, config_file.c
-// and config_from_invitation.c only.
+// one; within one layer only lists may be set more than once. Used only inside
+// node/config.
 #ifndef SHOAL_NODE_CONFIG_CONFIG_READER_H
 #define SHOAL_NODE_CONFIG_CONFIG_READER_H
 
@@ -31,6 +31,9 @@ bool config_reader_unknown(struct config_reader *reader, const char *name, const
 bool config_file_read(struct config_reader *reader, const char *path);
 // For a file with a secret.
 void config_file_warn_if_readable(struct config_reader *reader, const char *path);
+
+// config_proxy.c: after all layers, switches off the keys that a proxy excludes. Always true.
+bool config_apply_proxy(struct config_reader *reader);
 
 // config_from_invitation.c: after all layers, adds the settings of an invitation in `pool`. False
 // with *error if they contradict the others.

@@ -9,6 +9,7 @@
 #include "node/config/config_check.h"
 #include "node/config/invitation_text.h"
 #include "node/config/pool_url.h"
+#include "node/config/proxy_url.h"
 #include "node/config/receiver.h"
 #include "node/base/text/typed_price.h"
 #include "node/base/text/text.h"
@@ -93,6 +94,13 @@ static const struct config_row rows[] = {
      .range = "8 to 64 characters",
      .help = "Code for the page of setup, instead of a random one. For home servers that show each "
              "app's password to their owner"},
+    {"proxy", "", CONFIG_PROXY, FIELD(proxy), "", NO_RANGE, .value_name = "URL",
+     .range = PROXY_URL_RANGE,
+     .help = "SOCKS5 proxy, such as Tor, that hides the IP address of this node: "
+             "socks5://[user:password@]host:port. The node reaches peers, fall-back pools and "
+             "receivers only through it, and lets it resolve their names. Daemons, and devices "
+             "and receivers in a private network, stay direct. The node has no port for peers, "
+             "no UPnP and no rendezvous, so it needs a seed or an invitation"},
     {"upnp", "", CONFIG_SWITCH, FIELD(upnp), "1", NO_RANGE, .value_name = "0|1", .range = "0 or 1",
      .help = "Forward the peer port on the home router by UPnP"},
     {"daemon", "", CONFIG_URLS, FIELD(daemon.urls), "", NO_RANGE, .value_name = "URL",
@@ -391,7 +399,7 @@ bool config_row_is_secret_value(const struct config_row *row, struct text_span v
 {
     struct invitation invitation;
     struct error ignored;
-    if (row->kind == CONFIG_URLS)
+    if (row->kind == CONFIG_URLS || row->kind == CONFIG_PROXY)
         return memchr(value.at, '@', value.size) != NULL;
     if (row->kind == CONFIG_COLLECTOR) // some services take a token in the query
         return memchr(value.at, '@', value.size) != NULL ||
@@ -588,6 +596,9 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
     case CONFIG_COLLECTOR:
         return set_text(field, row->size, value, wrong) &&
                (value[0] == '\0' || config_read_collector(field, wrong));
+    case CONFIG_PROXY:
+        return set_text(field, row->size, value, wrong) &&
+               (value[0] == '\0' || proxy_url_read(field, wrong));
     case CONFIG_URLS:
     case CONFIG_ADDRESSES:
     case CONFIG_SOCKETS:

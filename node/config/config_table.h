@@ -17,6 +17,7 @@ enum config_kind {
     CONFIG_ADDRESS,    // IP:PORT or unix:PATH; may be empty
     CONFIG_CONTACT,    // HOST, HOST:PORT or :PORT; may be empty
     CONFIG_COLLECTOR,  // a URL for OTLP, never shown if it may have a secret; may be empty
+    CONFIG_PROXY,      // socks5://HOST:PORT, whose password is never shown; may be empty
     CONFIG_URLS,       // list
     CONFIG_ADDRESSES,
     CONFIG_SOCKETS,   // IP:PORT

@@ -68,6 +68,10 @@ void config_row_write(const struct config_row *row, const struct config *config,
     case CONFIG_RECEIVERS:
         write_text(out, config->notify.count == 0 ? "" : "***");
         return;
+    case CONFIG_PROXY:
+        if (*(const char *)field != '\0')
+            write_url(field, out);
+        return;
     case CONFIG_URLS:
         write_list(field, false, out);
         return;
@@ -114,7 +118,8 @@ void config_row_write_whole(const struct config_row *row, const struct config *c
     if (row->kind == CONFIG_PATH || (row->kind == CONFIG_POOL_VALUE && config->pool[0] == '/'))
         data_path_write(field, config->data, out);
     else if (row->kind == CONFIG_SECRET || row->kind == CONFIG_KEY ||
-             row->kind == CONFIG_POOL_VALUE || row->kind == CONFIG_COLLECTOR)
+             row->kind == CONFIG_POOL_VALUE || row->kind == CONFIG_COLLECTOR ||
+             row->kind == CONFIG_PROXY)
         write_text(out, field);
     else if (row->kind == CONFIG_RECEIVERS)
         write_items(config->notify.items, config->notify.count, true, out);

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "node/base/ip.h"
 
 #define DIGITS          "0123456789"
@@ -52,6 +53,13 @@ bool host_port_is_name(struct text_span text)
             return false;
     }
     return digits < label_size && text.at[0] != '-';
+}
+
+bool host_port_is_onion(const char *host)
+{
+    size_t size = strlen(host), ending_size = strlen(".onion");
+    size -= size > 0 && host[size - 1] == '.' ? 1 : 0;
+    return size > ending_size && strncasecmp(host + size - ending_size, ".onion", ending_size) == 0;
 }
 
 bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,

@@ -11,6 +11,8 @@
 // True for a host name on its own. A key or an invitation is too long for one. No name ends in a
 // number, so a mistyped IP address is none either.
 bool host_port_is_name(struct text_span text);
+// True for the name of an onion service, which only Tor can resolve (RFC 7686).
+bool host_port_is_onion(const char *host);
 // An IPv6 address is in brackets, which `host` does not contain. False with the reason.
 bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
                      struct error *wrong);

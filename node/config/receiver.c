@@ -40,17 +40,7 @@ const char *receiver_kind_text(enum receiver_kind kind)
 // Resolves %40 and the like. False if the text is too long or contains a control character.
 static bool decode(const char *text, char out[RECEIVER_PART_SIZE])
 {
-    size_t size = 0;
-    while (*text != '\0' && size < RECEIVER_PART_SIZE - 1) {
-        int byte = hex_percent(text, strlen(text));
-        char c = byte >= 0 ? (char)byte : *text;
-        text += byte >= 0 ? 3 : 1;
-        if ((unsigned char)c < ' ' || c == 0x7f)
-            return false;
-        out[size++] = c;
-    }
-    out[size] = '\0';
-    return *text == '\0';
+    return hex_percent_decode(text, strlen(text), out, RECEIVER_PART_SIZE);
 }
 
 static const struct {

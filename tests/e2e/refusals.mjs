@@ -29,6 +29,7 @@ const WRONG_VALUES = [
     ['secret', ['hush', KEY.slice(2), `${KEY}00`, '0'.repeat(64)], /shoal pool secret/],
     ['setup', ['yes'], /0 or 1/],
     ['setup-code', ['s'.repeat(65)], /8 to 64/],
+    ['proxy', ['http://127.0.0.1:8118', 'socks4://127.0.0.1:9050', '127.0.0.1'], /socks5:\/\/HOST:PORT/],
     ['upnp', ['on', '-1'], /0 or 1/],
     ['daemon', ['stratum+tcp://127.0.0.1', '8332', 'http://', 'http://h:99999'],
      /http:\/\/127\.0\.0\.1:8332/],

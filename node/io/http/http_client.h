@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/io/net/loop.h"
+#include "node/io/net/tcp.h"
 
 struct http_client;
 struct http_exchange; // one pending request
@@ -38,8 +38,9 @@ struct http_answer {
 typedef void http_answered(void *context, const struct http_answer *answer);
 
 struct http_call {
-    const char *url;  // without user and password
-    const char *user; // NULL = no authentication
+    const char *url;      // without user and password
+    enum net_party party; // decides whether the loop's proxy is used
+    const char *user;     // NULL = no authentication
     const char *password;
     const char *user_agent; // NULL = none
     const void *body;       // NULL = GET, else POST; borrowed until answered or cancelled

@@ -1,17 +1,21 @@
-#include "node/io/net/uv_state.h"
+#include "node/io/net/dial.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/un.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-
-#define TIMEOUT_DEFAULT_MS 10000
+#include "node/io/net/uv_state.h"
 
 // An outbound connection until it is established, refused or closed. libuv calls on_connect in each
 // of these cases, before the handle is closed.
 struct net_dial {
     uv_connect_t request;
     struct net_timer *timeout;
+    // While a name is resolved, libuv has no request, so the dial takes the connection's events.
+    struct net_resolve *resolve;
+    struct net_connection *connection;
+    const struct net_connection_events *events; // of the owner
+    void *context;
 };
 
 static void free_dial(struct net_dial *dial)
@@ -55,6 +59,54 @@ static int connect_unix(struct net_connection *connection, uv_connect_t *request
     return 0;
 }
 
+static void on_closed_early(void *context, struct net_connection *connection, const char *reason)
+{
+    struct net_dial *dial = context;
+    net_resolve_cancel(dial->resolve);
+    dial->events->closed(dial->context, connection, reason);
+    free_dial(dial);
+}
+
+// IPv4 is preferred, because a container has both addresses while Tor listens on IPv4 by default.
+static void on_resolved(void *context, const struct net_address *addresses, size_t count,
+                        const char *reason)
+{
+    struct net_dial *dial = context;
+    struct net_connection *connection = dial->connection;
+    struct sockaddr_storage address;
+    size_t chosen = 0;
+    dial->resolve = NULL;
+    while (chosen + 1 < count && addresses[chosen].ip.family != IP_V4)
+        chosen++;
+    if (count == 0 || connection->state == CONNECTION_GONE) {
+        net_connection_fail(connection, "host name not found");
+        return;
+    }
+    (void)reason;
+    (void)net_address_to_socket(&addresses[chosen], &address);
+    int result = uv_tcp_connect(&dial->request, &connection->uv.tcp,
+                                (const struct sockaddr *)&address, on_connect);
+    if (result != 0)
+        net_connection_fail(connection, uv_strerror(result));
+    else
+        net_connection_hand_over(connection, dial->events, dial->context);
+}
+
+static int connect_name(struct net_connection *connection, struct net_dial *dial,
+                        const struct net_connect_options *options)
+{
+    static const struct net_connection_events events = {.closed = on_closed_early};
+    dial->resolve =
+        net_resolve_directly(connection->loop, options->host, options->port, on_resolved, dial);
+    if (dial->resolve == NULL)
+        return UV_EINVAL;
+    dial->connection = connection;
+    dial->events = connection->events;
+    dial->context = connection->context;
+    net_connection_hand_over(connection, &events, dial);
+    return 0;
+}
+
 static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
                        const struct net_connect_options *options)
 {
@@ -64,7 +116,8 @@ static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
         result = uv_ip6_addr(options->host, options->port, (struct sockaddr_in6 *)&address);
     uv_tcp_init(&connection->loop->uv, &connection->uv.tcp);
     if (result != 0)
-        return result;
+        return options->party == NET_PARTY_DAEMON ? connect_name(connection, request->data, options)
+                                                  : result;
     int bound = options->from == NULL ? -1 : net_listener_share_port(options->from);
     if (bound >= 0 && uv_tcp_open(&connection->uv.tcp, bound) != 0)
         close(bound);
@@ -72,13 +125,13 @@ static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
                           on_connect);
 }
 
-struct net_connection *net_connect(struct net_loop *loop, const struct net_connect_options *options,
-                                   const struct net_connection_events *events, void *context)
+struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_options *options,
+                                const struct net_connection_events *events, void *context)
 {
     struct net_connection *connection = net_connection_new(loop, options->send_bytes_max);
     struct net_dial *dial = memory_new(1, sizeof(*dial));
     bool is_unix = strncmp(options->host, "unix:", 5) == 0;
-    int64_t timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : TIMEOUT_DEFAULT_MS;
+    int64_t timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : NET_DIAL_TIMEOUT_MS;
     connection->events = events;
     connection->context = context;
     dial->request.data = dial;

@@ -47,6 +47,11 @@ void net_loop_renew_now(struct net_loop *loop)
     (void)net_loop_now(loop); // saved times are converted by the difference of the two clocks
 }
 
+struct net_proxy *net_loop_proxy(struct net_loop *loop)
+{
+    return &loop->proxy;
+}
+
 uint64_t net_clock_ns(void)
 {
     return uv_hrtime();
@@ -113,6 +118,7 @@ void net_loop_free(struct net_loop *loop)
     int result = uv_loop_close(&loop->uv);
     assert(result == 0 && "an object on the loop was not freed before it");
     (void)result;
+    sodium_memzero(&loop->proxy, sizeof(loop->proxy));
     free(loop);
 }
 

@@ -28,6 +28,9 @@ struct now net_loop_now(struct net_loop *loop);
 // Reads them again within a turn that took long.
 void net_loop_renew_now(struct net_loop *loop);
 
+// The place of its proxy (proxy.h); never NULL.
+struct net_proxy *net_loop_proxy(struct net_loop *loop);
+
 // The current monotonic time in nanoseconds, for measuring durations. Its zero differs from that of
 // mono_time.
 uint64_t net_clock_ns(void);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/io/net/dial.h"
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
@@ -38,8 +39,8 @@ static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *
     free(resolve);
 }
 
-struct net_resolve *net_resolve_begin(struct net_loop *loop, const char *host, uint16_t port,
-                                      net_resolved *resolved, void *context)
+struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host, uint16_t port,
+                                         net_resolved *resolved, void *context)
 {
     struct net_resolve *resolve = memory_new(1, sizeof(*resolve));
     resolve->request.data = resolve;

@@ -332,8 +332,19 @@ size_t net_connection_queued(const struct net_connection *connection)
     return uv_stream_get_write_queue_size(&connection->uv.stream);
 }
 
+bool net_connection_is_ending(const struct net_connection *connection)
+{
+    return connection->state == CONNECTION_CLOSING || connection->state == CONNECTION_GONE;
+}
+
+bool net_connection_was_closed_here(const struct net_connection *connection)
+{
+    return connection->was_closed_here;
+}
+
 void net_connection_close(struct net_connection *connection)
 {
+    connection->was_closed_here |= !net_connection_is_ending(connection);
     if (connection->state == CONNECTION_DIALING || connection->events == NULL)
         end_connection(connection, "closed by this node", false);
     else if (connection->state == CONNECTION_OPEN)
@@ -344,6 +355,7 @@ void net_connection_close(struct net_connection *connection)
 
 void net_connection_reset(struct net_connection *connection)
 {
+    connection->was_closed_here |= !net_connection_is_ending(connection);
     end_connection(connection, "closed by this node", true);
 }
 

@@ -98,9 +98,19 @@ void net_connection_prefer(struct net_connection *connection);
 void net_connection_hand_over(struct net_connection *connection,
                               const struct net_connection_events *events, void *context);
 
+// The other end of an outbound connection. On a loop with a proxy, it decides the way (proxy.h).
+enum net_party {
+    NET_PARTY_STRANGER, // a peer or a fall-back pool: always through the proxy
+    NET_PARTY_OWN,      // a receiver, collector or device: direct if its host is private
+    NET_PARTY_DAEMON,   // a coin daemon, or another service that the node needs: direct
+};
+
 struct net_connect_options {
-    const char *host; // IP literal, or "unix:/path" (port is ignored)
+    // IP literal, or "unix:/path" (port is ignored). Through a proxy also a name, which it
+    // resolves.
+    const char *host;
     uint16_t port;
+    enum net_party party;
     int64_t timeout_ms;    // 0 = 10 s
     size_t send_bytes_max; // as in net_listen_options
     // Connect from the address and port of this TCP listener, which has the family of `host`. A
@@ -127,7 +137,11 @@ void net_connection_reset(struct net_connection *connection);
 // While paused, nothing is received, and the peer's data waits in the kernel. A close by the peer
 // is noticed after resuming.
 void net_connection_pause(struct net_connection *connection, bool is_paused);
-// For net_connect: valid after `connected`.
+// True once it is closed, reset or has failed, so that only `closed` follows.
+bool net_connection_is_ending(const struct net_connection *connection);
+// True if net_connection_close or net_connection_reset has ended it.
+bool net_connection_was_closed_here(const struct net_connection *connection);
+// For net_connect: valid after `connected`, and the address of the proxy if there is one.
 const struct net_address *net_connection_peer(const struct net_connection *connection);
 // True if a load balancer has passed it on, which also reports the peer's address.
 bool net_connection_is_proxied(const struct net_connection *connection);

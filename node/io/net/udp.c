@@ -64,6 +64,10 @@ struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp
                              void *context, struct error *error)
 {
     struct net_target target;
+    if (net_proxy_is_set(loop)) {
+        error_set(error, "cannot receive datagrams on %s: they would go around the proxy", address);
+        return NULL;
+    }
     if (!net_target_parse(address, &target) || target.path != NULL || target.is_any_family) {
         error_set(error,
                   "cannot receive datagrams on \"%s\": write an address and a port such as "

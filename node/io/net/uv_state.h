@@ -8,6 +8,7 @@
 #include <uv.h>
 #include "node/base/error.h"
 #include "node/io/net/loop.h"
+#include "node/io/net/proxy.h"
 #include "node/io/net/tcp.h"
 
 #define NET_READ_SIZE 65536
@@ -41,6 +42,7 @@ struct net_loop {
     uv_idle_t next_turn;                     // runs while something waits for it
     LIST_HEAD(, net_connection) connections; // all; closed by net_loop_free
     struct net_turn turn;
+    struct net_proxy proxy;
     uint8_t read_buffer[NET_READ_SIZE];
 };
 
@@ -71,6 +73,7 @@ struct net_connection {
     enum connection_state state;
     uint32_t discarded_bytes; // while closing
     bool has_peer_ended;
+    bool was_closed_here;
     bool is_behind; // bytes are queued: `drained` follows
     // For turn.c
     bool is_patient;   // see net_listen_options

@@ -7,7 +7,7 @@
 
 #include <sys/queue.h>
 #include "node/base/error.h"
-#include "node/io/net/tcp.h"
+#include "node/io/net/dial.h"
 #include "tests/world/world.h"
 
 #define WORLD_HOSTS_MAX 64
@@ -62,6 +62,7 @@ struct net_loop {
     net_turn_ended *turn_ended;
     void *turn_context;
     struct loop_owner owner;
+    struct net_proxy proxy;
     struct net_loop *predecessor; // whose ports it may share
     bool is_starting;             // it has no turns yet
     bool is_blocked;              // one of its tasks runs a loop of its own

@@ -38,6 +38,11 @@ struct net_loop *host_loop(struct host *host)
     return loop;
 }
 
+struct net_proxy *net_loop_proxy(struct net_loop *loop)
+{
+    return &loop->proxy;
+}
+
 // For commands that a test runs, and for tasks that block.
 struct net_loop *net_loop_new(void)
 {

@@ -21,8 +21,8 @@ static void on_answer(void *context, struct now now)
     net_resolve_cancel(resolve);
 }
 
-struct net_resolve *net_resolve_begin(struct net_loop *loop, const char *host, uint16_t port,
-                                      net_resolved *resolved, void *context)
+struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host, uint16_t port,
+                                         net_resolved *resolved, void *context)
 {
     struct net_resolve *resolve = memory_new(1, sizeof(*resolve));
     resolve->is_known = network_resolve(host, &resolve->address.ip);

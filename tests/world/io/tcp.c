@@ -8,7 +8,6 @@
 
 #define KERNEL_BYTES       (256u << 10) // unread bytes beyond these count as queued by the sender
 #define SEND_BYTES_DEFAULT 65536
-#define DIAL_MS            10000
 #define DIAL_AGAIN_MS      1000
 #define UNANSWERED_MS      60000
 
@@ -57,7 +56,7 @@ struct net_connection {
     const char *reason;
     size_t send_bytes_max;
     int64_t give_up_ms; // while dialing, or while the route is cut; otherwise 0
-    bool is_paused, is_behind;
+    bool is_paused, is_behind, was_closed_here;
 };
 
 static TAILQ_HEAD(, net_connection) connections = TAILQ_HEAD_INITIALIZER(connections);
@@ -336,18 +335,20 @@ void connections_end(struct net_loop *loop)
     }
 }
 
-struct net_connection *net_connect(struct net_loop *loop, const struct net_connect_options *options,
-                                   const struct net_connection_events *events, void *context)
+struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_options *options,
+                                const struct net_connection_events *events, void *context)
 {
     struct net_connection *connection = connection_new(loop, options->send_bytes_max);
     connection->events = events;
     connection->context = context;
-    connection->give_up_ms =
-        the_world->elapsed_ms + (options->timeout_ms > 0 ? options->timeout_ms : DIAL_MS);
+    connection->give_up_ms = the_world->elapsed_ms +
+                             (options->timeout_ms > 0 ? options->timeout_ms : NET_DIAL_TIMEOUT_MS);
     if (strncmp(options->host, "unix:", 5) == 0) {
         connection->path = world_text(the_world, "%s", options->host + 5);
         connection->peer.is_unix = true;
-    } else if (ip_parse(options->host, &connection->peer.ip)) {
+    } else if (ip_parse(options->host, &connection->peer.ip) ||
+               (options->party == NET_PARTY_DAEMON &&
+                network_resolve(options->host, &connection->peer.ip))) {
         connection->peer.port = options->port;
     } else {
         end(connection, "invalid argument", false);
@@ -475,13 +476,25 @@ size_t net_connection_queued(const struct net_connection *connection)
                                                               : peer->unread_bytes - KERNEL_BYTES;
 }
 
+bool net_connection_is_ending(const struct net_connection *connection)
+{
+    return connection->state == ENDED;
+}
+
+bool net_connection_was_closed_here(const struct net_connection *connection)
+{
+    return connection->was_closed_here;
+}
+
 void net_connection_close(struct net_connection *connection)
 {
+    connection->was_closed_here |= connection->state != ENDED;
     end(connection, "closed by this node", false);
 }
 
 void net_connection_reset(struct net_connection *connection)
 {
+    connection->was_closed_here |= connection->state != ENDED;
     end(connection, "closed by this node", true);
 }
 

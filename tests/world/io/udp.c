@@ -41,6 +41,10 @@ static void on_arrival(void *context, struct now now)
 struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp_received *received,
                              void *context, struct error *error)
 {
+    if (net_proxy_is_set(loop)) {
+        error_set(error, "cannot receive datagrams on %s: they would go around the proxy", address);
+        return NULL;
+    }
     struct net_udp *udp = memory_new(1, sizeof(*udp));
     udp->binding = (struct binding){
         .kind = BINDING_DATAGRAM, .loop = loop, .is_ipv6_only = true, .owner = udp};

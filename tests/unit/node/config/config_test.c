@@ -117,6 +117,7 @@ static const char *const other_values[][2] = {
     {"secret", KEY},
     {"setup", "1"},
     {"setup-code", "12345678"},
+    {"proxy", "socks5://127.0.0.1:9050"},
     {"upnp", "0"},
     {"daemon", "https://b"},
     {"daemon-user", "ana"},

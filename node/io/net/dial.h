@@ -1,0 +1,24 @@
+// The two ways of net_connect, and what they share. Only for node/io/net: other code must not
+// choose the way itself.
+#ifndef SHOAL_NODE_IO_NET_DIAL_H
+#define SHOAL_NODE_IO_NET_DIAL_H
+
+#include "node/io/net/proxy.h"
+#include "node/io/net/resolve.h"
+
+#define NET_DIAL_TIMEOUT_MS 10000 // the default
+
+// dial.c: connects directly. The host of NET_PARTY_DAEMON may be a name.
+struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_options *options,
+                                const struct net_connection_events *events, void *context);
+// proxy_dial.c: connects through the loop's proxy. With port 0, `connected` follows the login.
+struct net_connection *net_proxy_dial(struct net_loop *loop,
+                                      const struct net_connect_options *options,
+                                      const struct net_connection_events *events, void *context);
+// proxy.c: records the result of a handshake.
+void net_proxy_note(struct net_loop *loop, enum net_proxy_state state, const char *reason);
+// resolve.c: net_resolve_begin, also on a loop with a proxy, whose own name needs it.
+struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host, uint16_t port,
+                                         net_resolved *resolved, void *context);
+
+#endif
