@@ -78,6 +78,7 @@ enum column_unit {
     UNIT_PART,     // from 0 to 1; people read a percentage
     UNIT_MS,       // metrics have seconds
     UNIT_AMOUNT,   // money: a text that is a decimal number, or a double with two decimals
+    UNIT_DAY,      // a text such as 2026-12-31, which spreadsheets may read as a date
 };
 
 // The metric that shows a column; see base/metrics.h for name and help. Columns with the same name
@@ -119,7 +120,7 @@ struct column {
     // Other outputs than JSON.
     enum column_unit unit;
     const char *head;     // in terminals: of a table's column or a line; COIN stands for the coin
-    const char *csv_head; // in a CSV file
+    const char *csv_head; // in a CSV file for spreadsheets
     const struct column_metric *metric; // in the documents that api/metrics reads
     bool has_metrics;                   // of a list: metrics skip all other lists
 };

@@ -36,6 +36,7 @@ static void format_number(enum column_unit unit, const struct cell *cell, char t
         snprintf(text, TEXT_SIZE, "%.0f ms", number);
         return;
     case UNIT_AMOUNT:
+    case UNIT_DAY:
     case UNIT_NONE:
         break;
     }
