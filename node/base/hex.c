@@ -1,4 +1,6 @@
 #include "node/base/hex.h"
+#include <ctype.h>
+#include "node/base/bytes.h"
 
 #include <string.h>
 
@@ -65,4 +67,10 @@ bool hex_percent_decode(const char *text, size_t size, char *out, size_t out_siz
     }
     out[written] = '\0';
     return used == size;
+}
+
+void hex_percent_write(struct buffer *out, const char *text)
+{
+    for (; *text != '\0'; text++)
+        write_format(out, isalnum((unsigned char)*text) ? "%c" : "%%%02X", (unsigned char)*text);
 }

@@ -6,6 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct buffer;
+
 // Lower case; out has room for 2 * size + 1 characters.
 void hex_encode(const void *data, size_t size, char *out);
 // False if hex_size is not 2 * size or a character is not a hex digit; `out` is then undefined.
@@ -15,6 +17,8 @@ int hex_digit(char c);
 // The byte that a text begins with in percent-encoding, such as "%2F" (RFC 3986); -1 if it does not
 // begin with one.
 int hex_percent(const char *text, size_t size);
+// Appends a text with all other characters than letters and digits in that encoding.
+void hex_percent_write(struct buffer *out, const char *text);
 // Decodes all of them into a text. False if it is too long or contains a control character.
 bool hex_percent_decode(const char *text, size_t size, char *out, size_t out_size);
 

@@ -1,7 +1,7 @@
 #include "node/config/typed.h"
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/base/hex.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_check.h"
 #include "node/config/daemon_setting.h"
@@ -11,13 +11,6 @@
 static bool fail(struct error *problem, const char *text)
 {
     return error_set(problem, "%s", text);
-}
-
-// Encodes all other characters than letters and digits.
-static void write_encoded(struct buffer *out, const char *text)
-{
-    for (; *text != '\0'; text++)
-        write_format(out, isalnum((unsigned char)*text) ? "%c" : "%%%02X", (unsigned char)*text);
 }
 
 // Such a character would end the value in the configuration file, or begin another URL.
@@ -54,9 +47,9 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     const char *host = strstr(typed, "://") + 3;
     buffer_init_fixed(&whole, url, CONFIG_TEXT_SIZE);
     write_bytes(&whole, typed, (size_t)(host - typed));
-    write_encoded(&whole, user);
+    hex_percent_write(&whole, user);
     write_text(&whole, ":");
-    write_encoded(&whole, password);
+    hex_percent_write(&whole, password);
     write_format(&whole, "@%s", host);
     write_u8(&whole, '\0');
     return !whole.failed || fail(problem, "The URL is too long.");

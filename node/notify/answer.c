@@ -122,9 +122,9 @@ struct outbox_answer answer_of_http(enum receiver_kind kind, const struct http_a
 {
     struct outbox_answer answer = {.result = OUTBOX_FAILED};
     if (http->result != HTTP_OK) {
-        // The detail of a refused certificate has the remedy.
-        answer_append(&answer, http->result == HTTP_TLS_FAILED ? http->detail
-                                                               : http_result_text(http->result));
+        // The detail of a refused certificate has the remedy, and that of a proxy the cause.
+        bool has_detail = http->result == HTTP_TLS_FAILED || http->result == HTTP_PROXY_FAILED;
+        answer_append(&answer, has_detail ? http->detail : http_result_text(http->result));
         return answer;
     }
     enum outbox_result result = result_of(kind, http);

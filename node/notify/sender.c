@@ -20,6 +20,7 @@
 // A mail or a program on its thread, which owns the job until it ends.
 struct sender_job {
     struct receiver receiver;
+    struct client_route route;
     struct buffer text;
     atomic_bool is_cancelled;
     struct outbox_answer answer;
@@ -90,6 +91,7 @@ static bool start_http(struct sender *sender)
     bool has_account = receiver->user[0] != '\0' || receiver->password[0] != '\0';
     struct http_call request = {
         .url = receiver->url,
+        .party = NET_PARTY_OWN,
         .user = has_account ? receiver->user : NULL,
         .password = receiver->password,
         .user_agent = receiver->kind == RECEIVER_DISCORD ? DISCORD_USER_AGENT : USER_AGENT,
@@ -120,6 +122,7 @@ static void run_mail(void *data, struct net_call *call)
     (void)call;
     struct mail mail = {
         .url = job->receiver.url,
+        .route = job->route,
         .user = job->receiver.user,
         .password = job->receiver.password,
         .from = job->receiver.from,
@@ -130,6 +133,7 @@ static void run_mail(void *data, struct net_call *call)
         .is_cancelled = &job->is_cancelled,
     };
     struct mail_answer answer = mail_send(&mail);
+    explicit_bzero(&mail.route, sizeof(mail.route));
     job->answer = answer_of_mail(&answer);
 }
 
@@ -138,10 +142,12 @@ static void run_program(void *data, struct net_call *call)
     struct sender_job *job = data;
     char text[PROGRAM_ANSWER_SIZE];
     (void)call;
-    struct program_call program = {.path = job->receiver.url,
-                                   .input = {job->text.data, job->text.size},
-                                   .timeout_ms = PROGRAM_TIMEOUT_MS,
-                                   .is_cancelled = &job->is_cancelled};
+    struct program_call program = {
+        .path = job->receiver.url,
+        .proxy_url = job->route.way == CLIENT_WAY_PROXY ? job->route.proxy_url : NULL,
+        .input = {job->text.data, job->text.size},
+        .timeout_ms = PROGRAM_TIMEOUT_MS,
+        .is_cancelled = &job->is_cancelled};
     int status = program_run(&program, text);
     job->answer = answer_of_program(status, text);
 }
@@ -164,6 +170,8 @@ static bool start_job(struct sender *sender)
 {
     struct sender_job *job = memory_new(1, sizeof(*job));
     job->receiver = *sender->receiver;
+    client_route_find(http_client_loop(sender->client), NET_PARTY_OWN, job->receiver.url,
+                      &job->route);
     job->text = sender->body;
     buffer_init(&sender->body, 0);
     struct net_task task = {.run = job->receiver.kind == RECEIVER_MAIL ? run_mail : run_program,

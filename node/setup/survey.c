@@ -133,11 +133,12 @@ static const char *shown_url(const struct config_daemons *daemons)
     return at == NULL ? url : at + 1;
 }
 
-static void write_configured(struct json_writer *writer, const struct config_daemons *configured)
+static void write_configured(struct json_writer *writer, const struct config *config)
 {
+    const struct config_daemons *configured = &config->daemon;
     struct trial_daemon found = {.chain = NULL};
     const struct pool_daemon daemon = {configured->urls.items[0], configured->user,
-                                       configured->password, configured->cookie};
+                                       configured->password, configured->cookie, config->proxy};
     (void)trial_daemon_detect(&daemon, &found);
     snprintf(found.url, sizeof(found.url), "%s", shown_url(configured));
     setup_survey_write_daemon(writer, "daemon", &found);
@@ -240,7 +241,7 @@ void setup_survey_write(struct json_writer *writer, const struct config *config,
     write_public(writer);
     write_merged(writer);
     if (config->daemon.urls.count > 0)
-        write_configured(writer, &config->daemon);
+        write_configured(writer, config);
     else
         write_found(writer);
     write_found_aux(writer, &config->aux_daemon);

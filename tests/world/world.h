@@ -101,6 +101,12 @@ void host_skip_time(struct host *host, int64_t ms);
 void host_take_long(struct host *host, int64_t ms);
 // From now on, each look-up on the host takes this much longer.
 void host_slow_resolver(struct host *host, int64_t ms);
+// The other hosts that it has dialed or sent a datagram or request to, in the order of their
+// creation: "daemon tor". "?" stands for addresses that no host has.
+const char *host_contacts(const struct host *host);
+// The number of names that it has looked up.
+size_t host_lookups(const struct host *host);
+void host_forget_contacts(struct host *host);
 
 // Nothing passes between the two hosts, or between `a` and all others if `b` is NULL. Datagrams are
 // lost. Streams stall, and break after a minute without an answer.

@@ -78,8 +78,15 @@ static void prepare(struct operation *operation)
 static bool check(struct operation *operation)
 {
     const struct reload_files *files = operation->task.files;
-    operation->task.change.problem = files->problem;
-    return files->problem.status == 0;
+    struct api_problem *problem = &operation->task.change.problem;
+    *problem = files->problem;
+    if (problem->status != 0)
+        return false;
+    // New seeds, pools and receivers would otherwise be contacted without the new proxy.
+    return strcmp(files->fresh.proxy, operation->operate->config->proxy) == 0 ||
+           api_problem_set(problem, 409, NULL,
+                           "Nothing was changed: proxy has another value, and open connections "
+                           "would keep their way. Restart the node.");
 }
 
 #define PARTS_COUNT (CONFIG_DASHBOARD + 1)

@@ -248,6 +248,13 @@ static void note_difference(void *context, const char *key)
     *(const char **)context = key;
 }
 
+const char *settings_trial_proxy(const struct settings_change *change)
+{
+    const struct config *edited =
+        settings_is_overridden(change, "proxy") ? &change->before : &change->setup;
+    return edited->proxy[0] != '\0' ? edited->proxy : change->running.proxy;
+}
+
 bool settings_has_changes(const struct settings_change *change)
 {
     const char *different = NULL;

@@ -34,6 +34,8 @@ bool settings_set_list(struct settings_change *change, const char *member, const
                        const struct config_list *list);
 // True if a higher layer sets the key.
 bool settings_is_overridden(const struct settings_change *change, const char *key);
+// The proxy for tests: that after the edits so far, or else that of the running node; "" for none.
+const char *settings_trial_proxy(const struct settings_change *change);
 // True if `fresh` differs from `before` in any key.
 bool settings_has_changes(const struct settings_change *change);
 // Reads the certificate, which the dashboard's server needs when a change restarts it.

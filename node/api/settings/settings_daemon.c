@@ -48,7 +48,8 @@ static struct pool_daemon edited_daemon(const struct settings_change *change, bo
                                                                            : &change->setup,
                            is_aux);
     return (struct pool_daemon){of[KEY_URL]->urls.items[0], of[KEY_USER]->user,
-                                of[KEY_PASSWORD]->password, of[KEY_COOKIE]->cookie};
+                                of[KEY_PASSWORD]->password, of[KEY_COOKIE]->cookie,
+                                settings_trial_proxy(change)};
 }
 
 void settings_daemon_login(const struct config_daemons *daemons, const struct chain_params *chain,
@@ -260,7 +261,7 @@ static bool test(struct settings_change *change, bool is_aux)
     const struct config_daemons *daemons = daemons_of(&change->fresh, is_aux);
     const struct chain_params *chain = chain_of(change, is_aux);
     const struct pool_daemon daemon = {daemons->urls.items[0], daemons->user, daemons->password,
-                                       daemons->cookie};
+                                       daemons->cookie, settings_trial_proxy(change)};
     struct trial_daemon found = {.chain = NULL};
     if (daemons->urls.count == 0 && change->fresh.borrow_templates) {
         snprintf(change->result, sizeof(change->result),

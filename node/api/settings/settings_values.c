@@ -82,8 +82,9 @@ static bool test_fall_back(struct settings_change *change)
              urls->count == 0 ? "The node has no fall-back pool."
                               : "Each pool accepts a connection and a subscription. User name and "
                                 "password were not tested.");
-    return (trial_ports_check_foreign(urls, &change->running, &problem) &&
-            trial_upstream_run(urls, &problem)) ||
+    return (trial_ports_check_foreign(urls, settings_trial_proxy(change), &change->running,
+                                      &problem) &&
+            trial_upstream_run(urls, settings_trial_proxy(change), &problem)) ||
            settings_fail(change, "urls", problem.text);
 }
 

@@ -178,6 +178,7 @@ static bool read_anchor(const struct command_line *line, struct pool *pool, stru
         .user = command_line_value(line, "daemon-user"),
         .password = command_line_value(line, "daemon-password"),
         .cookie_file = command_line_value(line, "daemon-cookie"),
+        .proxy = config->proxy,
     };
     bool is_good = config_read_partly(0, NULL, config, &wrong);
     if (is_good) {

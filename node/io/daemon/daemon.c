@@ -106,6 +106,7 @@ static void describe_failure(const struct daemon_client *client, const struct da
                   "install its certificate on this machine",
                   url, answer->detail);
         break;
+    case HTTP_PROXY_FAILED:
     case HTTP_FAILED:
         error_set(error, "call to %s failed: %.120s", url, answer->detail);
         break;
@@ -187,8 +188,9 @@ static void report(struct daemon_call *call, const struct http_answer *answer)
     if (answer->result != HTTP_OK) {
         describe_failure(call->client, call, answer, &error);
         reported.error = &error;
-        reported.is_unreachable =
-            answer->result == HTTP_REFUSED || answer->result == HTTP_NAME_UNKNOWN;
+        reported.is_unreachable = answer->result == HTTP_REFUSED ||
+                                  answer->result == HTTP_NAME_UNKNOWN ||
+                                  answer->result == HTTP_PROXY_FAILED;
         reported.has_timed_out = answer->result == HTTP_TIMED_OUT;
     } else if (describe_refusal(call->client, answer, &error)) {
         reported.error = &error;
@@ -221,6 +223,7 @@ static bool send_call(struct daemon_call *call)
     }
     const struct http_call request = {
         .url = client->url.url,
+        .party = NET_PARTY_DAEMON,
         .user = has_secrets ? user : NULL,
         .password = password,
         .body = call->body,

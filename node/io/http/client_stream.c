@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include "node/io/http/authorities.h"
+#include "node/io/http/client_route.h"
 #include "node/io/net/lane.h"
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
@@ -15,6 +16,8 @@
 // While it connects, the thread owns it.
 struct stream_dial {
     CURL *easy;
+    struct client_route route;
+    int64_t timeout_ms;
     CURLcode result;
     char detail[CURL_ERROR_SIZE];
 };
@@ -40,11 +43,13 @@ static void free_dial(void *data)
     if (dial == NULL)
         return;
     curl_easy_cleanup(dial->easy);
+    explicit_bzero(&dial->route, sizeof(dial->route));
     free(dial);
     curl_global_cleanup();
 }
 
-static bool set_options(struct stream_dial *dial, const struct client_stream_options *options)
+static bool set_options(struct stream_dial *dial, struct net_loop *loop,
+                        const struct client_stream_options *options)
 {
     CURL *easy = dial->easy;
     char url[320];
@@ -53,18 +58,21 @@ static bool set_options(struct stream_dial *dial, const struct client_stream_opt
     // With CONNECT_ONLY, libcurl sends no request.
     snprintf(url, sizeof(url), "%s://%s%.256s%s:%u", options->is_encrypted ? "https" : "http",
              is_ipv6 ? "[" : "", options->host, is_ipv6 ? "]" : "", (unsigned)options->port);
+    client_route_find(loop, NET_PARTY_STRANGER, url, &dial->route);
+    dial->timeout_ms = client_route_limit_ms(&dial->route, options->timeout_ms);
     return curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_CONNECT_ONLY, 1L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, dial->detail) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
+           client_route_apply(&dial->route, easy) &&
            curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L) == CURLE_OK && // it is not HTTP
            curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L) == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)options->timeout_ms) == CURLE_OK;
+           curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)dial->timeout_ms) == CURLE_OK;
 }
 
-static struct stream_dial *dial_new(const struct client_stream_options *options)
+static struct stream_dial *dial_new(struct net_loop *loop,
+                                    const struct client_stream_options *options)
 {
     struct stream_dial *dial = memory_new(1, sizeof(*dial));
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
@@ -72,7 +80,7 @@ static struct stream_dial *dial_new(const struct client_stream_options *options)
         return NULL;
     }
     dial->easy = curl_easy_init();
-    if (dial->easy != NULL && set_options(dial, options))
+    if (dial->easy != NULL && set_options(dial, loop, options))
         return dial;
     free_dial(dial);
     return NULL;
@@ -83,6 +91,8 @@ static void run(void *data, struct net_call *call)
     struct stream_dial *dial = data;
     (void)call;
     dial->result = curl_easy_perform(dial->easy);
+    (void)client_route_explain(&dial->route, dial->easy, (int)dial->result, dial->detail,
+                               sizeof(dial->detail));
     if (dial->result == CURLE_PEER_FAILED_VERIFICATION)
         authorities_advise(NULL, dial->detail, sizeof(dial->detail));
 }
@@ -198,14 +208,15 @@ struct client_stream *client_stream_open(struct net_loop *loop,
     stream->events = *events;
     stream->context = context;
     stream->lane = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
-    struct stream_dial *dial = dial_new(options);
+    struct stream_dial *dial = dial_new(loop, options);
+    int64_t timeout_ms = dial != NULL ? dial->timeout_ms : 0;
     const struct net_task task = {.run = run,
                                   .done = done,
                                   .free_data = free_dial,
                                   .context = stream,
                                   .data = dial,
                                   // Only if a resolver blocks longer than libcurl allows.
-                                  .limit_ms = options->timeout_ms + GRACE_MS};
+                                  .limit_ms = timeout_ms + GRACE_MS};
     if (dial != NULL && net_lane_submit(stream->lane, &task))
         return stream;
     free_dial(dial);

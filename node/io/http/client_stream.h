@@ -1,6 +1,7 @@
 // Outbound connection to a host name, with or without TLS, and any protocol inside. libcurl on a
 // thread of its own resolves the name, connects and checks the certificate; then the loop sends and
-// receives. For few connections with little data (tcp.h is for many, by IP address).
+// receives. For few connections with little data (tcp.h is for many, by IP address). On a loop with
+// a proxy, it always goes through that proxy.
 #ifndef SHOAL_NODE_IO_HTTP_CLIENT_STREAM_H
 #define SHOAL_NODE_IO_HTTP_CLIENT_STREAM_H
 

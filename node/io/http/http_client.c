@@ -1,6 +1,7 @@
 #include "node/io/http/http_client.h"
 #include "node/base/limits.h"
 #include "node/io/http/authorities.h"
+#include "node/io/http/client_route.h"
 #include "node/io/net/uv_state.h"
 #include <curl/curl.h>
 #include <stdio.h>
@@ -31,6 +32,7 @@ struct http_exchange {
     struct http_client *client;
     LIST_ENTRY(http_exchange) list_entry;
     CURL *easy;
+    struct client_route route;
     struct curl_slist *headers;
     struct buffer body;
     size_t headers_size;
@@ -87,6 +89,7 @@ static void free_exchange(struct http_exchange *exchange)
     curl_slist_free_all(exchange->headers);
     curl_easy_cleanup(exchange->easy);
     buffer_clear(&exchange->body);
+    explicit_bzero(&exchange->route, sizeof(exchange->route));
     free(exchange);
 }
 
@@ -95,6 +98,9 @@ static void finish(struct http_exchange *exchange, CURLcode code)
     long status = 0;
     curl_off_t retry_after_s = 0;
     struct http_answer answer = {.result = result_from_curl(exchange, code)};
+    if (client_route_explain(&exchange->route, exchange->easy, (int)code, exchange->detail,
+                             sizeof(exchange->detail)))
+        answer.result = HTTP_PROXY_FAILED;
     curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
     answer.retry_after_s = retry_after_s;
@@ -325,21 +331,22 @@ static bool set_bounds(struct http_exchange *exchange, const struct http_call *r
 {
     CURL *easy = exchange->easy;
     size_t size_max = request->reply_size_max > 0 ? request->reply_size_max : LIMIT_RPC_REPLY_SIZE;
+    long timeout_ms = (long)client_route_limit_ms(&exchange->route, request->timeout_ms);
+    long connect_ms = (long)client_route_limit_ms(&exchange->route, request->connect_timeout_ms);
     buffer_init(&exchange->body, size_max);
     exchange->cuts_reply = request->cuts_reply;
     exchange->sift = request->sift;
     return curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L) == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
+           client_route_apply(&exchange->route, easy) &&
            curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
            // Without it, the end of a request waits for the thread that resolves its host name.
            curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK &&
            // The address of a host may change between connections, for instance with a recreated
            // container.
            curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L) == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)request->timeout_ms) == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)request->connect_timeout_ms) ==
-               CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, timeout_ms) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_ms) == CURLE_OK &&
            (is_unlimited(request) ||
             curl_easy_setopt(easy, CURLOPT_MAXFILESIZE_LARGE, (curl_off_t)size_max) == CURLE_OK);
 }
@@ -350,6 +357,7 @@ static bool set_all(struct http_exchange *exchange, const struct http_call *requ
     struct http_url url;
     if (!http_url_parse(request->url, 0, &url))
         return false;
+    client_route_find(exchange->client->loop, request->party, url.url, &exchange->route);
     curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, exchange->detail);
     curl_easy_setopt(easy, CURLOPT_PRIVATE, exchange);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);

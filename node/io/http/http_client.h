@@ -1,6 +1,7 @@
 // Asynchronous HTTP client (libcurl) for coin daemons and notifications. Runs many requests at once
 // without blocking the loop; sizes and times are bounded. Supports http and https; ignores
-// redirects and proxy variables of the environment; no compression.
+// redirects and proxy variables of the environment; no compression. Uses the proxy of
+// its loop (client_route.h).
 #ifndef SHOAL_NODE_IO_HTTP_HTTP_CLIENT_H
 #define SHOAL_NODE_IO_HTTP_HTTP_CLIENT_H
 
@@ -21,6 +22,7 @@ enum http_result {
     HTTP_BROKEN,       // the connection ended early, or the answer is not HTTP
     HTTP_TOO_LARGE,    // body or headers exceed the limit
     HTTP_TLS_FAILED,   // certificate or handshake
+    HTTP_PROXY_FAILED, // the proxy is down, or cannot connect; see detail
     HTTP_FAILED,       // anything else; see detail
 };
 const char *http_result_text(enum http_result result);

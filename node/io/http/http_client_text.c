@@ -21,6 +21,8 @@ const char *http_result_text(enum http_result result)
         return "answer too large";
     case HTTP_TLS_FAILED:
         return "TLS connection failed";
+    case HTTP_PROXY_FAILED:
+        return "no connection through the proxy";
     case HTTP_FAILED:
         return "request failed";
     }

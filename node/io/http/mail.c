@@ -120,8 +120,10 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
     authorities_use_on_thread(easy);
     return to != NULL && curl_easy_setopt(easy, CURLOPT_URL, mail->url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "smtp,smtps") == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
-           curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)mail->timeout_ms) == CURLE_OK &&
+           client_route_apply(&mail->route, easy) &&
+           curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS,
+                            (long)client_route_limit_ms(&mail->route, mail->timeout_ms)) ==
+               CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_UPLOAD, 1L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_MAIL_FROM, mail->from) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_MAIL_RCPT, to) == CURLE_OK && set_tls(easy, mail) &&
@@ -163,6 +165,7 @@ struct mail_answer mail_send(const struct mail *mail)
     if (easy != NULL && set_all(easy, &transfer, to)) {
         curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, detail);
         result = curl_easy_perform(easy);
+        (void)client_route_explain(&mail->route, easy, (int)result, detail, sizeof(detail));
     }
     struct mail_answer answer = transfer.answer; // before the reply to QUIT
     answer.is_accepted = result == CURLE_OK;

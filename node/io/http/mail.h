@@ -7,12 +7,14 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/io/http/client_route.h"
 
 #define MAIL_ANSWER_SIZE 256
 
 struct mail {
-    const char *url;  // smtp://HOST[:PORT] or smtps://HOST[:PORT], without user and password
-    const char *user; // "": no authentication
+    const char *url; // smtp://HOST[:PORT] or smtps://HOST[:PORT], without user and password
+    struct client_route route; // of that URL
+    const char *user;          // "": no authentication
     const char *password;
     const char *from, *to; // plain addresses
     const char *text;      // headers, empty line and body; lines end with CRLF

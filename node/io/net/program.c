@@ -13,10 +13,11 @@
 #include "node/io/net/inherited.h"
 #include "node/io/net/message.h"
 
-#define SEARCH_PATH "PATH=/usr/local/bin:/usr/bin:/bin"
-#define POLL_MS     10
-#define LINE_SIZE   140
-#define PIPE_SIZE   65536
+#define VARIABLES_MAX 5
+#define SEARCH_PATH   "PATH=/usr/local/bin:/usr/bin:/bin"
+#define POLL_MS       10
+#define LINE_SIZE     140
+#define PIPE_SIZE     65536
 
 // The last line of the standard error that is not empty, in printable ASCII.
 struct last_line {
@@ -26,10 +27,12 @@ struct last_line {
 };
 
 // Variables such as SHOAL_DAEMON_PASSWORD stay behind.
-static void select_environment(char *environment[5])
+static void select_environment(char *environment[VARIABLES_MAX + 1], char *proxy)
 {
     static const char *const kept[] = {"TZ=", "LANG=", "HOME="};
     size_t count = 1;
+    if (proxy != NULL)
+        environment[count++] = proxy;
     for (size_t i = 0; i < sizeof(kept) / sizeof(kept[0]); i++) {
         char **entry = environ;
         while (*entry != NULL && strncmp(*entry, kept[i], strlen(kept[i])) != 0)
@@ -52,15 +55,19 @@ static void set_files(posix_spawn_file_actions_t *actions, int input, int errors
 }
 
 // Returns 0 or the number of the error.
-static int spawn(const char *path, int input, int errors, pid_t *pid)
+static int spawn(const struct program_call *call, int input, int errors, pid_t *pid)
 {
+    const char *path = call->path;
+    char proxy[PATH_MAX];
     char name[PATH_MAX], search_path[] = SEARCH_PATH;
-    char *arguments[] = {name, NULL}, *environment[5] = {search_path};
+    char *arguments[] = {name, NULL}, *environment[VARIABLES_MAX + 1] = {search_path};
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     sigset_t none, all;
     snprintf(name, sizeof(name), "%s", path);
-    select_environment(environment);
+    if (call->proxy_url != NULL)
+        snprintf(proxy, sizeof(proxy), "ALL_PROXY=%s", call->proxy_url);
+    select_environment(environment, call->proxy_url != NULL ? proxy : NULL);
     sigemptyset(&none);
     sigfillset(&all);
     posix_spawn_file_actions_init(&actions);
@@ -71,6 +78,7 @@ static int spawn(const char *path, int input, int errors, pid_t *pid)
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF |
                                               POSIX_SPAWN_SETPGROUP);
     int error = posix_spawn(pid, path, &actions, &attributes, arguments, environment);
+    explicit_bzero(proxy, sizeof(proxy));
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&actions);
     return error;
@@ -159,7 +167,7 @@ int program_run(const struct program_call *call, char answer[PROGRAM_ANSWER_SIZE
     // A file instead of a pipe: a program that reads nothing blocks no write.
     int input = net_memory_file(call->input.data, call->input.size);
     bool is_open = input >= 0 && lseek(input, 0, SEEK_SET) == 0 && pipe2(errors, O_CLOEXEC) == 0;
-    int error = is_open ? spawn(call->path, input, errors[1], &pid) : errno;
+    int error = is_open ? spawn(call, input, errors[1], &pid) : errno;
     if (is_open)
         close(errors[1]);
     if (is_open && error == 0)

@@ -13,6 +13,7 @@
 
 struct program_call {
     const char *path;
+    const char *proxy_url;   // for its variable ALL_PROXY, which curl and others obey; may be NULL
     struct bytes_view input; // its standard input
     int64_t timeout_ms;
     const atomic_bool *is_cancelled; // ends it soon; may be NULL

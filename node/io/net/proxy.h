@@ -12,6 +12,9 @@
 // Added to the time limit of a connection through the proxy: Tor may have to build a circuit.
 #define NET_PROXY_EXTRA_MS    20000
 #define NET_PROXY_REASON_SIZE 128
+// The two reasons for which a connection through the proxy fails.
+#define NET_PROXY_UNUSABLE  "proxy %s is not usable: %s"
+#define NET_PROXY_UNREACHED "the proxy cannot connect: %s"
 
 // The result of the latest handshake.
 enum net_proxy_state {

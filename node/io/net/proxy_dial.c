@@ -34,7 +34,7 @@ static void free_handshake(struct handshake *handshake)
 static void blame_proxy(struct handshake *handshake, enum net_proxy_state state, const char *reason)
 {
     net_proxy_note(handshake->loop, state, reason);
-    snprintf(handshake->failure, sizeof(handshake->failure), "proxy %s is not usable: %s",
+    snprintf(handshake->failure, sizeof(handshake->failure), NET_PROXY_UNUSABLE,
              net_loop_proxy(handshake->loop)->view.name, reason);
 }
 
@@ -43,8 +43,7 @@ static void blame_target(struct handshake *handshake, const char *reason)
     struct net_proxy_view *view = &net_loop_proxy(handshake->loop)->view;
     view->unreached_count++;
     snprintf(view->unreached_reason, sizeof(view->unreached_reason), "%s", reason);
-    snprintf(handshake->failure, sizeof(handshake->failure), "the proxy cannot connect: %s",
-             reason);
+    snprintf(handshake->failure, sizeof(handshake->failure), NET_PROXY_UNREACHED, reason);
 }
 
 // The step decides who has failed.

@@ -1,3 +1,4 @@
+#include "node/io/net/proxy.h"
 #include "node/io/pool/pool_daemon.h"
 #include <errno.h>
 #include <stdio.h>
@@ -290,6 +291,7 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
     client->loop = net_loop_new();
     if (client->loop == NULL)
         return error_set(client->error, "cannot start the event loop: %s", strerror(errno));
+    net_proxy_set(client->loop, daemon->proxy != NULL ? daemon->proxy : "");
     client->http = http_client_new(client->loop);
     if (client->http == NULL)
         return fail(client, "the system lacks resources for the HTTP client");

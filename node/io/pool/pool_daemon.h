@@ -14,6 +14,7 @@ struct pool_daemon {
     const char *user;
     const char *password;
     const char *cookie_file;
+    const char *proxy; // the key proxy, for a daemon with an onion address; may be NULL
 };
 
 // What a daemon reports about its chain.

@@ -195,6 +195,7 @@ static void request_axeos(struct device *device)
     address_text(&device->address, true, address);
     snprintf(url, sizeof(url), "http://%s:%u/api/system/info", address, devices->options.http_port);
     struct http_call request = {.url = url,
+                                .party = NET_PARTY_OWN,
                                 .timeout_ms = TIMEOUT_MS,
                                 .connect_timeout_ms = TIMEOUT_MS,
                                 .reply_size_max = REPLY_SIZE_MAX,
@@ -216,8 +217,10 @@ static void request_cgminer(struct device *device)
     struct net_loop *loop = devices->options.loop;
     char address[64];
     address_text(&device->address, false, address);
-    struct net_connect_options options = {
-        .host = address, .port = devices->options.cgminer_port, .timeout_ms = TIMEOUT_MS};
+    struct net_connect_options options = {.host = address,
+                                          .port = devices->options.cgminer_port,
+                                          .party = NET_PARTY_OWN,
+                                          .timeout_ms = TIMEOUT_MS};
     struct cgminer_call *call = memory_new(1, sizeof(*call));
     call->device = device;
     call->request = cgminer_requests[device->round.way];

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/config/pool_url.h"
 #include "node/io/net/interfaces.h"
+#include "node/io/net/proxy.h"
 #include "node/io/net/resolve.h"
 #include "node/io/net/udp.h"
 
@@ -120,7 +121,7 @@ static void on_resolved(void *context, const struct net_address *addresses, size
     net_loop_stop(search->loop);
 }
 
-static bool is_own_url(const char *url, const struct config *config)
+static bool is_own_url(const char *url, const char *proxy, const struct config *config)
 {
     struct pool_url pool;
     struct error ignored;
@@ -128,18 +129,20 @@ static bool is_own_url(const char *url, const struct config *config)
         !serves_miners_at(config, NULL, pool.port))
         return false;
     struct own_search search = {.loop = net_loop_new(), .config = config};
-    if (search.loop != NULL &&
-        net_resolve_begin(search.loop, pool.host, pool.port, on_resolved, &search) != NULL)
+    if (search.loop == NULL)
+        return false;
+    net_proxy_set(search.loop, proxy); // so that no name is looked up
+    if (net_resolve_begin(search.loop, pool.host, pool.port, on_resolved, &search) != NULL)
         net_loop_run(search.loop);
     net_loop_free(search.loop);
     return search.is_own;
 }
 
-bool trial_ports_check_foreign(const struct config_list *urls, const struct config *config,
-                               struct error *problem)
+bool trial_ports_check_foreign(const struct config_list *urls, const char *proxy,
+                               const struct config *config, struct error *problem)
 {
     for (size_t i = 0; i < urls->count; i++) {
-        if (is_own_url(urls->items[i], config))
+        if (is_own_url(urls->items[i], proxy, config))
             return error_set(problem,
                              "%.200s is this node's own port for miners. A fall-back pool gives "
                              "work while this node has none, so enter another pool.",

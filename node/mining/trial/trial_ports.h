@@ -13,7 +13,7 @@ bool trial_ports_is_free(const struct config_list *addresses, uint16_t port, boo
                          struct error *error);
 // `urls` is a value of upstream-url. False with a sentence if one of them leads to a port at which
 // the node with this configuration serves miners.
-bool trial_ports_check_foreign(const struct config_list *urls, const struct config *config,
-                               struct error *problem);
+bool trial_ports_check_foreign(const struct config_list *urls, const char *proxy,
+                               const struct config *config, struct error *problem);
 
 #endif

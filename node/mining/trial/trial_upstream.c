@@ -3,6 +3,7 @@
 #include "node/base/json.h"
 #include "node/config/pool_url.h"
 #include "node/io/http/client_stream.h"
+#include "node/io/net/proxy.h"
 #include "node/mining/upstream/upstreams.h"
 
 #define WAIT_MS      10000
@@ -21,6 +22,7 @@ struct upstream_run {
     struct net_loop *loop;
     struct asked_pool pools[CONFIG_LIST_MAX];
     size_t waiting_count;
+    int wait_ms;
 };
 
 static void end(struct asked_pool *pool, const char *failure)
@@ -96,19 +98,23 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
                                                   .timeout_ms = WAIT_MS};
     pool->stream = client_stream_open(run->loop, &options, &events, pool);
     run->waiting_count += pool->stream != NULL;
-    error_set(&pool->failure, "%s",
-              pool->stream != NULL ? "no answer within 10 seconds" : "the system lacks resources");
+    if (pool->stream == NULL)
+        error_set(&pool->failure, "the system lacks resources");
+    else
+        error_set(&pool->failure, "no answer within %d seconds", run->wait_ms / 1000);
 }
 
-bool trial_upstream_run(const struct config_list *urls, struct error *problem)
+bool trial_upstream_run(const struct config_list *urls, const char *proxy, struct error *problem)
 {
     struct upstream_run run = {.loop = net_loop_new()};
     bool is_good = run.loop != NULL;
     error_set(problem, "The system lacks resources for the test.");
     if (!is_good)
         return false;
+    net_proxy_set(run.loop, proxy);
+    run.wait_ms = WAIT_MS + (net_proxy_is_set(run.loop) ? NET_PROXY_EXTRA_MS : 0);
     struct net_timer *timer = net_timer_new(run.loop, on_timer, run.loop);
-    net_timer_start(timer, mono_after(net_loop_now(run.loop).mono, WAIT_MS));
+    net_timer_start(timer, mono_after(net_loop_now(run.loop).mono, run.wait_ms));
     for (size_t i = 0; i < urls->count; i++)
         begin(&run, &run.pools[i], urls->items[i]);
     if (run.waiting_count > 0)

@@ -6,8 +6,8 @@
 #include "node/base/error.h"
 #include "node/config/config.h"
 
-// `urls` is a value of upstream-url. Asks all pools at once. False with a sentence about the first
-// one that fails.
-bool trial_upstream_run(const struct config_list *urls, struct error *problem);
+// `urls` is a value of upstream-url, `proxy` one of proxy. Asks all pools at once. False with a
+// sentence about the first one that fails.
+bool trial_upstream_run(const struct config_list *urls, const char *proxy, struct error *problem);
 
 #endif

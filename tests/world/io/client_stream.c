@@ -50,10 +50,11 @@ struct client_stream *client_stream_open(struct net_loop *loop,
     struct ip address;
     char ip[IP_TEXT_SIZE] = "";
     *stream = (struct client_stream){.events = *events, .context = context};
-    stream->is_name_known = network_resolve(options->host, &address);
-    if (stream->is_name_known)
+    bool has_proxy = net_proxy_is_set(loop);
+    stream->is_name_known = has_proxy || network_resolve(loop->host, options->host, &address);
+    if (stream->is_name_known && !has_proxy)
         ip_to_text(&address, ip);
-    const struct net_connect_options connect = {.host = ip,
+    const struct net_connect_options connect = {.host = has_proxy ? options->host : ip,
                                                 .port = options->port,
                                                 .timeout_ms = options->timeout_ms,
                                                 .send_bytes_max = CLIENT_STREAM_UNSENT_MAX};

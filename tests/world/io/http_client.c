@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/limits.h"
 #include "node/base/memory.h"
+#include "node/io/http/client_route.h"
 #include "tests/world/io/http.h"
 
 #define BASIC_SIZE (4 * HTTP_SECRET_SIZE)
@@ -92,8 +93,12 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
 {
     char basic[BASIC_SIZE];
     struct http_exchange *exchange = memory_new(1, sizeof(*exchange));
-    struct visit_options options = {
-        .url = request->url, .answered = on_answered, .context = exchange};
+    struct client_route route;
+    client_route_find(client->loop, request->party, request->url, &route);
+    struct visit_options options = {.url = request->url,
+                                    .uses_proxy = route.way == CLIENT_WAY_PROXY,
+                                    .answered = on_answered,
+                                    .context = exchange};
     if (request->body != NULL) {
         options.method = HTTP_POST;
         options.body = request->body;

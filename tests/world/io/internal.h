@@ -41,6 +41,8 @@ struct host {
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
     struct host_router router;
+    bool has_contacted[WORLD_HOSTS_MAX], has_contacted_unknown; // see host_contacts
+    size_t lookups_count;
     int64_t resolver_ms; // of host_slow_resolver
 };
 
@@ -125,7 +127,9 @@ void timer_hasten(struct net_timer *timer, int64_t ms);
 
 // network.c
 // An IP literal, or the name of a host.
-bool network_resolve(const char *name, struct ip *ip);
+bool network_resolve(struct host *from, const char *name, struct ip *ip);
+// The host of the loop's proxy, if the loop can connect to it; otherwise NULL.
+struct host *network_reach_proxy(struct net_loop *loop);
 // The way from a host to an address.
 struct route {
     struct host *from, *to;    // to: NULL if no host has the address

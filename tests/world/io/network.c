@@ -92,11 +92,14 @@ void world_heal(struct world *world)
     connections_check_routes();
 }
 
-bool network_resolve(const char *name, struct ip *ip)
+bool network_resolve(struct host *from, const char *name, struct ip *ip)
 {
     const struct host *host = find_host(name);
+    if (ip_parse(name, ip))
+        return true;
+    from->lookups_count++;
     if (host == NULL && strcmp(name, "localhost") != 0)
-        return ip_parse(name, ip);
+        return false;
     *ip = host != NULL ? host->ip : loopback;
     return true;
 }
@@ -113,7 +116,41 @@ struct route route_to(struct host *from, const struct net_address *address)
             route.to = &the_world->hosts[i];
     }
     route.delay_ms = route.to == from ? 0 : WORLD_DELAY;
+    *(route.to != NULL ? &from->has_contacted[route.to->number] : &from->has_contacted_unknown) =
+        true;
     return route;
+}
+
+struct host *network_reach_proxy(struct net_loop *loop)
+{
+    struct net_address address = {.port = loop->proxy.url.port};
+    if (!network_resolve(loop->host, loop->proxy.url.host, &address.ip))
+        return NULL;
+    const struct route route = route_to(loop->host, &address);
+    bool is_up = route_is_open(&route) && binding_find(BINDING_STREAM, route.to, &address) != NULL;
+    return is_up ? route.to : NULL;
+}
+
+const char *host_contacts(const struct host *host)
+{
+    const char *names = host->has_contacted_unknown ? " ?" : "";
+    for (size_t i = 0; i < the_world->hosts_count; i++) {
+        if (host->has_contacted[i] && i != host->number)
+            names = world_text(the_world, "%s %s", names, the_world->hosts[i].name);
+    }
+    return names + (names[0] == ' ');
+}
+
+size_t host_lookups(const struct host *host)
+{
+    return host->lookups_count;
+}
+
+void host_forget_contacts(struct host *host)
+{
+    memset(host->has_contacted, 0, sizeof(host->has_contacted));
+    host->has_contacted_unknown = false;
+    host->lookups_count = 0;
 }
 
 bool route_is_open(const struct route *route)

@@ -25,7 +25,7 @@ struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host
                                          net_resolved *resolved, void *context)
 {
     struct net_resolve *resolve = memory_new(1, sizeof(*resolve));
-    resolve->is_known = network_resolve(host, &resolve->address.ip);
+    resolve->is_known = network_resolve(loop->host, host, &resolve->address.ip);
     resolve->address.port = port;
     resolve->resolved = resolved;
     resolve->context = context;

@@ -348,7 +348,7 @@ struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_
         connection->peer.is_unix = true;
     } else if (ip_parse(options->host, &connection->peer.ip) ||
                (options->party == NET_PARTY_DAEMON &&
-                network_resolve(options->host, &connection->peer.ip))) {
+                network_resolve(loop->host, options->host, &connection->peer.ip))) {
         connection->peer.port = options->port;
     } else {
         end(connection, "invalid argument", false);

@@ -13,6 +13,7 @@ struct visit {
     struct http_request request;  // its texts are in `texts`
     struct buffer texts;
     struct net_address address;
+    struct host *source; // NULL: the proxy is down
     struct route route;
     bool is_name_known, is_connected;
     struct served_request *served; // NULL unless a server has it
@@ -51,7 +52,9 @@ static void read_url(struct visit *visit, const char *url)
     const char *name = host + has_brackets;
     size_t size = strcspn(name, has_brackets ? "]" : ":/");
     const char *port = name + size + has_brackets;
-    visit->is_name_known = network_resolve(keep(visit, name, size), &visit->address.ip);
+    visit->is_name_known =
+        visit->source != NULL &&
+        network_resolve(visit->source, keep(visit, name, size), &visit->address.ip);
     visit->address.port = request->is_secure ? 443 : 80;
     if (*port == ':')
         visit->address.port = (uint16_t)strtoul(port + 1, NULL, 10);
@@ -89,7 +92,9 @@ static void on_arrival(void *context, struct now now)
 {
     (void)now;
     struct visit *visit = context;
-    if (!visit->is_name_known)
+    if (visit->source == NULL)
+        fail_with(visit, HTTP_PROXY_FAILED);
+    else if (!visit->is_name_known)
         fail_with(visit, HTTP_NAME_UNKNOWN);
     else if (!route_is_open(&visit->route))
         timer_start_in(visit->timer, AGAIN_MS);
@@ -115,8 +120,10 @@ struct visit *visit_begin(struct net_loop *loop, const struct visit_options *opt
         const char *field = options->fields[i] == NULL ? "" : options->fields[i];
         request->fields[i] = keep(visit, field, strlen(field));
     }
+    visit->source = options->uses_proxy ? network_reach_proxy(loop) : loop->host;
     read_url(visit, url.url);
-    visit->route = route_to(loop->host, &visit->address);
+    if (visit->source != NULL)
+        visit->route = route_to(visit->source, &visit->address);
     ip_to_text(&visit->route.source.ip, ip);
     request->method = options->method;
     request->body = keep(visit, options->body, options->body_size);

@@ -1,0 +1,135 @@
+#include "node/io/http/client_route.h"
+#include <curl/curl.h>
+#include <stdio.h>
+#include <string.h>
+#include "node/base/hex.h"
+#include "node/io/net/socks.h"
+#include "node/io/net/uv_state.h"
+
+// Asks libcurl, so that the rule sees the host that libcurl connects to: it reads 0x7f.1 as an IP
+// address. "" if there is none.
+static void read_host(const char *url, char out[CONFIG_HOST_SIZE])
+{
+    CURLU *parts = curl_url();
+    char *host = NULL;
+    out[0] = '\0';
+    if (parts != NULL && curl_url_set(parts, CURLUPART_URL, url, 0) == CURLUE_OK &&
+        curl_url_get(parts, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+        strlen(host) < CONFIG_HOST_SIZE) {
+        const char *start = host + (host[0] == '[');
+        memcpy(out, start, strlen(start) + 1);
+        out[strcspn(out, "]")] = '\0';
+    }
+    curl_free(host);
+    curl_url_cleanup(parts);
+}
+
+// Requests to one host share a circuit of Tor, so that libcurl can keep their connection.
+static void write_proxy_url(const struct net_proxy *proxy, const char *host,
+                            char url[CLIENT_ROUTE_URL_SIZE])
+{
+    char user[PROXY_URL_PART_SIZE], password[PROXY_URL_PART_SIZE];
+    struct buffer out;
+    net_proxy_login(proxy, host, user, password);
+    buffer_init_fixed(&out, url, CLIENT_ROUTE_URL_SIZE);
+    write_text(&out, "socks5h://");
+    hex_percent_write(&out, user);
+    write_text(&out, ":");
+    hex_percent_write(&out, password);
+    write_format(&out, "@%s", proxy->view.name);
+    write_u8(&out, '\0');
+    explicit_bzero(password, sizeof(password));
+}
+
+void client_route_find(struct net_loop *loop, enum net_party party, const char *url,
+                       struct client_route *route)
+{
+    char host[CONFIG_HOST_SIZE];
+    *route = (struct client_route){.way = CLIENT_WAY_DIRECT};
+    if (!net_proxy_is_set(loop))
+        return;
+    read_host(url, host);
+    const struct net_proxy *proxy = net_proxy_find(loop, party, host);
+    if (proxy == NULL) {
+        route->way = party == NET_PARTY_DAEMON ? CLIENT_WAY_DIRECT : CLIENT_WAY_PRIVATE;
+        return;
+    }
+    route->way = CLIENT_WAY_PROXY;
+    memcpy(route->proxy_name, proxy->view.name, sizeof(route->proxy_name));
+    write_proxy_url(proxy, host, route->proxy_url);
+}
+
+// A name such as "nas" may get a public address from a search domain or from the provider's
+// resolver.
+static curl_socket_t open_private(void *context, curlsocktype purpose, struct curl_sockaddr *to)
+{
+    struct net_address address;
+    (void)context;
+    (void)purpose;
+    net_address_from_socket(&to->addr, &address);
+    return net_proxy_is_private(&address.ip)
+               ? socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol)
+               : CURL_SOCKET_BAD;
+}
+
+bool client_route_apply(const struct client_route *route, void *easy)
+{
+    // Empty texts switch off the variables of the environment.
+    return curl_easy_setopt(easy, CURLOPT_PROXY, route->proxy_url) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_SOCKS5_AUTH, (long)CURLAUTH_BASIC) == CURLE_OK &&
+           (route->way != CLIENT_WAY_PRIVATE ||
+            curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_private) == CURLE_OK);
+}
+
+int64_t client_route_limit_ms(const struct client_route *route, int64_t direct_ms)
+{
+    return direct_ms + (route->way == CLIENT_WAY_PROXY && direct_ms > 0 ? NET_PROXY_EXTRA_MS : 0);
+}
+
+// NULL unless the proxy has refused the target.
+static const char *refusal_text(long code)
+{
+    static const CURLproxycode by_reply[] = {
+        CURLPX_REPLY_UNASSIGNED,
+        CURLPX_REPLY_GENERAL_SERVER_FAILURE,
+        CURLPX_REPLY_NOT_ALLOWED,
+        CURLPX_REPLY_NETWORK_UNREACHABLE,
+        CURLPX_REPLY_HOST_UNREACHABLE,
+        CURLPX_REPLY_CONNECTION_REFUSED,
+        CURLPX_REPLY_TTL_EXPIRED,
+        CURLPX_REPLY_COMMAND_NOT_SUPPORTED,
+        CURLPX_REPLY_ADDRESS_TYPE_NOT_SUPPORTED,
+    };
+    for (size_t i = 0; i < sizeof(by_reply) / sizeof(by_reply[0]); i++) {
+        if ((long)by_reply[i] == code)
+            return socks_reply_text((uint8_t)i);
+    }
+    return NULL;
+}
+
+static const char *failure_text(int result, long code)
+{
+    if (result == CURLE_COULDNT_RESOLVE_PROXY)
+        return "host name not found";
+    if (result == CURLE_COULDNT_CONNECT)
+        return "connection refused";
+    return code == CURLPX_USER_REJECTED || code == CURLPX_NO_AUTH ? "it refuses the login"
+                                                                  : "the handshake failed";
+}
+
+bool client_route_explain(const struct client_route *route, void *easy, int result, char *detail,
+                          size_t detail_size)
+{
+    long code = CURLPX_OK;
+    if (route->way != CLIENT_WAY_PROXY || (result != CURLE_PROXY && result != CURLE_COULDNT_CONNECT &&
+                                           result != CURLE_COULDNT_RESOLVE_PROXY))
+        return false;
+    curl_easy_getinfo(easy, CURLINFO_PROXY_ERROR, &code);
+    if (refusal_text(code) != NULL)
+        snprintf(detail, detail_size, NET_PROXY_UNREACHED, refusal_text(code));
+    else
+        snprintf(detail, detail_size, NET_PROXY_UNUSABLE, route->proxy_name,
+                 failure_text(result, code));
+    return true;
+}
