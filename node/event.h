@@ -1,6 +1,6 @@
 // The events that mining publishes. node.c passes each at once to the books, the metrics, the
-// notifications and the pages. This header is a layer of its own below all of them, so that mining
-// and its subscribers need not know each other.
+// traces, the notifications and the pages. This header is a layer of its own below all of them, so
+// that mining and its subscribers need not know each other.
 //
 // A subscriber borrows the event, may read the node, and must not change what mining does.
 #ifndef SHOAL_NODE_EVENT_H
@@ -16,6 +16,7 @@ struct new_share;
 struct new_tip;
 struct stratum_checked_share;
 struct stratum_session_view;
+struct trace;
 
 enum event_kind {
     EVENT_SHARE,          // a miner of this node has submitted one, and it has a verdict
@@ -31,6 +32,7 @@ enum event_kind {
     EVENT_CHAIN_REPLACED, // another chain has replaced the own one
     EVENT_DEEP_FORK,      // the own chain has switched to a branch from long ago
     EVENT_SELF_CHECK,     // the self-check of a coin has another state
+    EVENT_TRACE,          // a new or found block has passed its stages
 };
 
 struct event {
@@ -42,6 +44,7 @@ struct event {
         const struct mint *job;
         const struct ledger_block *block;
         const struct stratum_session_view *miner;
+        const struct trace *trace;
         struct {
             const struct hash256 *id;
             bool is_inbound;

@@ -134,8 +134,14 @@ void blocks_result(void *context, const struct block_report *report)
     struct block_find *find = &block->find;
     if (find->offer == OFFER_SENT)
         find->offer = OFFER_NONE;
-    if (blocks->coin == COIN_OWN && find->found_ns != 0 && report->fate != BLOCK_UNREACHABLE)
-        stopwatch_block_answered(blocks->stopwatch, find->found_ns);
+    bool is_timed = blocks->coin == COIN_OWN && report->fate != BLOCK_UNREACHABLE;
+    stopwatch_block_answered(blocks->stopwatch,
+                             &(struct stopwatch_answer){.id = &block->id,
+                                                        .daemon = report->daemon,
+                                                        .is_taken = is_good,
+                                                        .fate = block_fate_text(report->fate),
+                                                        .reason = report->reason,
+                                                        .found_ns = is_timed ? find->found_ns : 0});
     find->found_ns = 0;
     if (!find->has_fate || is_better_fate(report->fate, find->fate)) {
         set_fate(blocks, block, report->fate, report->reason);
@@ -148,10 +154,15 @@ void blocks_result(void *context, const struct block_report *report)
 void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id, const char *failure)
 {
     struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, id);
-    if (block == NULL || block_is_paying(block))
-        return;
     enum block_fate fate = failure == NULL ? BLOCK_ACCEPTED : BLOCK_UNREACHABLE;
     const char *reason = failure == NULL ? "submitted by the lender" : failure;
+    stopwatch_block_answered(blocks->stopwatch,
+                             &(struct stopwatch_answer){.id = id,
+                                                        .is_taken = failure == NULL,
+                                                        .fate = block_fate_text(fate),
+                                                        .reason = reason});
+    if (block == NULL || block_is_paying(block))
+        return;
     char hash[65];
     hash_to_display(id, hash);
     log_event(blocks->core->log, failure == NULL ? LOG_INFO : LOG_WARN, "blocks",

@@ -132,6 +132,13 @@ bool daemons_adopt(struct node_daemons *daemons)
     return true;
 }
 
+size_t daemons_count(const struct node_daemons *daemons)
+{
+    const struct config *config = daemons->core->config;
+    size_t count = (daemons->coin == COIN_AUX ? &config->aux_daemon : &config->daemon)->urls.count;
+    return count == 0 ? 1 : count;
+}
+
 bool daemons_fail(const struct node_daemons *daemons)
 {
     const struct backend *backend = daemons->backend != NULL ? daemons->backend : daemons->sought;

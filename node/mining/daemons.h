@@ -41,6 +41,8 @@ bool daemons_open(struct node_daemons *daemons, struct error *error);
 // The sought daemon has a template, and counts as a configured one from now on. False if none is
 // sought.
 bool daemons_adopt(struct node_daemons *daemons);
+// The number of daemons in use. Without a configured one, it is the one on this machine.
+size_t daemons_count(const struct node_daemons *daemons);
 // True if the coin has no daemon, or if all have failed or sync.
 bool daemons_fail(const struct node_daemons *daemons);
 // Time for which miners keep work that no daemon confirms: a minute, or less if a fall-back pool

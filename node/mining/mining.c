@@ -150,7 +150,8 @@ static struct node_borrower *make_borrower(struct mining *mining)
 
 void mining_init(struct mining *mining, struct node_core *core, struct books *books)
 {
-    *mining = (struct mining){.core = core, .books = books, .stopwatch = {.clock = net_clock_ns}};
+    *mining = (struct mining){
+        .core = core, .books = books, .stopwatch = {.core = core, .clock = net_clock_ns}};
     struct stopwatch *stopwatch = &mining->stopwatch;
     init_coin(mining, COIN_OWN, &mining->daemons, &mining->blocks);
     init_coin(mining, COIN_AUX, &mining->aux_daemons, &mining->aux_blocks);

@@ -15,6 +15,19 @@
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/work.h"
 
+static void begin_trace(struct node_own_shares *own, const struct stratum_share *found,
+                        const struct ledger_block *block)
+{
+    const struct node_workbase *work = found->owner;
+    bool is_aux = block->coin == COIN_AUX;
+    const struct trace_block traced = {
+        block->coin, block->id, block->height,
+        work_template_source(is_aux ? work->aux_template : work->block_template)};
+    size_t answers_count =
+        traced.source == TRACE_LENDER ? 1 : daemons_count(is_aux ? own->aux_daemons : own->daemons);
+    stopwatch_block_found(own->stopwatch, &traced, answers_count, found->is_grain);
+}
+
 // Completes the block and adds it to the ledger. Its outputs are those of the job: a share that
 // misses the grain target can be a block, too.
 static struct ledger_block *note_block(struct node_own_shares *own,
@@ -33,6 +46,7 @@ static struct ledger_block *note_block(struct node_own_shares *own,
         block->outputs_count = mint_outputs(work->mint, block->coin, &paid, outputs);
     block->find.found_at = wall_seconds(net_loop_now(own->core->loop).wall);
     block->find.found_ns = own->last_ns;
+    begin_trace(own, found, block);
     snprintf(block->find.user, sizeof(block->find.user), "%s", found->user);
     header_id(found->header, &block->share);
     if (block->coin == COIN_AUX)

@@ -1,4 +1,7 @@
 #include "node/mining/stopwatch.h"
+#include <stdio.h>
+#include <string.h>
+#include "node/mining/core.h"
 
 static void observe_ns(struct stopwatch *watch, enum stopwatch_stage stage, uint64_t duration_ns)
 {
@@ -11,9 +14,18 @@ static void observe_ns(struct stopwatch *watch, enum stopwatch_stage stage, uint
     histogram->sum += seconds;
 }
 
-static void observe(struct stopwatch *watch, enum stopwatch_stage stage, uint64_t since_ns)
+// Returns the time at which the stage ends.
+static uint64_t observe(struct stopwatch *watch, enum stopwatch_stage stage, uint64_t since_ns)
 {
-    observe_ns(watch, stage, watch->clock() - since_ns);
+    uint64_t now_ns = watch->clock();
+    observe_ns(watch, stage, now_ns - since_ns);
+    return now_ns;
+}
+
+static void publish(const struct stopwatch *watch, struct trace *trace, uint64_t ended_ns)
+{
+    trace->ended_ns = ended_ns;
+    core_publish(watch->core, &(struct event){.kind = EVENT_TRACE, .trace = trace});
 }
 
 // All bytes read in one turn count as received at its start, so processing time is included.
@@ -50,10 +62,9 @@ void stopwatch_sent(struct stopwatch *watch)
 {
     if (watch->marks_count > 0)
         observe_answers(watch);
-    if (watch->sent_ns == 0 || watch->is_work_sent)
-        return;
-    watch->is_work_sent = true;
-    observe(watch, STAGE_FIRST_NOTIFIED, watch->sent_ns);
+    struct trace *sending = &watch->sending;
+    if (sending->began_ns != 0 && sending->first_ns == 0)
+        sending->first_ns = observe(watch, STAGE_FIRST_NOTIFIED, sending->began_ns);
 }
 
 void stopwatch_tip_seen(struct stopwatch *watch)
@@ -67,21 +78,31 @@ void stopwatch_template_seen(struct stopwatch *watch)
         watch->block_ns = watch->clock();
 }
 
-void stopwatch_work_made(struct stopwatch *watch, bool is_new_block)
+void stopwatch_work_made(struct stopwatch *watch, const struct trace_block *new_block)
 {
-    if (is_new_block && watch->block_ns != 0) {
-        observe(watch, STAGE_WORK_MADE, watch->block_ns);
-        watch->sent_ns = watch->block_ns;
-        watch->is_work_sent = false;
+    if (new_block != NULL && watch->block_ns != 0) {
+        struct trace overtaken = watch->sending;
+        watch->sending =
+            (struct trace){.kind = TRACE_NEW_BLOCK,
+                           .block = *new_block,
+                           .began_ns = watch->block_ns,
+                           .work_made_ns = observe(watch, STAGE_WORK_MADE, watch->block_ns)};
+        overtaken.is_overtaken = true;
+        if (overtaken.began_ns != 0)
+            publish(watch, &overtaken, watch->sending.work_made_ns);
     }
     watch->block_ns = 0; // or its miners have an empty block, and get the template
 }
 
 void stopwatch_work_sent(struct stopwatch *watch)
 {
-    if (watch->sent_ns != 0 && watch->is_work_sent)
-        observe(watch, STAGE_LAST_NOTIFIED, watch->sent_ns);
-    watch->sent_ns = 0;
+    struct trace *sending = &watch->sending;
+    if (sending->began_ns == 0)
+        return;
+    if (sending->first_ns != 0)
+        sending->last_ns = observe(watch, STAGE_LAST_NOTIFIED, sending->began_ns);
+    publish(watch, sending, sending->last_ns != 0 ? sending->last_ns : sending->work_made_ns);
+    sending->began_ns = 0;
 }
 
 uint64_t stopwatch_share_found(struct stopwatch *watch)
@@ -103,19 +124,45 @@ void stopwatch_share_relayed(struct stopwatch *watch, uint32_t *const owed[], si
         *owed[i] |= UINT32_C(1) << free;
     watch->relays[free] =
         (struct stopwatch_relay){.found_ns = watch->found_ns, .waiting = (unsigned)count};
+    for (size_t i = 0; i < watch->finds_count && count > 0; i++) {
+        struct stopwatch_find *find = &watch->finds[i];
+        if (find->is_relay_due)
+            find->relay = &watch->relays[free];
+        find->is_relay_due = false;
+    }
+}
+
+// One more peer of a relay is settled. written_ns is 0 if it has disconnected.
+static void settle_finds(struct stopwatch *watch, const struct stopwatch_relay *relay,
+                         uint64_t written_ns)
+{
+    for (size_t i = 0; i < watch->finds_count; i++) {
+        struct stopwatch_find *find = &watch->finds[i];
+        if (find->relay != relay)
+            continue;
+        find->trace.peers_count += written_ns != 0 ? 1 : 0;
+        if (find->trace.first_ns == 0)
+            find->trace.first_ns = written_ns;
+        if (relay->waiting == 0) {
+            find->trace.last_ns = written_ns;
+            find->relay = NULL;
+        }
+    }
 }
 
 // Removes the stream from all relays that wait for it.
 static void settle_stream(struct stopwatch *watch, uint32_t *owed, bool is_written)
 {
+    uint64_t written_ns = is_written && *owed != 0 ? watch->clock() : 0;
     for (; *owed != 0; *owed &= *owed - 1) {
         struct stopwatch_relay *relay = &watch->relays[__builtin_ctz(*owed)];
         relay->waiting--;
         if (is_written && !relay->has_first)
-            observe(watch, STAGE_FIRST_PEER, relay->found_ns);
+            observe_ns(watch, STAGE_FIRST_PEER, written_ns - relay->found_ns);
         relay->has_first = relay->has_first || is_written;
         if (is_written && relay->waiting == 0)
-            observe(watch, STAGE_LAST_PEER, relay->found_ns);
+            observe_ns(watch, STAGE_LAST_PEER, written_ns - relay->found_ns);
+        settle_finds(watch, relay, written_ns);
     }
 }
 
@@ -130,9 +177,73 @@ void stopwatch_stream_gone(struct stopwatch *watch, uint32_t *owed)
     settle_stream(watch, owed, false);
 }
 
-void stopwatch_block_answered(struct stopwatch *watch, uint64_t found_ns)
+static uint64_t later(uint64_t a_ns, uint64_t b_ns)
 {
-    observe(watch, STAGE_BLOCK, found_ns);
+    return a_ns > b_ns ? a_ns : b_ns;
+}
+
+// The time of the last stage of a found block; 0 while one is missing.
+static uint64_t find_ended_ns(const struct stopwatch_find *find)
+{
+    const struct trace *trace = &find->trace;
+    uint64_t ended_ns = later(trace->began_ns, later(trace->first_ns, trace->last_ns));
+    for (size_t i = 0; i < trace->answers_count; i++) {
+        if (trace->answers[i].at_ns == 0)
+            return 0;
+        ended_ns = later(ended_ns, trace->answers[i].at_ns);
+    }
+    return find->relay == NULL ? ended_ns : 0;
+}
+
+static void end_find(struct stopwatch *watch, size_t i, uint64_t now_ns)
+{
+    struct stopwatch_find *find = &watch->finds[i];
+    uint64_t ended_ns = find_ended_ns(find);
+    publish(watch, &find->trace, ended_ns != 0 ? ended_ns : now_ns);
+    watch->finds_count--;
+    memmove(find, find + 1, (watch->finds_count - i) * sizeof(*find));
+}
+
+void stopwatch_block_found(struct stopwatch *watch, const struct trace_block *block,
+                           size_t answers_count, bool is_relayed)
+{
+    if (watch->finds_count == STOPWATCH_FINDS_MAX)
+        end_find(watch, 0, watch->found_ns);
+    watch->finds[watch->finds_count++] =
+        (struct stopwatch_find){.trace = {.kind = TRACE_FOUND_BLOCK,
+                                          .block = *block,
+                                          .began_ns = watch->found_ns,
+                                          .answers_count = answers_count},
+                                .is_relay_due = is_relayed};
+}
+
+void stopwatch_block_answered(struct stopwatch *watch, const struct stopwatch_answer *answer)
+{
+    uint64_t now_ns =
+        answer->found_ns != 0 ? observe(watch, STAGE_BLOCK, answer->found_ns) : watch->clock();
+    for (size_t i = 0; i < watch->finds_count; i++) {
+        struct trace *trace = &watch->finds[i].trace;
+        if (!hash_equal(&trace->block.id, answer->id) || answer->daemon >= trace->answers_count ||
+            trace->answers[answer->daemon].at_ns != 0)
+            continue;
+        struct trace_answer *kept = &trace->answers[answer->daemon];
+        *kept = (struct trace_answer){
+            .at_ns = now_ns, .is_taken = answer->is_taken, .fate = answer->fate};
+        snprintf(kept->reason, sizeof(kept->reason), "%s", answer->reason);
+    }
+}
+
+static void end_finds(struct stopwatch *watch, uint64_t now_ns)
+{
+    for (size_t i = 0; i < watch->finds_count;) {
+        struct stopwatch_find *find = &watch->finds[i];
+        find->is_relay_due = false; // a relay in a later turn is that of another share
+        bool is_over = now_ns - find->trace.began_ns >= STOPWATCH_FIND_MS * UINT64_C(1000000);
+        if (is_over || find_ended_ns(find) != 0)
+            end_find(watch, i, now_ns);
+        else
+            i++;
+    }
 }
 
 void stopwatch_store_woken(struct stopwatch *watch, struct store *store)
@@ -155,4 +266,5 @@ void stopwatch_turn_ended(struct stopwatch *watch, uint64_t idle_ns)
     watch->turn_ended_ns = now_ns;
     watch->turn_idle_ns = idle_ns;
     watch->received_ns = 0;
+    end_finds(watch, now_ns);
 }

@@ -1,13 +1,25 @@
 // Measures the times between the stages of mining, such as from a submit to its answer. The metrics
 // read the histograms. The functions are cheap and allocate nothing.
+//
+// The same readings of the clock make a trace for each new or found block, which is published once,
+// as EVENT_TRACE, when it ends:
+//
+//   - That of a new block ends with the last miner's job, or with work on the next block.
+//   - That of a found block ends when all daemons have answered and all peers were written to. It
+//     ends without the rest after STOPWATCH_FIND_MS, or if it is the oldest of too many.
 #ifndef SHOAL_NODE_MINING_STOPWATCH_H
 #define SHOAL_NODE_MINING_STOPWATCH_H
 
 #include "node/base/metrics.h"
+#include "node/base/trace.h"
 #include "sharechain/store/store.h"
+
+struct node_core;
 
 #define STOPWATCH_ANSWERS_MAX 64 // per session, between two writes to its socket
 #define STOPWATCH_RELAYS_MAX  32 // own shares being relayed; bits of the words `owed`
+#define STOPWATCH_FINDS_MAX   8  // found blocks whose trace is open
+#define STOPWATCH_FIND_MS     60000
 
 // Measured times, each with a histogram.
 enum stopwatch_stage {
@@ -30,7 +42,15 @@ struct stopwatch_relay {
     bool has_first;
 };
 
+// The open trace of a found block.
+struct stopwatch_find {
+    struct trace trace;
+    bool is_relay_due;             // its share goes to the peers in this turn
+    struct stopwatch_relay *relay; // of that share; NULL before and after
+};
+
 struct stopwatch {
+    const struct node_core *core;
     uint64_t (*clock)(void); // net_clock_ns, except in tests
     struct metrics_histogram stages[STAGES_COUNT];
     uint64_t committed_bytes; // of STAGE_COMMIT
@@ -38,11 +58,12 @@ struct stopwatch {
     uint64_t received_ns;                  // time of the first read in this turn; 0: none
     uint64_t marks[STOPWATCH_ANSWERS_MAX]; // receive times of answers that wait for the next write
     size_t marks_count;
-    uint64_t block_ns; // time of a new block without work; 0: none
-    uint64_t sent_ns;  // start of the notification of miners; 0: not in progress
-    bool is_work_sent; // at least one miner was notified
-    uint64_t found_ns; // time of the last own share
+    uint64_t block_ns;    // time of a new block without work; 0: none
+    struct trace sending; // the new block of which miners are being notified; began_ns 0: none
+    uint64_t found_ns;    // time of the last own share
     struct stopwatch_relay relays[STOPWATCH_RELAYS_MAX];
+    struct stopwatch_find finds[STOPWATCH_FINDS_MAX]; // the oldest first
+    size_t finds_count;
     uint64_t turn_ended_ns, turn_idle_ns;
 };
 
@@ -55,10 +76,11 @@ void stopwatch_submit_answered(struct stopwatch *watch, uint64_t mark);
 void stopwatch_sent(struct stopwatch *watch);
 
 // A new block, reported by the daemon alone or by its template, starts the measurement; call the
-// last two functions before and after stratum_set_work.
+// last two functions before and after stratum_set_work. new_block is NULL for further work on the
+// same block.
 void stopwatch_tip_seen(struct stopwatch *watch);
 void stopwatch_template_seen(struct stopwatch *watch);
-void stopwatch_work_made(struct stopwatch *watch, bool is_new_block);
+void stopwatch_work_made(struct stopwatch *watch, const struct trace_block *new_block);
 void stopwatch_work_sent(struct stopwatch *watch);
 
 // A miner has found a share. Returns the time.
@@ -70,8 +92,18 @@ void stopwatch_share_relayed(struct stopwatch *watch, uint32_t *const owed[], si
 void stopwatch_stream_written(struct stopwatch *watch, uint32_t *owed);
 void stopwatch_stream_gone(struct stopwatch *watch, uint32_t *owed);
 
-// A daemon has given the first answer about the block of that share.
-void stopwatch_block_answered(struct stopwatch *watch, uint64_t found_ns);
+// The last share is a block, for which this many answers are expected. Call before it is relayed.
+void stopwatch_block_found(struct stopwatch *watch, const struct trace_block *block,
+                           size_t answers_count, bool is_relayed);
+struct stopwatch_answer {
+    const struct hash256 *id;
+    size_t daemon; // its index; 0 for the lender
+    bool is_taken;
+    const char *fate, *reason;
+    uint64_t found_ns; // of the block, if this answer ends STAGE_BLOCK; else 0
+};
+// A trace keeps the first answer of each index, also if a reload has replaced that daemon.
+void stopwatch_block_answered(struct stopwatch *watch, const struct stopwatch_answer *answer);
 // The store's writer finished a write.
 void stopwatch_store_woken(struct stopwatch *watch, struct store *store);
 // Call at the end of each turn of the loop, with net_loop_idle_ns.

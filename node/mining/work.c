@@ -525,6 +525,13 @@ uint32_t work_time(const struct node_workbase *base)
     return time > time_min(base) ? time : time_min(base);
 }
 
+enum trace_source work_template_source(const struct block_template *block_template)
+{
+    if (block_template_is_borrowed(block_template))
+        return TRACE_LENDER;
+    return block_template->is_provisional ? TRACE_PROVISIONAL : TRACE_DAEMON;
+}
+
 static void serve(struct node_work *work, struct mint *mint, const char *solo)
 {
     struct block_template *block_template = work->block_template;
@@ -558,7 +565,9 @@ static void serve(struct node_work *work, struct mint *mint, const char *solo)
     work->stale_since = MONO_NEVER;
     mint_release(work->mint);
     work->mint = mint_hold(mint);
-    stopwatch_work_made(work->stopwatch, stratum_work.is_clean);
+    const struct trace_block tip = {COIN_OWN, block_template->prev, block_template->height - 1,
+                                    work_template_source(block_template)};
+    stopwatch_work_made(work->stopwatch, is_new_block ? &tip : NULL);
     stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->core->loop));
     if (solo == NULL)
         feeds_work_served(work->feeds);

@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_MINING_WORK_H
 #define SHOAL_NODE_MINING_WORK_H
 
+#include "node/base/trace.h"
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/proposal.h"
 #include "node/mining/core.h"
@@ -105,6 +106,7 @@ void work_make(struct node_work *work);
 // Creates the same work without serving it, also while its blocks are refused. It has a block of
 // this coin, on a template of a daemon. NULL if there is none now; else call work_released.
 struct node_workbase *work_draft(struct node_work *work, enum coin coin);
+enum trace_source work_template_source(const struct block_template *block_template);
 // The first header time of its jobs.
 uint32_t work_time(const struct node_workbase *base);
 // While the daemon of a coin refuses the node's blocks, miners are treated as if it were down.

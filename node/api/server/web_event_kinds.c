@@ -354,6 +354,7 @@ void web_event_send(struct api_events *events, const struct report_sources *sour
     case EVENT_CHAIN_REPLACED:
     case EVENT_DEEP_FORK:
     case EVENT_SELF_CHECK:
+    case EVENT_TRACE:
         break;
     }
 }

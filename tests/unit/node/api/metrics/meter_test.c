@@ -244,7 +244,7 @@ static void see_template(struct test *test, bool is_new_block)
 
 static void make_work(struct test *test, bool is_new_block)
 {
-    stopwatch_work_made(test->watch, is_new_block);
+    stopwatch_work_made(test->watch, is_new_block ? &(struct trace_block){.height = 7} : NULL);
     meter_apply(test->meter, &(struct event){.kind = EVENT_JOB, .is_new_block = is_new_block});
 }
 
