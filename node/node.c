@@ -11,6 +11,7 @@
 #include "node/api/server/control.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_events.h"
+#include "node/api/traces/exporter.h"
 #include "node/base/memory.h"
 #include "node/books/intake.h"
 #include "node/io/data_store.h"
@@ -42,6 +43,7 @@ struct node {
     struct view *view;
 
     struct access *access; // accounts and the audit log
+    struct exporter *exporter;
     struct notify *notify;
     struct report_sources sources;
     struct report_queue *queue;
@@ -66,6 +68,8 @@ static void publish(void *context, const struct event *event)
     books_apply(&node->books, event);
     if (node->meter != NULL)
         meter_apply(node->meter, event);
+    if (node->exporter != NULL)
+        exporter_apply(node->exporter, event);
     if (node->notify != NULL)
         notify_apply(node->notify, event);
     if (node->dashboard.events != NULL)
@@ -234,13 +238,17 @@ static bool open_documents(struct node *node, struct error *error)
     if (node->access == NULL)
         return false;
     access_serve(node->access, core->loop);
+    node->exporter =
+        exporter_new(&(struct exporter_options){core->loop, core->env, core->pool, node->view});
+    exporter_configure(node->exporter, core->config);
     node->sources = (struct report_sources){.config = core->config,
                                             .pool = core->pool,
                                             .view = node->view,
                                             .books = &node->books,
                                             .sharechain = core->sharechain,
                                             .store = core->store,
-                                            .access = node->access};
+                                            .access = node->access,
+                                            .exporter = node->exporter};
     node->queue = report_queue_new(core->loop, core->store);
     node->meter = meter_new(&node->sources, node->options.log_output);
     struct notify_options notify = {.loop = core->loop,
@@ -383,6 +391,8 @@ static void close_api(struct node *node)
     node->notify = NULL;
     meter_free(node->meter);
     node->meter = NULL;
+    exporter_free(node->exporter);
+    node->exporter = NULL;
 }
 
 void node_free(struct node *node)

@@ -11,6 +11,8 @@
 #include "node/notify/notify.h"
 #include "node/api/actions/http_port.h"
 #include "node/api/actions/operate_actions.h"
+#include "node/api/documents/report.h"
+#include "node/api/traces/exporter.h"
 #include "node/mining/upgrade/upgrade.h"
 
 struct reload_files {
@@ -115,6 +117,8 @@ static bool apply_part(const struct reload *reload, enum config_reload part, str
             swarm_configure(operate->mining->swarm);
         if (operate->notify != NULL)
             notify_configure(operate->notify, operate->config);
+        if (operate->sources->exporter != NULL)
+            exporter_configure(operate->sources->exporter, operate->config);
         break;
     case CONFIG_DAEMONS:
         return mining_open_daemons(operate->mining, COIN_OWN, error);

@@ -28,6 +28,7 @@ struct report_sources {
     struct store *store;
     const struct access *access; // NULL in tests without accounts
     struct notify *notify;       // NULL in tests without notifications
+    struct exporter *exporter;   // NULL in tests without traces
 };
 
 // Size limit of a document.

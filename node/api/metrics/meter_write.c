@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/api/metrics/meter_state.h"
+#include "node/api/traces/exporter.h"
 #include "node/io/net/log_output.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_daemons.h"
@@ -381,6 +382,17 @@ static void write_stages(const struct meter *meter, struct metrics_text *text)
     }
 }
 
+static void write_traces(const struct exporter *exporter, struct metrics_text *text)
+{
+    struct exporter_counts counts =
+        exporter == NULL ? (struct exporter_counts){0} : exporter_counts(exporter);
+    metrics_write(text, "shoal_traces_sent_total", "Traces that the collector has accepted.",
+                  (double)counts.sent);
+    metrics_write(text, "shoal_traces_dropped_total",
+                  "Traces dropped because the collector was slow, down, or refused them.",
+                  (double)counts.dropped);
+}
+
 void meter_write(const struct meter *meter, const struct http_server_counts *http,
                  struct buffer *out)
 {
@@ -393,6 +405,7 @@ void meter_write(const struct meter *meter, const struct http_server_counts *htt
     write_web(http, &text);
     write_process(meter, &text);
     write_stages(meter, &text);
+    write_traces(meter->sources->exporter, &text);
     if (meter->sources->pool->aux_chain != NULL)
         write_aux(meter->sources, &text);
 }

@@ -1,0 +1,224 @@
+#include "node/api/traces/exporter.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/api/traces/otlp.h"
+#include "node/base/backoff.h"
+#include "node/base/log_limit.h"
+#include "node/base/memory.h"
+#include "node/base/ring.h"
+#include "node/config/config.h"
+#include "node/view/view_network.h"
+#include "sharechain/pool.h"
+
+#define QUEUE_MAX      32
+#define FIRST_WAIT_MS  1000
+#define AGE_MAX_MS     300000
+#define RETRY_FIRST_MS 2000
+#define RETRY_MOST_MS  60000
+#define TIMEOUT_MS     10000 // as in the SDKs of OpenTelemetry
+#define REPLY_SIZE_MAX 8192
+
+struct waiting_trace {
+    struct buffer request; // a repeat has the same ids
+    struct mono_time expires_at;
+};
+
+struct exporter {
+    struct exporter_options options;
+    char configured[CONFIG_TEXT_SIZE]; // the value of otlp-url
+    struct http_client *client;        // made for the first request, so that only traces use it
+    struct http_exchange *exchange;    // of the oldest trace
+    struct net_timer *timer;           // runs while traces wait and no request is under way
+    struct waiting_trace queue[QUEUE_MAX];
+    struct ring ring;
+    int64_t backoff_ms;
+    struct exporter_counts counts;
+    bool is_failure_logged; // since the last success
+    struct mono_time log_again_at;
+};
+
+static struct now now_of(const struct exporter *exporter)
+{
+    return net_loop_now(exporter->options.loop);
+}
+
+static struct waiting_trace *oldest(struct exporter *exporter)
+{
+    return &exporter->queue[ring_at(&exporter->ring, 0, QUEUE_MAX)];
+}
+
+static void remove_oldest(struct exporter *exporter, uint64_t *count)
+{
+    buffer_clear(&exporter->queue[ring_pop(&exporter->ring, QUEUE_MAX)].request);
+    (*count)++;
+}
+
+static void drop_all(struct exporter *exporter)
+{
+    while (exporter->ring.count > 0)
+        remove_oldest(exporter, &exporter->counts.dropped);
+}
+
+static void send_after(struct exporter *exporter, int64_t wait_ms)
+{
+    if (exporter->ring.count > 0)
+        net_timer_start(exporter->timer, mono_after(now_of(exporter).mono, wait_ms));
+}
+
+// An outage has one line at its start and one at its end, and at most one start a minute is logged.
+static void log_result(struct exporter *exporter, const struct error *problem)
+{
+    struct log *log = exporter->options.env->log;
+    if (problem == NULL && exporter->is_failure_logged)
+        log_event(log, LOG_INFO, "traces", "the collector accepts traces again",
+                  LOG_U64("dropped", exporter->counts.dropped));
+    if (problem == NULL)
+        exporter->is_failure_logged = false;
+    if (problem == NULL || exporter->is_failure_logged ||
+        !log_take_turn(&exporter->log_again_at, now_of(exporter)))
+        return;
+    exporter->is_failure_logged = true;
+    log_event(log, LOG_WARN, "traces", "cannot send traces to the collector",
+              LOG_TEXT("reason", problem->text),
+              LOG_TEXT("what_to_do", "check that otlp-url has the collector's port for OTLP over "
+                                     "HTTP, usually 4318; mining is not affected"));
+}
+
+// OTLP asks for jitter. A wait that outlasts every trace would only delay the count of the dropped.
+static int64_t retry_ms(struct exporter *exporter, int64_t retry_after_s)
+{
+    exporter->backoff_ms = backoff_next(exporter->backoff_ms, RETRY_FIRST_MS, RETRY_MOST_MS);
+    int64_t half_ms = exporter->backoff_ms / 2;
+    int64_t wait_ms = half_ms + (int64_t)env_random_below(exporter->options.env, (uint64_t)half_ms);
+    if (retry_after_s >= AGE_MAX_MS / 1000)
+        return AGE_MAX_MS;
+    return retry_after_s > wait_ms / 1000 ? retry_after_s * 1000 : wait_ms;
+}
+
+static void on_answer(void *context, const struct http_answer *answer)
+{
+    struct exporter *exporter = context;
+    struct error problem;
+    bool has_secret = strpbrk(exporter->configured, "@?") != NULL;
+    enum otlp_result result = otlp_read_answer(answer, !has_secret, &problem);
+    exporter->exchange = NULL;
+    log_result(exporter, result == OTLP_TAKEN ? NULL : &problem);
+    if (result == OTLP_LATER) {
+        send_after(exporter, retry_ms(exporter, answer->retry_after_s));
+        return;
+    }
+    exporter->backoff_ms = 0;
+    remove_oldest(exporter,
+                  result == OTLP_TAKEN ? &exporter->counts.sent : &exporter->counts.dropped);
+    send_after(exporter, 0);
+}
+
+static bool start_request(struct exporter *exporter)
+{
+    struct http_url url;
+    if (exporter->client == NULL)
+        exporter->client = http_client_new(exporter->options.loop);
+    if (exporter->client == NULL || !http_url_parse(exporter->configured, 0, &url))
+        return false;
+    const struct buffer *request = &oldest(exporter)->request;
+    const struct http_call call = {
+        .url = url.url,
+        .party = NET_PARTY_OWN,
+        .user = url.user[0] != '\0' || url.password[0] != '\0' ? url.user : NULL,
+        .password = url.password,
+        .user_agent = "shoal/" SHOAL_VERSION,
+        .body = request->data,
+        .body_size = request->size,
+        .timeout_ms = TIMEOUT_MS,
+        .connect_timeout_ms = TIMEOUT_MS,
+        .reply_size_max = REPLY_SIZE_MAX,
+        .cuts_reply = true, // the status of a long error page still counts
+        .answered = on_answer,
+        .context = exporter,
+    };
+    exporter->exchange = http_client_start(exporter->client, &call);
+    explicit_bzero(&url, sizeof(url));
+    return exporter->exchange != NULL;
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct exporter *exporter = context;
+    while (exporter->ring.count > 0 && mono_is_due(oldest(exporter)->expires_at, now))
+        remove_oldest(exporter, &exporter->counts.dropped);
+    if (exporter->ring.count > 0 && !start_request(exporter))
+        on_answer(exporter, &(struct http_answer){.result = HTTP_FAILED});
+}
+
+struct exporter *exporter_new(const struct exporter_options *options)
+{
+    struct exporter *exporter = memory_new(1, sizeof(*exporter));
+    exporter->options = *options;
+    exporter->timer = net_timer_new(options->loop, on_timer, exporter);
+    return exporter;
+}
+
+void exporter_free(struct exporter *exporter)
+{
+    if (exporter == NULL)
+        return;
+    http_client_free(exporter->client);
+    net_timer_free(exporter->timer);
+    drop_all(exporter);
+    explicit_bzero(exporter->configured, sizeof(exporter->configured));
+    free(exporter);
+}
+
+void exporter_configure(struct exporter *exporter, const struct config *config)
+{
+    if (strcmp(exporter->configured, config->otlp_url) == 0)
+        return;
+    memcpy(exporter->configured, config->otlp_url, sizeof(exporter->configured));
+    http_exchange_cancel(exporter->exchange);
+    exporter->exchange = NULL;
+    exporter->backoff_ms = 0;
+    // The operator who has changed the URL gets its result in the log.
+    exporter->is_failure_logged = false;
+    exporter->log_again_at = now_of(exporter).mono;
+    if (config->otlp_url[0] == '\0')
+        drop_all(exporter);
+    send_after(exporter, FIRST_WAIT_MS);
+}
+
+static void write_request(const struct exporter *exporter, const struct trace *trace,
+                          struct buffer *out)
+{
+    const struct pool *pool = exporter->options.pool;
+    struct view_discovery discovery;
+    view_discovery(exporter->options.view, true, &discovery);
+    const struct otlp_origin origin = {
+        .env = exporter->options.env,
+        .node_id = discovery.has_identity ? &discovery.identity->id.hash : NULL,
+        .pool = pool->name,
+        .chain = trace->block.coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name,
+        // The time of the loop is that of the start of its turn.
+        .unix_offset_ns = (uint64_t)net_wall_clock(NULL).ms * 1000000 - net_clock_ns(),
+    };
+    buffer_init(out, OTLP_REQUEST_SIZE_MAX);
+    otlp_write_request(trace, &origin, out);
+}
+
+void exporter_apply(struct exporter *exporter, const struct event *event)
+{
+    if (event->kind != EVENT_TRACE || exporter->configured[0] == '\0')
+        return;
+    if (exporter->ring.count == QUEUE_MAX) {
+        exporter->counts.dropped++;
+        return;
+    }
+    struct waiting_trace *waiting = &exporter->queue[ring_push(&exporter->ring, QUEUE_MAX)];
+    waiting->expires_at = mono_after(now_of(exporter).mono, AGE_MAX_MS);
+    write_request(exporter, event->trace, &waiting->request);
+    if (exporter->ring.count == 1)
+        send_after(exporter, FIRST_WAIT_MS);
+}
+
+struct exporter_counts exporter_counts(const struct exporter *exporter)
+{
+    return exporter->counts;
+}

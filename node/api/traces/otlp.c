@@ -1,0 +1,251 @@
+#include "node/api/traces/otlp.h"
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include "node/base/json.h"
+
+// Values of SpanKind and StatusCode in trace.proto. OTLP forbids their names in JSON.
+enum span_kind { SPAN_INTERNAL = 1, SPAN_CLIENT = 3 };
+#define STATUS_ERROR 2
+
+#define SPAN_ID_SIZE      8
+#define ANSWER_TOKENS_MAX 256
+#define MESSAGE_SIZE      400
+
+struct request {
+    struct json_writer json;
+    const struct otlp_origin *origin;
+    uint8_t trace_id[16];
+    uint8_t root_id[SPAN_ID_SIZE];
+    uint8_t spans_count;
+};
+
+struct span {
+    const char *name;
+    enum span_kind kind;
+    uint64_t began_ns, ended_ns;
+    const char *error; // NULL: none
+};
+
+// JSON has numbers of 64 bits as decimal strings.
+static void write_attribute(struct json_writer *json, const char *key, const char *type,
+                            const char *value)
+{
+    json_begin_object(json, NULL);
+    json_write_text(json, "key", key);
+    json_begin_object(json, "value");
+    json_write_text(json, type, value);
+    json_end_object(json);
+    json_end_object(json);
+}
+
+static void add_text(struct request *request, const char *key, const char *text)
+{
+    write_attribute(&request->json, key, "stringValue", text);
+}
+
+static void add_number(struct request *request, const char *key, int64_t number)
+{
+    char digits[24];
+    snprintf(digits, sizeof(digits), "%" PRId64, number);
+    write_attribute(&request->json, key, "intValue", digits);
+}
+
+// The first span is the root, and the parent of all others. Attributes follow, then end_span.
+static void begin_span(struct request *request, const struct span *span)
+{
+    struct json_writer *json = &request->json;
+    uint8_t id[SPAN_ID_SIZE];
+    memcpy(id, request->root_id, sizeof(id));
+    id[SPAN_ID_SIZE - 1] += request->spans_count;
+    json_begin_object(json, NULL);
+    json_write_hex(json, "traceId", request->trace_id, sizeof(request->trace_id));
+    json_write_hex(json, "spanId", id, sizeof(id));
+    if (request->spans_count++ > 0)
+        json_write_hex(json, "parentSpanId", request->root_id, sizeof(request->root_id));
+    json_write_text(json, "name", span->name);
+    json_write_u64(json, "kind", span->kind);
+    json_write_u64_text(json, "startTimeUnixNano",
+                        span->began_ns + request->origin->unix_offset_ns);
+    json_write_u64_text(json, "endTimeUnixNano", span->ended_ns + request->origin->unix_offset_ns);
+    if (span->error != NULL) {
+        json_begin_object(json, "status");
+        json_write_text(json, "message", span->error);
+        json_write_u64(json, "code", STATUS_ERROR);
+        json_end_object(json);
+    }
+    json_begin_array(json, "attributes");
+}
+
+static void end_span(struct request *request)
+{
+    json_end_array(&request->json);
+    json_end_object(&request->json);
+}
+
+// A stage that was not reached has no span.
+static void write_stage(struct request *request, const char *name, uint64_t began_ns,
+                        uint64_t ended_ns)
+{
+    if (ended_ns == 0)
+        return;
+    begin_span(request, &(struct span){name, SPAN_INTERNAL, began_ns, ended_ns, NULL});
+    end_span(request);
+}
+
+static void begin_root(struct request *request, const struct trace *trace, const char *name,
+                       const char *error)
+{
+    static const char *const sources[] = {[TRACE_DAEMON] = "daemon",
+                                          [TRACE_LENDER] = "borrowed",
+                                          [TRACE_PROVISIONAL] = "provisional"};
+    char hash[65];
+    hash_to_display(&trace->block.id, hash);
+    begin_span(request,
+               &(struct span){name, SPAN_INTERNAL, trace->began_ns, trace->ended_ns, error});
+    add_text(request, "shoal.chain", request->origin->chain);
+    add_number(request, "shoal.block.height", trace->block.height);
+    add_text(request, "shoal.block.hash", hash);
+    add_text(request, "shoal.template", sources[trace->block.source]);
+}
+
+static void write_new_block(struct request *request, const struct trace *trace)
+{
+    const char *outcome = trace->last_ns != 0 ? "notified" : "no miners";
+    begin_root(request, trace, "new block", NULL);
+    add_text(request, "shoal.outcome", trace->is_overtaken ? "overtaken" : outcome);
+    end_span(request);
+    write_stage(request, "make work", trace->began_ns, trace->work_made_ns);
+    write_stage(request, "notify first miner", trace->work_made_ns, trace->first_ns);
+    write_stage(request, "notify other miners", trace->first_ns, trace->last_ns);
+}
+
+static void write_answer(struct request *request, const struct trace *trace, size_t i)
+{
+    const struct trace_answer *answer = &trace->answers[i];
+    bool is_lender = trace->block.source == TRACE_LENDER, is_missing = answer->at_ns == 0;
+    const char *fate = is_missing ? "no answer" : answer->fate;
+    const char *error = answer->reason[0] != '\0' ? answer->reason : fate;
+    begin_span(request, &(struct span){.name = is_lender ? "hand over to lender" : "submit block",
+                                       .kind = SPAN_CLIENT,
+                                       .began_ns = trace->began_ns,
+                                       .ended_ns = is_missing ? trace->ended_ns : answer->at_ns,
+                                       .error = answer->is_taken ? NULL : error});
+    if (!is_lender)
+        add_number(request, "shoal.daemon", (int64_t)i + 1);
+    add_text(request, "shoal.fate", fate);
+    end_span(request);
+}
+
+static void write_found_block(struct request *request, const struct trace *trace)
+{
+    bool is_taken = false;
+    for (size_t i = 0; i < trace->answers_count; i++)
+        is_taken = is_taken || trace->answers[i].is_taken;
+    begin_root(request, trace, "found block", is_taken ? NULL : "not accepted");
+    add_number(request, "shoal.peers", trace->peers_count);
+    end_span(request);
+    for (size_t i = 0; i < trace->answers_count; i++)
+        write_answer(request, trace, i);
+    write_stage(request, "send to first peer", trace->began_ns, trace->first_ns);
+    write_stage(request, "send to other peers", trace->first_ns, trace->last_ns);
+}
+
+static void write_resource(struct request *request)
+{
+    const struct otlp_origin *origin = request->origin;
+    json_begin_object(&request->json, "resource");
+    json_begin_array(&request->json, "attributes");
+    add_text(request, "service.name", "shoal");
+    add_text(request, "service.version", SHOAL_VERSION);
+    if (origin->node_id != NULL) {
+        char id[65];
+        hash_to_hex(origin->node_id, id);
+        add_text(request, "service.instance.id", id);
+    }
+    add_text(request, "shoal.pool", origin->pool);
+    json_end_array(&request->json);
+    json_end_object(&request->json);
+}
+
+void otlp_write_request(const struct trace *trace, const struct otlp_origin *origin,
+                        struct buffer *out)
+{
+    struct request request = {.origin = origin};
+    struct json_writer *json = &request.json;
+    env_random_bytes(origin->env, request.trace_id, sizeof(request.trace_id));
+    env_random_bytes(origin->env, request.root_id, sizeof(request.root_id));
+    json_writer_init(json, out);
+    json_begin_object(json, NULL);
+    json_begin_array(json, "resourceSpans");
+    json_begin_object(json, NULL);
+    write_resource(&request);
+    json_begin_array(json, "scopeSpans");
+    json_begin_object(json, NULL);
+    json_begin_object(json, "scope");
+    json_write_text(json, "name", "shoal");
+    json_end_object(json);
+    json_begin_array(json, "spans");
+    if (trace->kind == TRACE_NEW_BLOCK)
+        write_new_block(&request, trace);
+    else
+        write_found_block(&request, trace);
+    for (int level = 0; level < 3; level++) { // spans, scopeSpans, resourceSpans
+        json_end_array(json);
+        json_end_object(json);
+    }
+}
+
+// A decoder must accept a number of 64 bits with and without quotes. With none rejected, the member
+// partialSuccess is only a warning.
+static bool has_rejected_spans(struct json_value partial)
+{
+    struct json_value rejected = json_get(partial, "rejectedSpans");
+    int64_t count = 0;
+    if (json_is_text(rejected))
+        return !json_text_equals(rejected, "0");
+    return json_to_i64(rejected, &count) && count != 0;
+}
+
+static enum otlp_result read_reply(const struct http_answer *answer, struct json_value reply,
+                                   struct error *problem)
+{
+    int status = answer->status;
+    if (status / 100 != 2) {
+        error_set(problem, "HTTP status %d", status);
+        bool is_passing = status == 429 || status == 502 || status == 503 || status == 504;
+        return is_passing ? OTLP_LATER : OTLP_REFUSED;
+    }
+    // The user interface of a collector, on its other port, may answer any path with its page.
+    if (answer->body->size > 0 && answer->body->data[0] == '<') {
+        error_set(problem, "the answer is a web page");
+        return OTLP_REFUSED;
+    }
+    if (!has_rejected_spans(json_get(reply, "partialSuccess")))
+        return OTLP_TAKEN;
+    error_set(problem, "the collector has rejected spans");
+    return OTLP_REFUSED;
+}
+
+enum otlp_result otlp_read_answer(const struct http_answer *answer, bool may_quote,
+                                  struct error *problem)
+{
+    if (answer->result != HTTP_OK) {
+        error_set(problem, "%s", http_result_text(answer->result));
+        return answer->result == HTTP_TOO_LARGE ? OTLP_REFUSED : OTLP_LATER;
+    }
+    const struct buffer *body = answer->body;
+    struct json *json = body->size == 0
+                            ? NULL
+                            : json_parse((const char *)body->data, body->size, ANSWER_TOKENS_MAX);
+    struct json_value reply = json == NULL ? (struct json_value){0} : json_root(json);
+    enum otlp_result result = read_reply(answer, reply, problem);
+    struct json_value message = json_get(reply, "message"); // of google.rpc.Status
+    if (!json_is_text(message))
+        message = json_get(json_get(reply, "partialSuccess"), "errorMessage");
+    char text[MESSAGE_SIZE];
+    if (result != OTLP_TAKEN && may_quote && json_to_text(message, text, sizeof(text)))
+        error_append(problem, ": %s", text);
+    json_free(json);
+    return result;
+}
