@@ -6,7 +6,6 @@
 
 #define VECTOR  __m256i
 #define WIDTH   2
-#define STREAMS 4
 #define ADD     _mm256_add_epi32
 #define XOR     _mm256_xor_si256
 #define SHUFFLE _mm256_shuffle_epi32

@@ -6,7 +6,6 @@
 
 #define VECTOR              __m512i
 #define WIDTH               4
-#define STREAMS             4
 #define ADD                 _mm512_add_epi32
 #define XOR                 _mm512_xor_si512
 #define SHUFFLE(x, pattern) _mm512_shuffle_epi32((x), (_MM_PERM_ENUM)(pattern))

@@ -3,11 +3,10 @@
 
 #include <arm_neon.h>
 
-#define VECTOR  uint32x4_t
-#define WIDTH   1
-#define STREAMS 4
-#define ADD     vaddq_u32
-#define XOR     veorq_u32
+#define VECTOR uint32x4_t
+#define WIDTH  1
+#define ADD    vaddq_u32
+#define XOR    veorq_u32
 // The three permutations are rotations by the number of words in their lowest two bits.
 #define SHUFFLE(x, order)    vextq_u32((x), (x), (order) % 4)
 #define ROTATE_LEFT(x, bits) vsriq_n_u32(vshlq_n_u32((x), (bits)), (x), 32 - (bits))

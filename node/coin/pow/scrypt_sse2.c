@@ -5,7 +5,6 @@
 
 #define VECTOR  __m128i
 #define WIDTH   1
-#define STREAMS 4
 #define ADD     _mm_add_epi32
 #define XOR     _mm_xor_si128
 #define SHUFFLE _mm_shuffle_epi32

@@ -2,7 +2,6 @@
 // include it, once each, after defining the following for their instruction set:
 //
 //   VECTOR                     a vector of WIDTH times four 32-bit words
-//   STREAMS                    number of vectors processed in turns to hide latency
 //   ADD XOR ROTATE_LEFT        on each 32-bit word; the last argument of ROTATE_LEFT is a constant
 //   SHUFFLE                    the same constant permutation within each four words
 //   load_rows store_rows       WIDTH half blocks between memory and four vectors, see below
@@ -21,45 +20,44 @@
 #include <stdint.h>
 #include <string.h>
 
-enum { LANES = WIDTH * STREAMS, HALF_SIZE = SCRYPT_BLOCK_SIZE / 2 };
+// STREAMS vectors are processed in turns, to hide latency.
+enum { STREAMS = 4, LANES = WIDTH * STREAMS, HALF_SIZE = SCRYPT_BLOCK_SIZE / 2 };
 
 #define FOR_EACH_STREAM for (size_t s = 0; s < STREAMS; s++)
 #define FOR_EACH_ROW    for (size_t r = 0; r < 4; r++)
 
-#define STEP(to, a, b, bits)                                                                       \
-    FOR_EACH_STREAM                                                                                \
-    x[s][to] = XOR(x[s][to], ROTATE_LEFT(ADD(x[s][a], x[s][b]), bits))
+// The rounds use only constant indexes. With a loop variable, a build with sanitizers keeps the
+// whole matrix in memory.
+#define EACH_STREAM(DO, ...)                                                                       \
+    (DO(0, __VA_ARGS__), DO(1, __VA_ARGS__), DO(2, __VA_ARGS__), DO(3, __VA_ARGS__))
+#define EACH_ROW(DO)                                                                               \
+    (EACH_STREAM(DO, 0), EACH_STREAM(DO, 1), EACH_STREAM(DO, 2), EACH_STREAM(DO, 3))
 
-#define TURN(row1, row2, row3)                                                                     \
-    FOR_EACH_STREAM                                                                                \
-    {                                                                                              \
-        x[s][1] = SHUFFLE(x[s][1], row1);                                                          \
-        x[s][2] = SHUFFLE(x[s][2], row2);                                                          \
-        x[s][3] = SHUFFLE(x[s][3], row3);                                                          \
-    }
+#define BEGIN(s, r)             (x[s][r] = first[s][r] = XOR(half[s][r], other[s][r]))
+#define STEP(s, to, a, b, bits) (x[s][to] = XOR(x[s][to], ROTATE_LEFT(ADD(x[s][a], x[s][b]), bits)))
+#define TURN(s, order1, order2, order3)                                                            \
+    (x[s][1] = SHUFFLE(x[s][1], order1), x[s][2] = SHUFFLE(x[s][2], order2),                       \
+     x[s][3] = SHUFFLE(x[s][3], order3))
+#define END(s, r) (half[s][r] = ADD(first[s][r], x[s][r]))
 
 // half = Salsa20/8(half ^ other)
 static inline void mix_half(VECTOR half[STREAMS][4], VECTOR other[STREAMS][4])
 {
-    VECTOR x[STREAMS][4];
-    FOR_EACH_STREAM FOR_EACH_ROW
-    {
-        half[s][r] = XOR(half[s][r], other[s][r]);
-        x[s][r] = half[s][r];
-    }
+    VECTOR first[STREAMS][4], x[STREAMS][4];
+    EACH_ROW(BEGIN);
     for (size_t round = 0; round < 8; round += 2) {
-        STEP(1, 0, 3, 7);
-        STEP(2, 1, 0, 9);
-        STEP(3, 2, 1, 13);
-        STEP(0, 3, 2, 18);
-        TURN(0x93, 0x4e, 0x39);
-        STEP(3, 0, 1, 7);
-        STEP(2, 3, 0, 9);
-        STEP(1, 2, 3, 13);
-        STEP(0, 1, 2, 18);
-        TURN(0x39, 0x4e, 0x93);
+        EACH_STREAM(STEP, 1, 0, 3, 7);
+        EACH_STREAM(STEP, 2, 1, 0, 9);
+        EACH_STREAM(STEP, 3, 2, 1, 13);
+        EACH_STREAM(STEP, 0, 3, 2, 18);
+        EACH_STREAM(TURN, 0x93, 0x4e, 0x39);
+        EACH_STREAM(STEP, 3, 0, 1, 7);
+        EACH_STREAM(STEP, 2, 3, 0, 9);
+        EACH_STREAM(STEP, 1, 2, 3, 13);
+        EACH_STREAM(STEP, 0, 1, 2, 18);
+        EACH_STREAM(TURN, 0x39, 0x4e, 0x93);
     }
-    FOR_EACH_STREAM FOR_EACH_ROW half[s][r] = ADD(half[s][r], x[s][r]);
+    EACH_ROW(END);
 }
 
 static inline void mix_blocks(VECTOR low[STREAMS][4], VECTOR high[STREAMS][4])
