@@ -8,6 +8,7 @@
 #include "node/coin/header.h"
 #include "node/coin/pow/target.h"
 #include "testnet/devchain/cash.h"
+#include "testnet/miner/scan.h"
 
 #define COINBASE_SIZE_MAX (1u << 16)
 #define VERSION           0x20000000u
@@ -178,36 +179,27 @@ static void write_coinbase(const struct template *template, const struct env *en
 #define NONCE_BATCH  16 // scrypt is several times faster for many headers at once
 
 // Nonces are tried first, then later times.
-static void set_try(struct header *header, uint32_t first_time, uint64_t number)
-{
-    header->nonce = (uint32_t)number;
-    header->time = first_time + (uint32_t)(number >> 32);
-}
-
 static bool find_nonce(const struct chain *chain, struct header *header, uint64_t hashes_max)
 {
-    struct pow_memory *memory = pow_memory_new(chain_params(chain)->pow);
-    struct u256 target;
-    bool is_found = false;
-    target_expand(header->bits, &target);
-    const uint32_t first_time = header->time;
-    for (uint64_t done = 0, count; done < hashes_max && !is_found; done += count) {
-        uint8_t bytes[NONCE_BATCH][HEADER_SIZE];
-        struct hash256 hashes[NONCE_BATCH];
+    struct scanner *scanner = scanner_new(chain_params(chain)->pow);
+    struct scan_work work;
+    struct scan_hits hits = {.count = 0};
+    target_expand(header->bits, &work.target);
+    for (uint64_t done = 0; done < hashes_max && hits.count == 0;) {
+        uint32_t nonce = (uint32_t)done;
+        if (nonce == 0) {
+            header->time += done > 0 ? 1 : 0;
+            header_encode(header, work.header);
+            scan_work_prepare(&work);
+        }
         // Every second hash meets the easiest target, so that a batch would be a waste there.
-        count = done < NONCES_ALONE || hashes_max - done < NONCE_BATCH ? 1 : NONCE_BATCH;
-        for (uint64_t i = 0; i < count; i++) {
-            set_try(header, first_time, done + i);
-            header_encode(header, bytes[i]);
-        }
-        pow_hash_many(memory, (const uint8_t(*)[HEADER_SIZE])bytes, count, hashes);
-        for (uint64_t i = 0; i < count && !is_found; i++) {
-            set_try(header, first_time, done + i);
-            is_found = target_is_met(&hashes[i], &target);
-        }
+        bool is_batch = done >= NONCES_ALONE && hashes_max - done >= NONCE_BATCH &&
+                        UINT32_MAX - nonce >= NONCE_BATCH;
+        done += scanner_scan(scanner, &work, nonce, is_batch ? NONCE_BATCH : 1, &hits);
     }
-    pow_memory_free(memory);
-    return is_found;
+    header->nonce = hits.hits[0].nonce;
+    scanner_free(scanner);
+    return hits.count > 0;
 }
 
 bool template_mine(const struct chain *chain, const struct template *template,

@@ -1,5 +1,4 @@
-set(sources channel.c client.c job.c limiter.c pools.c scan.c settings.c stats.c v1.c v1_receive.c
-  v2.c v2_receive.c)
+set(sources scan.c)
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   list(APPEND sources scan_avx2.c scan_sha_ni.c)
   set_source_files_properties(scan_avx2.c PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-mavx2")
@@ -7,7 +6,13 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
     PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-msha;-msse4.1")
 endif()
 
+# devchain finds its blocks with this library, too.
+shoal_library(miner_scan SOURCES ${sources} LINKS shoal_coin)
+
 # The miner without sockets and threads is a library for unit tests.
-shoal_library(miner_core SOURCES ${sources} LINKS testnet_common shoal_stratum_v2)
+shoal_library(miner_core
+  SOURCES channel.c client.c job.c limiter.c pools.c settings.c stats.c v1.c v1_receive.c v2.c
+    v2_receive.c
+  LINKS miner_scan testnet_common shoal_stratum_v2)
 
 shoal_program(miner SOURCES main.c network.c workers.c LINKS miner_core Threads::Threads)

@@ -21,7 +21,7 @@ KNOWN: dict[str, list[str]] = {
     **{layer: LAYERS[:i] for i, layer in enumerate(LAYERS)},
     "node/web": [],
     "testnet/common": ["node/base"],
-    "testnet/devchain": BELOW_ENGINES + ["testnet/common", "node/io"],
+    "testnet/devchain": BELOW_ENGINES + ["testnet/common", "testnet/miner", "node/io"],
     "testnet/miner": BELOW_ENGINES + ["testnet/common", "node/io", "stratum"],
 }
 KNOWN["node/io"] += ["sharechain"]
