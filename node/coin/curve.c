@@ -72,8 +72,9 @@ static const struct u256 prime = {
 
 static struct u256 reduce_once(struct u256 value)
 {
-    bool is_below = value.limbs[3] != UINT64_MAX || u256_compare(&value, &prime) < 0;
-    return is_below ? value : u256_subtract(&value, &prime);
+    bool is_below = (value.limbs[3] & value.limbs[2] & value.limbs[1]) != UINT64_MAX ||
+                    value.limbs[0] < prime.limbs[0];
+    return is_below ? value : (struct u256){{value.limbs[0] - prime.limbs[0]}};
 }
 
 // Big-endian, as in public keys. Values from p on are reduced.
@@ -109,46 +110,41 @@ static struct u256 field_add(struct u256 a, struct u256 b)
     return field_subtract(a, field_negate(b));
 }
 
-// Adds factor * FOLD to the value and returns the carry.
-static uint64_t fold(struct u256 *value, uint64_t factor)
+// A number of five limbs. Products are passed by value and have no arrays, so that they stay in
+// registers also in a build with sanitizers.
+struct wide {
+    uint64_t l0, l1, l2, l3, l4;
+};
+
+// a * factor, plus the four high limbs of `carried`.
+static inline struct wide multiply_add(struct u256 a, uint64_t factor, struct wide carried)
 {
-    u128 sum = (u128)factor * FOLD;
-    for (size_t i = 0; i < 4; i++) {
-        sum += value->limbs[i];
-        value->limbs[i] = (uint64_t)sum;
-        sum >>= 64;
-    }
-    return (uint64_t)sum;
+    u128 s0 = (u128)a.limbs[0] * factor + carried.l1;
+    u128 s1 = (u128)a.limbs[1] * factor + carried.l2 + (uint64_t)(s0 >> 64);
+    u128 s2 = (u128)a.limbs[2] * factor + carried.l3 + (uint64_t)(s1 >> 64);
+    u128 s3 = (u128)a.limbs[3] * factor + carried.l4 + (uint64_t)(s2 >> 64);
+    return (struct wide){(uint64_t)s0, (uint64_t)s1, (uint64_t)s2, (uint64_t)s3,
+                         (uint64_t)(s3 >> 64)};
 }
 
-// A number of 512 bits modulo p: each unit of its high half counts FOLD.
-static struct u256 reduce(const uint64_t number[8])
+// The same number modulo p, with a fifth limb of at most 1: each unit of that limb counts FOLD.
+static inline struct wide fold(struct wide x)
 {
-    struct u256 value;
-    u128 sum = 0;
-    for (size_t i = 0; i < 4; i++) {
-        sum += (u128)number[4 + i] * FOLD + number[i];
-        value.limbs[i] = (uint64_t)sum;
-        sum >>= 64;
-    }
-    if (fold(&value, (uint64_t)sum) != 0)
-        fold(&value, 1);
-    return reduce_once(value);
+    return multiply_add((struct u256){{x.l4}}, FOLD, (struct wide){0, x.l0, x.l1, x.l2, x.l3});
 }
 
 static struct u256 field_multiply(struct u256 a, struct u256 b)
 {
-    uint64_t product[8] = {0};
-    for (size_t i = 0; i < 4; i++) {
-        u128 sum = 0;
-        for (size_t j = 0; j < 4; j++) {
-            sum += (u128)a.limbs[i] * b.limbs[j] + product[i + j];
-            product[i + j] = (uint64_t)sum;
-            sum >>= 64;
-        }
-        product[i + 4] = (uint64_t)sum;
-    }
-    return reduce(product);
+    struct wide row0 = multiply_add(a, b.limbs[0], (struct wide){0});
+    struct wide row1 = multiply_add(a, b.limbs[1], row0);
+    struct wide row2 = multiply_add(a, b.limbs[2], row1);
+    struct wide row3 = multiply_add(a, b.limbs[3], row2);
+    // Each unit of the product's high half counts FOLD.
+    struct wide x = fold(multiply_add((struct u256){{row3.l1, row3.l2, row3.l3, row3.l4}}, FOLD,
+                                      (struct wide){0, row0.l0, row1.l0, row2.l0, row3.l0}));
+    if (x.l4 != 0)
+        x = fold(x);
+    return reduce_once((struct u256){{x.l0, x.l1, x.l2, x.l3}});
 }
 
 // Takes four bits of the exponent at a time.
