@@ -213,7 +213,6 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
 void hash_set_init(struct hash_set *set, const struct env *env, size_t capacity)
 {
     *set = (struct hash_set){.map = map_new(env), .capacity = capacity};
-    set->hashes = memory_new(capacity, sizeof(*set->hashes));
 }
 
 void hash_set_clear(struct hash_set *set)
@@ -234,9 +233,10 @@ void hash_set_add(struct hash_set *set, const struct hash256 *hash)
         return;
     if (set->ring.count == set->capacity)
         map_remove(set->map, &set->hashes[ring_pop(&set->ring, set->capacity)]);
-    struct hash256 *slot = &set->hashes[ring_push(&set->ring, set->capacity)];
-    *slot = *hash;
-    map_set(set->map, hash, slot);
+    size_t at = ring_push(&set->ring, set->capacity);
+    set->hashes = memory_grow(set->hashes, at, &set->room, sizeof(*set->hashes));
+    set->hashes[at] = *hash;
+    map_set(set->map, hash, set->map); // any value but NULL
 }
 
 void hash_set_empty(struct hash_set *set)

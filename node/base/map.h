@@ -39,7 +39,8 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
 // peers, who can invent any number of them.
 struct hash_set {
     struct map *map;
-    struct hash256 *hashes;
+    struct hash256 *hashes; // grows, because most sets stay almost empty
+    size_t room;            // of `hashes`
     struct ring ring;
     size_t capacity;
 };

@@ -202,6 +202,34 @@ static void numbers_are_keys_with_all_their_bits(void **state)
     map_free(map);
 }
 
+static struct hash256 numbered(size_t number)
+{
+    struct hash256 hash = {{0}};
+    memcpy(hash.bytes, &number, sizeof number);
+    return hash;
+}
+
+static void hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps(void **state)
+{
+    (void)state;
+    enum { CAPACITY = 100, EMPTIED_AT = 20 };
+    uint64_t seed = 1;
+    struct hash_set set;
+    hash_set_init(&set, &(struct env){.random = seeded_random, .context = &seed}, CAPACITY);
+    for (size_t newest = 0; newest < 3 * CAPACITY; newest++) {
+        if (newest == EMPTIED_AT)
+            hash_set_empty(&set);
+        struct hash256 hash = numbered(newest);
+        hash_set_add(&set, &hash);
+        for (size_t i = 0; i <= newest; i++) {
+            bool is_emptied = i < EMPTIED_AT && newest >= EMPTIED_AT;
+            hash = numbered(i);
+            assert_int_equal(hash_set_has(&set, &hash), !is_emptied && newest - i < CAPACITY);
+        }
+    }
+    hash_set_clear(&set);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -211,6 +239,7 @@ int main(void)
         cmocka_unit_test(values_that_begin_with_their_keys_are_found_after_removals),
         cmocka_unit_test(numbers_are_keys_with_all_their_bits),
         cmocka_unit_test(absent_keys_are_found_nowhere),
+        cmocka_unit_test(hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
