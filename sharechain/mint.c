@@ -235,10 +235,16 @@ size_t mint_outputs(const struct mint *mint, enum coin coin, const struct payee 
                                payee != NULL ? &payee->payout : NULL, outputs);
 }
 
+// Room for the outputs of a plan. NULL is the plan of a detached share, which has one.
+static struct coinbase_output *outputs_new(const struct payout_plan *plan)
+{
+    return memory_new(plan != NULL ? payout_plan_count(plan) : 1, sizeof(struct coinbase_output));
+}
+
 void mint_aux_block(const struct mint *mint, const struct payee *payee, struct buffer *coinbase,
                     uint8_t header[HEADER_SIZE])
 {
-    struct coinbase_output *outputs = memory_new(COINBASE_OUTPUTS_MAX, sizeof(*outputs));
+    struct coinbase_output *outputs = outputs_new(mint->aux_plan);
     size_t count = mint_outputs(mint, COIN_AUX, payee, outputs);
     aux_block_make(&mint->aux_work, outputs, count, coinbase, header);
     free(outputs);
@@ -268,7 +274,7 @@ void mint_write_head(const struct mint *mint, const struct payee *payee, struct 
 void mint_write_prefix(const struct mint *mint, const struct payee *payee, struct buffer *out)
 {
     uint8_t commitment[COINBASE_AUX_SIZE];
-    struct coinbase_output *outputs = memory_new(COINBASE_OUTPUTS_MAX, sizeof(*outputs));
+    struct coinbase_output *outputs = outputs_new(mint->plan);
     struct coinbase_spec spec = {
         .height = mint->height,
         .aux = aux_of(mint, payee, commitment),
