@@ -162,11 +162,8 @@ void daemons_submit_block(const struct node_daemons *daemons, const struct hash2
 
 void daemons_turn_ended(struct node_daemons *daemons, struct now now)
 {
-    struct backend_view view;
-    if (daemons->left_count == 0 || !mono_is_due(daemons->left[0].until, now))
-        return;
-    backend_get_view(daemons->left[0].backend, &view);
-    if (view.submissions_count > 0)
+    if (daemons->left_count == 0 || !mono_is_due(daemons->left[0].until, now) ||
+        backend_is_submitting(daemons->left[0].backend))
         return;
     backend_free(daemons->left[0].backend);
     daemons->left_count--;

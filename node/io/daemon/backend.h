@@ -182,7 +182,6 @@ struct daemon_view {
 };
 
 struct backend_view {
-    struct daemon_view daemons[LIMIT_DAEMONS];
     size_t daemons_count;
     size_t ready_count;
     bool is_checking; // a daemon has not answered yet
@@ -194,9 +193,12 @@ struct backend_view {
     size_t submissions_count;                // pairs of block and daemon without a result
     int64_t headers_fetched, headers_wanted; // while a long gap is closed; else 0
     struct error oversized; // templates are too large, and the remedy; empty if they fit
+    struct daemon_view daemons[LIMIT_DAEMONS]; // those from daemons_count on are not written
 };
 // The member is_failing of the view alone.
 bool backend_is_failing(const struct backend *backend);
+// True while a block waits for the result of a daemon.
+bool backend_is_submitting(const struct backend *backend);
 // backend may be NULL: the view then has no daemons and is all zero.
 void backend_get_view(struct backend *backend, struct backend_view *view);
 

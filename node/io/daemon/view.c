@@ -90,14 +90,20 @@ bool backend_is_failing(const struct backend *backend)
     return true;
 }
 
+bool backend_is_submitting(const struct backend *backend)
+{
+    return submit_pending_count(backend) > 0;
+}
+
 void backend_get_view(struct backend *backend, struct backend_view *view)
 {
-    memset(view, 0, sizeof(*view));
+    memset(view, 0, offsetof(struct backend_view, daemons));
     if (backend == NULL)
         return;
     struct now now = net_loop_now(backend->loop);
     const struct templates_state *templates = &backend->templates;
     view->daemons_count = backend->config.daemons_count;
+    memset(view->daemons, 0, view->daemons_count * sizeof(view->daemons[0]));
     for (size_t i = 0; i < view->daemons_count; i++) {
         view_daemon(&backend->daemons[i], now, &view->daemons[i]);
         view->ready_count += view->daemons[i].state == DAEMON_READY ? 1 : 0;
