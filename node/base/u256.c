@@ -1,6 +1,7 @@
 #include "node/base/u256.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <math.h>
 #include <string.h>
 #include "node/base/hex.h"
@@ -18,16 +19,17 @@ struct u256 u256_from_u128(u128 value)
     return (struct u256){{(uint64_t)value, (uint64_t)(value >> 64), 0, 0}};
 }
 
+static uint64_t limb_at(const uint8_t bytes[32], size_t index)
+{
+    uint64_t limb;
+    memcpy(&limb, bytes + index * sizeof limb, sizeof limb);
+    return le64toh(limb);
+}
+
 struct u256 u256_from_bytes_le(const uint8_t bytes[32])
 {
-    struct u256 value = {{0}};
-    // In this form, compilers read each limb with one instruction.
-    for (size_t i = 0; i < 4; i++, bytes += 8)
-        value.limbs[i] = (uint64_t)bytes[0] | (uint64_t)bytes[1] << 8 | (uint64_t)bytes[2] << 16 |
-                         (uint64_t)bytes[3] << 24 | (uint64_t)bytes[4] << 32 |
-                         (uint64_t)bytes[5] << 40 | (uint64_t)bytes[6] << 48 |
-                         (uint64_t)bytes[7] << 56;
-    return value;
+    return (struct u256){
+        {limb_at(bytes, 0), limb_at(bytes, 1), limb_at(bytes, 2), limb_at(bytes, 3)}};
 }
 
 void u256_to_bytes_le(const struct u256 *value, uint8_t bytes[32])

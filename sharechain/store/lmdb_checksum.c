@@ -1,5 +1,6 @@
 #include "sharechain/store/lmdb_checksum.h"
 
+#include <endian.h>
 #include <string.h>
 
 #define LANES      4 // independent chains of multiplications, which the processor overlaps
@@ -22,13 +23,19 @@ static uint64_t unmix(uint64_t result, uint64_t other)
     return (result ^ result >> 32) * INVERSE ^ other;
 }
 
+static inline uint64_t word_at(const uint8_t *block, size_t lane)
+{
+    uint64_t word;
+    memcpy(&word, block + lane * sizeof word, sizeof word);
+    return le64toh(word);
+}
+
 static inline void mix_block(uint64_t lanes[LANES], const uint8_t *block)
 {
-    struct reader words = reader_init(block, BLOCK_SIZE);
-    lanes[0] = mix(lanes[0], read_u64(&words));
-    lanes[1] = mix(lanes[1], read_u64(&words));
-    lanes[2] = mix(lanes[2], read_u64(&words));
-    lanes[3] = mix(lanes[3], read_u64(&words));
+    lanes[0] = mix(lanes[0], word_at(block, 0));
+    lanes[1] = mix(lanes[1], word_at(block, 1));
+    lanes[2] = mix(lanes[2], word_at(block, 2));
+    lanes[3] = mix(lanes[3], word_at(block, 3));
 }
 
 static inline void mix_lanes(uint64_t lanes[LANES], const uint8_t *bytes, size_t size)

@@ -112,7 +112,9 @@ uint64_t lmdb_number_at(const uint8_t *bytes, size_t size)
 
 static size_t u16_at(const uint8_t *bytes)
 {
-    return lmdb_number_at(bytes, 2);
+    uint16_t number;
+    memcpy(&number, bytes, sizeof number);
+    return number;
 }
 
 static int compare_keys(enum content content, struct lmdb_key a, struct lmdb_key b)
