@@ -1,5 +1,6 @@
 shoal_test(stratum_line_test SOURCES line_test.c LINKS shoal_stratum)
 shoal_test(stratum_vardiff_test SOURCES vardiff_test.c LINKS shoal_stratum)
+target_compile_options(stratum_vardiff_test PRIVATE -O2) # its model miners take most of the time
 shoal_test(stratum_parts_test SOURCES parts_test.c LINKS shoal_stratum)
 shoal_test(stratum_upstream_test SOURCES upstream_test.c LINKS shoal_stratum)
 shoal_test(stratum_ban_test SOURCES ban_test.c LINKS shoal_stratum)

@@ -98,15 +98,21 @@ static void count_second(struct model_miner *miner)
 static void run(struct model_miner *miner, double seconds)
 {
     int64_t end = miner->now.ms + (int64_t)(seconds * 1000);
+    struct mono_time deadline = vardiff_deadline(&miner->vardiff);
     while (miner->now.ms < end) {
+        size_t shares_before = miner->shares;
         miner->now.ms += STEP_MS;
         if (miner->switch_at.ms <= miner->now.ms) {
             miner->job_difficulty = miner->next_difficulty;
             miner->switch_at = MONO_NEVER;
         }
         mine(miner);
-        if (vardiff_deadline(&miner->vardiff).ms <= miner->now.ms)
+        if (miner->shares != shares_before)
+            deadline = vardiff_deadline(&miner->vardiff);
+        if (deadline.ms <= miner->now.ms) {
             check(miner);
+            deadline = vardiff_deadline(&miner->vardiff);
+        }
         if (miner->now.ms % 1000 < STEP_MS)
             count_second(miner);
     }

@@ -310,6 +310,27 @@ static struct u256 link_target(const struct rig *rig)
     return expanded(retarget_ease(pool, bits, blocks));
 }
 
+// Searches a few nonces at a time, because an easy target is met by many of a task.
+static bool find_in_task(struct rig *rig, const struct u256 *missed, const struct u256 *met,
+                         struct rig_share *share)
+{
+    struct scan_work work = share->task.work;
+    work.target = *met;
+    uint64_t step = scanner_lanes(rig->scanner);
+    for (uint64_t done = 0; done < share->task.count; step *= 2) {
+        struct scan_hits hits;
+        uint64_t left = share->task.count - done;
+        done += scanner_scan(rig->scanner, &work, share->task.first + (uint32_t)done,
+                             step < left ? step : left, &hits);
+        for (size_t i = 0; i < hits.count; i++) {
+            share->hit = hits.hits[i];
+            if (!target_is_met(&share->hit.hash, missed))
+                return true;
+        }
+    }
+    return false;
+}
+
 // Finds a hash that misses the first target and meets the second one.
 static struct rig_share find_between(struct rig *rig, struct u256 missed, struct u256 met)
 {
@@ -317,18 +338,11 @@ static struct rig_share find_between(struct rig *rig, struct u256 missed, struct
     struct u256 all = u256_max();
     if ((u256_to_double(&met) - u256_to_double(&missed)) * HASHES_MAX < u256_to_double(&all))
         fail_msg("the targets of the job leave no room for a share of this kind");
-    for (struct rig_share share;;) {
-        struct scan_hits hits;
+    struct rig_share share;
+    do
         assert_true(miner_client_take(rig->client, count, &share.task));
-        struct scan_work work = share.task.work;
-        work.target = met;
-        scanner_scan(rig->scanner, &work, share.task.first, share.task.count, &hits);
-        for (size_t i = 0; i < hits.count; i++) {
-            share.hit = hits.hits[i];
-            if (!target_is_met(&share.hit.hash, &missed))
-                return share;
-        }
-    }
+    while (!find_in_task(rig, &missed, &met, &share));
+    return share;
 }
 
 static struct rig_share with_ids(const struct rig *rig, struct rig_share share)

@@ -5,7 +5,6 @@
 #include "tests/unit/dht/sync/sync_toy.h"
 
 #define COIN_EVERY 10
-#define GRAINS_MAX 4000
 
 void toy_init(struct toy_chain *toy, uint64_t seed)
 {
@@ -124,7 +123,7 @@ static void grow_link(struct toy_chain *toy, struct growing *growing, uint8_t *b
 {
     const struct toy_growth *growth = growing->growth;
     struct chain_tip tip = toy_tip(toy);
-    struct hash256 *ids = calloc(GRAINS_MAX, sizeof *ids);
+    struct hash256 *ids = calloc(growth->grains + 2, sizeof *ids); // with the two of a rival
     assert(ids != NULL);
     size_t count = 0;
     struct toy_spec grain = {.anchor = tip.id, .coin = growing->coin, .height = tip.height + 1};
