@@ -61,6 +61,23 @@ void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
         chain_port_add_aux_tip(swarm->port, id, bits);
 }
 
+// Call before the engine writes a new own share to the peers.
+static void measure_relay(struct swarm *swarm)
+{
+    uint32_t *owed[SWARM_PEERS_MAX];
+    size_t count = 0;
+    if (!swarm->has_own_share)
+        return;
+    swarm->has_own_share = false;
+    for (size_t i = 0; i < SWARM_PEERS_MAX; i++) {
+        struct swarm_stream *stream =
+            swarm->peers[i].number == 0 ? NULL : swarm_stream_find(swarm, swarm->peers[i].number);
+        if (stream != NULL)
+            owed[count++] = &stream->shares_owed;
+    }
+    stopwatch_share_relayed(swarm->stopwatch, owed, count);
+}
+
 void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
                        const struct chain_block *block)
 {
@@ -74,6 +91,7 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
     buffer_init_fixed(&share, bytes, sizeof(bytes));
     share_encode(&decoded, &share);
     struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
+    measure_relay(swarm);
     network_block_found(swarm->network, &found, block, net_loop_now(swarm->core->loop));
 }
 
@@ -155,26 +173,11 @@ static void follow_waiting(struct swarm *swarm)
     network_chain_moved(swarm->network);
 }
 
-static void measure_relay(struct swarm *swarm)
-{
-    uint32_t *owed[SWARM_PEERS_MAX];
-    size_t count = 0;
-    for (size_t i = 0; i < SWARM_PEERS_MAX; i++) {
-        struct swarm_stream *stream =
-            swarm->peers[i].number == 0 ? NULL : swarm_stream_find(swarm, swarm->peers[i].number);
-        if (stream != NULL)
-            owed[count++] = &stream->shares_owed;
-    }
-    stopwatch_share_relayed(swarm->stopwatch, owed, count);
-}
-
 void swarm_flush(struct swarm *swarm)
 {
     if (swarm->network == NULL)
         return;
-    if (swarm->has_own_share)
-        measure_relay(swarm);
-    swarm->has_own_share = false;
+    measure_relay(swarm);
     network_flush(swarm->network, net_loop_now(swarm->core->loop));
 }
 
