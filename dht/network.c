@@ -151,6 +151,7 @@ static struct mono_time deadline_of(struct network *network)
     deadline = mono_min(deadline, relay_queue_deadline(&network->relay_queue, network->now));
     deadline = mono_min(deadline, network->clock_at);
     deadline = mono_min(deadline, network->switch_at);
+    deadline = mono_min(deadline, network->knock_at);
     deadline = mono_min(deadline, dht_next_deadline(network->dht));
     deadline = mono_min(deadline, peers_next_deadline(network->peers));
     deadline = mono_min(deadline, gossip_next_deadline(network->gossip));
@@ -175,6 +176,7 @@ static void watch_loneliness(struct network *network, struct now now)
     if (network->alone_at.ms == MONO_NEVER.ms) {
         network->alone_at.ms = now.mono.ms + NETWORK_ALONE_MS;
         network_discover_soon(network, now);
+        network_knock_soon(network, now);
     }
 }
 
@@ -204,6 +206,7 @@ struct network *network_new(const struct env *env, const struct network_config *
     network->now = now;
     network->upload.rate = UPLOAD_GUESSED;
     network->wake_at = now.mono;
+    network->knock_at = now.mono;
     network->publish_at = MONO_NEVER;
     network->switch_at = MONO_NEVER;
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
@@ -211,8 +214,10 @@ struct network *network_new(const struct env *env, const struct network_config *
     network->alone_at.ms = now.mono.ms + NETWORK_ALONE_MS;
     network->clock_at = mono_after(now.mono, NETWORK_CLOCK_LOG_MS);
     make_parts(network, now);
-    for (size_t i = 0; i < config->seeds_count; i++)
+    for (size_t i = 0; i < config->seeds_count; i++) {
         dht_add_seed(network->dht, &config->seeds[i].endpoint, &config->seeds[i].key);
+        network_add_door(network, &config->seeds[i], now);
+    }
     if (config->saved != NULL && !load(network, now))
         log_plain(env->log, LOG_WARN, "network",
                   "saved peers are damaged and ignored: joining through seeds");
@@ -290,6 +295,8 @@ void network_tick(struct network *network, struct now now)
     if (mono_is_due(peer_borrower_next_deadline(network->borrower), now))
         peer_borrower_step(network->borrower, now);
     network_streams_tick(network, now);
+    if (mono_is_due(network->knock_at, now))
+        network_knock_tick(network, now);
     if (mono_is_due(network_punch_deadline(network), now))
         network->wants_dial = true;
     if (mono_is_due(peers_next_deadline(network->peers), now))
@@ -350,7 +357,7 @@ void network_received(struct network *network, uint32_t stream, const void *data
                       struct now now)
 {
     struct stream *at = network_stream(network, stream);
-    if (at == NULL || at->transport == NULL)
+    if (at == NULL || at->phase == STREAM_CONNECTING)
         return;
     begin(network, now);
     network_stream_received(at, data, size, now);
@@ -379,6 +386,14 @@ void network_closed(struct network *network, uint32_t stream, struct now now)
                                                    : "connection closed by the other side");
     at->end.is_gone = true;
     settle(network, now);
+}
+
+void network_postponed(struct network *network, uint32_t stream, struct now now)
+{
+    struct stream *at = network_stream(network, stream);
+    if (at != NULL)
+        at->end.is_postponed = true;
+    network_closed(network, stream, now);
 }
 
 size_t network_ban(struct network *network, const struct ip *address, int64_t ms, struct now now)
@@ -470,6 +485,7 @@ void network_add_seed(struct network *network, const struct network_seed *seed, 
     begin(network, now);
     if (dht_add_seed(network->dht, &seed->endpoint, &seed->key))
         dht_query_seeds(network->dht, now);
+    network_add_door(network, seed, now);
     settle(network, now);
 }
 

@@ -29,7 +29,8 @@
 #define NETWORK_SILENT_MS    30000  // without a share from any peer; then connect to more peers
 #define NETWORK_SAVE_MS      300000 // between two `save`
 #define NETWORK_TWIN_MS      PEERS_RETRY_MAX_MS
-#define NETWORK_BLOCK_DEPTH  6 // depth of the block that topic keys depend on, see docs/p2p.md
+#define NETWORK_PROXY_MS     60000 // for a proxy to open a connection; Tor builds a circuit first
+#define NETWORK_BLOCK_DEPTH  6     // depth of the block that topic keys depend on, see docs/p2p.md
 #define NETWORK_WRITE_QUEUED (32 << 10) // a connection with more queued gets no more data
 
 struct network;
@@ -101,8 +102,9 @@ struct network_config {
     // Public address set by the operator, per family. Without a family: to be found out.
     struct endpoint public_ipv4;
     struct endpoint public_ipv6;
-    bool has_ipv4;
+    bool has_ipv4; // a UDP socket of this family
     bool has_ipv6;
+    bool is_proxied;     // dials go through a proxy, which is slow and hides this node
     bool is_crowded;     // see dht.h
     bool has_rendezvous; // find nodes in the mainline DHT; begins with network_set_topic_block
     bool is_entry_point; // advertise this node as an entry point
@@ -136,6 +138,8 @@ void network_received(struct network *network, uint32_t stream, const void *data
 void network_drained(struct network *network, uint32_t stream, struct now now);
 // The stream was closed by the other side, or could not be opened.
 void network_closed(struct network *network, uint32_t stream, struct now now);
+// Instead of network_closed: the proxy has failed, so the dial says nothing about the other node.
+void network_postponed(struct network *network, uint32_t stream, struct now now);
 void network_datagram(struct network *network, const struct endpoint *from, const void *data,
                       size_t size, struct now now);
 void network_tick(struct network *network, struct now now);
@@ -160,7 +164,13 @@ void network_disk_answered(struct network *network, struct now now);
 void network_add_seed(struct network *network, const struct network_seed *seed, struct now now);
 // What came from the address of a seed lately. Valid if the seed was queried in the last half
 // minute, as it is while the node has no peer.
-enum network_seed_state { NETWORK_SEED_SILENT, NETWORK_SEED_OTHER_KEY, NETWORK_SEED_ANSWERS };
+enum network_seed_state {
+    NETWORK_SEED_UNKNOWN, // the first knock over TCP has not ended
+    NETWORK_SEED_SILENT,
+    NETWORK_SEED_REFUSES, // its TCP port is open, but a knock got no answer there
+    NETWORK_SEED_OTHER_KEY,
+    NETWORK_SEED_ANSWERS
+};
 enum network_seed_state network_seed_state(const struct network *network,
                                            const struct network_seed *seed, struct now now);
 // Knocks at a seed to find out whether it has another key. A node with another key is not trusted.

@@ -147,7 +147,14 @@ void network_set_topic_block(struct network *network, const struct hash256 *bloc
         network->publish_at.ms += (int64_t)env_random_below(&network->env, REPUBLISH_MS);
 }
 
-static int64_t longest_wait_ms(const struct network *network)
+bool network_has_dht(const struct network *network)
+{
+    struct contact contact;
+    size_t cursor = 0;
+    return dht_next_contact(network->dht, &cursor, &contact);
+}
+
+int64_t network_discovery_ms(const struct network *network)
 {
     size_t outbound_max = network->config.outbound_max;
     if (!network_has_peer(network))
@@ -180,7 +187,7 @@ void network_dht_tick(struct network *network, struct now now)
         return;
     discover(network, now);
     discovery->wait_ms =
-        backoff_next(discovery->wait_ms, DISCOVER_FIRST_MS, longest_wait_ms(network));
+        backoff_next(discovery->wait_ms, DISCOVER_FIRST_MS, network_discovery_ms(network));
     discovery->at = mono_after(now.mono, discovery->wait_ms);
 }
 

@@ -3,7 +3,8 @@
 #include <string.h>
 #include "dht/network_state.h"
 
-#define DIALS_ONCE 32 // calls started in one turn
+#define DIALS_ONCE 32     // calls started in one turn
+#define REQUEST_MS 120000 // between two requests for records
 
 // Points and reasons of all faults. PEERS_SCORE_BAN points are a ban.
 static const struct {
@@ -159,21 +160,48 @@ void network_send_hello(struct stream *stream, struct now now)
 }
 
 // Send our own record first: a peer that was dialled by its key alone identifies itself with it.
+// The book of a node behind a proxy could tie it to its earlier runs, so it passes on no record.
+void network_write_records(struct network *network, size_t count_max, struct now now,
+                           struct buffer *out)
+{
+    uint8_t own[RECORD_SIZE_MAX];
+    struct buffer record;
+    buffer_init_fixed(&record, own, sizeof own);
+    dht_own_record(network->dht, &record, now);
+    peer_item_write(PEER_PEERS, own, record.size, out);
+    if (!network->config.is_proxied)
+        peers_sample(network->peers, count_max - 1, now, out);
+}
+
 static void send_records(struct stream *stream, struct now now)
 {
-    struct network *network = stream->network;
-    uint8_t own[RECORD_SIZE_MAX];
-    struct buffer out;
     struct buffer items;
-    buffer_init_fixed(&out, own, sizeof own);
-    dht_own_record(network->dht, &out, now);
     buffer_init(&items, PEER_RECORDS_MAX * (2 + RECORD_SIZE_MAX));
-    peer_item_write(PEER_PEERS, own, out.size, &items);
-    peers_sample(network->peers, PEER_RECORDS_MAX - 1, now, &items);
+    network_write_records(stream->network, PEER_RECORDS_MAX, now, &items);
     const struct peer_message message = {.type = PEER_PEERS, .items = {items.data, items.size}};
     if (!items.failed)
         network_send(stream, TRANSPORT_LANE_ANSWER, &message);
     buffer_clear(&items);
+}
+
+// Inbound peers are not asked: an attacker can be most of them.
+void network_request_records(struct network *network, struct now now)
+{
+    struct stream *oldest = NULL;
+    if (!mono_is_due(network->request_at, now))
+        return;
+    for (size_t i = 0; i < network->streams_count; i++) {
+        struct stream *stream = network->summaries[i].stream;
+        if (stream->kind == STREAM_OUTBOUND && stream->phase == STREAM_OPEN &&
+            stream->end.reason == NULL &&
+            (oldest == NULL || stream->records_requested.ms < oldest->records_requested.ms))
+            oldest = stream;
+    }
+    if (oldest == NULL || !mono_is_due(mono_after(oldest->records_requested, REQUEST_MS), now))
+        return;
+    network->request_at = mono_after(now.mono, REQUEST_MS);
+    oldest->records_requested = now.mono;
+    network_send(oldest, TRANSPORT_LANE_ANSWER, &(struct peer_message){.type = PEER_PEERS});
 }
 
 void network_announce_record(struct network *network, struct now now)
@@ -194,6 +222,7 @@ void network_greet(struct stream *stream, const struct node_record *record, stru
                        record == NULL ? &stream->dial.key : &record->transport_key);
     if (!stream->is_admitted)
         return;
+    stream->records_requested = now.mono;
     network_send_hello(stream, now);
     send_records(stream, now);
 }
@@ -241,24 +270,32 @@ static void identify(struct stream *stream, const struct node_record *record, st
         dht_add_connected(network->dht, &contact, now);
 }
 
+bool network_receive_record(struct network *network, struct bytes_view bytes,
+                            struct node_record *record, struct now now)
+{
+    // No penalty: clocks differ, and records can expire on their way.
+    if (record_verify(bytes.data, bytes.size, network->config.membership, now.wall, record) !=
+        RECORD_VALID)
+        return false;
+    network_add_record_bytes(network, record, bytes.data, bytes.size, now);
+    return true;
+}
+
 void network_receive_records(struct stream *stream, const struct peer_message *message,
                              struct now now)
 {
-    struct network *network = stream->network;
     struct bytes_view item;
     if (network_receive_twin(stream, message, now))
         return;
     // Each record costs a signature check. Earlier releases may send more, so it is no fault.
     if (!token_bucket_take(&stream->records, &records_allowed, 1, now.mono))
         return;
+    if (message->items.size == 0) // a request
+        send_records(stream, now);
     for (size_t offset = 0; peer_item_next(message, &offset, &item);) {
         struct node_record record;
-        // No penalty: clocks differ, and records can expire on their way.
-        if (record_verify(item.data, item.size, network->config.membership, now.wall, &record) !=
-            RECORD_VALID)
-            continue;
-        network_add_record_bytes(network, &record, item.data, item.size, now);
-        identify(stream, &record, now);
+        if (network_receive_record(stream->network, item, &record, now))
+            identify(stream, &record, now);
     }
 }
 

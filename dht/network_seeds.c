@@ -14,20 +14,40 @@ void network_seed_key_reported(void *context, const struct endpoint *seed,
             slot = answer;
     }
     *slot = (struct seed_answer){*seed, *key, mono_after(now.mono, ANSWER_MS)};
+    struct seed_door *door = network->doors + network_find_door(network, seed);
+    if (door == network->doors + network->doors_count)
+        return;
+    door->is_tcp_only = false;
+    door->state = NETWORK_SEED_SILENT; // once this answer is old
+}
+
+static const struct seed_answer *find_answer(const struct network *network,
+                                             const struct endpoint *seed, struct now now)
+{
+    for (size_t i = 0; i < DHT_SEEDS_MAX; i++) {
+        const struct seed_answer *answer = &network->seed_answers[i];
+        if (endpoint_equal(&answer->endpoint, seed) && !mono_is_due(answer->until, now))
+            return answer;
+    }
+    return NULL;
+}
+
+bool network_seed_has_udp(const struct network *network, const struct endpoint *seed,
+                          struct now now)
+{
+    return find_answer(network, seed, now) != NULL;
 }
 
 enum network_seed_state network_seed_state(const struct network *network,
                                            const struct network_seed *seed, struct now now)
 {
     static const struct dht_key unknown;
-    for (size_t i = 0; i < DHT_SEEDS_MAX; i++) {
-        const struct seed_answer *answer = &network->seed_answers[i];
-        if (!endpoint_equal(&answer->endpoint, &seed->endpoint) || mono_is_due(answer->until, now))
-            continue;
-        bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);
-        return fits ? NETWORK_SEED_ANSWERS : NETWORK_SEED_OTHER_KEY;
-    }
-    return NETWORK_SEED_SILENT;
+    const struct seed_answer *answer = find_answer(network, &seed->endpoint, now);
+    size_t door = network_find_door(network, &seed->endpoint);
+    if (answer == NULL)
+        return door < network->doors_count ? network->doors[door].state : NETWORK_SEED_SILENT;
+    bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);
+    return fits ? NETWORK_SEED_ANSWERS : NETWORK_SEED_OTHER_KEY;
 }
 
 void network_check_seed(struct network *network, const struct endpoint *seed, struct now now)

@@ -3,8 +3,8 @@
 // Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages
 // (network_messages.c), answers (network_answers.c), DHT (network_dht.c), own address and clock
 // (network_address.c), connections through routers (network_punch.c), mainline DHT
-// (network_rendezvous.c), seeds (network_seeds.c), twins (network_twin.c), changes of rules
-// (network_switch.c), borrowed templates (network_loans.c).
+// (network_rendezvous.c), seeds (network_seeds.c), knocks over TCP (network_knock.c), twins
+// (network_twin.c), changes of rules (network_switch.c), borrowed templates (network_loans.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -20,6 +20,7 @@
 #include "dht/loans/peer_borrower.h"
 #include "dht/loans/peer_lender.h"
 #include "dht/transport/half_open.h"
+#include "dht/transport/stream_knock.h"
 #include "dht/network.h"
 #include "node/base/token_bucket.h"
 
@@ -44,10 +45,16 @@
 #define PUNCH_LISTEN_MS 1000 // the node with the larger key waits for handshake message 1
 #define DISCOVERIES_MAX 8    // parallel searches
 
-enum stream_kind { STREAM_INBOUND, STREAM_OUTBOUND, STREAM_DIAL_BACK };
+enum stream_kind {
+    STREAM_INBOUND,
+    STREAM_OUTBOUND,
+    STREAM_DIAL_BACK,
+    STREAM_KNOCK // to a seed; it becomes STREAM_OUTBOUND with the answer
+};
 
 enum stream_phase {
     STREAM_CONNECTING,
+    STREAM_KNOCKING, // waiting for the answer
     STREAM_HANDSHAKE,
     STREAM_GREETING, // handshake done, waiting for HELLO
     STREAM_OPEN
@@ -60,6 +67,15 @@ struct stream_end {
     bool sends_bye;
     bool is_gone; // the caller reported it closed
     bool is_banned;
+    bool is_postponed; // see network_postponed
+    bool is_replaced;  // a dial that the stream of a knock continues
+};
+
+// The first bytes of an accepted stream: a knock, or else handshake message 1.
+struct stream_opening {
+    bool is_awaited;
+    uint8_t size;
+    uint8_t bytes[STREAM_KNOCK_SIZE];
 };
 
 // Messages of several frames that a peer may be sending; one of each at a time.
@@ -83,7 +99,7 @@ struct stored_request {
 // cache.
 struct stream {
     struct network *network;
-    struct transport *transport; // NULL while connecting
+    struct transport *transport; // NULL while connecting or knocking
     uint32_t number;
     enum stream_kind kind;
     enum stream_phase phase;
@@ -139,8 +155,11 @@ struct stream {
     int64_t clock_ms;       // our wall clock less the monotonic one at that time
     uint32_t switch_height; // from its last HELLO
     struct endpoint endpoint;
-    struct peers_dial dial; // of an outbound connection: the node we dialled
-    uint64_t ticket;        // of a dial-back
+    struct peers_dial dial;     // of an outbound connection: the node we dialled
+    uint64_t ticket;            // of a dial-back
+    struct stream_knock *knock; // owned; only in STREAM_KNOCKING
+    struct stream_opening opening;
+    struct mono_time records_requested; // last asked for, or sent with its greeting
 };
 
 struct address_vote {
@@ -211,6 +230,18 @@ struct seed_answer {
     struct mono_time until; // when it no longer counts
 };
 
+// A seed, and our knocks at its TCP port.
+struct seed_door {
+    struct network_seed seed;
+    uint32_t stream;               // of the last knock; 0: none yet
+    struct mono_time knocked;      // when that ended
+    struct mono_time first_at;     // no knock before this time
+    enum network_seed_state state; // the result of the last knock
+    struct transport_key key;      // from its answer; zeros: none yet
+    bool is_tcp_only;              // its last answer came over TCP
+    bool is_own;                   // this node itself has answered
+};
+
 // Rate limit for answers, see network_answers.c.
 struct upload {
     int64_t rate; // bytes per second
@@ -262,6 +293,8 @@ struct network {
     struct mono_time clock_at;    // next comparison of clocks
     struct mono_time switch_at;   // next count of the claims of a change of rules, or MONO_NEVER
     struct mono_time publish_at;  // when to publish our record under new topic keys
+    struct mono_time knock_at;    // next look at the doors of the seeds
+    struct mono_time request_at;  // earliest next request for records
     struct mono_time standing_at; // from then on, a tick updates the standing for rendezvous
     struct switch_votes switch_votes;
     struct discovery discovery;
@@ -281,6 +314,8 @@ struct network {
 
     struct punches punches;
     struct seed_answer seed_answers[DHT_SEEDS_MAX];
+    struct seed_door doors[DHT_SEEDS_MAX];
+    size_t doors_count;
     struct mono_time twin_until; // see network_has_twin
     struct token_bucket twin_redials;
     struct stream_summary summaries[STREAMS_MAX]; // ordered by stream number
@@ -301,6 +336,10 @@ struct stream *network_stream_new(struct network *network, enum stream_kind kind
 struct stream *network_accept(struct network *network, const struct endpoint *from, struct now now);
 void network_stream_connected(struct stream *stream, struct now now);
 void network_stream_received(struct stream *stream, const void *data, size_t size, struct now now);
+// Begins the handshake, or begins it again.
+void network_stream_handshake(struct stream *stream, struct now now);
+// Writes to a stream before its handshake.
+void network_stream_write(struct stream *stream, const uint8_t *data, size_t size);
 // Marks a stream as changed; `settle` writes its data and computes its deadline again.
 void network_touch(struct stream *stream);
 void network_touch_all(struct network *network);
@@ -338,6 +377,14 @@ void network_add_record_bytes(void *context, const struct node_record *record, c
                               size_t size, struct now now);
 // The same for a decoded record.
 void network_add_record(struct network *network, const struct node_record *record, struct now now);
+// Verifies a record that another node has sent, and adds it. False if it is not valid.
+bool network_receive_record(struct network *network, struct bytes_view bytes,
+                            struct node_record *record, struct now now);
+// Appends our own record and others, count_max in all, each as u16 size || bytes.
+void network_write_records(struct network *network, size_t count_max, struct now now,
+                           struct buffer *out);
+// Asks the next outbound peer for records, if it is time for that.
+void network_request_records(struct network *network, struct now now);
 // Sends our changed record to all peers.
 void network_announce_record(struct network *network, struct now now);
 void network_begin_dial(struct network *network, const struct peers_dial *dial, struct now now);
@@ -376,6 +423,10 @@ void network_requests_free(struct stream *stream);
 void network_make_dht(struct network *network, struct now now);
 // Searches soon: too few nodes are known, or this node became reachable.
 void network_discover_soon(struct network *network, struct now now);
+// The time between two searches for nodes, once the first rounds are over.
+int64_t network_discovery_ms(const struct network *network);
+// False while the DHT has no node, as without UDP.
+bool network_has_dht(const struct network *network);
 void network_dht_tick(struct network *network, struct now now);
 struct mono_time network_dht_deadline(const struct network *network);
 
@@ -385,6 +436,27 @@ void network_seed_answered(void *context, const struct endpoint *seed,
                            const struct node_record *record, struct now now);
 void network_seed_key_reported(void *context, const struct endpoint *seed,
                                const struct dht_key *key, struct now now);
+
+// Whether the seed's address has answered a datagram lately, with any key.
+bool network_seed_has_udp(const struct network *network, const struct endpoint *seed,
+                          struct now now);
+
+// network_knock.c.
+void network_add_door(struct network *network, const struct network_seed *seed, struct now now);
+// The index of the door at this address; doors_count if there is none.
+size_t network_find_door(const struct network *network, const struct endpoint *endpoint);
+// The node has lost its last peer.
+void network_knock_soon(struct network *network, struct now now);
+// Call at knock_at.
+void network_knock_tick(struct network *network, struct now now);
+// These three are for a stream of kind STREAM_KNOCK.
+void network_knock_connected(struct stream *stream, struct now now);
+void network_knock_received(struct stream *stream, struct bytes_view data, struct now now);
+void network_knock_ended(const struct stream *stream, struct now now);
+// Takes the first bytes of an accepted stream, and answers them if they are a knock. Returns the
+// rest of the data.
+struct bytes_view network_receive_opening(struct stream *stream, struct bytes_view data,
+                                          struct now now);
 
 // network_twin.c.
 // Passes the record of an inbound handshake to an older connection with the same key.

@@ -7,6 +7,8 @@
 #include "node/base/sorted.h"
 
 #define GOODBYE_SIZE 4096 // data sent before and with BYE
+// The caller's own time limit ends such a dial first, as only the caller sees a proxy that hangs.
+#define PROXIED_MS (NETWORK_PROXY_MS + CONNECT_MS)
 
 // Address by which inbound handshakes are counted. In crowded pools many nodes share one address,
 // so it is not limited.
@@ -115,7 +117,7 @@ struct stream *network_stream_new(struct network *network, enum stream_kind kind
     return stream;
 }
 
-static void make_transport(struct stream *stream, struct now now)
+void network_stream_handshake(struct stream *stream, struct now now)
 {
     const struct network *network = stream->network;
     uint8_t record[RECORD_SIZE_MAX];
@@ -133,6 +135,7 @@ static void make_transport(struct stream *stream, struct now now)
         config.record = record;
         config.record_size = out.size;
     }
+    transport_free(stream->transport);
     stream->transport = transport_new(&config, now);
     stream->phase = STREAM_HANDSHAKE;
     stream->since = now.mono;
@@ -171,7 +174,7 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
         network_reached(network, from, now);
     if (network->config.port == 0)
         return NULL;
-    if (peers_is_banned(network->peers, &from->address, now))
+    if (!peers_may_accept(network->peers, &from->address, now))
         return refuse(network, from, "connection refused: banned", now);
     enum half_open_verdict verdict = half_open_enter(network->half_open, &counted_as, now.mono);
     if (verdict == HALF_OPEN_FULL && free_handshake_slot(network, now))
@@ -184,7 +187,8 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
         return NULL;
     }
     stream->is_half_open = true;
-    make_transport(stream, now);
+    stream->opening.is_awaited = true;
+    network_stream_handshake(stream, now);
     return stream;
 }
 
@@ -195,21 +199,30 @@ void network_stream_connected(struct stream *stream, struct now now)
         dht_dialled(stream->network->dht, stream->ticket, true, now);
         stream->ticket = 0;
         network_end(stream, "dial-back finished");
+    } else if (stream->kind == STREAM_KNOCK) {
+        network_knock_connected(stream, now);
     } else {
-        make_transport(stream, now);
+        network_stream_handshake(stream, now);
     }
 }
 
 void network_stream_received(struct stream *stream, const void *data, size_t size, struct now now)
 {
+    struct bytes_view rest = {data, size};
     network_touch(stream);
+    if (stream->kind == STREAM_KNOCK) {
+        network_knock_received(stream, rest, now);
+        return;
+    }
+    if (stream->opening.is_awaited)
+        rest = network_receive_opening(stream, rest, now);
     // Two dials made one connection. Both nodes must count it the same way: as dialled by the one
     // that began the handshake.
     if (stream->lets_peer_begin) {
         stream->lets_peer_begin = false;
         stream->kind = STREAM_INBOUND;
     }
-    transport_receive(stream->transport, data, size, now);
+    transport_receive(stream->transport, rest.data, rest.size, now);
     network_limit_blocks(stream, now);
     if (stream->end.reason != NULL)
         return;
@@ -280,6 +293,13 @@ bool network_send_shared(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
+void network_stream_write(struct stream *stream, const uint8_t *data, size_t size)
+{
+    struct network *network = stream->network;
+    network->bytes_sent += size;
+    stream->queued = network->events.write(network->events.context, stream->number, data, size);
+}
+
 static void write_piece(struct stream *stream, size_t size, struct now now)
 {
     struct network *network = stream->network;
@@ -335,11 +355,22 @@ static void send_bye(struct stream *stream, struct now now)
         write_piece(stream, GOODBYE_SIZE, now);
 }
 
-// Dial-backs are not reported as refused connections.
+// Dial-backs, and knocks without a handshake, are not reported as refused connections.
 static bool has_spoken(const struct stream *stream)
 {
+    bool has_begun = stream->opening.is_awaited && stream->opening.size > 0;
     return stream->transport != NULL &&
-           (transport_bytes_received(stream->transport) > 0 || !stream->end.is_gone);
+           (has_begun || transport_bytes_received(stream->transport) > 0 || !stream->end.is_gone);
+}
+
+// Reports a dial that has ended before its handshake was done.
+static void end_dial(const struct stream *stream, struct now now)
+{
+    struct peers *peers = stream->network->peers;
+    if (stream->end.is_postponed)
+        peers_postpone(peers, &stream->dial.key, now);
+    else if (!stream->is_punch && !stream->end.is_replaced)
+        peers_failed(peers, &stream->dial.key, now);
 }
 
 // Removes the peer from the engines. This may end other streams, but not this one again.
@@ -350,9 +381,10 @@ static void forget_peer(struct stream *stream, struct now now)
     uint32_t number = stream->number;
     if (stream->is_admitted)
         peers_closed(network->peers, number, now);
-    else if (stream->kind == STREAM_OUTBOUND && stream->phase < STREAM_GREETING &&
-             !stream->is_punch)
-        peers_failed(network->peers, &stream->dial.key, now);
+    else if (stream->kind == STREAM_OUTBOUND && stream->phase < STREAM_GREETING)
+        end_dial(stream, now);
+    if (stream->kind == STREAM_KNOCK)
+        network_knock_ended(stream, now);
     if (stream->kind == STREAM_DIAL_BACK && stream->ticket != 0)
         dht_dialled(network->dht, stream->ticket, false, now);
     if (stream->kind == STREAM_INBOUND && stream->phase == STREAM_HANDSHAKE && has_spoken(stream))
@@ -378,6 +410,9 @@ static void free_stream(struct stream *stream)
         stream->network->bytes_sent += stats.bytes_sent;
         transport_close(stream->transport);
     }
+    if (stream->knock != NULL)
+        stream_knock_clear(stream->knock);
+    free(stream->knock);
     network_requests_free(stream);
     transport_free(stream->transport);
     free(stream);
@@ -432,7 +467,10 @@ static struct mono_time patience(const struct stream *stream)
     if (network_is_arriving(stream))
         deadline = mono_min(deadline, mono_after(stream->arriving_since, ASSEMBLY_MS));
     if (stream->phase == STREAM_CONNECTING)
-        deadline = mono_after(stream->since, CONNECT_MS);
+        deadline =
+            mono_after(stream->since, stream->network->config.is_proxied ? PROXIED_MS : CONNECT_MS);
+    if (stream->phase == STREAM_KNOCKING)
+        deadline = mono_after(stream->since, TRANSPORT_HANDSHAKE_MS);
     if (stream->phase == STREAM_GREETING)
         deadline = mono_min(deadline, mono_after(stream->since, GREETING_MS));
     return deadline;
@@ -442,6 +480,8 @@ static const char *impatience_text(const struct stream *stream, struct now now)
 {
     if (stream->phase == STREAM_CONNECTING)
         return "connection attempt timed out";
+    if (stream->phase == STREAM_KNOCKING)
+        return "no answer to a knock";
     if (stream->phase == STREAM_GREETING)
         return "no HELLO received";
     if (now.mono.ms >= mono_after(stream->unsent_since, WRITE_STUCK_MS).ms)
@@ -460,8 +500,7 @@ static void stream_tick(struct stream *stream, struct now now)
 {
     if (mono_is_due(begin_deadline(stream), now)) {
         stream->lets_peer_begin = false;
-        transport_free(stream->transport);
-        make_transport(stream, now);
+        network_stream_handshake(stream, now);
     }
     if (stream->transport != NULL && transport_next_deadline(stream->transport).ms <= now.mono.ms)
         transport_tick(stream->transport, now);

@@ -8,6 +8,9 @@
 #include "dht/network_state.h"
 #include "node/base/log.h"
 
+#define REMEDY(file)                                                                               \
+    "stop one of the two, delete " file " in its data directory, and start it again"
+
 // Also bounds the signature checks that a peer can cause with forged notices.
 static const struct token_limit notices_allowed = {.count = 1, .per_ms = 600000, .burst = 1};
 
@@ -72,8 +75,8 @@ bool network_receive_twin(struct stream *stream, const struct peer_message *mess
     if (!network_has_twin(network, now))
         log_event(network->env.log, LOG_ERROR, "network",
                   "another node has the identity of this one",
-                  LOG_TEXT("what_to_do", "stop one of the two, delete identity.key in its data "
-                                         "directory, and start it again"));
+                  LOG_TEXT("what_to_do", network->config.is_proxied ? REMEDY("identity-proxy.key")
+                                                                    : REMEDY("identity.key")));
     network->twin_until = mono_after(now.mono, NETWORK_TWIN_MS);
     return true;
 }

@@ -33,7 +33,8 @@ bool network_next_peer(const struct network *network, uint32_t *cursor,
 {
     for (size_t i = 0; i < network->streams_count; i++) {
         const struct stream *stream = network->summaries[i].stream;
-        if (stream->number <= *cursor || stream->kind == STREAM_DIAL_BACK)
+        if (stream->number <= *cursor || stream->kind == STREAM_DIAL_BACK ||
+            stream->kind == STREAM_KNOCK)
             continue;
         *cursor = stream->number;
         view_stream(network, stream, view);
@@ -70,7 +71,8 @@ static void add_streams(const struct network *network, struct network_stats *sta
 
 size_t network_population(const struct network *network)
 {
-    return dht_population(network->dht);
+    size_t population = dht_population(network->dht), known = peers_book_count(network->peers);
+    return network_has_dht(network) || population > known ? population : known;
 }
 
 void network_stats(const struct network *network, struct network_stats *stats)

@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include "dht/transport/pool_hash.h"
 
 #define NONCE_SIZE        crypto_aead_xchacha20poly1305_ietf_NPUBBYTES
 #define TAG_SIZE          crypto_aead_xchacha20poly1305_ietf_ABYTES
@@ -130,28 +131,10 @@ struct pair_keys {
 
 _Static_assert(sizeof(struct cached) == LINE, "a search touches two lines");
 
-// Begins the hash of a key: label || u8 private || pool_id || secret hash.
-static void hash_pool(crypto_generichash_state *state, const char *label,
-                      const struct membership *membership)
-{
-    uint8_t secret_hash[32];
-    const uint8_t is_private = membership->is_private;
-    crypto_generichash_init(state, NULL, 0, sizeof(struct pair_key));
-    crypto_generichash_update(state, (const uint8_t *)label, strlen(label));
-    crypto_generichash_update(state, &is_private, 1);
-    crypto_generichash_update(state, membership->pool_id.bytes, 32);
-    if (!membership->is_private)
-        return;
-    crypto_generichash(secret_hash, sizeof secret_hash, membership->secret,
-                       sizeof membership->secret, NULL, 0);
-    crypto_generichash_update(state, secret_hash, sizeof secret_hash);
-    sodium_memzero(secret_hash, sizeof secret_hash);
-}
-
 void knock_key_derive(const struct membership *membership, struct pair_key *key)
 {
     crypto_generichash_state state;
-    hash_pool(&state, "shoal knock", membership);
+    pool_hash_begin(&state, "shoal knock", membership);
     crypto_generichash_final(&state, key->bytes, sizeof key->bytes);
     sodium_memzero(&state, sizeof state);
 }
@@ -163,7 +146,7 @@ static void hash_pair(const struct identity *own, const struct membership *membe
     bool is_lower = memcmp(own->dht_key.bytes, peer->bytes, sizeof peer->bytes) < 0;
     const struct dht_key *lower = is_lower ? &own->dht_key : peer;
     const struct dht_key *higher = is_lower ? peer : &own->dht_key;
-    hash_pool(&state, "shoal datagram", membership);
+    pool_hash_begin(&state, "shoal datagram", membership);
     crypto_generichash_update(&state, shared, 32);
     crypto_generichash_update(&state, lower->bytes, sizeof lower->bytes);
     crypto_generichash_update(&state, higher->bytes, sizeof higher->bytes);

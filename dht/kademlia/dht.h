@@ -159,6 +159,9 @@ void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now
 // records were refused because of the difference; negative if behind. 0 unless these are of a seed,
 // or of voters_min networks. Accurate to half an hour.
 int64_t dht_clock_ahead_ms(const struct dht *dht, size_t voters_min, struct now now);
+// Counts the record of a seed that has answered over TCP for that estimate.
+void dht_note_seed_time(struct dht *dht, const struct endpoint *seed, enum record_verdict verdict,
+                        const struct node_record *record, struct now now);
 // The wall clock was set. A node that has not joined yet tries again at once.
 void dht_clock_was_set(struct dht *dht, struct now now);
 

@@ -21,21 +21,40 @@ static struct reported_time *place_of(struct dht *dht, struct address_group from
     return oldest;
 }
 
+// NULL if the verdict says nothing about the time.
+static struct reported_time *note(struct dht *dht, const struct endpoint *teller,
+                                  enum record_verdict verdict, const struct node_record *record,
+                                  struct now now)
+{
+    bool is_untimely = verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR;
+    if (!is_untimely && verdict != RECORD_VALID)
+        return NULL;
+    int64_t signed_ms = 1000 * ((int64_t)record->expiry - RECORD_LIFETIME_SECONDS);
+    struct address_group from = address_group_voter(teller, dht->config.is_crowded);
+    struct reported_time *reported = place_of(dht, from);
+    *reported = (struct reported_time){.from = from,
+                                       .ahead_ms = is_untimely ? now.wall.ms - signed_ms : 0,
+                                       .clock_ms = now.wall.ms - now.mono.ms,
+                                       .until = mono_after(now.mono, REPORTED_MS)};
+    return reported;
+}
+
+void dht_note_seed_time(struct dht *dht, const struct endpoint *seed, enum record_verdict verdict,
+                        const struct node_record *record, struct now now)
+{
+    struct reported_time *reported = note(dht, seed, verdict, record, now);
+    if (reported != NULL)
+        reported->is_seed = true;
+}
+
 void dht_clock_note(struct dht *dht, const struct query *query, enum record_verdict verdict,
                     const struct node_record *record, struct now now)
 {
-    bool is_untimely = verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR;
     bool is_boot = query->purpose == QUERY_BOOT;
-    if (!(is_boot || query->is_seed) || !(is_untimely || verdict == RECORD_VALID))
-        return;
-    int64_t signed_ms = 1000 * ((int64_t)record->expiry - RECORD_LIFETIME_SECONDS);
-    struct address_group from = address_group_voter(&query->to.endpoint, dht->config.is_crowded);
-    *place_of(dht, from) =
-        (struct reported_time){.from = from,
-                               .is_seed = query->is_seed || (is_boot && !query->has_id_start),
-                               .ahead_ms = is_untimely ? now.wall.ms - signed_ms : 0,
-                               .clock_ms = now.wall.ms - now.mono.ms,
-                               .until = mono_after(now.mono, REPORTED_MS)};
+    if (query->is_seed || (is_boot && !query->has_id_start))
+        dht_note_seed_time(dht, &query->to.endpoint, verdict, record, now);
+    else if (is_boot)
+        note(dht, &query->to.endpoint, verdict, record, now);
 }
 
 static bool is_current(const struct reported_time *reported, struct now now)

@@ -54,6 +54,7 @@ void peers_free(struct peers *peers)
     free(peers->dials);
     free(peers->fixed);
     free(peers->bans);
+    free(peers->spared);
     free(peers->scores);
     free(peers);
 }

@@ -32,6 +32,7 @@
 #define PEERS_RETRY_MIN_MS   30000 // after a failure, then doubling up to the next
 #define PEERS_RETRY_MAX_MS   3600000
 #define PEERS_SOON_MS        3000
+#define PEERS_POSTPONE_MS    5000
 #define PEERS_LOST_MS        10000 // between two calls of lost peers ahead of their schedule
 #define PEERS_ROTATE_MS      600000
 #define PEERS_MEASURE_MS     90000 // a peer without a pong for this long counts as slow
@@ -83,6 +84,9 @@ bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
 // Appends up to count_max encoded records for a PEERS message, each as u16 size || bytes. Private
 // addresses are left out, except in crowded pools. Returns how many were appended.
 size_t peers_sample(struct peers *peers, size_t count_max, struct now now, struct buffer *out);
+// Without the DHT, nothing renews most records. While this is set, a node that was reached stays in
+// the book after its record has expired, until it has failed for about two hours.
+void peers_keep_reached(struct peers *peers, bool is_set);
 size_t peers_book_count(const struct peers *peers);
 // False without an address, and for a private one unless the pool is crowded.
 bool peers_may_dial(const struct peers *peers, const struct endpoint *endpoint);
@@ -129,7 +133,13 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
 // succeeds, one of the two connections stays, and fills that slot.
 bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now,
                         struct peers_dial *dial);
+// Counts a connection that the caller has opened by itself as a dial in progress, unless there is
+// one to this node.
+void peers_adopt_dial(struct peers *peers, const struct peers_dial *dial);
 void peers_failed(struct peers *peers, const struct transport_key *key, struct now now);
+// Ends a dial that has not left this machine, without a failure. peers_next_dial then pauses for
+// PEERS_POSTPONE_MS. `key` is NULL if the caller has dialled by itself.
+void peers_postpone(struct peers *peers, const struct transport_key *key, struct now now);
 // Whether an outbound connection or dial goes to the /16 or /32 of this address. Never in crowded
 // pools.
 bool peers_is_network_taken(const struct peers *peers, const struct ip *address);
@@ -186,11 +196,13 @@ void peers_proved_work(struct peers *peers, uint32_t peer);
 
 // Adds penalty points. They halve every ten minutes and survive a reconnect. True if the peer is
 // now banned: close its connection. Bans are by address and node id; in crowded pools by node id
-// only.
+// only. Other inbound peers with that address are spared: they stay, and may connect again.
 bool peers_fault(struct peers *peers, uint32_t peer, unsigned points, struct now now);
-// IPv4 addresses are compared whole, IPv6 by /64. Also called at accept, before memory is
-// allocated.
+// IPv4 addresses are compared whole, IPv6 by /64.
 bool peers_is_banned(const struct peers *peers, const struct ip *address, struct now now);
+// False if the address is banned, and none of its nodes is spared. Called at accept, before memory
+// is allocated.
+bool peers_may_accept(const struct peers *peers, const struct ip *address, struct now now);
 // Ban by node id or transport key; either may be NULL.
 bool peers_is_banned_node(const struct peers *peers, const struct node_id *id,
                           const struct transport_key *key, struct now now);

@@ -4,6 +4,7 @@
 
 // Longer than any node runs, and small enough to avoid overflows.
 #define BAN_LONGEST_MS (INT64_C(100) * 365 * 86400 * 1000)
+#define SPARED_MAX     1024
 
 static bool names_address(const struct ban *ban, const struct ip *address)
 {
@@ -38,11 +39,36 @@ bool peers_is_banned_node(const struct peers *peers, const struct node_id *id,
     return false;
 }
 
+// `key` NULL: any node of this address. A ban of the operator spares no node.
+static bool is_spared(const struct peers *peers, const struct ip *address,
+                      const struct transport_key *key, struct now now)
+{
+    for (size_t i = 0; i < peers->bans_count; i++) {
+        const struct ban *ban = &peers->bans[i];
+        if (!ban->has_node && !mono_is_due(ban->until, now) && names_address(ban, address))
+            return false;
+    }
+    for (size_t i = 0; i < peers->spared_count; i++) {
+        const struct spared_node *spared = &peers->spared[i];
+        if (!mono_is_due(spared->until, now) && ip_is_same_host(&spared->address, address) &&
+            (key == NULL || key_equal(&spared->key, key)))
+            return true;
+    }
+    return false;
+}
+
+bool peers_may_accept(const struct peers *peers, const struct ip *address, struct now now)
+{
+    return !peers_is_banned(peers, address, now) || is_spared(peers, address, NULL, now);
+}
+
 bool bans_hit_connection(const struct peers *peers, const struct peers_connection *connection,
                          struct now now)
 {
-    return peers_is_banned(peers, &connection->endpoint.address, now) ||
-           peers_is_banned_node(peers, &connection->id, &connection->key, now);
+    const struct ip *address = &connection->endpoint.address;
+    return peers_is_banned_node(peers, &connection->id, &connection->key, now) ||
+           (peers_is_banned(peers, address, now) &&
+            !is_spared(peers, address, &connection->key, now));
 }
 
 static void forget_old(struct peers *peers, struct now now)
@@ -181,6 +207,35 @@ void scores_restore(struct peers *peers, struct connected_peer *connection, stru
     }
 }
 
+// Removes the entry of this node, and those that have ended.
+static void forget_spared(struct peers *peers, const struct transport_key *key, struct now now)
+{
+    for (size_t i = peers->spared_count; i-- > 0;) {
+        if (key_equal(&peers->spared[i].key, key) || mono_is_due(peers->spared[i].until, now))
+            peers->spared[i] = peers->spared[--peers->spared_count];
+    }
+}
+
+// Many honest nodes share the address of a Tor exit or of a carrier's NAT. Only connected ones are
+// spared, so the limit of connections per address also limits the further tries of an attacker.
+static void spare_others(struct peers *peers, const struct ban *ban, struct now now)
+{
+    forget_spared(peers, &ban->key, now);
+    for (size_t i = 0; i < peers->connections_count; i++) {
+        const struct peers_connection *other = &peers->connections[i].connection;
+        if (peers->connections[i].is_banned || other->way != PEER_INBOUND ||
+            !names_address(ban, &other->endpoint.address))
+            continue;
+        forget_spared(peers, &other->key, now);
+        if (peers->spared_count == SPARED_MAX)
+            return;
+        peers->spared = peers_grow(peers->spared, peers->spared_count, &peers->spared_capacity,
+                                   sizeof *peers->spared);
+        peers->spared[peers->spared_count++] =
+            (struct spared_node){ban->address, other->key, ban->until};
+    }
+}
+
 static void ban_connection(struct peers *peers, const struct connected_peer *connection,
                            struct now now)
 {
@@ -194,6 +249,7 @@ static void ban_connection(struct peers *peers, const struct connected_peer *con
     ban.length_ms = next_length_ms(peers, &ban, now);
     ban.until.ms = now.mono.ms + ban.length_ms;
     set_ban(peers, &ban, now);
+    spare_others(peers, &ban, now);
 }
 
 bool peers_fault(struct peers *peers, uint32_t peer, unsigned points, struct now now)

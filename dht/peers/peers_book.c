@@ -116,10 +116,24 @@ void book_remove(struct peers *peers, struct book_node *node)
     peers->crowd.count = 0;
 }
 
+void peers_keep_reached(struct peers *peers, bool is_set)
+{
+    if (peers->keeps_reached && !is_set)
+        peers->expiry_min = 0;
+    peers->keeps_reached = is_set;
+}
+
+bool book_keeps(const struct peers *peers, const struct book_node *node)
+{
+    return peers->keeps_reached && node->is_reached && !is_terrible(node);
+}
+
 // Records of lost nodes are kept for one more day. After a network split of some hours, no node
 // could renew them; a connection proves the key again.
-int64_t book_end(const struct book_node *node)
+int64_t book_end(const struct peers *peers, const struct book_node *node)
 {
+    if (book_keeps(peers, node))
+        return INT64_MAX;
     return (int64_t)node->expiry + (node->is_lost ? LOST_KEPT_S : 0);
 }
 
@@ -131,7 +145,7 @@ void book_expire(struct peers *peers, struct now now)
     peers->expiry_min = UINT32_MAX;
     for (size_t i = peers->book_count; i-- > 0;) {
         struct book_node *node = &peers->book[i];
-        int64_t end = book_end(node);
+        int64_t end = book_end(peers, node);
         bool is_over = end <= seconds;
         if (is_over && node->kept_rank == 0 && !is_connected(peers, node)) {
             book_remove(peers, node);

@@ -173,7 +173,7 @@ static bool is_ours(const struct peers *peers, const struct book_node *node)
 static bool is_eligible(const struct peers *peers, const struct book_node *node,
                         const struct taken *taken, struct now now)
 {
-    if (book_end(node) <= wall_seconds(now.wall) && node->kept_rank == 0)
+    if (book_end(peers, node) <= wall_seconds(now.wall) && node->kept_rank == 0)
         return false;
     return !is_taken(taken, book_wide(node)) && !is_ours(peers, node);
 }
@@ -260,6 +260,12 @@ static void begin_dial(struct peers *peers, const struct peers_dial *dial)
                            .role = dial->role,
                            .wide = address_group_wide(&dial->endpoint.address)};
     peers_look_again(peers);
+}
+
+void peers_adopt_dial(struct peers *peers, const struct peers_dial *dial)
+{
+    if (!is_dialled(peers, &dial->key))
+        begin_dial(peers, dial);
 }
 
 struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_key *key)
@@ -423,6 +429,10 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
     struct dial_choice found;
     if (now.mono.ms < peers->dial_look.ms)
         return false;
+    if (!mono_is_due(peers->paused_until, now)) {
+        peers->dial_look = peers->paused_until;
+        return false;
+    }
     book_expire(peers, now);
     if (dial_fixed(peers, now, &later, dial))
         return true;
@@ -496,6 +506,23 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
     }
     if (dial.role == PEER_ROLE_SEED)
         fixed_failed(peers, key, now);
+    peers_look_again(peers);
+}
+
+// The proxy has also ended all connections. Their nodes have answered their last calls, so they are
+// called again at once, also if the connection was too short to count.
+void peers_postpone(struct peers *peers, const struct transport_key *key, struct now now)
+{
+    if (key != NULL)
+        outbound_take_dial(peers, key);
+    peers->paused_until = mono_after(now.mono, PEERS_POSTPONE_MS);
+    for (size_t i = 0; i < peers->book_count && peers->connections_count == 0; i++) {
+        struct book_node *node = &peers->book[i];
+        if (!node->is_reached || node->is_lost)
+            continue;
+        node->failures = 0;
+        node->next_dial = now.mono;
+    }
     peers_look_again(peers);
 }
 

@@ -90,7 +90,7 @@ void peers_save(const struct peers *peers, struct buffer *out)
     write_u16(out, (uint16_t)count);
     for (size_t i = 0; i < count; i++) {
         const struct book_node *node = worths[i].node;
-        bool is_best = worths[i].class <= 1 && i < SAVED_BEST_MAX;
+        bool is_best = (worths[i].class <= 1 || book_keeps(peers, node)) && i < SAVED_BEST_MAX;
         unsigned flags = (is_best ? FLAG_BEST : 0) | (node->is_reached ? FLAG_REACHED : 0);
         write_u8(out, (uint8_t)(flags | (unsigned)node->confirmed << CONFIRMED_SHIFT));
         write_u16(out, (uint16_t)node->record->size);

@@ -111,6 +111,13 @@ struct ban {
     bool by_address;
 };
 
+// A node that was connected from an address when the fault of another node got it banned.
+struct spared_node {
+    struct ip address;
+    struct transport_key key;
+    struct mono_time until; // the end of that ban
+};
+
 // Score of a closed connection.
 struct past_score {
     struct ip address;
@@ -137,12 +144,16 @@ struct peers {
     size_t fixed_count, fixed_capacity;
     struct ban *bans;
     size_t bans_count, bans_capacity;
+    struct spared_node *spared;
+    size_t spared_count, spared_capacity;
     struct past_score *scores;
     size_t scores_count, scores_capacity;
     unsigned measured;        // nodes measured in this trial
     struct mono_time lost_at; // earliest next call of a lost node
     struct mono_time rotate_at;
-    struct mono_time more_until; // until then, there are PEERS_EXTRA more random peers
+    struct mono_time more_until;   // until then, there are PEERS_EXTRA more random peers
+    struct mono_time paused_until; // see peers_postpone
+    bool keeps_reached;
     const struct env *env;
     struct peers_config config;
     uint8_t hash_key[HASH_KEY_SIZE];
@@ -178,7 +189,9 @@ struct book_node *book_find(const struct peers *peers, const struct node_id *id)
 void book_remove(struct peers *peers, struct book_node *node);
 // When the record leaves the book, in seconds since 1970. Connected nodes and best peers of the
 // last run stay longer.
-int64_t book_end(const struct book_node *node);
+int64_t book_end(const struct peers *peers, const struct book_node *node);
+// See peers_keep_reached.
+bool book_keeps(const struct peers *peers, const struct book_node *node);
 void book_expire(struct peers *peers, struct now now);
 // The record's IPv4 endpoint if it has one, else that of IPv6.
 const struct endpoint *book_first_endpoint(const struct book_record *record);
