@@ -117,8 +117,8 @@ void view_each_peer(const struct view *view, bool has_addresses, view_peer_visit
             .since = wall_seconds(now.wall) - (now.mono.ms - next.peer.since.ms) / 1000,
             .work_part = own > 0 ? u256_to_double(&next.tip.work) / own : 0,
         };
-        if (has_addresses)
-            write_endpoint(&next.peer.connection.endpoint, peer.address);
+        if (has_addresses && next.peer.connection.endpoint.address.family != IP_NONE)
+            swarm_endpoint_text(view->mining->swarm, &next.peer.connection.endpoint, peer.address);
         visit(context, &peer);
     }
 }

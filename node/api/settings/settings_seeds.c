@@ -38,6 +38,7 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
     const struct config *fresh = &change->fresh;
     struct trial_seeds trial = {.pool = &change->pool,
                                 .secret = fresh->secret,
+                                .proxy = settings_trial_proxy(change),
                                 .data = change->running.data,
                                 .seeds = &fresh->seed};
     if (fresh->seed.count == 0)

@@ -4,9 +4,9 @@
 #include "node/base/secret.h"
 #include "node/io/private_file.h"
 
-static void file_path(const char *data, char path[PRIVATE_FILE_PATH_SIZE])
+static void file_path(const char *data, const char *name, char path[PRIVATE_FILE_PATH_SIZE])
 {
-    snprintf(path, PRIVATE_FILE_PATH_SIZE, "%s/%s", data, IDENTITY_FILE_NAME);
+    snprintf(path, PRIVATE_FILE_PATH_SIZE, "%s/%s", data, name);
 }
 
 static bool fail(struct error *error, const char *reason)
@@ -14,17 +14,15 @@ static bool fail(struct error *error, const char *reason)
     return error_set(error, "identity: %s", reason);
 }
 
-enum identity_file identity_file_read(const char *data, struct log *log, unsigned puzzle_bits,
-                                      struct identity *identity, struct error *error)
+static enum identity_file read_path(const char *path, struct log *log, unsigned puzzle_bits,
+                                    struct identity *identity, struct error *error)
 {
-    char path[PRIVATE_FILE_PATH_SIZE];
     struct error reason;
     struct buffer bytes;
     enum identity_file result = IDENTITY_FILE_FAILED;
     enum identity_result decoded;
     // Larger than a valid file, so that a file with extra bytes is detected.
     buffer_init(&bytes, 2 * IDENTITY_KEY_FILE_SIZE);
-    file_path(data, path);
     switch (private_file_read(path, "this node's keys", log, &bytes, &reason)) {
     case PRIVATE_FILE_MISSING:
         result = IDENTITY_FILE_MISSING;
@@ -49,14 +47,44 @@ enum identity_file identity_file_read(const char *data, struct log *log, unsigne
     return result;
 }
 
-bool identity_file_write(const char *data, const struct identity *identity, struct error *error)
+static bool write_path(const char *path, const struct identity *identity, struct error *error)
 {
-    char path[PRIVATE_FILE_PATH_SIZE];
     struct error reason;
     uint8_t bytes[IDENTITY_KEY_FILE_SIZE];
-    file_path(data, path);
     identity_encode(identity, bytes);
     bool is_written = private_file_write(path, bytes, sizeof(bytes), &reason);
     sodium_memzero(bytes, sizeof(bytes));
     return is_written || fail(error, reason.text);
+}
+
+enum identity_file identity_file_read(const char *data, struct log *log, unsigned puzzle_bits,
+                                      struct identity *identity, struct error *error)
+{
+    char path[PRIVATE_FILE_PATH_SIZE];
+    file_path(data, IDENTITY_FILE_NAME, path);
+    return read_path(path, log, puzzle_bits, identity, error);
+}
+
+bool identity_file_write(const char *data, const struct identity *identity, struct error *error)
+{
+    char path[PRIVATE_FILE_PATH_SIZE];
+    file_path(data, IDENTITY_FILE_NAME, path);
+    return write_path(path, identity, error);
+}
+
+enum identity_file identity_file_read_proxied(const char *data, struct log *log,
+                                              unsigned puzzle_bits, struct identity *identity,
+                                              struct error *error)
+{
+    char path[PRIVATE_FILE_PATH_SIZE];
+    file_path(data, IDENTITY_PROXY_FILE_NAME, path);
+    return read_path(path, log, puzzle_bits, identity, error);
+}
+
+bool identity_file_write_proxied(const char *data, const struct identity *identity,
+                                 struct error *error)
+{
+    char path[PRIVATE_FILE_PATH_SIZE];
+    file_path(data, IDENTITY_PROXY_FILE_NAME, path);
+    return write_path(path, identity, error);
 }

@@ -9,6 +9,8 @@
 #include "node/base/log.h"
 
 #define IDENTITY_FILE_NAME "identity.key"
+// Behind a proxy, a node has another identity: other nodes know the address of the usual one.
+#define IDENTITY_PROXY_FILE_NAME "identity-proxy.key"
 
 enum identity_file {
     IDENTITY_FILE_READ,
@@ -24,5 +26,11 @@ enum identity_file identity_file_read(const char *data, struct log *log, unsigne
                                       struct identity *identity, struct error *error);
 // False with an error message.
 bool identity_file_write(const char *data, const struct identity *identity, struct error *error);
+// The same two for IDENTITY_PROXY_FILE_NAME.
+enum identity_file identity_file_read_proxied(const char *data, struct log *log,
+                                              unsigned puzzle_bits, struct identity *identity,
+                                              struct error *error);
+bool identity_file_write_proxied(const char *data, const struct identity *identity,
+                                 struct error *error);
 
 #endif

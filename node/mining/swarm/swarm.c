@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/io/net/proxy.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
@@ -56,7 +57,7 @@ static void log_peer(struct swarm *swarm, uint32_t number, const char *event, co
     const struct swarm_peer *peer = find_peer(swarm, number);
     char address[ENDPOINT_TEXT_SIZE] = "-";
     if (peer != NULL)
-        endpoint_to_text(&peer->endpoint, address);
+        swarm_endpoint_text(swarm, &peer->endpoint, address);
     log_event(swarm->core->log, LOG_INFO, "network", event, LOG_U64("peer", number),
               LOG_TEXT("address", address),
               LOG_TEXT("way", peer == NULL || peer->is_inbound ? "inbound" : "outbound"),
@@ -103,7 +104,6 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
 static void on_peer_closed(void *context, uint32_t peer, const char *reason, struct now now)
 {
     struct swarm *swarm = context;
-    (void)now;
     log_connection(swarm, peer, "peer disconnected", reason);
     struct swarm_peer *slot = find_peer(swarm, peer);
     if (slot == NULL)
@@ -113,7 +113,7 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
     // Seeds are the way back when all peers are lost; look up their addresses again, as they may
     // have changed.
     if (!swarm_has_peers(swarm) && !swarm->is_stopping)
-        swarm_seeds_resolve(swarm);
+        net_timer_start(swarm->seeds_timer, now.mono);
 }
 
 static void on_peer_banned(void *context, uint32_t peer, const char *reason, struct now now)
@@ -235,6 +235,7 @@ static void begin(struct swarm *swarm)
         .public_ipv6 = swarm->public_ipv6,
         .has_ipv4 = swarm->udp_ipv4_count > 0,
         .has_ipv6 = swarm->udp_ipv6_count > 0,
+        .is_proxied = swarm->is_proxied,
         .is_crowded = swarm->membership.puzzle_bits == IDENTITY_PUZZLE_BITS_TEST ||
                       swarm->membership.is_private,
         .has_rendezvous = swarm->has_rendezvous,
@@ -393,6 +394,10 @@ static bool has_way_to_peers(struct swarm *swarm, struct error *error)
 {
     if (swarm->seeds_count > 0 || !needs_seed(swarm))
         return true;
+    if (swarm->is_proxied)
+        return error_set(
+            error, "seed: missing; behind a proxy the node needs a seed or an invitation: give "
+                   "--seed HOST:PORT of a node of the pool (\"shoal dht\" there shows its line)");
     return error_set(
         error,
         "seed: missing; give --seed HOST:PORT of a node of the pool (\"shoal dht\" there shows "
@@ -435,6 +440,7 @@ struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatc
     swarm->core = core;
     swarm->stopwatch = stopwatch;
     swarm->events = *events;
+    swarm->is_proxied = net_proxy_is_set(core->loop);
     swarm->has_rendezvous = swarm_wants_rendezvous(core->config, core->pool);
     return swarm;
 }

@@ -69,7 +69,7 @@ void swarm_turn_ended(struct swarm *swarm, struct now now);
 // Sends new shares to the peers. swarm_turn_ended does so, too.
 void swarm_flush(struct swarm *swarm);
 
-#define SWARM_ADVICE_SIZE 920 // fits the longest advice
+#define SWARM_ADVICE_SIZE 1000 // fits the longest advice
 
 // A problem with the network. The texts are valid as long as the swarm.
 struct swarm_problem {
@@ -105,7 +105,7 @@ struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
 
 #define SWARM_HOST_SIZE 46
 // Address of a random known node that gives work to miners of others (stratum-public). False if
-// there is none.
+// there is none, and behind a proxy, which a miner would not use to go there.
 bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port);
 
 // Events of the share-chain.
@@ -155,6 +155,10 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view);
 // Where other nodes reach this one: the configured address, else the one that peers confirmed, that
 // the router forwards, or that the node listens on. No address if none of these is known.
 struct endpoint swarm_own_endpoint(struct swarm *swarm);
+
+// As endpoint_to_text, but behind a proxy a seed has its host name, shortened to fit.
+void swarm_endpoint_text(const struct swarm *swarm, const struct endpoint *endpoint,
+                         char out[ENDPOINT_TEXT_SIZE]);
 
 #define SWARM_SEED_TEXT_SIZE 160
 // HOST:PORT/KEY, by which other nodes use this one as a seed. HOST is "ADDRESS" until the public

@@ -36,6 +36,7 @@ static void maker_run(void *data, struct net_call *call)
 struct identity_save {
     char data[CONFIG_TEXT_SIZE];
     struct identity identity;
+    bool is_proxied;
     bool is_done;
     struct error error;
 };
@@ -44,7 +45,10 @@ static void saving_run(void *data, struct net_call *call)
 {
     struct identity_save *saving = data;
     (void)call;
-    saving->is_done = identity_file_write(saving->data, &saving->identity, &saving->error);
+    saving->is_done =
+        saving->is_proxied
+            ? identity_file_write_proxied(saving->data, &saving->identity, &saving->error)
+            : identity_file_write(saving->data, &saving->identity, &saving->error);
 }
 
 static void saving_free(void *data)
@@ -86,6 +90,7 @@ static void save_identity(struct swarm *swarm)
                                   .data = saving};
     memcpy(saving->data, swarm->core->config->data, sizeof(saving->data));
     saving->identity = swarm->identity;
+    saving->is_proxied = swarm->is_proxied;
     if (net_lane_submit(swarm->identity_lane, &task))
         return;
     log_not_saved(swarm, "the system provides no thread");
@@ -164,9 +169,12 @@ static bool set_node_tag(struct swarm *swarm, struct error *error)
 
 bool swarm_identity_open(struct swarm *swarm, struct error *error)
 {
+    const char *data = swarm->core->config->data;
+    struct log *log = swarm->core->log;
+    unsigned bits = swarm->membership.puzzle_bits;
     enum identity_file state =
-        identity_file_read(swarm->core->config->data, swarm->core->log,
-                           swarm->membership.puzzle_bits, &swarm->identity, error);
+        swarm->is_proxied ? identity_file_read_proxied(data, log, bits, &swarm->identity, error)
+                          : identity_file_read(data, log, bits, &swarm->identity, error);
     if (state == IDENTITY_FILE_FAILED)
         return false;
     if (state == IDENTITY_FILE_MISSING)

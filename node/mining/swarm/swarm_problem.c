@@ -2,6 +2,7 @@
 // dashboard and /readyz.
 #include <stdio.h>
 #include "node/base/hex.h"
+#include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define POOL_ID_SHOWN  4     // bytes of the pool id, enough to compare by eye
@@ -9,10 +10,10 @@
 #define LINKS_MANY     2000  // a sync takes at least five seconds then
 #define SYNC_LONG_MS   20000
 
-// Nothing tells why a knock has no answer.
+// Nothing tells why a knock has no answer. Over TCP, a key does not help with that.
 static const char *knock_advice(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->seeds_count; i++) {
+    for (size_t i = 0; i < swarm->seeds_count && !swarm->is_proxied; i++) {
         if (!swarm->seeds[i].name.has_key)
             return " A seed without a key does not answer if it has another pool or secret, or "
                    "runs an older release: give it as HOST:PORT/KEY.";
@@ -219,15 +220,18 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
 
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm)
 {
+    static const char advice[] = "One is a copy of the other, such as a cloned disk or a restored "
+                                 "backup, and each takes the other's peers. " SWARM_COPY_ADVICE
+                                 " On the other node, this message ends within an hour.";
+    static const char proxied_advice[] =
+        "One is a copy of the other, such as a cloned disk. Stop one of the two, "
+        "delete " IDENTITY_PROXY_FILE_NAME
+        " in its data directory, and start it again. All credits stay valid.";
     if (swarm->network == NULL ||
         !network_has_twin(swarm->network, net_loop_now(swarm->core->loop)))
         return (struct swarm_problem){.text = NULL};
     return (struct swarm_problem){.text = "another node has the identity of this one",
-                                  .advice =
-                                      "One is a copy of the other, such as a cloned disk or a "
-                                      "restored backup, and each takes "
-                                      "the other's peers. " SWARM_COPY_ADVICE
-                                      " On the other node, this message ends within an hour."};
+                                  .advice = swarm->is_proxied ? proxied_advice : advice};
 }
 
 bool swarm_is_continued(const struct swarm *swarm)

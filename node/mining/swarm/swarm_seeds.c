@@ -1,5 +1,9 @@
 // Seeds of the configuration. Their host names are resolved periodically in the background, as
 // their addresses may change. While the node has no peer, the states of the seeds show the cause.
+//
+// Behind a proxy, only the proxy resolves names. The engine knows addresses alone, so it gets a
+// private IPv6 address as a stand-in, and its dials to that address go to the name.
+#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"
@@ -57,7 +61,7 @@ static enum seed_state state_of(const struct swarm_seed *seed)
 {
     const struct swarm *swarm = seed->swarm;
     struct now now = net_loop_now(swarm->core->loop);
-    bool has_other_key = false;
+    bool has_other_key = false, is_awaited = false, refuses = false;
     if (is_own(seed))
         return SEED_OWN;
     for (size_t i = 0; i < seed->endpoints_count && swarm->network != NULL; i++) {
@@ -66,13 +70,17 @@ static enum seed_state state_of(const struct swarm_seed *seed)
         if (state == NETWORK_SEED_ANSWERS)
             return SEED_ANSWERS;
         has_other_key = has_other_key || state == NETWORK_SEED_OTHER_KEY;
+        is_awaited = is_awaited || state == NETWORK_SEED_UNKNOWN;
+        refuses = refuses || state == NETWORK_SEED_REFUSES;
     }
     if (has_other_key)
         return SEED_OTHER_KEY;
     if (seed->failure != NULL)
         return SEED_UNRESOLVED;
     bool has_waited = mono_is_due(mono_after(seed->queried_since, ANSWER_WAIT_MS), now);
-    return has_waited && !mono_is_due(seed->queried_until, now) ? SEED_SILENT : SEED_UNKNOWN;
+    if (is_awaited || !has_waited || mono_is_due(seed->queried_until, now))
+        return SEED_UNKNOWN;
+    return refuses ? SEED_REFUSES : SEED_SILENT;
 }
 
 enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed)
@@ -95,9 +103,10 @@ static void check(struct swarm_seed *seed)
     struct swarm *swarm = seed->swarm;
     struct now now = net_loop_now(swarm->core->loop);
     enum seed_state state = state_of(seed);
-    if (state != seed->logged && (state == SEED_SILENT || state == SEED_OTHER_KEY))
+    if (state != seed->logged &&
+        (state == SEED_SILENT || state == SEED_REFUSES || state == SEED_OTHER_KEY))
         log_event(swarm->core->log, LOG_WARN, "network",
-                  state == SEED_SILENT ? "seed does not answer on UDP" : "seed has another key",
+                  state == SEED_OTHER_KEY ? "seed has another key" : "seed does not answer",
                   LOG_TEXT("seed", seed->text));
     seed->logged = state;
     if (mono_is_due(seed->queried_until, now))
@@ -164,6 +173,48 @@ static void on_resolved(void *context, const struct net_address *addresses, size
     swarm_begin_if_ready(swarm);
 }
 
+const char *swarm_name_of(const struct swarm *swarm, const struct ip *address)
+{
+    for (size_t i = 0; i < swarm->names_count; i++) {
+        if (ip_equal(&swarm->names[i].stand_in, address))
+            return swarm->names[i].host;
+    }
+    return NULL;
+}
+
+void swarm_endpoint_text(const struct swarm *swarm, const struct endpoint *endpoint,
+                         char out[ENDPOINT_TEXT_SIZE])
+{
+    const int room = ENDPOINT_TEXT_SIZE - (int)sizeof("...:65535");
+    const char *name = swarm_name_of(swarm, &endpoint->address);
+    if (name == NULL)
+        endpoint_to_text(endpoint, out);
+    else
+        snprintf(out, ENDPOINT_TEXT_SIZE, "%.*s%s:%u", room, name,
+                 strlen(name) > (size_t)room ? "..." : "", (unsigned)endpoint->port);
+}
+
+// Each name gets a network of its own, so that a ban of one seed leaves the others.
+static void use_stand_in(struct swarm_seed *seed)
+{
+    struct swarm *swarm = seed->swarm;
+    const char *host = seed->name.host;
+    uint8_t bytes[16];
+    crypto_generichash(bytes, sizeof(bytes), (const uint8_t *)host, strlen(host), NULL, 0);
+    bytes[0] = 0xfd;
+    const struct net_address address = {.ip = ip_v6(bytes), .port = seed->name.port};
+    if (swarm_name_of(swarm, &address.ip) == NULL) {
+        if (swarm->names_count == SWARM_SEEDS_MAX) {
+            log_failure(seed, "too many seeds since the start: restart the node");
+            return;
+        }
+        struct swarm_name *name = &swarm->names[swarm->names_count++];
+        name->stand_in = address.ip;
+        snprintf(name->host, sizeof(name->host), "%s", host);
+    }
+    use_addresses(seed, &address, 1);
+}
+
 void swarm_seeds_resolve(struct swarm *swarm)
 {
     struct now now = net_loop_now(swarm->core->loop);
@@ -171,8 +222,13 @@ void swarm_seeds_resolve(struct swarm *swarm)
                     mono_after(now.mono, swarm_has_peers(swarm) ? LOOK_UP_MS : LOOK_UP_ALONE_MS));
     for (size_t i = 0; i < swarm->seeds_count; i++) {
         struct swarm_seed *seed = &swarm->seeds[i];
+        struct ip literal;
         if (seed->resolve != NULL)
             continue;
+        if (swarm->is_proxied && !ip_parse(seed->name.host, &literal)) {
+            use_stand_in(seed);
+            continue;
+        }
         seed->resolve = net_resolve_begin(swarm->core->loop, seed->name.host, seed->name.port,
                                           on_resolved, seed);
         if (seed->resolve == NULL)

@@ -5,6 +5,12 @@
 #define UDP_ADVICE                                                                                 \
     "Check that the seed runs, and that its router or container forwards the port for UDP as "     \
     "well as TCP."
+#define PROXY_ADVICE                                                                               \
+    "Check that the seed runs, and that the proxy can reach it: Tor reaches only public "          \
+    "addresses and onion services."
+#define REFUSAL_ADVICE                                                                             \
+    "The seed accepts connections, but ignores this node. A seed of an older release does not "    \
+    "answer over TCP: ask its operator to update it."
 #define HIDDEN_ADVICE                                                                              \
     " A seed that was set up anew has another key and is silent, too: ask its operator for a new " \
     "invitation."
@@ -27,16 +33,19 @@ static const struct cause own = {
 static const struct cause unresolved = {
     "the host name of the seed is not found",
     BOTH("Check its spelling, and the DNS and internet connection of this machine.")};
-static const struct cause silent = {"the seed does not answer on UDP",
-                                    BOTH(UDP_ADVICE INTERNET_ADVICE)};
-static const struct cause silent_hidden = {"the seed does not answer on UDP",
-                                           BOTH(UDP_ADVICE HIDDEN_ADVICE INTERNET_ADVICE)};
+#define SILENT_TEXT "the seed does not answer"
+static const struct cause silent = {SILENT_TEXT, BOTH(UDP_ADVICE INTERNET_ADVICE)};
+static const struct cause silent_proxied = {SILENT_TEXT, BOTH(PROXY_ADVICE INTERNET_ADVICE)};
+static const struct cause refuses = {SILENT_TEXT, BOTH(REFUSAL_ADVICE)};
+static const struct cause refuses_private = {SILENT_TEXT, BOTH(REFUSAL_ADVICE HIDDEN_ADVICE)};
 
-// A seed of a private pool is silent, too, if pool file or secret differ.
+// A seed is silent, too, if pool file or secret differ.
 void swarm_seeds_problem_init(struct swarm *swarm)
 {
-    snprintf(swarm->silent_advice, sizeof(swarm->silent_advice), UDP_ADVICE "%s %s",
-             swarm_is_hidden(swarm) ? HIDDEN_ADVICE : "", swarm->no_peer_advice);
+    snprintf(swarm->silent_advice, sizeof(swarm->silent_advice), "%s %s",
+             swarm->is_proxied ? PROXY_ADVICE : UDP_ADVICE, swarm->no_peer_advice);
+    snprintf(swarm->refusal_advice, sizeof(swarm->refusal_advice), REFUSAL_ADVICE "%s %s",
+             swarm->membership.is_private ? HIDDEN_ADVICE : "", swarm->no_peer_advice);
 }
 
 // Answers of another pool, and those whose record the clock rules out, leave a seed "silent".
@@ -61,7 +70,11 @@ static const struct cause *find_cause(const struct swarm *swarm, enum seed_state
     case SEED_SILENT:
         if (!is_silence_real(swarm))
             return NULL;
-        return swarm_is_hidden(swarm) ? &silent_hidden : &silent;
+        return swarm->is_proxied ? &silent_proxied : &silent;
+    case SEED_REFUSES:
+        if (!is_silence_real(swarm))
+            return NULL;
+        return swarm->membership.is_private ? &refuses_private : &refuses;
     case SEED_OTHER_KEY:
         return &other_key;
     case SEED_UNKNOWN:
@@ -84,11 +97,13 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
                                     .stops_work = !is_mining,
                                     .is_about_seeds = true,
                                     .seeds = seed->text};
-    if (state == SEED_SILENT && swarm->seeds_count > 1) {
-        problem.text = "no seed answers on UDP";
+    if (state != SEED_SILENT && state != SEED_REFUSES)
+        return problem;
+    if (swarm->seeds_count > 1) {
+        problem.text = "no seed answers";
         problem.seeds = swarm->seeds_text;
     }
-    if (state == SEED_SILENT && stage == STAGE_NEW)
-        problem.advice = swarm->silent_advice;
+    if (stage == STAGE_NEW)
+        problem.advice = state == SEED_SILENT ? swarm->silent_advice : swarm->refusal_advice;
     return problem;
 }

@@ -30,6 +30,7 @@ struct swarm_stream {
     struct net_connection *connection;
     uint32_t number; // 0 once the engine has closed it
     bool is_inbound;
+    bool is_connected; // of a dial
     bool has_received;
     uint32_t shares_owed; // for the stopwatch: shares of ours since the last write, one bit each
 };
@@ -47,6 +48,7 @@ enum seed_state {
     SEED_OWN, // it has the key of this node
     SEED_UNRESOLVED,
     SEED_SILENT,
+    SEED_REFUSES, // its TCP port is open
     SEED_UNKNOWN, // not queried for long enough
     SEED_OTHER_KEY,
     SEED_ANSWERS
@@ -62,6 +64,12 @@ struct swarm_seed {
     enum seed_state logged;
     struct net_resolve *resolve; // lookup in progress, or NULL
     const char *failure;         // error of the last lookup, or NULL
+};
+
+// A seed's host name behind a proxy, and the address that stands for it in the engine.
+struct swarm_name {
+    struct ip stand_in;
+    char host[CONFIG_HOST_SIZE];
 };
 
 // A bootstrap host of the mainline DHT.
@@ -96,6 +104,7 @@ struct swarm {
     struct hasher *hasher;         // for the port; NULL if the proof of work is fast
     struct net_timer *timer;       // deadline of the engine
     struct net_timer *seeds_timer; // next lookup of host names
+    bool is_proxied;
     bool is_stopping;
     bool is_alone;
     bool has_had_peers;
@@ -126,6 +135,8 @@ struct swarm {
     char seeds_text[160]; // the `text` of all, as far as they fit
     struct network_seed resolved[SWARM_SEEDS_MAX];
     size_t resolved_count;
+    struct swarm_name names[SWARM_SEEDS_MAX];
+    size_t names_count;
     bool has_saved;
     // Read at the start, because the engine may begin later, when reads can be late.
     struct buffer saved;
@@ -150,6 +161,7 @@ struct swarm {
     struct hash256 topic_block;
     uint64_t blocks_arrived;
     char other_pool_advice[400], no_peer_advice[700], silent_advice[SWARM_ADVICE_SIZE];
+    char refusal_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
     // Loans, for the start of the engine
     bool borrows[COINS_COUNT];
@@ -170,8 +182,11 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
 
 // swarm_seeds.c.
 bool swarm_seeds_init(struct swarm *swarm, struct error *error);
+// Not for callbacks of the engine.
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
+// The host name for which this address stands, or NULL.
+const char *swarm_name_of(const struct swarm *swarm, const struct ip *address);
 // The highest state of all seeds, and in *seed a seed that has it. SEED_UNKNOWN without seeds.
 enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed);
 // Whether the node must not knock (docs/p2p.md, Knocks).

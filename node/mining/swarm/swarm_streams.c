@@ -5,10 +5,12 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/io/net/proxy.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm_state.h"
 
-#define DIAL_TIMEOUT_MS 6000
+#define DIAL_TIMEOUT_MS  6000
+#define PROXY_TIMEOUT_MS (NETWORK_PROXY_MS - NET_PROXY_EXTRA_MS)
 // The engine stops writing at NETWORK_WRITE_QUEUED bytes and sends blocks in pieces, so a peer that
 // reads never reaches this limit.
 #define SEND_BYTES_MAX (1u << 20)
@@ -59,6 +61,7 @@ static void on_connected(void *context, struct net_connection *connection)
     struct swarm_stream *stream = context;
     struct swarm *swarm = stream->swarm;
     (void)connection;
+    stream->is_connected = true;
     if (stream->number != 0)
         network_connected(swarm->network, stream->number, net_loop_now(swarm->core->loop));
 }
@@ -116,6 +119,12 @@ static void on_drained(void *context, struct net_connection *connection)
         network_drained(swarm->network, stream->number, net_loop_now(swarm->core->loop));
 }
 
+static bool has_proxy_failed(const struct swarm_stream *stream)
+{
+    return stream->swarm->is_proxied && !stream->is_connected &&
+           net_loop_proxy(stream->swarm->core->loop)->view.state != NET_PROXY_UP;
+}
+
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
 {
     struct swarm_stream *stream = context;
@@ -124,8 +133,12 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     uint32_t number = stream->number;
     if (number != 0) { // the swarm still exists
         struct swarm *swarm = stream->swarm;
+        struct now now = net_loop_now(swarm->core->loop);
         forget(stream);
-        network_closed(swarm->network, number, net_loop_now(swarm->core->loop));
+        if (has_proxy_failed(stream))
+            network_postponed(swarm->network, number, now);
+        else
+            network_closed(swarm->network, number, now);
     }
     free(stream);
 }
@@ -158,7 +171,8 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
 {
     struct endpoint endpoint;
     struct now now = net_loop_now(swarm->core->loop);
-    if (swarm->network == NULL || !peers_find_server(network_peers(swarm->network), now, &endpoint))
+    if (swarm->network == NULL || swarm->is_proxied ||
+        !peers_find_server(network_peers(swarm->network), now, &endpoint))
         return false;
     ip_to_text(&endpoint.address, host);
     *port = endpoint.port;
@@ -180,10 +194,12 @@ static void on_connect(void *context, uint32_t number, const struct endpoint *to
 {
     struct swarm *swarm = context;
     char host[IP_TEXT_SIZE];
+    const char *name = swarm_name_of(swarm, &to->address);
     ip_to_text(&to->address, host);
-    struct net_connect_options options = {.host = host,
+    struct net_connect_options options = {.host = name != NULL ? name : host,
                                           .port = to->port,
-                                          .timeout_ms = DIAL_TIMEOUT_MS,
+                                          .timeout_ms = swarm->is_proxied ? PROXY_TIMEOUT_MS
+                                                                          : DIAL_TIMEOUT_MS,
                                           .send_bytes_max = SEND_BYTES_MAX};
     if (is_from_listener)
         options.from = find_listener(swarm, to->address.family);
@@ -294,6 +310,8 @@ bool swarm_listen(struct swarm *swarm, struct error *error)
 {
     const struct config_list *list = &swarm->core->config->peer_listen;
     struct error reason;
+    if (swarm->is_proxied)
+        return true;
     // A machine without IPv6 starts all the same, if it has IPv4.
     struct net_udp *probe = net_udp_open(swarm->core->loop, "[::]:0", on_datagram, swarm, &reason);
     bool has_v6 = probe != NULL;

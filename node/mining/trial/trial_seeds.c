@@ -6,13 +6,17 @@
 #include "dht/kademlia/dht.h"
 #include "node/base/memory.h"
 #include "node/config/config_check.h"
+#include "node/io/net/proxy.h"
 #include "node/io/net/resolve.h"
 #include "node/io/net/udp.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm.h"
+#include "node/mining/trial/trial_knock.h"
 
 #define WAIT_MS   6000
-#define REPEAT_MS 2000 // a datagram may be lost
+#define REPEAT_MS 2000  // a datagram may be lost
+#define KNOCK_MS  1000  // for an answer by UDP, before the knock over TCP
+#define PROXY_MS  12000 // for a seed behind a proxy; a test in Settings may take 14 s
 
 struct asked_seed {
     struct seed_run *run;
@@ -20,6 +24,8 @@ struct asked_seed {
     struct net_resolve *resolve;
     struct endpoint endpoints[NET_RESOLVED_MAX];
     size_t endpoints_count;
+    struct trial_knock *knocks[NET_RESOLVED_MAX];
+    size_t knocks_count;
 };
 
 struct seed_run {
@@ -30,17 +36,70 @@ struct seed_run {
     struct net_loop *loop;
     struct net_udp *ipv4, *ipv6; // NULL if the machine lacks the family
     struct net_timer *timer;
-    struct dht *dht;
+    struct dht *dht; // NULL behind a proxy
     struct asked_seed seeds[CONFIG_LIST_MAX];
     size_t answers_count;
     const struct seed_name *changed; // a seed that has another key, or NULL
-    struct mono_time until, repeat_at;
+    size_t knocks_pending;
+    bool has_refusal, has_invalid_record; // of the knocks over TCP
+    struct mono_time until, repeat_at, knock_at;
 };
 
 static void plan(struct seed_run *run)
 {
+    struct mono_time next = mono_min(run->until, mono_min(run->repeat_at, run->knock_at));
     net_timer_start(run->timer,
-                    mono_min(mono_min(run->until, run->repeat_at), dht_next_deadline(run->dht)));
+                    run->dht == NULL ? next : mono_min(next, dht_next_deadline(run->dht)));
+}
+
+static void count_answer(struct seed_run *run, size_t index, struct now now)
+{
+    run->answers_count += !run->trial->has_answered[index];
+    run->trial->has_answered[index] = true;
+    if (run->answers_count == run->trial->seeds->count)
+        run->until = now.mono;
+}
+
+static void on_knock_ended(void *context, enum trial_knock_result result, const struct dht_key *key)
+{
+    struct asked_seed *seed = context;
+    struct seed_run *run = seed->run;
+    struct now now = net_loop_now(run->loop);
+    bool is_own = key != NULL && dht_key_equal(key, &run->identity.dht_key);
+    if (result == TRIAL_KNOCK_ANSWERED && !is_own)
+        count_answer(run, (size_t)(seed - run->seeds), now);
+    if (result == TRIAL_KNOCK_OTHER_KEY)
+        run->changed = &seed->name;
+    run->has_refusal |= result == TRIAL_KNOCK_REFUSED;
+    run->has_invalid_record |= result == TRIAL_KNOCK_INVALID_RECORD || is_own;
+    if (--run->knocks_pending == 0 && run->dht == NULL)
+        run->until = now.mono;
+    plan(run);
+}
+
+static void knock(struct asked_seed *seed, const char *host)
+{
+    struct seed_run *run = seed->run;
+    const struct trial_knock_options options = {.host = host,
+                                                .seed = &seed->name,
+                                                .membership = &run->membership,
+                                                .env = &run->env,
+                                                .ended = on_knock_ended,
+                                                .context = seed};
+    seed->knocks[seed->knocks_count++] = trial_knock_new(run->loop, &options);
+    run->knocks_pending++;
+}
+
+static void knock_at_silent(struct seed_run *run)
+{
+    char host[IP_TEXT_SIZE];
+    for (size_t i = 0; i < run->trial->seeds->count; i++) {
+        struct asked_seed *seed = &run->seeds[i];
+        while (!run->trial->has_answered[i] && seed->knocks_count < seed->endpoints_count) {
+            ip_to_text(&seed->endpoints[seed->knocks_count].address, host);
+            knock(seed, host);
+        }
+    }
 }
 
 // A private pool may have to stay hidden, so it sends no knock to a seed with a key.
@@ -66,7 +125,12 @@ static void on_timer(void *context, struct now now)
         dht_query_seeds(run->dht, now);
         request_keys(run, now);
     }
-    dht_tick(run->dht, now);
+    if (mono_is_due(run->knock_at, now)) {
+        run->knock_at = MONO_NEVER;
+        knock_at_silent(run);
+    }
+    if (run->dht != NULL)
+        dht_tick(run->dht, now);
     plan(run);
 }
 
@@ -108,14 +172,10 @@ static void on_answered(void *context, const struct endpoint *from,
     struct trial_seeds *trial = run->trial;
     for (size_t i = 0; i < trial->seeds->count; i++) {
         const struct seed_name *name = &run->seeds[i].name;
-        if (trial->has_answered[i] || !has_endpoint(&run->seeds[i], from) ||
-            (name->has_key && memcmp(name->key, record->dht_key.bytes, sizeof(name->key)) != 0))
-            continue;
-        trial->has_answered[i] = true;
-        run->answers_count++;
+        if (has_endpoint(&run->seeds[i], from) &&
+            (!name->has_key || memcmp(name->key, record->dht_key.bytes, sizeof(name->key)) == 0))
+            count_answer(run, i, now);
     }
-    if (run->answers_count == trial->seeds->count)
-        run->until = now.mono;
 }
 
 static void on_knock_answered(void *context, const struct endpoint *from,
@@ -174,11 +234,12 @@ static void on_resolved(void *context, const struct net_address *addresses, size
         (void)dht_add_seed(run->dht, endpoint, &key);
     }
     run->repeat_at = net_loop_now(run->loop).mono;
+    run->knock_at = mono_min(run->knock_at, mono_after(run->repeat_at, KNOCK_MS));
     plan(run);
 }
 
 // The DHT is never started: it only asks the seeds.
-static void ask(struct seed_run *run)
+static void open_dht(struct seed_run *run)
 {
     static const struct dht_events events = {.send = on_send,
                                              .joined = ignore_joined,
@@ -189,8 +250,6 @@ static void ask(struct seed_run *run)
                                              .key_reported = on_key_reported,
                                              .knock_answered = on_knock_answered};
     struct error ignored;
-    struct error wrong;
-    struct now now = net_loop_now(run->loop);
     run->ipv4 = net_udp_open(run->loop, "0.0.0.0:0", on_datagram, run, &ignored);
     run->ipv6 = net_udp_open(run->loop, "[::]:0", on_datagram, run, &ignored);
     const struct dht_config config = {.identity = &run->identity,
@@ -201,14 +260,28 @@ static void ask(struct seed_run *run)
                                       .has_ipv6 = true,
                                       .is_crowded = true,
                                       .records_max = 1};
-    run->dht = dht_new(&run->env, &config, now);
+    run->dht = dht_new(&run->env, &config, net_loop_now(run->loop));
+}
+
+static void ask(struct seed_run *run)
+{
+    struct error wrong;
+    net_proxy_set(run->loop, run->trial->proxy);
+    bool is_proxied = net_proxy_is_set(run->loop);
+    if (!is_proxied)
+        open_dht(run);
     run->timer = net_timer_new(run->loop, on_timer, run);
-    run->until = mono_after(now.mono, WAIT_MS);
+    run->until = mono_after(net_loop_now(run->loop).mono, is_proxied ? PROXY_MS : WAIT_MS);
     run->repeat_at = MONO_NEVER;
+    run->knock_at = MONO_NEVER;
     for (size_t i = 0; i < run->trial->seeds->count; i++) {
         struct asked_seed *seed = &run->seeds[i];
         seed->run = run;
-        if (seed_name_parse(run->trial->seeds->items[i], &seed->name, &wrong))
+        if (!seed_name_parse(run->trial->seeds->items[i], &seed->name, &wrong))
+            continue;
+        if (is_proxied)
+            knock(seed, seed->name.host);
+        else
             seed->resolve =
                 net_resolve_begin(run->loop, seed->name.host, seed->name.port, on_resolved, seed);
     }
@@ -216,11 +289,40 @@ static void ask(struct seed_run *run)
     net_loop_run(run->loop);
 }
 
+// For seeds of which no answer has come.
+static void describe_silence(const struct seed_run *run, struct error *problem)
+{
+    const struct net_proxy_view *proxy = &net_loop_proxy(run->loop)->view;
+    const struct seed_name *first = &run->seeds[0].name;
+    const char *others = run->trial->seeds->count > 1 ? ", nor does any other" : "";
+    if (run->has_refusal)
+        error_set(problem,
+                  "The seed %.200s does not answer on port %u%s. Check that its node runs with the "
+                  "same pool and secret. A seed of an older release does not answer over TCP: ask "
+                  "its operator to update it.",
+                  first->host, (unsigned)first->port, others);
+    else if (proxy->state == NET_PROXY_NONE)
+        error_set(problem,
+                  "The seed %.200s does not answer on port %u%s. Check that its node runs with "
+                  "the same pool and secret, and that its router forwards the port.",
+                  first->host, (unsigned)first->port, others);
+    else if (proxy->state == NET_PROXY_UP || proxy->state == NET_PROXY_UNTRIED)
+        error_set(problem,
+                  "The seed %.200s does not answer through the proxy%s. Check that its node runs, "
+                  "and that it has a public address or is an onion service. Tor can be slow at "
+                  "first: try again.",
+                  first->host, others);
+    else
+        error_set(problem, "The proxy %s is not usable: %s. Check that it runs.", proxy->name,
+                  proxy->reason);
+}
+
 static void describe(const struct seed_run *run, struct error *problem)
 {
-    struct dht_stats stats;
+    struct dht_stats stats = {.other_pools = 0};
     const struct seed_name *first = &run->seeds[0].name;
-    dht_stats(run->dht, &stats);
+    if (run->dht != NULL)
+        dht_stats(run->dht, &stats);
     if (stats.other_pools > 0)
         error_set(problem,
                   "The seed belongs to another pool%s. Ask its operator for an invitation.",
@@ -230,20 +332,16 @@ static void describe(const struct seed_run *run, struct error *problem)
                   "The seed %.200s has another key: it was set up anew, or another node has its "
                   "address. Ask its operator for a new invitation.",
                   run->changed->host);
-    else if (stats.refused_record > 0)
+    else if (stats.refused_record > 0 || run->has_invalid_record)
         error_set(
             problem,
             "The answer of the seed is not valid. Check the clocks of both machines, and that "
             "the seed is not this node.");
-    else if (stats.requests_sent + stats.knocks_sent == 0)
+    else if (run->dht != NULL && stats.requests_sent + stats.knocks_sent == 0)
         error_set(problem, "The host name %.200s of the seed was not found. Check its spelling.",
                   first->host);
     else
-        error_set(problem,
-                  "The seed %.200s does not answer on UDP port %u%s. Check that its node runs with "
-                  "the same pool and secret, and that its router forwards the port.",
-                  first->host, (unsigned)first->port,
-                  run->trial->seeds->count > 1 ? ", nor does any other" : "");
+        describe_silence(run, problem);
 }
 
 // A proof of work for a real chain takes seconds, so it is saved for the next test and the node.
@@ -267,8 +365,11 @@ static bool get_identity(struct seed_run *run)
 
 static void run_free(struct seed_run *run)
 {
-    for (size_t i = 0; i < CONFIG_LIST_MAX; i++)
+    for (size_t i = 0; i < CONFIG_LIST_MAX; i++) {
         net_resolve_cancel(run->seeds[i].resolve);
+        for (size_t j = 0; j < run->seeds[i].knocks_count; j++)
+            trial_knock_free(run->seeds[i].knocks[j]);
+    }
     net_udp_close(run->ipv4);
     net_udp_close(run->ipv6);
     net_timer_free(run->timer);
@@ -287,7 +388,8 @@ bool trial_seeds_run(struct trial_seeds *trial)
     memset(trial->has_answered, 0, sizeof(trial->has_answered));
     swarm_membership(trial->pool, trial->secret, &run->membership);
     error_set(&trial->problem, "The system lacks resources for the test.");
-    if (net_env_init(&run->env, log) && get_identity(run))
+    // Only datagrams need an identity.
+    if (net_env_init(&run->env, log) && (trial->proxy[0] != '\0' || get_identity(run)))
         run->loop = net_loop_new();
     if (run->loop != NULL) {
         ask(run);

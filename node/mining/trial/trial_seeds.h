@@ -1,5 +1,6 @@
 // Asks seeds whether they belong to a pool, before they are saved. A DHT of its own does so, from a
-// port of its own, so the pool need not be that of the running node. Blocks for some seconds.
+// port of its own, so the pool need not be that of the running node. Seeds that it does not
+// reach get a knock over TCP. Blocks for some seconds.
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_SEEDS_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_SEEDS_H
 
@@ -10,6 +11,7 @@
 struct trial_seeds {
     const struct pool *pool;
     const char *secret; // of a private pool, or ""
+    const char *proxy;  // the value of that key
     // The directory with the node's identity. Without one, the trial creates it: that takes
     // seconds.
     const char *data;

@@ -50,8 +50,7 @@ WORLD_TEST(seed_that_does_not_answer_is_named_to_operators_only)
     struct shoal *member = add_member(&scene, "member");
     host_add_router(shoal_host(scene.node), true);
     shoal_start(member);
-    world_until(world, banner_says(member, "The seed does not answer on UDP: node:8400."),
-                30 * SECOND);
+    world_until(world, banner_says(member, "The seed does not answer: node:8400."), 30 * SECOND);
     assert_contains(advice_of(member), "for UDP as well as TCP");
     assert_contains(shoal_try(member, "status").out, "node:8400");
     assert_true(truth_at(shoal_ask(member, "status"), "stratum.is_paused"));
@@ -59,7 +58,7 @@ WORLD_TEST(seed_that_does_not_answer_is_named_to_operators_only)
     world_advance(world, MINUTE);
     assert_int_equal(shoal_logged(member, "seed=node:8400"), 1);
     struct answer public = client_get(client_new(member, "visitor"), "status");
-    assert_contains(public.text, "The seed does not answer on UDP.");
+    assert_contains(public.text, "The seed does not answer.");
     assert_null(strstr(public.text, "node:8400"));
 
     host_forward_port(shoal_host(scene.node), SHOAL_PEER_PORT);
@@ -101,7 +100,7 @@ WORLD_TEST(pool_that_must_stay_hidden_sends_no_knock_to_a_silent_seed)
     start_with_new_identity(scene.node);
     shoal_start(member);
     world_advance(world, 5 * MINUTE);
-    assert_true(banner_says(member, "The seed does not answer on UDP: node:8400."));
+    assert_true(banner_says(member, "The seed does not answer: node:8400."));
     assert_true(truth_at(shoal_ask(member, "status"), "banner.is_about_seeds"));
     assert_contains(advice_of(member), "another key");
     assert_int_equal(integer_at(shoal_ask(member, "dht"), "rendezvous.knocks_sent"), 0);
