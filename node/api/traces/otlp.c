@@ -231,7 +231,9 @@ enum otlp_result otlp_read_answer(const struct http_answer *answer, bool may_quo
                                   struct error *problem)
 {
     if (answer->result != HTTP_OK) {
-        error_set(problem, "%s", http_result_text(answer->result));
+        // The detail of a refused certificate has the remedy, and that of a proxy the cause.
+        bool has_detail = answer->result == HTTP_TLS_FAILED || answer->result == HTTP_PROXY_FAILED;
+        error_set(problem, "%s", has_detail ? answer->detail : http_result_text(answer->result));
         return answer->result == HTTP_TOO_LARGE ? OTLP_REFUSED : OTLP_LATER;
     }
     const struct buffer *body = answer->body;

@@ -1,4 +1,4 @@
-// The messages of OTLP/HTTP in JSON (opentelemetry-proto 1.11.0, docs/specification.md): a trace
+// The messages of OTLP/HTTP in JSON (the specification in opentelemetry-proto 1.11.0): a trace
 // as a request, and the meaning of a collector's answer. docs/monitoring/README.md lists the spans.
 // No I/O.
 #ifndef SHOAL_NODE_API_TRACES_OTLP_H
