@@ -23,8 +23,9 @@ static const struct event_rule kinds[API_EVENTS_COUNT] = {
 // The rate limit of a kind.
 struct event_rate {
     struct mono_time window_began;
-    unsigned count;   // in this window
-    uint64_t skipped; // since the last event of the kind
+    unsigned count;    // in this window
+    uint64_t skipped;  // since the last event of the kind
+    uint64_t unstated; // skipped since the last notice
 };
 
 struct kept_event {
@@ -39,10 +40,11 @@ struct api_events {
     struct ring ring;
     size_t history_max;
     size_t bytes, bytes_max;
-    uint64_t next_number;
+    uint64_t first_number, next_number;
+    uint64_t forgotten[API_EVENTS_COUNT]; // number of the newest one that has left the history
     struct event_rate rates[API_EVENTS_COUNT];
     enum api_event_kind making;
-    bool is_making;
+    const char *making_name; // NULL between events
     struct buffer text;
     struct json_writer writer;
 };
@@ -62,7 +64,7 @@ struct api_events *api_events_new(size_t history_max, size_t bytes_max, api_even
     events->bytes_max = bytes_max;
     events->sent = sent;
     events->context = context;
-    events->next_number = now.wall.ms > 0 ? (uint64_t)now.wall.ms : 1;
+    events->first_number = events->next_number = now.wall.ms > 1 ? (uint64_t)now.wall.ms : 2;
     buffer_init(&events->text, HTTP_MESSAGE_SIZE_MAX);
     return events;
 }
@@ -75,6 +77,7 @@ static struct kept_event *kept(const struct api_events *events, size_t i)
 static void forget_oldest(struct api_events *events)
 {
     struct kept_event *oldest = &events->history[ring_pop(&events->ring, events->history_max)];
+    events->forgotten[oldest->kind] = http_message_number(oldest->message);
     events->bytes -= http_message_size(oldest->message);
     http_message_unref(oldest->message);
 }
@@ -88,18 +91,6 @@ void api_events_free(struct api_events *events)
     free(events->history);
     buffer_clear(&events->text);
     free(events);
-}
-
-bool api_events_replay(const struct api_events *events, uint64_t number, api_event_sink *sent,
-                       void *context)
-{
-    uint64_t oldest = events->next_number - events->ring.count;
-    for (size_t i = 0; i < events->ring.count; i++) {
-        const struct kept_event *event = kept(events, i);
-        if (http_message_number(event->message) > number)
-            sent(context, event->kind, event->message);
-    }
-    return number + 1 >= oldest && number < events->next_number;
 }
 
 bool api_events_wanted(struct api_events *events, enum api_event_kind kind, struct now now)
@@ -116,6 +107,7 @@ bool api_events_wanted(struct api_events *events, enum api_event_kind kind, stru
         return true;
     }
     rate->skipped++;
+    rate->unstated++;
     return false;
 }
 
@@ -135,10 +127,35 @@ static const struct column head_columns[] = {
 };
 const struct schema api_event_head_schema = SCHEMA(event_head, head_columns);
 
-const struct schema api_event_missed_schema = {
-    .name = "Event_missed",
+struct missed_row {
+    const char *cause;
+};
+
+static const struct column missed_columns[] = {
+    COLUMN("cause", missed_row, cause, TEXT,
+           "restart: the number is from before the node's start or upgrade. expired: the node has "
+           "had too many events since.",
+           .words = "restart expired"),
+};
+const struct schema api_event_missed_schema = SCHEMA(
+    missed_row, missed_columns, .name = "Event_missed",
     .doc = "Some events after the number that the client gave are no longer available. `number` is "
-           "that number."};
+           "that number.");
+
+struct skipped_row {
+    const char *kind;
+    uint64_t count;
+};
+
+static const struct column skipped_columns[] = {
+    COLUMN("kind", skipped_row, kind, TEXT, "Their kind, such as share."),
+    COLUMN("count", skipped_row, count, COUNT,
+           "Since the previous notice of this kind. The member `skipped` counts the same events.",
+           .min = 1),
+};
+const struct schema api_event_skipped_schema =
+    SCHEMA(skipped_row, skipped_columns, .name = "Event_skipped",
+           .doc = "Events were left out in the last two seconds, because of too many.");
 
 static void begin_event(struct json_writer *writer, const char *kind, const struct event_head *head)
 {
@@ -148,47 +165,41 @@ static void begin_event(struct json_writer *writer, const char *kind, const stru
     SINK_PUT(&sink, head);
 }
 
-struct http_message *api_event_missed_new(uint64_t number, struct now now)
+static void begin_numbered(struct api_events *events, enum api_event_kind kind, const char *name,
+                           const struct event_head *head)
 {
-    char bytes[128];
-    struct buffer text;
-    struct json_writer writer;
-    buffer_init_fixed(&text, bytes, sizeof(bytes));
-    json_writer_init(&writer, &text);
-    begin_event(&writer, API_EVENT_MISSED,
-                &(struct event_head){.number = number, .at_ms = now.wall.ms});
-    json_end_object(&writer);
-    return http_message_new(API_EVENT_MISSED, 0, text.data, text.size);
+    assert(events->making_name == NULL);
+    events->making = kind;
+    events->making_name = name;
+    buffer_reset(&events->text);
+    json_writer_init(&events->writer, &events->text);
+    begin_event(&events->writer, name, head);
 }
 
 struct json_writer *api_event_begin(struct api_events *events, enum api_event_kind kind,
                                     struct now now)
 {
-    assert(!events->is_making);
-    events->is_making = true;
-    events->making = kind;
-    buffer_reset(&events->text);
-    json_writer_init(&events->writer, &events->text);
     struct event_head head = {events->next_number, events->rates[kind].skipped, now.wall.ms,
                               kinds[kind].per_second > 0};
-    begin_event(&events->writer, kinds[kind].name, &head);
+    begin_numbered(events, kind, kinds[kind].name, &head);
     events->rates[kind].skipped = 0;
     return &events->writer;
 }
 
 void api_event_end(struct api_events *events)
 {
-    assert(events->is_making);
-    events->is_making = false;
+    assert(events->making_name != NULL);
     json_end_object(&events->writer);
-    struct http_message *message =
-        events->text.failed ? NULL
-                            : http_message_new(kinds[events->making].name, events->next_number,
-                                               events->text.data, events->text.size);
-    // Too large: the gap in the numbers shows clients that they missed an event.
-    events->next_number++;
-    if (message == NULL)
+    struct http_message *message = events->text.failed
+                                       ? NULL
+                                       : http_message_new(events->making_name, events->next_number,
+                                                          events->text.data, events->text.size);
+    events->making_name = NULL;
+    if (message == NULL) {
+        events->rates[events->making].unstated++;
         return;
+    }
+    events->next_number++;
     size_t size = http_message_size(message);
     while (events->ring.count > 0 &&
            (events->ring.count == events->history_max || events->bytes + size > events->bytes_max))
@@ -198,4 +209,69 @@ void api_event_end(struct api_events *events)
     events->bytes += size;
     events->sent(events->context, events->making, message);
     http_message_unref(message);
+}
+
+void api_events_send_skipped(struct api_events *events, struct now now)
+{
+    for (enum api_event_kind kind = API_EVENT_SHARE; kind < API_EVENTS_COUNT; kind++) {
+        struct skipped_row row = {kinds[kind].name, events->rates[kind].unstated};
+        if (row.count == 0)
+            continue;
+        events->rates[kind].unstated = 0;
+        begin_numbered(events, kind, API_EVENT_SKIPPED,
+                       &(struct event_head){.number = events->next_number, .at_ms = now.wall.ms});
+        struct sink sink = sink_make(&sink_json, &events->writer, &api_event_skipped_schema, NULL);
+        SINK_PUT(&sink, &row);
+        api_event_end(events);
+    }
+}
+
+uint64_t api_events_last_number(const struct api_events *events)
+{
+    return events->next_number - 1;
+}
+
+// It has no id, so a client that is cut off after it still continues from its own number.
+static struct http_message *missed_new(uint64_t number, const char *cause, struct now now)
+{
+    char bytes[128];
+    struct buffer text;
+    struct json_writer writer;
+    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    json_writer_init(&writer, &text);
+    begin_event(&writer, API_EVENT_MISSED,
+                &(struct event_head){.number = number, .at_ms = now.wall.ms});
+    struct sink sink = sink_make(&sink_json, &writer, &api_event_missed_schema, NULL);
+    SINK_PUT(&sink, &(struct missed_row){cause});
+    json_end_object(&writer);
+    return http_message_new(API_EVENT_MISSED, 0, text.data, text.size);
+}
+
+static bool has_expired(const struct api_events *events, struct api_event_position position)
+{
+    for (unsigned kind = 0; kind < API_EVENTS_COUNT; kind++) {
+        if ((position.kinds & 1u << kind) != 0 && events->forgotten[kind] > position.number)
+            return true;
+    }
+    return false;
+}
+
+void api_events_replay(const struct api_events *events, struct api_event_position position,
+                       struct now now, api_event_replayed *replayed, void *context)
+{
+    // A number that is too large is of an earlier process, after which the clock was set back.
+    bool is_ours =
+        position.number >= events->first_number - 1 && position.number < events->next_number;
+    if (!is_ours || has_expired(events, position)) {
+        struct http_message *missed =
+            missed_new(position.number, is_ours ? "expired" : "restart", now);
+        replayed(context, missed);
+        http_message_unref(missed);
+    }
+    for (size_t i = 0; i < events->ring.count; i++) {
+        const struct kept_event *event = kept(events, i);
+        if ((position.kinds & 1u << event->kind) != 0 &&
+            (!is_ours || http_message_number(event->message) > position.number))
+            replayed(context, event->message);
+    }
 }

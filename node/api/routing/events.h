@@ -1,6 +1,13 @@
 // Live events of the node for HTTP clients: a short history and a fan-out. An event is formatted
-// once as JSON for all clients. A client that reconnects gives the number of its last event and
-// receives the missed ones, or a notice that some are lost.
+// once as JSON for all clients. No event is lost without a notice:
+//
+//   over the rate limit, or too large   it is counted, and the notice "skipped" states the count.
+//                                       That notice is numbered and kept like an event of the kind.
+//   while a client is not connected     the client gives its last number, and gets the later events
+//                                       from the history. A slow client is disconnected.
+//   no longer in the history            the notice "missed" comes first, with the cause "expired"
+//   before these events began           the same with the cause "restart". This also covers counts
+//                                       that the earlier process had not stated yet.
 //
 // No I/O: the owner (node/api/server/web_events.c) sends the events and drops slow clients.
 #ifndef SHOAL_NODE_API_ROUTING_EVENTS_H
@@ -33,10 +40,10 @@ const char *api_event_text(enum api_event_kind kind); // "share", "miner_up"
 // The members after "event" that all kinds have.
 extern const struct schema api_event_head_schema;
 
-// The notice for a client that has missed events after `number` for good.
-#define API_EVENT_MISSED "missed"
-extern const struct schema api_event_missed_schema;
-struct http_message *api_event_missed_new(uint64_t number, struct now now);
+// The notices. Clients do not select them.
+#define API_EVENT_MISSED  "missed"
+#define API_EVENT_SKIPPED "skipped"
+extern const struct schema api_event_missed_schema, api_event_skipped_schema;
 
 struct api_events;
 
@@ -50,8 +57,11 @@ struct api_events *api_events_new(size_t history_max, size_t bytes_max, api_even
 void api_events_free(struct api_events *events);
 
 // Whether the rate limit allows another event of this kind: 10 shares per second, 20 of other
-// frequent kinds. Skipped events are counted in the member "skipped" of the next one.
+// frequent kinds. Skipped events are also counted in the member "skipped" of the next one.
 bool api_events_wanted(struct api_events *events, enum api_event_kind kind, struct now now);
+// Sends the notice "skipped" for each kind that has lost events since the last call. Call it
+// regularly: the next event of the kind may never come.
+void api_events_send_skipped(struct api_events *events, struct now now);
 
 // Writes an event: begin returns the writer after {"event":…,"number":…,"at":…, and end closes and
 // sends the event. Call no other function of this object in between.
@@ -59,8 +69,17 @@ struct json_writer *api_event_begin(struct api_events *events, enum api_event_ki
                                     struct now now);
 void api_event_end(struct api_events *events);
 
-// Calls `sent` for all stored events after `number`, oldest first; false if some are lost.
-bool api_events_replay(const struct api_events *events, uint64_t number, api_event_sink *sent,
-                       void *context);
+// A client that has all events of its kinds up to a number.
+struct api_event_position {
+    uint64_t number;
+    uint32_t kinds; // a bit for each
+};
+// The number for a client that begins now.
+uint64_t api_events_last_number(const struct api_events *events);
+// Passes on what the client lacks: the notice "missed" if some of it is lost, then the stored
+// events, oldest first. Messages are borrowed for the call.
+typedef void api_event_replayed(void *context, struct http_message *message);
+void api_events_replay(const struct api_events *events, struct api_event_position position,
+                       struct now now, api_event_replayed *replayed, void *context);
 
 #endif

@@ -294,6 +294,7 @@ static void write_event(struct json_schema *out, const struct schema *const *kin
     for (unsigned i = 0; i < API_EVENTS_COUNT; i++)
         write_event_kind(out, api_event_text((enum api_event_kind)i), kinds[i]);
     write_event_kind(out, API_EVENT_MISSED, &api_event_missed_schema);
+    write_event_kind(out, API_EVENT_SKIPPED, &api_event_skipped_schema);
     json_end_array(out->writer);
     json_end_object(out->writer);
 }

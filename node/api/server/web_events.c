@@ -16,9 +16,9 @@
 // The request whose stream is being opened.
 struct stream_wish {
     struct api_identity who;
-    bool has_last;
-    uint64_t last; // number of the last event that the client received
-    uint32_t kinds;
+    bool is_socket;
+    bool has_last; // the client has given the number of its position
+    struct api_event_position position;
 };
 
 struct event_stream {
@@ -77,6 +77,7 @@ static void on_timer(void *context, struct now now)
     send_daemons(events, &daemons.backend, &events->aux_daemons);
     view_daemons(sources->view, COIN_OWN, &daemons);
     send_daemons(events, &daemons.backend, &events->daemons);
+    api_events_send_skipped(events->events, now);
     web_event_send_status(events->events, sources, &daemons.backend);
     net_timer_start(events->timer, mono_after(now.mono, STATUS_MS));
 }
@@ -88,42 +89,31 @@ static void on_sent(void *context, enum api_event_kind kind, struct http_message
         http_server_publish(events->server, 1u << kind, message);
 }
 
-static void on_replayed(void *context, enum api_event_kind kind, struct http_message *message)
+static void on_replayed(void *context, struct http_message *message)
 {
     struct web_events *events = context;
-    if ((events->wish.kinds & 1u << kind) != 0)
-        http_server_send(events->server, events->opening, message);
+    http_server_send(events->server, events->opening, message);
 }
 
-static void send_missed(struct web_events *events)
+// A new client gets an id at once. Otherwise one that waits for a rare kind would have none to
+// reconnect with, and would not learn what happened meanwhile.
+static void send_beginning(struct web_events *events)
 {
-    struct http_message *message = api_event_missed_new(events->wish.last, time_of(events));
-    if (message != NULL)
-        http_server_send(events->server, events->opening, message);
-    http_message_unref(message);
-}
-
-static void skip(void *context, enum api_event_kind kind, struct http_message *message)
-{
-    (void)context;
-    (void)kind;
-    (void)message;
-}
-
-static void send_missed_events(struct web_events *events)
-{
-    if (!events->wish.has_last)
-        return;
-    if (!api_events_replay(events->events, events->wish.last, skip, events))
-        send_missed(events);
-    api_events_replay(events->events, events->wish.last, on_replayed, events);
+    if (events->wish.has_last) {
+        api_events_replay(events->events, events->wish.position, time_of(events), on_replayed,
+                          events);
+    } else if (!events->wish.is_socket) {
+        struct http_message *id = http_message_new_id(api_events_last_number(events->events));
+        http_server_send(events->server, events->opening, id);
+        http_message_unref(id);
+    }
 }
 
 void web_events_stream_opened(struct web_events *events, uint64_t ticket)
 {
     size_t i = 0;
     events->opening = ticket;
-    send_missed_events(events);
+    send_beginning(events);
     while (i < HTTP_CONNECTIONS_MAX && events->streams[i].ticket != 0)
         i++;
     if (i < HTTP_CONNECTIONS_MAX)
@@ -192,7 +182,8 @@ static bool accepts_events(const char *accept)
 static const struct api_parameter events_parameters[] = {
     {"kinds", API_NAME, .min = 1, .max = 120, .meaning = "Only these kinds, separated by commas."},
     {"after", API_NUMBER, .max = INT64_MAX, .has_no_default = true,
-     .meaning = "Number of the last event seen, for clients that cannot set Last-Event-ID."},
+     .meaning = "Number of the last event seen, for clients that cannot set Last-Event-ID. 0: "
+                "begin with the oldest event that the node has."},
 };
 
 const struct api_route web_events_route = {
@@ -213,28 +204,28 @@ void web_events_answer(void *context, const struct api_call *call, struct http_r
     const struct http_request *request = call->request;
     const char *last_id = request->fields[HTTP_LAST_EVENT_ID];
     *wish = (struct stream_wish){.who = call->identity,
-                                 .kinds = KINDS_ALL,
+                                 .is_socket = request->wants_socket,
                                  .has_last = call->values[1].is_given || last_id[0] != '\0',
-                                 .last = call->values[1].number};
+                                 .position = {call->values[1].number, KINDS_ALL}};
     if (!request->wants_socket && !accepts_events(request->fields[HTTP_ACCEPT])) {
         http_reply_fail(reply, 406, NULL,
                         "Send \"Accept: text/event-stream\", or open a WebSocket.");
         return;
     }
-    if (call->values[0].is_given && !read_kinds(call->values[0].text, &wish->kinds)) {
+    if (call->values[0].is_given && !read_kinds(call->values[0].text, &wish->position.kinds)) {
         http_reply_fail(
             reply, 400, "kinds",
             "\"kinds\" must be a comma-separated list of: share, grain, link, block, "
             "aux_block, job, miner_up, miner_down, peer_up, peer_down, daemon, status.");
         return;
     }
-    if (last_id[0] != '\0' && !read_number(last_id, &wish->last)) {
+    if (last_id[0] != '\0' && !read_number(last_id, &wish->position.number)) {
         http_reply_fail(reply, 400, NULL,
                         "The header Last-Event-ID must be the number of an event.");
         return;
     }
     reply->is_stream = true;
-    reply->stream_kinds = wish->kinds;
+    reply->stream_kinds = wish->position.kinds;
 }
 
 struct web_events *web_events_new(struct node_dashboard *dashboard)

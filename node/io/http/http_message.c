@@ -14,6 +14,14 @@ struct http_message {
     uint8_t data[]; // as a server-sent event; contains the JSON text
 };
 
+static struct http_message *message_of(const struct buffer *text, uint64_t number)
+{
+    struct http_message *message = memory_resize(NULL, 1, sizeof(*message) + text->size);
+    *message = (struct http_message){.references = 1, .number = number, .size = text->size};
+    memcpy(message->data, text->data, text->size);
+    return message;
+}
+
 struct http_message *http_message_new(const char *event, uint64_t number, const void *json,
                                       size_t size)
 {
@@ -25,16 +33,22 @@ struct http_message *http_message_new(const char *event, uint64_t number, const 
     size_t json_at = text.size;
     write_bytes(&text, json, size);
     write_text(&text, "\n\n");
-    struct http_message *message = NULL;
-    if (!text.failed) {
-        message = memory_resize(NULL, 1, sizeof(*message) + text.size);
-        *message = (struct http_message){.references = 1, .number = number, .size = text.size};
+    struct http_message *message = text.failed ? NULL : message_of(&text, number);
+    if (message != NULL) {
         message->json_at = json_at;
         message->json_size = size;
-        memcpy(message->data, text.data, text.size);
     }
     buffer_clear(&text);
     return message;
+}
+
+struct http_message *http_message_new_id(uint64_t number)
+{
+    char bytes[32];
+    struct buffer text;
+    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    write_format(&text, "id: %llu\n\n", (unsigned long long)number);
+    return message_of(&text, number);
 }
 
 struct http_message *http_message_ref(struct http_message *message)

@@ -108,6 +108,8 @@ struct http_message;
 // NULL if too large.
 struct http_message *http_message_new(const char *event, uint64_t number, const void *json,
                                       size_t size);
+// Only sets the id of a client of server-sent events, which sees no event. Not for a WebSocket.
+struct http_message *http_message_new_id(uint64_t number);
 struct http_message *http_message_ref(struct http_message *message);
 void http_message_unref(struct http_message *message); // accepts NULL
 uint64_t http_message_number(const struct http_message *message);

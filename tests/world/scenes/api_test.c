@@ -133,3 +133,50 @@ WORLD_TEST(reader_gets_the_chosen_kinds_and_what_it_missed_once)
     assert_string_equal(stream_text(by_query), stream_text(by_field));
     assert_string_equal(text_at(stream_events(too_late, NULL), "0.event"), "missed");
 }
+
+// The id with which a browser would reconnect.
+static const char *last_id(struct world *world, struct stream *stream)
+{
+    const char *id = NULL;
+    for (const char *at = stream_text(stream); (at = strstr(at, "id: ")) != NULL; at++)
+        id = at + strlen("id: ");
+    assert_non_null(id);
+    return world_text(world, "%.*s", (int)strcspn(id, "\n"), id);
+}
+
+WORLD_TEST(reader_without_any_event_yet_learns_of_a_block_and_of_an_upgrade)
+{
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "visitor");
+    struct stream *first = client_stream(client, "events?kinds=block");
+    world_advance(world, SECOND);
+    assert_int_equal(json_size(stream_events(first, NULL)), 0);
+    client_set_field(client, HTTP_LAST_EVENT_ID, last_id(world, first));
+    rig_submit(scene.rig, SHARE_BLOCK);
+    struct stream *second = client_stream(client, "events?kinds=block");
+    world_advance(world, SECOND);
+    assert_string_equal(text_at(stream_events(second, NULL), "0.id"),
+                        coin_daemon_tip(scene.daemon).id);
+
+    client_set_field(client, HTTP_LAST_EVENT_ID, last_id(world, second));
+    assert_true(shoal_upgrade(scene.node));
+    struct stream *third = client_stream(client, "events?kinds=block");
+    world_advance(world, SECOND);
+    assert_string_equal(text_at(stream_events(third, NULL), "0.cause"), "restart");
+}
+
+WORLD_TEST(reader_can_count_all_miners_that_leave_at_once)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *rigs[25];
+    for (int i = 0; i < 25; i++)
+        rigs[i] = rig_start(scene.node, world_text(world, "ben.%d", i));
+    struct stream *stream =
+        client_stream(client_new(scene.node, "visitor"), "events?kinds=miner_down");
+    for (int i = 0; i < 25; i++)
+        rig_disconnect(rigs[i]);
+    world_advance(world, 3 * SECOND);
+    assert_int_equal(json_size(stream_events(stream, NULL)), 20 + 1);
+    assert_string_equal(text_at(stream_events(stream, "skipped"), "0.kind"), "miner_down");
+    assert_int_equal(integer_at(stream_events(stream, "skipped"), "0.count"), 5);
+}

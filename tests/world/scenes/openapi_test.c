@@ -306,6 +306,10 @@ WORLD_TEST(each_kind_of_event_is_as_described)
     scene_await_work(peer);
     rig_submit(tour.scene.rig, SHARE_GRAIN);
     rig_submit(tour.scene.rig, SHARE_BLOCK);
+    struct client_task flood = rig_take(tour.scene.rig, 20);
+    struct scan_hits hits = {0};
+    rig_hash(tour.scene.rig, &flood, &hits);
+    world_advance(world, SECOND);
     rig_disconnect(tour.scene.rig);
     shoal_stop(peer);
     world_advance(world, 5 * SECOND);

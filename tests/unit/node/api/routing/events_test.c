@@ -42,6 +42,46 @@ static void tell(struct api_events *events, enum api_event_kind kind, struct now
     api_event_end(events);
 }
 
+struct replay {
+    char cause[16]; // of the notice "missed"; "" without one
+    struct heard events;
+};
+
+static void hear_replayed(void *context, struct http_message *message)
+{
+    struct replay *replay = context;
+    struct heard notice = {0};
+    if (http_message_number(message) != 0) {
+        hear(&replay->events, API_EVENT_LINK, message);
+        return;
+    }
+    assert_int_equal(replay->events.count, 0);
+    hear(&notice, API_EVENT_LINK, message);
+    const char *cause = strstr(notice.text, "\"cause\":\"");
+    assert_non_null(cause);
+    cause += strlen("\"cause\":\"");
+    memcpy(replay->cause, cause, strcspn(cause, "\""));
+}
+
+static struct replay replay_of(const struct api_events *events, uint64_t number,
+                               enum api_event_kind kind)
+{
+    struct replay replay = {.cause = ""};
+    api_events_replay(events, (struct api_event_position){number, 1u << kind}, at(0), hear_replayed,
+                      &replay);
+    return replay;
+}
+
+// For a reader of links.
+static struct replay assert_replay(const struct api_events *events, uint64_t number,
+                                   const char *cause, size_t count)
+{
+    struct replay replay = replay_of(events, number, API_EVENT_LINK);
+    assert_string_equal(replay.cause, cause);
+    assert_int_equal(replay.events.count, count);
+    return replay;
+}
+
 static void event_has_its_kind_number_and_time(void **state)
 {
     (void)state;
@@ -79,73 +119,106 @@ static void shares_beyond_ten_a_second_are_counted(void **state)
     api_events_free(events);
 }
 
+static void skipped_events_are_stated_once_without_a_further_event_of_their_kind(void **state)
+{
+    (void)state;
+    struct heard heard = {0};
+    struct api_events *events = api_events_new(100, 100000, hear, &heard, at(0));
+    for (int i = 0; i < 25; i++) {
+        if (api_events_wanted(events, API_EVENT_MINER_DOWN, at(5000)))
+            tell(events, API_EVENT_MINER_DOWN, at(5000));
+    }
+    api_events_send_skipped(events, at(6000));
+    api_events_send_skipped(events, at(8000));
+    assert_int_equal(heard.count, 20 + 1);
+    assert_int_equal(heard.kind, API_EVENT_MINER_DOWN);
+    assert_string_equal(heard.text,
+                        "id: 1000020\nevent: skipped\n"
+                        "data: {\"event\":\"skipped\",\"number\":1000020,\"at\":1006000,"
+                        "\"kind\":\"miner_down\",\"count\":5}\n\n");
+    assert_int_equal(replay_of(events, START + 19, API_EVENT_MINER_DOWN).events.count, 1);
+    assert_int_equal(replay_of(events, START + 19, API_EVENT_BLOCK).events.count, 0);
+    tell(events, API_EVENT_MINER_DOWN, at(9000));
+    assert_non_null(strstr(heard.text, "\"skipped\":5,"));
+    api_events_free(events);
+}
+
 static void reader_that_comes_back_gets_what_it_missed(void **state)
 {
     (void)state;
-    struct heard heard = {0}, replayed = {0};
+    struct heard heard = {0};
     struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
+    uint64_t beginning = api_events_last_number(events);
     for (int i = 0; i < 5; i++)
         tell(events, API_EVENT_LINK, at(i));
-    assert_true(api_events_replay(events, START + 2, hear, &replayed));
-    assert_int_equal(replayed.count, 2);
-    assert_int_equal(replayed.first, START + 3);
-    assert_int_equal(replayed.last, START + 4);
-    replayed = (struct heard){0};
-    assert_true(api_events_replay(events, START + 4, hear, &replayed));
-    assert_int_equal(replayed.count, 0);
-    assert_true(api_events_replay(events, START - 1, hear, &replayed));
-    assert_int_equal(replayed.count, 5);
+    struct replay replay = assert_replay(events, START + 2, "", 2);
+    assert_int_equal(replay.events.first, START + 3);
+    assert_int_equal(replay.events.last, START + 4);
+    assert_replay(events, api_events_last_number(events), "", 0);
+    assert_replay(events, beginning, "", 5);
     api_events_free(events);
 }
 
 static void reader_that_comes_too_late_is_told_so(void **state)
 {
     (void)state;
-    struct heard heard = {0}, replayed = {0};
+    struct heard heard = {0};
     struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
     for (int i = 0; i < 8; i++)
         tell(events, API_EVENT_LINK, at(i));
-    assert_true(api_events_replay(events, START + 2, hear, &replayed));
-    assert_int_equal(replayed.count, 5);
-    replayed = (struct heard){0};
-    assert_false(api_events_replay(events, START + 1, hear, &replayed));
-    assert_int_equal(replayed.count, 5);
-    // Of an earlier life, and one that no event has had.
-    assert_false(api_events_replay(events, 17, hear, &replayed));
-    assert_false(api_events_replay(events, START + 8, hear, &replayed));
-    assert_false(api_events_replay(events, UINT64_MAX, hear, &replayed));
+    assert_replay(events, START + 2, "", 5);
+    assert_replay(events, START + 1, "expired", 5);
+    // Of an earlier process, also one whose clock was ahead.
+    assert_replay(events, 17, "restart", 5);
+    assert_replay(events, START - 2, "restart", 5);
+    assert_replay(events, START + 8, "restart", 5);
+    assert_replay(events, UINT64_MAX, "restart", 5);
+    api_events_free(events);
+}
+
+static void reader_misses_nothing_if_only_other_kinds_have_expired(void **state)
+{
+    (void)state;
+    struct heard heard = {0};
+    struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
+    tell(events, API_EVENT_LINK, at(0));
+    for (int i = 0; i < 20; i++)
+        tell(events, API_EVENT_JOB, at(i));
+    tell(events, API_EVENT_LINK, at(20));
+    assert_replay(events, START, "", 1);
+    assert_replay(events, START - 1, "expired", 1);
     api_events_free(events);
 }
 
 static void history_is_bounded_in_bytes(void **state)
 {
     (void)state;
-    struct heard heard = {0}, replayed = {0};
+    struct heard heard = {0};
     struct api_events *events = api_events_new(1000, 1000, hear, &heard, at(0));
     for (int i = 0; i < 100; i++)
         tell(events, API_EVENT_LINK, at(i));
     assert_int_equal(heard.count, 100);
-    assert_false(api_events_replay(events, START, hear, &replayed));
-    assert_in_range(replayed.count, 8, 12); // of about 100 bytes each
-    assert_int_equal(replayed.last, START + 99);
+    struct replay replay = replay_of(events, START, API_EVENT_LINK);
+    assert_string_equal(replay.cause, "expired");
+    assert_in_range(replay.events.count, 8, 12); // of about 100 bytes each
+    assert_int_equal(replay.events.last, START + 99);
     api_events_free(events);
 }
 
-static void event_too_large_is_left_out_and_missed(void **state)
+static void event_too_large_is_left_out_and_stated(void **state)
 {
     (void)state;
-    struct heard heard = {0}, replayed = {0};
+    struct heard heard = {0};
     static char large[HTTP_MESSAGE_SIZE_MAX];
     struct api_events *events = api_events_new(10, 100000, hear, &heard, at(0));
     memset(large, 'a', sizeof(large) - 1);
-    tell(events, API_EVENT_JOB, at(0));
     struct json_writer *writer = api_event_begin(events, API_EVENT_JOB, at(1));
     json_write_text(writer, "x", large);
     api_event_end(events);
-    assert_int_equal(heard.count, 1);
-    tell(events, API_EVENT_JOB, at(2));
-    assert_int_equal(heard.last, START + 2);
-    assert_false(api_events_replay(events, START - 1, hear, &replayed));
+    assert_int_equal(heard.count, 0);
+    api_events_send_skipped(events, at(2));
+    assert_non_null(strstr(heard.text, "\"kind\":\"job\",\"count\":1}"));
+    assert_int_equal(replay_of(events, START - 1, API_EVENT_JOB).events.count, 1);
     api_events_free(events);
 }
 
@@ -157,7 +230,9 @@ int main(void)
         cmocka_unit_test(reader_that_comes_back_gets_what_it_missed),
         cmocka_unit_test(reader_that_comes_too_late_is_told_so),
         cmocka_unit_test(history_is_bounded_in_bytes),
-        cmocka_unit_test(event_too_large_is_left_out_and_missed),
+        cmocka_unit_test(event_too_large_is_left_out_and_stated),
+        cmocka_unit_test(skipped_events_are_stated_once_without_a_further_event_of_their_kind),
+        cmocka_unit_test(reader_misses_nothing_if_only_other_kinds_have_expired),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
