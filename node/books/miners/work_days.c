@@ -4,7 +4,6 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/base/token_bucket.h"
-#include "node/books/miners/work_records.h"
 
 #define DAY_S 86400
 // Each address has room for this number, also if others have invented names.
@@ -252,5 +251,21 @@ enum found work_days_read(struct work_days *days, const struct script *payout, i
     struct work_list unsaved = list_unsaved(newest);
     work_list_add(list, &unsaved);
     work_list_clear(&unsaved);
+    return FOUND_YES;
+}
+
+enum found work_days_next(const struct work_days *days, struct work_key *key)
+{
+    struct work_key next = {.day = INT64_MAX};
+    if (days->records != NULL && !work_records_narrow(days->records, key, &next))
+        return FOUND_LATER;
+    for (size_t i = 0; i < days->count; i++) {
+        const struct work_day *day = days->items[i];
+        if (day->has_unsaved && day->day <= next.day)
+            work_key_narrow(key, &(struct work_key){day->day, day->payout}, &next);
+    }
+    if (next.day == INT64_MAX)
+        return FOUND_NO;
+    *key = next;
     return FOUND_YES;
 }

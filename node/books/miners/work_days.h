@@ -8,7 +8,7 @@
 
 #include "node/base/env.h"
 #include "node/base/time.h"
-#include "node/books/miners/work_list.h"
+#include "node/books/miners/work_records.h"
 #include "node/coin/script.h"
 #include "sharechain/store/record.h"
 #include "stratum/stratum.h"
@@ -35,6 +35,8 @@ void work_days_tick(struct work_days *days, struct now now);
 // Fills the list with the work of an address on a day.
 MUST_USE enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,
                                    struct work_list *list);
+// Moves the key to the next day and address with work. FOUND_NO: there is none.
+MUST_USE enum found work_days_next(const struct work_days *days, struct work_key *key);
 
 // Whether a visitor may get a statement now. Anyone may ask for years, so that visitors together
 // get a part of the event loop's time only.

@@ -223,3 +223,51 @@ void work_records_remove_before(struct work_records *records, int64_t day)
     for (size_t i = 0; i < old.count; i++)
         record_remove(records->store, RECORD_WORK_DAY, view_of(&old.keys[i]));
 }
+
+static bool is_before(const struct work_key *a, const struct work_key *b)
+{
+    return a->day != b->day ? a->day < b->day : script_compare(&a->payout, &b->payout) < 0;
+}
+
+void work_key_narrow(const struct work_key *after, const struct work_key *key,
+                     struct work_key *next)
+{
+    if (is_before(after, key) && is_before(key, next))
+        *next = *key;
+}
+
+struct key_search {
+    const struct work_key *after;
+    struct work_key *next;
+};
+
+static bool narrow_stored(void *context, struct bytes_view stored, struct bytes_view value)
+{
+    const struct key_search *search = context;
+    struct reader reader = reader_init(stored.data, stored.size);
+    struct work_key key = {.day = read_u32_be(&reader)};
+    (void)value;
+    if (stored.size > 4 && script_from_bytes(&key.payout, stored.data + 4, stored.size - 4))
+        work_key_narrow(search->after, &key, search->next);
+    return true;
+}
+
+bool work_records_narrow(const struct work_records *records, const struct work_key *after,
+                         struct work_key *next)
+{
+    struct key_search search = {after, next};
+    struct day_key key = key_of(&after->payout, after->day);
+    uint8_t above[KEY_SIZE_MAX + 1] = {0};
+    size_t cursor = 0;
+    struct hash256 hash;
+    void *rest;
+    while (map_next(records->rests, &cursor, &hash, &rest))
+        narrow_stored(&search, view_of(&((struct work_rest *)rest)->key), RECORD_NO_KEY);
+    memcpy(above, key.bytes, key.size);
+    const struct record_walk walk = {.kind = RECORD_WORK_DAY,
+                                     .from = {above, key.size + 1},
+                                     .count_max = 1,
+                                     .visitor = narrow_stored,
+                                     .context = &search};
+    return record_each(records->store, &walk) != FOUND_LATER;
+}

@@ -14,6 +14,15 @@
 
 struct work_records;
 
+// Keys are ordered by day, then by script_compare. An empty script comes first in its day.
+struct work_key {
+    int64_t day;
+    struct script payout;
+};
+// Sets *next to the key if that lies between *after and *next.
+void work_key_narrow(const struct work_key *after, const struct work_key *key,
+                     struct work_key *next);
+
 // The store is borrowed. NULL if it cannot be read.
 struct work_records *work_records_new(const struct env *env, struct store *store);
 void work_records_free(struct work_records *records);
@@ -24,6 +33,10 @@ size_t work_records_add(struct work_records *records, const struct script *payou
 MUST_USE enum found work_records_read(const struct work_records *records,
                                       const struct script *payout, int64_t day,
                                       struct work_list *list);
+// Calls work_key_narrow with the first stored key above *after, and with those of the rests. False
+// if the read is late.
+bool work_records_narrow(const struct work_records *records, const struct work_key *after,
+                         struct work_key *next);
 // Adds a few rests to their days. Call it regularly.
 void work_records_settle(struct work_records *records);
 // Removes a few records of days before this one. Call it regularly.
