@@ -1,6 +1,7 @@
 #include "node/view/view_chain.h"
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_state.h"
@@ -75,6 +76,11 @@ struct view_maturity view_paid_maturity(const struct view *view, enum coin coin,
     return (struct view_maturity){.state = "in_chain",
                                   .confirmations = confirmations,
                                   .spendable_in_s = missing * view_spacing(view, coin)};
+}
+
+bool view_is_mature(struct view_maturity maturity)
+{
+    return maturity.state != NULL && strcmp(maturity.state, "mature") == 0;
 }
 
 // A share can claim an auxiliary block with any bits, and without a daemon nothing refutes it. A

@@ -29,6 +29,7 @@ struct view_maturity {
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
 // The same for a block of any age that is in the coin's chain.
 struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height);
+bool view_is_mature(struct view_maturity maturity);
 
 // The link whose window the next block pays (E in docs/protocol.md); the pool's id without work.
 struct hash256 view_epoch(const struct view *view);

@@ -188,14 +188,33 @@ void view_payments_clear(struct view_payments *payments)
         free(payments->payees[i].list.items);
 }
 
+static const struct ledger_block *find_block(const struct view *view, enum coin coin,
+                                             const struct payment *payment)
+{
+    return coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
+}
+
+// A database keeps a mature payment for good, so its depth is not enough: after an outage, the
+// ledger has the new tip before it has checked that the block is still in the chain.
+struct view_maturity view_recorded_maturity(const struct view *view, enum coin coin,
+                                            const struct payment *payment)
+{
+    const struct ledger_block *block = find_block(view, coin, payment);
+    struct view_maturity maturity = view_paid_maturity(view, coin, payment->height);
+    if (block != NULL && block->state != BLOCK_MATURE && view_is_mature(maturity)) {
+        maturity.state = "in_chain";
+        maturity.spendable_in_s = 0;
+    }
+    return maturity;
+}
+
 // The records do not say whether a block was solo, but the ledger keeps all that were found here.
 struct view_payment view_recorded_payment(const struct view *view, const struct view_paid *paid,
                                           size_t i)
 {
     const struct payment *payment = &paid->list.items[i];
     enum coin coin = paid->coin;
-    const struct ledger_block *block =
-        coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
+    const struct ledger_block *block = find_block(view, coin, payment);
     return (struct view_payment){.script = paid->script,
                                  .amount_sats = payment->amount_sats,
                                  .id = payment->id,
@@ -203,7 +222,7 @@ struct view_payment view_recorded_payment(const struct view *view, const struct 
                                  .height = payment->height,
                                  .time_s = payment->time,
                                  .is_solo = block != NULL && block->is_solo,
-                                 .maturity = view_paid_maturity(view, coin, payment->height)};
+                                 .maturity = view_recorded_maturity(view, coin, payment)};
 }
 
 static int compare_scripts(const void *a, const void *b)

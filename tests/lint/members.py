@@ -29,6 +29,7 @@ ANSWERS = {
     "command_query.c": "status block workers",
     "command_statement.c": "statement",
     "command_upgrade.c": "status",
+    "command_work.c": "work",
     "show.c": "status",
     "show_access.c": "accounts tokens audit",
     "show_address.c": "address payments statement",

@@ -27,7 +27,8 @@ extern const struct report_document report_status_document, report_miners_docume
     report_teams_document, report_team_document, report_milestones_document,
     report_invitation_document, report_config_document, report_notifications_document,
     report_payees_document, report_pool_payments_document, report_notified_document,
-    report_connect_document, report_activity_document, report_public_nodes_document;
+    report_connect_document, report_activity_document, report_public_nodes_document,
+    report_work_document;
 
 // Whether the answer may contain this node's IP address, or what leads to it (report_dht.c).
 bool report_may_see_address(const struct report_sources *sources, const struct report_call *call);
@@ -52,7 +53,8 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
     "coin", API_WORD, .words = "own aux", .meaning = "The pool's chain, or the auxiliary one."
 #define PARAMETER_FORMAT \
     "format", API_WORD, .words = CSV_FORMS, \
-    .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers."
+    .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers; " \
+               "plain: for databases and programs."
 
 // The column "team" of a text that is empty without one.
 #define COLUMN_TEAM(row, member) \

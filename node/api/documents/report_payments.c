@@ -360,6 +360,7 @@ static void add_rows(const struct report_sources *sources, const struct view_pai
                                       .time_s = payment->time,
                                       .height = payment->height,
                                       .amount_sats = payment->amount_sats};
+        row.is_mature = view_is_mature(view_recorded_maturity(sources->view, paid->coin, payment));
         hash_to_display(&payment->id, row.hash);
         if (!hash_is_zero(&payment->txid))
             hash_to_display(&payment->txid, row.txid);
@@ -431,7 +432,9 @@ const struct report_document report_payments_csv_document = {
               .doc = "Columns: date, coin, block, hash, amount, address, with prices also price "
                      "and value, and txid. An unknown price or txid is empty. The file of a payout "
                      "address also has the payments to its auxiliary addresses. Gaps and notes "
-                     "follow as rows whose only cell begins with `Note:`.",
+                     "follow as rows whose only cell begins with `Note:`. The plain format has the "
+                     "columns time, coin, height, hash, amount, address, is_mature and txid, and "
+                     "no such rows: the JSON document has its gaps and notes.",
               API_PARAMETERS(payments_csv_parameters),
               .media_type = "text/csv"},
     .life_ms = 1000,

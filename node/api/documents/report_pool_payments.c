@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/api/documents/report_records.h"
 #include "node/books/payments/payment_walk.h"
+#include "node/view/view_payments.h"
 
 struct pool_page {
     enum coin coin;
@@ -21,13 +22,18 @@ struct paid_run {
 struct walked_row {
     struct payment payment;
     int64_t found_at;
+    struct view_maturity maturity;
 };
 
 static void put_payments(struct sink *sink, const void *parent)
 {
     const struct paid_run *run = parent;
+    const struct report_sources *sources = sink->context;
     for (size_t i = 0; i < run->count; i++) {
-        struct walked_row row = {run->payments[i], run->payments[i].time};
+        const struct payment *payment = &run->payments[i];
+        struct walked_row row = {
+            *payment, payment->time,
+            view_recorded_maturity(sources->view, run->payee.payee.coin, payment)};
         SINK_PUT(sink, &row);
     }
 }
@@ -38,6 +44,7 @@ static const struct column payment_columns[] = {
     COLUMN_TXID(walked_row, payment.txid),
     COLUMN("amount_sats", walked_row, payment.amount_sats, SATS, NULL),
     COLUMN("found_at", walked_row, found_at, TIME, "Time in the header of the block."),
+    COLUMN_BLOCK_STATE(walked_row, maturity.state),
 };
 static const struct schema payment_schema = SCHEMA(walked_row, payment_columns);
 

@@ -336,7 +336,8 @@ const struct report_document report_statement_csv_document = {
     .route = {.name = "statement_csv",
               .path = "addresses/{address}/statement.csv",
               .summary = "The same statement as a CSV file.",
-              .doc = "Columns: worker, shares, percent, amount.",
+              .doc = "Columns: worker, shares, percent, amount. The plain format has those of the "
+                     "JSON document.",
               API_PARAMETERS(statement_csv_parameters),
               .media_type = "text/csv"},
     .life_ms = 5000,

@@ -9,8 +9,10 @@
 #define DIGITS_MAX 15  // of a number that spreadsheets keep exactly
 #define CELL_SIZE  400 // holds every double without an exponent
 
-static const char *const words[] = {
-    [CSV_COMMA] = "comma", [CSV_SEMICOLON] = "semicolon", [CSV_DECIMAL_COMMA] = "decimal-comma"};
+static const char *const words[] = {[CSV_COMMA] = "comma",
+                                    [CSV_SEMICOLON] = "semicolon",
+                                    [CSV_DECIMAL_COMMA] = "decimal-comma",
+                                    [CSV_PLAIN] = "plain"};
 
 enum csv_form csv_form(const char *word)
 {
@@ -24,7 +26,7 @@ enum csv_form csv_form(const char *word)
 static void begin_cell(struct csv *csv)
 {
     if (csv->has_cell)
-        write_u8(csv->out, csv->form == CSV_COMMA ? ',' : ';');
+        write_u8(csv->out, csv->form == CSV_COMMA || csv->form == CSV_PLAIN ? ',' : ';');
     csv->has_cell = true;
 }
 
@@ -41,11 +43,15 @@ static bool is_converted(const char *text)
 
 static void add_text(struct csv *csv, const char *text)
 {
-    bool is_quoted = strpbrk(text, ",;\"\r\n\t") != NULL;
+    bool is_plain = csv->form == CSV_PLAIN;
+    // Without quotes, PostgreSQL reads an empty text as null, and a line "\." as the end of the
+    // file.
+    bool is_quoted = strpbrk(text, ",;\"\r\n\t") != NULL ||
+                     (is_plain && (text[0] == '\0' || strchr(text, '\\') != NULL));
     begin_cell(csv);
     if (is_quoted)
         write_u8(csv->out, '"');
-    if (is_converted(text))
+    if (!is_plain && is_converted(text))
         write_u8(csv->out, '\'');
     for (const char *quote; (quote = strchr(text, '"')) != NULL; text = quote + 1) {
         write_bytes(csv->out, text, (size_t)(quote - text));
@@ -70,8 +76,30 @@ static void add_number(struct csv *csv, const char *number)
 
 static void end_row(struct csv *csv)
 {
-    write_text(csv->out, "\r\n");
+    write_text(csv->out, csv->form == CSV_PLAIN ? "\n" : "\r\n");
     csv->has_cell = false;
+}
+
+static bool has_column(const struct csv *csv, const struct column *column)
+{
+    return csv->form == CSV_PLAIN || column->csv_head != NULL;
+}
+
+static void write_plain(const struct column *column, const struct cell *cell, char text[CELL_SIZE])
+{
+    struct buffer out;
+    struct json_writer writer;
+    if (column->type == COLUMN_TIME) {
+        char time[CALENDAR_TEXT_SIZE];
+        calendar_write_time(cell->i64, 0, time);
+        time[strcspn(time, " ")] = 'T';
+        snprintf(text, CELL_SIZE, "%sZ", time);
+        return;
+    }
+    buffer_init_fixed(&out, text, CELL_SIZE);
+    json_writer_init(&writer, &out);
+    sink_json.cell(&writer, NULL, column, cell);
+    write_u8(&out, 0);
 }
 
 static void add_cell(void *out, const char *name, const struct column *column,
@@ -80,22 +108,25 @@ static void add_cell(void *out, const char *name, const struct column *column,
     (void)name;
     struct csv *csv = out;
     char text[CELL_SIZE];
-    if (column->csv_head == NULL)
+    if (!has_column(csv, column))
         return;
     if (cell->is == CELL_TEXT) {
-        (column->unit == UNIT_AMOUNT ? add_number : add_text)(csv, cell->text);
+        bool is_number = column->unit == UNIT_AMOUNT || column->unit == UNIT_DAY;
+        (is_number ? add_number : add_text)(csv, cell->text);
         return;
     }
     if (cell->is == CELL_NULL)
         text[0] = '\0';
-    else if (column->type == COLUMN_TIME)
-        calendar_write_time(cell->i64, zone_offset(csv->zone, cell->i64), text);
     else if (column->type == COLUMN_SATS)
         units_coins(cell->u64, text);
-    else if (column->unit == UNIT_PART)
-        snprintf(text, sizeof(text), "%.4f", 100 * cell_number(cell));
     else if (column->unit == UNIT_AMOUNT)
         snprintf(text, sizeof(text), "%.2f", cell_number(cell));
+    else if (csv->form == CSV_PLAIN)
+        write_plain(column, cell, text);
+    else if (column->type == COLUMN_TIME)
+        calendar_write_time(cell->i64, zone_offset(csv->zone, cell->i64), text);
+    else if (column->unit == UNIT_PART)
+        snprintf(text, sizeof(text), "%.4f", 100 * cell_number(cell));
     else if (cell->is == CELL_SIGNED)
         snprintf(text, sizeof(text), "%" PRId64, cell->i64);
     else if (cell->is == CELL_DOUBLE && column->unit == UNIT_NONE)
@@ -113,12 +144,17 @@ void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
     csv->out = out;
     csv->schema = schema;
     csv->has_cell = false;
-    write_text(out, "\xef\xbb\xbf");
+    if (csv->form != CSV_PLAIN)
+        write_text(out, "\xef\xbb\xbf");
     for (size_t i = 0; i < members.count; i++) {
         const struct column *column = members.columns[i];
-        if (column->csv_head == NULL)
+        if (!has_column(csv, column))
             continue;
         assert(column->omit.test == WHEN_NEVER && column->type != COLUMN_HEX);
+        if (csv->form == CSV_PLAIN) {
+            add_text(csv, column->name);
+            continue;
+        }
         snprintf(head, sizeof(head), "%s (%s)", column->csv_head, zone);
         add_text(csv, column->type == COLUMN_TIME ? head : column->csv_head);
     }
@@ -148,6 +184,8 @@ void csv_add_note(struct csv *csv, const char *text)
 {
     const struct schema_members members = schema_members(csv->schema);
     char note[2 * CELL_SIZE];
+    if (csv->form == CSV_PLAIN)
+        return;
     snprintf(note, sizeof(note), "Note: %s", text);
     for (size_t i = 0; i < members.count; i++) {
         if (members.columns[i]->csv_head != NULL)

@@ -13,6 +13,7 @@ struct payment_line {
     int64_t time_s, height;
     uint64_t amount_sats;
     const char *coin, *hash, *address, *txid;
+    bool is_mature;
 };
 
 static const struct column payment_columns[] = {
@@ -22,15 +23,16 @@ static const struct column payment_columns[] = {
     COLUMN("hash", payment_line, hash, TEXT, NULL, .csv_head = "hash"),
     COLUMN("amount", payment_line, amount_sats, SATS, NULL, .csv_head = "amount"),
     COLUMN("address", payment_line, address, TEXT, NULL, .csv_head = "address"),
+    COLUMN("is_mature", payment_line, is_mature, BOOL, NULL),
 };
 static const struct schema payment_schema = SCHEMA(payment_line, payment_columns);
 
 // The txid comes last also with prices, so that the columns of earlier releases keep their places.
-static const struct column plain_columns[] = {
+static const struct column unpriced_columns[] = {
     INLINE_SELF(payment_line, payment_schema),
-    COLUMN("txid", payment_line, txid, TEXT, NULL, .csv_head = "txid"),
+    COLUMN("txid", payment_line, txid, TEXT, NULL, .null = IF_ZERO, .csv_head = "txid"),
 };
-static const struct schema plain_schema = SCHEMA(payment_line, plain_columns);
+static const struct schema unpriced_schema = SCHEMA(payment_line, unpriced_columns);
 
 struct priced_row {
     struct payment_line payment;
@@ -43,7 +45,7 @@ static const struct column priced_columns[] = {
     COLUMN("price", priced_row, price, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "price"),
     COLUMN("value", priced_row, value, NUMBER, NULL, .null = IF_UNSET, .unit = UNIT_AMOUNT,
            .csv_head = "value"),
-    COLUMN("txid", priced_row, payment.txid, TEXT, NULL, .csv_head = "txid"),
+    COLUMN("txid", priced_row, payment.txid, TEXT, NULL, .null = IF_ZERO, .csv_head = "txid"),
 };
 static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
 
@@ -109,7 +111,8 @@ static void write_row(struct payment_csv *file, const struct payment_csv_row *ro
                                       .coin = file->labels[payee->coin],
                                       .hash = row->hash,
                                       .address = payee->address,
-                                      .txid = row->txid};
+                                      .txid = row->txid,
+                                      .is_mature = row->is_mature};
     if (!has_prices(file)) {
         CSV_ADD(&file->csv, &line);
         return;
@@ -184,7 +187,7 @@ void payment_csv_write(struct payment_csv *file, struct buffer *out)
 {
     if (file->rows_count > 0)
         qsort(file->rows, file->rows_count, sizeof(*file->rows), compare_rows);
-    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &plain_schema, out);
+    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &unpriced_schema, out);
     for (size_t i = 0; i < file->rows_count; i++)
         write_row(file, &file->rows[i]);
     note_unknown_miners(file);

@@ -30,6 +30,7 @@ struct payment_csv_row {
     uint64_t amount_sats;
     char hash[65];
     char txid[65]; // "" if unknown
+    bool is_mature;
 };
 
 struct payment_csv {
@@ -56,7 +57,8 @@ void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 // Writes the payments, the oldest first, and then the notes. To these it adds its own: about
-// unknown miners, old prices, and lines that give no price. Call it once.
+// unknown miners, old prices, and lines that give no price. A plain file leaves the notes to the
+// caller. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);
 // Frees the prices and the added rows.
 void payment_csv_clear(struct payment_csv *file);

@@ -98,9 +98,10 @@ const struct command_verb command_token_verbs[] = {
 
 #define FORMAT_OPTION                                                                              \
     {                                                                                              \
-        "format", "comma|semicolon|decimal-comma",                                                 \
+        "format", "comma|semicolon|decimal-comma|plain",                                           \
             "CSV format that your spreadsheet expects. Most of Europe and South "                  \
-            "America: decimal-comma; Switzerland: semicolon. Default: comma",                      \
+            "America: decimal-comma; Switzerland: semicolon; databases and programs: plain. "      \
+            "Default: comma",                                                                      \
             false                                                                                  \
     }
 
@@ -134,5 +135,11 @@ const struct command_option command_statement_options[] = {
     {"csv", NULL, "print a CSV file", false},
     FORMAT_OPTION,
     {"json", NULL, "print the whole document as JSON", false},
+    {0},
+};
+
+const struct command_option command_work_options[] = {
+    DATE_OPTIONS,
+    FORMAT_OPTION,
     {0},
 };

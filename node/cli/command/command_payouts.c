@@ -119,13 +119,15 @@ static void add_rows(struct payouts *payouts, size_t payee, struct json_value li
 {
     for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
         struct payment_csv_row row = {.payee = payee};
-        char amount[32] = "";
+        char amount[32] = "", place[16] = "";
         json_to_i64(json_get(v, "found_at"), &row.time_s);
         json_to_i64(json_get(v, "height"), &row.height);
         json_to_text(json_get(v, "id"), row.hash, sizeof(row.hash));
         json_to_text(json_get(v, "txid"), row.txid, sizeof(row.txid));
         json_to_text(json_get(v, "amount_sats"), amount, sizeof(amount));
+        json_to_text(json_get(v, "place"), place, sizeof(place));
         row.amount_sats = strtoull(amount, NULL, 10);
+        row.is_mature = strcmp(place, "mature") == 0;
         payment_csv_add(&payouts->file, &row);
     }
 }
@@ -203,7 +205,7 @@ static bool read_payments(struct payouts *payouts)
     return true;
 }
 
-// On standard error, because the file itself is usually redirected.
+// On standard error, because the file itself is usually redirected, and a plain one has no notes.
 static void print_warnings(const struct payment_csv *file)
 {
     for (size_t i = 0; i < file->notes_count; i++)

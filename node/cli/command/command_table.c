@@ -144,8 +144,8 @@ const struct command command_table[] = {
          "all miners that have ever mined at this node.\n\n"
          "  shoal payouts --csv --from 2026 --to 2026 > payments.csv\n"
          "  shoal payouts --csv --zone Europe/London --price 90 --price DOGE=0.2\n\n"
-         "Only blocks that the coin daemon has accepted count. Notes at the end of the file state "
-         "gaps in the records.",
+         "Only blocks that the coin daemon has accepted count. Notes state gaps in the records: "
+         "on standard error, and at the end of a file for spreadsheets.",
      .keys = COMMAND_KEYS_DATA, .options = command_payouts_options, .run = command_payouts},
     {"statement", COMMAND_GROUP_ASK, "ADDRESS", "divide income among the workers of an address",
      .description =
@@ -158,6 +158,14 @@ const struct command command_table[] = {
          "  shoal statement ADDRESS --from 2026-12 --to 2026-12 --sum 0.063 --groups\n\n"
          "The amounts add up to the sum exactly. Work is kept for three years, per UTC day.",
      .keys = COMMAND_KEYS_DATA, .options = command_statement_options, .run = command_statement},
+    {"work", COMMAND_GROUP_ASK, "", "print each worker's work per day as a CSV file",
+     .description =
+         "One row for each UTC day, payout address and worker, with its accepted work in shares "
+         "of difficulty 1. Today's rows still grow. Default period: all days that the node has, "
+         "at most three years.\n\n"
+         "  shoal work --from 2026-12 --format plain > work.csv\n\n"
+         "The file is complete only if the exit status is 0.",
+     .keys = COMMAND_KEYS_DATA, .options = command_work_options, .run = command_work},
     {"blocks", COMMAND_GROUP_ASK, "", "list blocks found by this node's miners",
      .description =
          "The newest come first; --json prints all blocks. Luck is the expected work for a "

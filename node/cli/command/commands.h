@@ -21,6 +21,8 @@ command_run command_invite;
 command_run command_payouts;
 // statement: parts of a sum for the workers of an address.
 command_run command_statement;
+// work: each worker's work per day, as a CSV file.
+command_run command_work;
 // account, token, audit: through the running node, or in its files if none runs.
 command_run command_account, command_token, command_audit;
 // ban, unban, disconnect, log-level, reload, drain, undrain, new-block.

@@ -1,4 +1,5 @@
 // The CSV files of payments and statements, as a user downloads or prints them.
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include "tests/world/actors/scene.h"
@@ -253,4 +254,45 @@ WORLD_TEST(file_has_the_block_of_a_miner_that_was_new_when_the_node_crashed)
         truth_at(client_read(client_new(scene.node, "visitor"), "addresses/%s", rig_address(ben)),
                  "is_known_here"));
     assert_contains(shoal_run(scene.node, "payouts --csv"), id);
+}
+
+WORLD_TEST(plain_file_tells_when_a_payment_is_mature)
+{
+    struct scene scene = scene_begin(world);
+    struct coin_block block = find_block(&scene);
+    const char *address = rig_address(scene.rig);
+    for (int is_mature = 0; is_mature <= 1; is_mature++) {
+        const char *file = download(&scene, "payments.csv?format=plain");
+        assert_matches(file, world_text(world,
+                                        "time,coin,height,hash,amount,address,is_mature,txid\n"
+                                        "2027-01-01T00:00:??Z,devchain,1,%s,50.%08d,%s,%s,%s\n",
+                                        block.id, fees_of(block), address,
+                                        is_mature ? "true" : "false", block.txid));
+        assert_string_equal(shoal_run(scene.node, "payouts --csv --format plain"), file);
+        assert_string_equal(shoal_run(scene.node, "payouts --csv --format plain %s", address),
+                            file);
+        coin_daemon_mine(scene.daemon, is_mature ? 0 : 100);
+        world_advance(world, 10 * SECOND);
+    }
+}
+
+WORLD_TEST(file_of_work_has_each_day_and_defuses_names_for_spreadsheets)
+{
+    struct scene scene = scene_begin(world);
+    const char *address = rig_address(scene.rig);
+    rig_submit(rig_start(scene.node, "ana.-1"), SHARE_PLAIN);
+    find_block_at(&scene, 1, 3, 0);
+    assert_string_equal(shoal_run(scene.node, "work --format semicolon"),
+                        world_text(world,
+                                   BOM "day (UTC);address;worker;shares\r\n"
+                                       "2027-01-01;%s;'-1;0\r\n"
+                                       "2027-01-03;%s;rig;0\r\n",
+                                   address, address));
+    const char *file = shoal_run(scene.node, "work --format plain --to 2027-01-02");
+    assert_contains(file,
+                    world_text(world, "day,address,worker,shares\n2027-01-01,%s,-1,", address));
+    assert_int_equal(count_of(file, "\n"), 1 + 1);
+    assert_true(strtod(strrchr(file, ',') + 1, NULL) > 0);
+    assert_string_equal(shoal_run(scene.node, "work --format plain --from 2027-01-04"),
+                        "day,address,worker,shares\n");
 }

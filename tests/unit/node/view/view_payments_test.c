@@ -120,6 +120,23 @@ static void maturity_follows_from_the_tip_of_the_daemon(void **state)
                     .state);
 }
 
+static void recorded_payment_is_mature_only_after_the_daemon_has_named_its_block(void **state)
+{
+    struct node_fixture *fixture = *state;
+    const struct ledger_block facts = {.id = {{1}},
+                                       .height = 5,
+                                       .value_sats = 5000,
+                                       .payout_script = maker_script(1),
+                                       .is_solo = true};
+    const struct payment payment = {.id = facts.id, .height = facts.height};
+    struct ledger_block *block = ledger_add_found(fixture->node.books.ledger, &facts);
+    node_fixture_place(fixture, block, 1);
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct watch_tip){.height = 1000});
+    assert_false(view_is_mature(view_recorded_maturity(fixture->node.view, COIN_OWN, &payment)));
+    node_fixture_place(fixture, block, 1000);
+    assert_true(view_is_mature(view_recorded_maturity(fixture->node.view, COIN_OWN, &payment)));
+}
+
 static void count_payment(void *count, const struct view_payment *payment)
 {
     (void)payment;
@@ -152,6 +169,7 @@ int main(void)
         TEST(solo_block_is_listed_only_for_its_finder_and_while_it_pays),
         TEST(mature_block_stays_mature_while_the_daemon_catches_up),
         TEST(maturity_follows_from_the_tip_of_the_daemon),
+        TEST(recorded_payment_is_mature_only_after_the_daemon_has_named_its_block),
         TEST(a_hundred_payments_are_recent),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -61,6 +61,19 @@ static void text_stays_text_in_a_spreadsheet(void **state)
     }
 }
 
+static void plain_text_is_unchanged_and_differs_from_null_and_from_the_end_of_a_file(void **state)
+{
+    static const char *const names[] = {"=1+1", "007", "", "\\.", "a,\"b\"\nc"};
+    struct csv csv = {.form = CSV_PLAIN};
+    struct buffer out;
+    (void)state;
+    buffer_init(&out, 1000);
+    csv_begin(&csv, &name_schema, &out);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        CSV_ADD(&csv, &(struct name_row){names[i]});
+    assert_written(&out, "name\n=1+1\n007\n\"\"\n\"\\.\"\n\"a,\"\"b\"\"\nc\"\n");
+}
+
 struct portion {
     const char *name, *amount;
     double shares, part;
@@ -91,6 +104,14 @@ static void row_and_its_json_give_the_same_line(void **state)
     assert_written(&out, MARK "worker;shares;percent;amount\r\n"
                               ";1500000000000;12,5000;-1,50\r\n"
                               ";1500000000000;12,5000;-1,50\r\n");
+    csv.form = CSV_PLAIN;
+    buffer_init(&out, 1000);
+    csv_begin(&csv, &portion_schema, &out);
+    CSV_ADD(&csv, &portion);
+    csv_add_json(&csv, json_root(json));
+    assert_written(&out, "name,hidden,shares,part,amount\n"
+                         ",7,1.5e+12,0.125,-1.50\n"
+                         ",7,1.5e+12,0.125,-1.50\n");
     json_free(json);
 }
 
@@ -134,6 +155,20 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
     assert_file(&file,
                 MARK "date (UTC);coin;block;hash;amount;address;price;value;txid\r\n"
                      "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03;cd01\r\n");
+}
+
+static void plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller(void **state)
+{
+    struct zone zone;
+    struct payment_csv file = {.csv.form = CSV_PLAIN, .csv.zone = &zone};
+    (void)state;
+    zone_init_fixed(&zone, 3600);
+    payment_csv_add_note(&file, "A gap.");
+    payment_csv_add(&file, &(struct payment_csv_row){
+                               .hash = "ef", .amount_sats = UINT64_MAX, .is_mature = true});
+    assert_file(&file, "time,coin,height,hash,amount,address,is_mature,txid\n"
+                       "1970-01-01T00:00:00Z,BTC,0,ef,184467440737.09551615,bc1q,true,\n"
+                       "2026-12-31T23:30:00Z,BTC,1,00ab,0.06300000,bc1q,false,cd01\n");
 }
 
 static void rows_are_sorted_by_time_then_payee_then_height_and_notes_follow(void **state)
@@ -197,6 +232,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_stays_text_in_a_spreadsheet),
+        cmocka_unit_test(plain_text_is_unchanged_and_differs_from_null_and_from_the_end_of_a_file),
+        cmocka_unit_test(plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller),
         cmocka_unit_test(row_and_its_json_give_the_same_line),
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
         cmocka_unit_test(rows_are_sorted_by_time_then_payee_then_height_and_notes_follow),
