@@ -32,6 +32,7 @@ PLACEHOLDERS = {
     "HASH": KEY,
     "SESSION": "1",
     "LEVEL": "info",
+    '"$since"': "2026-12-31",
     "/etc/shoal/shoal.conf": "empty.conf",
 }
 STATUS_WRONG_ARGUMENTS = 2
