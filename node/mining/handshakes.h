@@ -1,7 +1,7 @@
 // Answers the handshakes of Stratum V2 on another thread. One takes as much CPU as ten shares, so
 // thousands of miners that return after an outage would otherwise delay those that mine.
 //
-// Owns the node's keys: the authority key (authority_file.h), the static key, which lasts until the
+// Owns the node's keys: the authority key (v2_keys.h), the static key, which lasts until the
 // node stops, its certificate, which is renewed daily, and a stock of keys for single handshakes,
 // made while no handshake waits.
 #ifndef SHOAL_NODE_MINING_HANDSHAKES_H

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/mining/authority_file.h"
+#include "node/mining/v2_keys.h"
 #include "node/base/memory.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/handshakes.h"
@@ -480,7 +480,7 @@ static struct feeds *make_feeds(struct node_miners *miners)
 static bool open_handshakes(struct node_miners *miners, struct error *error)
 {
     uint8_t secret[CURVE_SECRET_SIZE];
-    if (!authority_file_open(miners->core->config->data, miners->core->env, secret, error))
+    if (!v2_keys_open(miners->core->config->data, miners->core->env, secret, error))
         return false;
     const struct handshakes_options options = {.loop = miners->core->loop,
                                                .env = miners->core->env,

@@ -18,7 +18,7 @@
 #include "node/base/memory.h"
 #include "node/api/backup/replacement.h"
 #include "node/config/config.h"
-#include "node/mining/authority_file.h"
+#include "node/mining/v2_keys.h"
 #include "node/mining/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/store/copy.h"

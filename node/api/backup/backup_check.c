@@ -9,7 +9,7 @@
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tls.h"
-#include "node/mining/authority_file.h"
+#include "node/mining/v2_keys.h"
 #include "node/mining/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/sharechain.h"
@@ -86,7 +86,7 @@ static bool is_authority(const struct unlisted_backup *backup, const struct buff
 {
     uint8_t secret[CURVE_SECRET_SIZE];
     (void)backup;
-    bool is_good = authority_file_decode(text, secret);
+    bool is_good = v2_keys_decode_secret(text, secret);
     sodium_memzero(secret, sizeof(secret));
     return is_good;
 }

@@ -7,7 +7,7 @@
 #include "node/api/backup/replacement.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
-#include "node/mining/authority_file.h"
+#include "node/mining/v2_keys.h"
 #include "node/mining/miners_tls.h"
 
 struct restoration {

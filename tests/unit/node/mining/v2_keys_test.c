@@ -1,6 +1,6 @@
 // The file with the secret of the authority key: created once, for its user alone, and read as
 // people copy it.
-#include "node/mining/authority_file.h"
+#include "node/mining/v2_keys.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -52,8 +52,7 @@ static int tear_down(void **state)
 
 static bool open_file(struct fixture *fixture)
 {
-    return authority_file_open(fixture->folder.path, &fixture->env, fixture->secret,
-                               &fixture->error);
+    return v2_keys_open(fixture->folder.path, &fixture->env, fixture->secret, &fixture->error);
 }
 
 static void write_file(const struct fixture *fixture, const void *content, size_t size)

@@ -1,4 +1,4 @@
-#include "node/mining/authority_file.h"
+#include "node/mining/v2_keys.h"
 #include <sodium.h>
 #include <stdio.h>
 #include "node/io/private_file.h"
@@ -8,7 +8,7 @@
 
 #define FILE_SIZE_MAX 256 // the secret takes 51 characters
 
-bool authority_file_decode(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE])
+bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE])
 {
     uint8_t decoded[FILE_SIZE_MAX];
     struct buffer text;
@@ -45,7 +45,7 @@ static enum private_file read_secret(const char *path, struct log *log,
         private_file_read(path, "the authority key of Stratum V2", log, &bytes, &reason);
     if (result == PRIVATE_FILE_FAILED)
         error_set(error, "stratum: %s", reason.text);
-    if (result == PRIVATE_FILE_READ && !check(authority_file_decode(&bytes, secret), path, error))
+    if (result == PRIVATE_FILE_READ && !check(v2_keys_decode_secret(&bytes, secret), path, error))
         result = PRIVATE_FILE_FAILED;
     sodium_memzero(content, sizeof(content));
     return result;
@@ -72,8 +72,8 @@ static void create_secret(const char *path, const struct env *env,
     sodium_memzero(text, sizeof(text));
 }
 
-bool authority_file_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
-                         struct error *error)
+bool v2_keys_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
+                  struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
     snprintf(path, sizeof(path), "%s/" AUTHORITY_FILE_NAME, data);
