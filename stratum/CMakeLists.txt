@@ -1,6 +1,7 @@
 # The parts of Stratum V2 that clients use, too.
 shoal_library(shoal_stratum_v2
-  SOURCES v2_certificate.c v2_frame.c v2_key.c v2_message.c v2_noise.c v2_url.c
+  SOURCES v2_certificate.c v2_certificate_text.c v2_frame.c v2_key.c v2_message.c v2_noise.c
+    v2_url.c
   LINKS shoal_base shoal_pow shoal_coin)
 
 # Stratum V1 and V2 as an engine without I/O.

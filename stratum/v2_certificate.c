@@ -5,6 +5,7 @@
 
 #define DAY_S       86400
 #define LIFETIME_S  (30 * DAY_S)
+#define WARNING_S   (30 * DAY_S)
 #define TOLERANCE_S 10
 #define SIGNED_SIZE (V2_CERTIFICATE_SIZE - CURVE_SIGNATURE_SIZE) // all fields but the signature
 
@@ -29,6 +30,13 @@ void v2_certificate_decode(struct v2_certificate *certificate,
     read_bytes(&reader, certificate->signature, sizeof certificate->signature);
 }
 
+bool v2_certificate_equal(const struct v2_certificate *a, const struct v2_certificate *b)
+{
+    return a->version == b->version && a->valid_from == b->valid_from &&
+           a->valid_until == b->valid_until &&
+           memcmp(a->signature, b->signature, sizeof a->signature) == 0;
+}
+
 static struct hash256 hash_to_sign(const struct v2_certificate *certificate,
                                    const struct curve_x *key)
 {
@@ -43,17 +51,50 @@ static struct hash256 hash_to_sign(const struct v2_certificate *certificate,
     return hash;
 }
 
-bool v2_certificate_sign(struct v2_certificate *certificate,
-                         const uint8_t authority_secret[CURVE_SECRET_SIZE],
-                         const struct curve_x *key, struct wall_time now, const struct env *env)
+bool v2_certificate_set_period(struct v2_certificate *certificate, struct wall_time now,
+                               int64_t lifetime_s)
+{
+    int64_t from = wall_seconds(now) - DAY_S, until = wall_seconds(now) + lifetime_s;
+    certificate->valid_from = (uint32_t)from;
+    certificate->valid_until = (uint32_t)until;
+    return from >= 0 && until <= UINT32_MAX;
+}
+
+bool v2_certificate_sign_period(struct v2_certificate *certificate,
+                                const uint8_t authority_secret[CURVE_SECRET_SIZE],
+                                const struct curve_x *key, const struct env *env)
 {
     uint8_t random[32];
     env_random_bytes(env, random, sizeof random);
     certificate->version = 0;
-    certificate->valid_from = (uint32_t)(wall_seconds(now) - DAY_S);
-    certificate->valid_until = certificate->valid_from + LIFETIME_S;
     struct hash256 hash = hash_to_sign(certificate, key);
     return curve_sign(authority_secret, &hash, random, certificate->signature);
+}
+
+bool v2_certificate_sign(struct v2_certificate *certificate,
+                         const uint8_t authority_secret[CURVE_SECRET_SIZE],
+                         const struct curve_x *key, struct wall_time now, const struct env *env)
+{
+    // A certificate from a wrong clock is replaced as soon as the clock is set.
+    (void)v2_certificate_set_period(certificate, now, LIFETIME_S - DAY_S);
+    return v2_certificate_sign_period(certificate, authority_secret, key, env);
+}
+
+struct v2_certificate_age v2_certificate_age(const struct v2_certificate *certificate,
+                                             struct wall_time now)
+{
+    int64_t seconds = wall_seconds(now), until = certificate->valid_until;
+    int64_t third_s = (until - certificate->valid_from) / 3;
+    int64_t warning_s = third_s < WARNING_S ? third_s : WARNING_S;
+    if (seconds < certificate->valid_from)
+        return (struct v2_certificate_age){.stage = V2_CERTIFICATE_EARLY};
+    if (seconds > until)
+        return (struct v2_certificate_age){V2_CERTIFICATE_EXPIRED, {1000 * until}};
+    if (seconds < until - warning_s)
+        return (struct v2_certificate_age){.stage = V2_CERTIFICATE_CURRENT};
+    if (seconds >= until - warning_s / 10)
+        warning_s /= 10;
+    return (struct v2_certificate_age){V2_CERTIFICATE_EXPIRING, {1000 * (until - warning_s)}};
 }
 
 bool v2_certificate_is_due(const struct v2_certificate *certificate, struct wall_time now)

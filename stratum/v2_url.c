@@ -9,9 +9,18 @@
 // In front of x, in the base58check payload of a key.
 static const uint8_t key_version[2] = {1, 0};
 
+bool v2_url_read_key(const char *text, size_t size, struct curve_x *key)
+{
+    uint8_t payload[sizeof key_version + sizeof key->bytes];
+    if (base58check_decode(text, size, payload, sizeof payload) != BASE58_OK ||
+        memcmp(payload, key_version, sizeof key_version) != 0)
+        return false;
+    memcpy(key->bytes, payload + sizeof key_version, sizeof key->bytes);
+    return true;
+}
+
 enum v2_url_result v2_url_parse(const char *text, struct v2_url *url)
 {
-    uint8_t payload[sizeof key_version + sizeof url->authority.bytes];
     if (strncasecmp(text, SCHEME, strlen(SCHEME)) != 0)
         return V2_URL_OTHER_SCHEME;
     text += strlen(SCHEME);
@@ -26,11 +35,7 @@ enum v2_url_result v2_url_parse(const char *text, struct v2_url *url)
     url->has_authority = *key != '\0';
     if (!url->has_authority)
         return V2_URL_OK;
-    if (base58check_decode(key, strlen(key), payload, sizeof payload) != BASE58_OK ||
-        memcmp(payload, key_version, sizeof key_version) != 0)
-        return V2_URL_BAD_KEY;
-    memcpy(url->authority.bytes, payload + sizeof key_version, sizeof url->authority.bytes);
-    return V2_URL_OK;
+    return v2_url_read_key(key, strlen(key), &url->authority) ? V2_URL_OK : V2_URL_BAD_KEY;
 }
 
 const char *v2_url_result_text(enum v2_url_result result)

@@ -1,4 +1,4 @@
-// Small files that only their owner can read: identity.key, authority.key and accounts.json in the
+// Small files that only their owner can read: the keys and accounts.json in the
 // data directory. They are read and replaced as a whole: a new file is written beside the old one
 // and renamed when it is on disk. Blocks on the disk, so use it only for files that change rarely.
 #ifndef SHOAL_NODE_IO_PRIVATE_FILE_H

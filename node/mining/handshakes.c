@@ -22,7 +22,7 @@ struct handshake_answer {
 // What the lane's thread uses. The loop does not touch it while `is_running`.
 struct run {
     struct env env;
-    uint8_t authority_secret[CURVE_SECRET_SIZE];
+    struct v2_keys keys;
     struct v2_noise_server server;
     struct v2_key_stock stock;
     struct wall_time now;
@@ -33,7 +33,10 @@ struct run {
 
 struct handshakes {
     struct handshakes_options options;
+    struct v2_keys keys;
     char authority[V2_URL_KEY_SIZE];
+    bool has_new_keys; // the run gets them before it starts again
+    bool has_refused_keys;
     struct net_lane *lane;
     // Hellos wait here, not in the lane: the loop takes a few per turn, and skips the sessions that
     // have closed meanwhile.
@@ -47,11 +50,12 @@ struct handshakes {
 static void renew_certificate(struct run *run)
 {
     struct curve_x key;
-    if (!v2_certificate_is_due(&run->server.certificate, run->now))
+    if (run->keys.place != V2_AUTHORITY_ON_NODE ||
+        !v2_certificate_is_due(&run->server.certificate, run->now))
         return;
-    bool is_signed = curve_public(run->server.key.secret, &key) &&
-                     v2_certificate_sign(&run->server.certificate, run->authority_secret, &key,
-                                         run->now, &run->env);
+    bool is_signed =
+        curve_public(run->server.key.secret, &key) &&
+        v2_certificate_sign(&run->server.certificate, run->keys.secret, &key, run->now, &run->env);
     assert(is_signed);
 }
 
@@ -87,6 +91,18 @@ static void on_done(void *context, void *data)
     start(handshakes);
 }
 
+static void give_keys(struct run *run, const struct v2_keys *keys)
+{
+    run->keys = *keys;
+    run->server.certificate = keys->certificate.sent; // empty and thus due, with the authority key
+    if (keys->place == V2_AUTHORITY_ON_NODE) {
+        v2_key_init(&run->server.key, &run->env);
+        return;
+    }
+    bool is_valid = v2_key_from_secret(&run->server.key, keys->secret, &run->env);
+    assert(is_valid);
+}
+
 // Takes the oldest hellos of open sessions.
 static void fill_run(struct handshakes *handshakes, struct run *run)
 {
@@ -103,8 +119,12 @@ static void fill_run(struct handshakes *handshakes, struct run *run)
 static void start(struct handshakes *handshakes)
 {
     struct run *run = &handshakes->run;
-    if (handshakes->is_running ||
-        (handshakes->ring.count == 0 && run->stock.count == V2_KEY_STOCK_MAX))
+    if (handshakes->is_running)
+        return;
+    if (handshakes->has_new_keys)
+        give_keys(run, &handshakes->keys);
+    handshakes->has_new_keys = false;
+    if (handshakes->ring.count == 0 && run->stock.count == V2_KEY_STOCK_MAX)
         return;
     fill_run(handshakes, run);
     const struct net_task task = {
@@ -128,22 +148,40 @@ bool handshakes_add(struct handshakes *handshakes, uint64_t session,
     return true;
 }
 
+static void use_keys(struct handshakes *handshakes, const struct v2_keys *keys)
+{
+    handshakes->keys = *keys;
+    handshakes->has_new_keys = true;
+    v2_url_write_key(&keys->certificate.authority, handshakes->authority);
+    start(handshakes);
+}
+
+bool handshakes_set_keys(struct handshakes *handshakes, const struct v2_keys *keys)
+{
+    const struct v2_keys *old = &handshakes->keys;
+    handshakes->has_refused_keys = false;
+    if (keys->place == old->place &&
+        sodium_memcmp(keys->secret, old->secret, sizeof(old->secret)) == 0 &&
+        v2_certificate_equal(&keys->certificate.sent, &old->certificate.sent))
+        return false;
+    use_keys(handshakes, keys);
+    return true;
+}
+
+void handshakes_refuse_keys(struct handshakes *handshakes)
+{
+    handshakes->has_refused_keys = true;
+}
+
 struct handshakes *handshakes_new(const struct handshakes_options *options)
 {
-    struct curve_x authority;
     struct handshakes *handshakes = memory_new(1, sizeof(*handshakes));
     handshakes->options = *options;
     handshakes->waiting = memory_new(HANDSHAKES_WAITING_MAX, sizeof(*handshakes->waiting));
     handshakes->lane = net_lane_new(
         &(struct net_lane_options){.loop = options->loop, .load_max = 1, .is_low_priority = true});
-    struct run *run = &handshakes->run;
-    run->env = *options->env;
-    memcpy(run->authority_secret, options->authority_secret, CURVE_SECRET_SIZE);
-    v2_key_init(&run->server.key, &run->env);
-    bool is_valid = curve_public(run->authority_secret, &authority);
-    assert(is_valid);
-    v2_url_write_key(&authority, handshakes->authority);
-    start(handshakes);
+    handshakes->run.env = *options->env;
+    use_keys(handshakes, options->keys);
     return handshakes;
 }
 
@@ -157,7 +195,15 @@ void handshakes_free(struct handshakes *handshakes)
     free(handshakes);
 }
 
-const char *handshakes_authority(const struct handshakes *handshakes)
+struct handshakes_view handshakes_view(const struct handshakes *handshakes)
 {
-    return handshakes == NULL ? NULL : handshakes->authority;
+    if (handshakes == NULL)
+        return (struct handshakes_view){.authority = NULL};
+    const struct v2_keys *keys = &handshakes->keys;
+    return (struct handshakes_view){
+        .authority = handshakes->authority,
+        .place = keys->place,
+        .certificate = keys->place == V2_AUTHORITY_ON_NODE ? NULL : &keys->certificate,
+        .has_refused_keys = handshakes->has_refused_keys,
+    };
 }

@@ -479,17 +479,17 @@ static struct feeds *make_feeds(struct node_miners *miners)
 
 static bool open_handshakes(struct node_miners *miners, struct error *error)
 {
-    uint8_t secret[CURVE_SECRET_SIZE];
-    if (!v2_keys_open(miners->core->config->data, miners->core->env, secret, error))
+    struct v2_keys keys;
+    if (!v2_keys_open(miners->core->config->data, miners->core->env, &keys, error))
         return false;
     const struct handshakes_options options = {.loop = miners->core->loop,
                                                .env = miners->core->env,
-                                               .authority_secret = secret,
+                                               .keys = &keys,
                                                .answered = on_handshake_answered,
                                                .is_open = is_session_open,
                                                .context = miners};
     miners->handshakes = handshakes_new(&options);
-    sodium_memzero(secret, sizeof(secret));
+    sodium_memzero(&keys, sizeof(keys));
     return true;
 }
 

@@ -244,6 +244,12 @@ static const char *good_news_of(enum problem_kind kind)
     case PROBLEM_DAEMON_REFUSES:
     case PROBLEM_SHARE_REFUSED:
         return "The self-check passes again";
+    case PROBLEM_CERTIFICATE:
+        return "The certificate for Stratum V2 is current";
+    case PROBLEM_V2_FILES:
+        return "The files for Stratum V2 are usable again";
+    case PROBLEM_AUTHORITY_KEY:
+        return "The node has no unused authority key";
     case PROBLEM_RULE_CHANGE:
         return "This node has the same rules as its peers";
     case PROBLEM_DAEMON_VERSION:

@@ -25,6 +25,9 @@ enum problem_kind {
     PROBLEM_BLOCK_REJECTED, // a found block is lost
     PROBLEM_DAEMON_REFUSES, // the self-check has failed at one daemon, and another is in use
     PROBLEM_SHARE_REFUSED,  // the self-check has found the fault of a miner
+    PROBLEM_CERTIFICATE,    // of Stratum V2: it expires soon, or is outside its time
+    PROBLEM_V2_FILES,       // the last reload has refused the keys of Stratum V2
+    PROBLEM_AUTHORITY_KEY,  // it is on the node, although a certificate replaces it
     PROBLEM_RULE_CHANGE,
     PROBLEM_DAEMON_VERSION,
     PROBLEM_TEMPLATE_SIZE,  // blocks are empty

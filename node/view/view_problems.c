@@ -4,10 +4,12 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_borrowing.h"
+#include "node/view/view_certificate.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
 #include "node/view/view_state.h"
@@ -539,6 +541,52 @@ static void find_rejected_block(struct problem_search *search, enum coin coin)
                                       .happened_at = {1000 * newest->find.found_at}});
 }
 
+static void find_certificate(struct problem_search *search, const struct view_certificate *own)
+{
+    const struct v2_certificate_age *age = &own->age;
+    char when[CALENDAR_TEXT_SIZE];
+    if (!own->is_offline || age->stage == V2_CERTIFICATE_CURRENT)
+        return;
+    bool is_early = age->stage == V2_CERTIFICATE_EARLY;
+    bool is_valid = age->stage == V2_CERTIFICATE_EXPIRING;
+    calendar_write_time(is_early ? own->valid_from : own->valid_until, 0, when);
+    write_format(&search->text,
+                 "The certificate for Stratum V2 %s %s UTC. Miners that check it cannot connect%s.",
+                 is_early   ? "is not valid before"
+                 : is_valid ? "expires at"
+                            : "expired at",
+                 when, is_valid ? " after that" : "");
+    if (!is_valid)
+        write_text(&search->advice, "Connected miners continue. Check the clock of this machine. ");
+    write_text(&search->advice, "Sign a new certificate with the offline authority key, and run "
+                                "\"shoal certificate install\".");
+    add(search, (struct view_problem){.kind = PROBLEM_CERTIFICATE,
+                                      .is_error = !is_valid,
+                                      .happened_at = age->alerted_at});
+}
+
+static void find_v2_keys(struct problem_search *search)
+{
+    struct view_certificate own;
+    view_certificate(search->view, &own);
+    find_certificate(search, &own);
+    if (own.has_refused_files)
+        add_worded(search,
+                   (struct view_problem){
+                       .kind = PROBLEM_V2_FILES,
+                       .text = "The files for Stratum V2 in the data directory are unusable.",
+                       .advice = "The node keeps its earlier keys only until it stops. Run "
+                                 "\"shoal reload\" to see the cause."});
+    if (own.has_authority_file)
+        add_worded(search,
+                   (struct view_problem){
+                       .kind = PROBLEM_AUTHORITY_KEY,
+                       .text = "The authority key of Stratum V2 is still on this node.",
+                       .advice = "The node uses a certificate instead. Move authority.key from the "
+                                 "data directory to the offline machine. Run \"shoal reload\" "
+                                 "afterwards."});
+}
+
 static void for_each_coin(struct problem_search *search,
                           void (*find)(struct problem_search *, enum coin))
 {
@@ -595,6 +643,7 @@ static void find_all(struct problem_search *search)
     if (has_begun)
         find_pause(search);
     find_verdicts_beside_work(search);
+    find_v2_keys(search);
     find_rule_change(search);
     find_daemon_warnings(search);
     find_full_book(search);

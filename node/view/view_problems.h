@@ -18,7 +18,8 @@ struct view_problem {
     bool is_about_seeds;
     const char *text;   // sentences; the first one names the problem
     const char *advice; // what to do
-    // For a problem that is an incident and not a state: the time of the newest one. Else 0.
+    // For a problem that is an incident and not a state: the time of the newest one. For one
+    // that gets worse in steps: the time of the last step. Each is notified. Else 0.
     struct wall_time happened_at;
 };
 // The texts are valid during the call.

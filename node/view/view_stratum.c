@@ -29,7 +29,7 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
         .pause_effect = view_pause_effect(view),
         .is_drained = work_drain_reason(&view->mining->work) != NULL,
         .workers = miner_book_count_workers(view->books->miner_book, NULL, view_now(view)),
-        .authority_key = handshakes_authority(miners->handshakes),
+        .authority_key = handshakes_view(miners->handshakes).authority,
     };
     for (size_t i = 0; i < miners->listeners_count; i++) {
         uint16_t port = net_listener_port(miners->listeners[i]);

@@ -59,6 +59,9 @@ const REMEDIES = [
     ['"shoal workers"', 'the page Workers', '#/miners'],
     ['upstream-url', 'the fall-back pools', '#/settings/upstream-url'],
     ['upstream-user', 'the user name for these pools', '#/settings/upstream-user'],
+    ['run "shoal certificate install"', 'install it at the node', '#/manual/authority-key'],
+    ['run "shoal certificate request"', 'request a certificate', '#/manual/authority-key'],
+    ['Run "shoal reload"', 'Reload the configuration', '#/settings/deeds'],
 
     // Accounts and notifications
     ['"shoal account list"', 'the card Accounts', '#/settings/accounts'],

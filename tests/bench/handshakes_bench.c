@@ -48,14 +48,14 @@ static bool is_open(void *context, uint64_t session)
 
 static bool open_crowd(struct crowd *crowd)
 {
-    static const uint8_t secret[CURVE_SECRET_SIZE] = {1};
+    static const struct v2_keys keys = {.secret = {1}};
     crowd->log = log_new_silent();
     crowd->loop = net_loop_new();
     if (!net_env_init(&crowd->env, crowd->log) || crowd->loop == NULL)
         return false;
     const struct handshakes_options options = {.loop = crowd->loop,
                                                .env = &crowd->env,
-                                               .authority_secret = secret,
+                                               .keys = &keys,
                                                .answered = on_answered,
                                                .is_open = is_open,
                                                .context = crowd};

@@ -27,6 +27,7 @@ PLACEHOLDERS = {
     "HOST:PORT": "127.0.0.1:8400",
     "HOST": "127.0.0.1",
     "host:port": "127.0.0.1:1",
+    "SERVER-KEY": "server-9bXiEd8boQVhq7WddEcERUL5tyyJVFYdU8th3HfbNXK3Yw6GRXh",
     "KEY": KEY,
     "ADDRESS": "127.0.0.1",
     "HASH": KEY,

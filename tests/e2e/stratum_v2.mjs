@@ -1,10 +1,13 @@
 // Stratum V2, seen by a client that shares no code with the node and has the limits of devices.
+import { chmodSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
 import { reversed, sha256d } from './lib/bytes.mjs';
 import { Devchain } from './lib/daemons.mjs';
 import { expand } from './lib/payout.mjs';
+import { BIN, folder, runCommand } from './lib/processes.mjs';
 import { EASY_BITS, poolOn } from './lib/scene.mjs';
-import { Node } from './lib/shoal.mjs';
+import { Node, shoal } from './lib/shoal.mjs';
 import { V2Miner, headerOf, merkleRootOf } from './lib/stratum_v2.mjs';
 import { sendBadKeys, sendBadMessages } from './lib/stratum_v2_bad.mjs';
 import { V2Connection } from './lib/stratum_v2_connection.mjs';
@@ -183,12 +186,92 @@ async function judgeDifficulties() {
     }
 }
 
-async function judgeAuthority({ node: { port } }) {
-    const connection = new V2Connection(port, { authority: HANDSHAKE.authorityText });
-    const refusal = await connection.open().then(() => 'connected', ({ message }) => message);
-    checkEqual('a client with the key of another node refuses this one', refusal,
-               'certificate: not signed by the authority');
+async function verdictOf(port, options) {
+    const connection = new V2Connection(port, options);
+    const verdict = await connection.open().then(() => 'connected', ({ message }) => message);
     connection.close();
+    return verdict;
+}
+
+async function judgeAuthority({ node: { port } }) {
+    checkEqual('a client with the key of another node refuses this one',
+               await verdictOf(port, { authority: HANDSHAKE.authorityText }),
+               'certificate: not signed by the authority');
+}
+
+const DAY_S = 86400;
+
+/** `shoal authority` on a machine without a home directory or a usable configuration. */
+function offline(...args) {
+    return runCommand(join(BIN, 'shoal'), ['authority', ...args],
+                      { cwd: folder('offline'), env: { HOME: '', SHOAL_CONFIG: 'missing' } });
+}
+
+/** Installs the certificate as a Windows editor saves it, and checks the command's success. */
+async function install({ node }, signed, ...flags) {
+    const path = join(folder('offline'), 'node.cert');
+    writeFileSync(path, `\ufeff${signed.out.replaceAll('\n', '\r\n')}`);
+    const { code, error } =
+        await shoal('certificate', 'install', path, '--data', node.data, ...flags);
+    check('offline: the certificate is installed', code === 0, signed.error + error);
+}
+
+async function judgeOfflineMistakes(server) {
+    const key = readFileSync(join(folder('offline'), 'authority.key'), 'utf8');
+    const mistakes = [
+        [['new', 'authority.key'], 'already exists'],
+        [['sign', 'authority.key', key], 'another kind of key'],
+        [['sign', 'authority.key', server, '--for', '90'], 'such as 90d'],
+        [['sign', 'node.cert', server], 'is no authority key'],
+        [['sign', 'missing.key', server], 'No such file'],
+    ];
+    for (const [args, words] of mistakes) {
+        const { code, out, error } = await offline(...args);
+        check(`offline: a mistake gets "${words}"`,
+              code > 0 && out === '' && error.includes(words) && !error.includes(key.trim()),
+              error);
+    }
+}
+
+async function judgeNewAuthority(scene, server) {
+    const key = join(folder('offline'), 'new.key');
+    const authority = (await offline('new', key)).out.trim();
+    checkEqual('offline: only its owner can read a new key', statSync(key).mode & 0o777, 0o600);
+    chmodSync(key, 0o755); // as on a USB stick
+    const signed = await offline('sign', key, server);
+    check('offline: an open key file causes a warning', signed.error.includes('chmod 600'));
+    await install(scene, signed, '--new-authority');
+    checkEqual('offline: a client with the new key connects',
+               await verdictOf(scene.node.port, { authority }), 'connected');
+}
+
+/** The node's authority key moves to another machine, and miners keep its public key. */
+async function mineWithOfflineKey(scene) {
+    const { node, authority } = scene;
+    const connectIn = (days) =>
+        verdictOf(node.port, { authority, now: Date.now() / 1000 + days * DAY_S });
+    const server = (await shoal('certificate', 'request', '--data', node.data)).out;
+    renameSync(join(node.data, 'authority.key'), join(folder('offline'), 'authority.key'));
+    await install(scene, await offline('sign', 'authority.key', server, '--for', '2d'));
+    await node.process.stop();
+    await node.start();
+    check('offline: a restart makes no authority key',
+          !existsSync(join(node.data, 'authority.key')));
+    const miner = new Bitaxe(node.port, { user: `${userOf('offline')}+sd=0.000000001`, authority });
+    await miner.connect();
+    await waitFor('a job', WAIT_S, () => miner.job !== null);
+    await submitShare(miner);
+    checkEqual('offline: a client accepts the certificate tomorrow', await connectIn(1),
+               'connected');
+    checkEqual('offline: a client refuses the expired certificate', await connectIn(2.01),
+               'certificate: not valid at this time');
+    await install(scene, await offline('sign', 'authority.key', server));
+    checkEqual('offline: a client accepts the renewed one', await connectIn(179), 'connected');
+    await submitShare(miner);
+    judgeShares('offline: miner across a renewal', miner, 2);
+    miner.connection.close();
+    await judgeOfflineMistakes(server);
+    await judgeNewAuthority(scene, server);
 }
 
 /** Another miner continues on its connection. */
@@ -216,4 +299,5 @@ await script('stratum_v2', async () => {
     await part('proxy', () => mineLikeProxy(scene));
     await part('difficulties', judgeDifficulties);
     await part('bad input', () => sendBadInput(scene));
+    await part('offline key', () => mineWithOfflineKey(scene));
 });

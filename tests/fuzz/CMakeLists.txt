@@ -31,7 +31,7 @@ shoal_fuzzer(login_fields_fuzz SOURCES login_fields_fuzz.c LINKS shoal_stratum)
 shoal_fuzzer(upstream_fuzz SOURCES upstream_fuzz.c LINKS shoal_stratum)
 shoal_fuzzer(v2_session_fuzz SOURCES v2_session_fuzz.c v2_client.c ../support/deaf_stratum.c
   LINKS shoal_stratum)
-foreach(decoder v2_frame v2_noise)
+foreach(decoder v2_certificate v2_frame v2_noise)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_stratum)
 endforeach()
 shoal_fuzzer(sharechain_fuzz SOURCES sharechain_fuzz.c LINKS share_maker)

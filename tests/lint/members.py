@@ -21,6 +21,7 @@ from tree import Finding, Rule, Tree, code_of, line_of
 ANSWERS = {
     "command_access.c": "accounts_totp tokens_create",
     "command_block.c": "status blocks payouts_history",
+    "command_certificate.c": "status",
     "command_invite.c": "invitation",
     "command_notify.c": "notifications",
     "command_operate.c": "config_reload drain miners_ban peers_ban workers_remove",

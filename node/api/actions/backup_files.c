@@ -42,10 +42,15 @@ void backup_files_clear(struct backup_files *files)
 
 const char *backup_node_file(size_t index)
 {
-    static const char *const names[] = {
-        IDENTITY_FILE_NAME, AUTHORITY_FILE_NAME, MINERS_TLS_FILE_NAME,
-        BACKUP_ACCOUNTS,    BACKUP_AUDIT,        BACKUP_AUDIT_OLD,
-        "lockouts"};
+    static const char *const names[] = {IDENTITY_FILE_NAME,
+                                        AUTHORITY_FILE_NAME,
+                                        MINERS_TLS_FILE_NAME,
+                                        BACKUP_ACCOUNTS,
+                                        BACKUP_AUDIT,
+                                        BACKUP_AUDIT_OLD,
+                                        "lockouts",
+                                        V2_SERVER_KEY_FILE_NAME,
+                                        V2_CERTIFICATE_FILE_NAME};
     return index < sizeof(names) / sizeof(names[0]) ? names[index] : NULL;
 }
 

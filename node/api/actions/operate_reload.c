@@ -1,6 +1,7 @@
 // config/reload: reads file and environment again, with the original arguments. An invalid
 // configuration changes nothing. A valid one changes all keys that config_table.c marks as
 // reloadable; the answer lists the others. A key that the node cannot apply keeps its old value.
+// Certificates and the keys of Stratum V2 are read again, too.
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +14,15 @@
 #include "node/api/actions/operate_actions.h"
 #include "node/api/documents/report.h"
 #include "node/api/traces/exporter.h"
+#include "node/mining/handshakes.h"
 #include "node/mining/upgrade/upgrade.h"
+
+struct reload_keys {
+    char data[CONFIG_TEXT_SIZE]; // of the running configuration
+    enum private_file result;
+    struct v2_keys fresh;
+    struct error error;
+};
 
 struct reload_files {
     int argc;
@@ -21,6 +30,7 @@ struct reload_files {
     char config_file[CONFIG_TEXT_SIZE]; // of the running configuration
     struct config fresh;
     struct certificate_files certificate;
+    struct reload_keys keys;
     struct api_problem problem;
 };
 
@@ -52,9 +62,12 @@ static bool read_config(struct reload_files *files)
 static void read_files(void *data, struct net_call *call)
 {
     struct reload_files *files = data;
+    struct reload_keys *keys = &files->keys;
     (void)call;
-    if (read_config(files))
-        certificate_files_read(&files->certificate, &files->fresh);
+    if (!read_config(files))
+        return;
+    certificate_files_read(&files->certificate, &files->fresh);
+    keys->result = v2_keys_read(keys->data, NULL, &keys->fresh, &keys->error);
 }
 
 static void free_files(void *data)
@@ -62,6 +75,7 @@ static void free_files(void *data)
     struct reload_files *files = data;
     certificate_files_clear(&files->certificate);
     sodium_memzero(&files->fresh, sizeof(files->fresh));
+    sodium_memzero(&files->keys, sizeof(files->keys));
     free(files);
 }
 
@@ -72,6 +86,7 @@ static void prepare(struct operation *operation)
     files->argc = operate->argc;
     files->argv = operate->argv;
     snprintf(files->config_file, sizeof(files->config_file), "%s", operate->config->config_file);
+    snprintf(files->keys.data, sizeof(files->keys.data), "%s", operate->config->data);
     operation->task.files = files;
     operation->task.read = read_files;
     operation->task.free_files = free_files;
@@ -101,6 +116,8 @@ struct reload {
     bool has_news[PARTS_COUNT];
     struct error problems[PARTS_COUNT]; // empty: applied
     struct error certificate_problem;
+    const char *v2_file; // has changed or was refused; NULL: none
+    struct error v2_problem;
 };
 
 // Applies the configuration to the parts of the node; false with a sentence.
@@ -164,7 +181,8 @@ struct changed_key {
 
 static const struct column key_columns[] = {
     COLUMN("key", changed_key, key, TEXT,
-           "Identifies the key; it stays the same if the key is renamed."),
+           "Identifies the key; it stays the same if the key is renamed. For the keys of Stratum "
+           "V2, the name of a file."),
     COLUMN("name", changed_key, name, TEXT, "Name in the configuration file and flags."),
     COLUMN("needs_restart", changed_key, needs_restart, BOOL,
            "True if the change takes effect at the next start."),
@@ -226,12 +244,56 @@ static void renew_certificate(struct reload *reload)
     reload->certificate_problem = error;
 }
 
+// A certificate that is in use already may be outside its time, which the status reports.
+static bool check_v2_keys(const struct reload_keys *keys, const struct handshakes_view *present,
+                          struct wall_time now, struct error *error)
+{
+    const struct v2_certificate *fresh = &keys->fresh.certificate.sent;
+    if (keys->result == PRIVATE_FILE_MISSING)
+        return error_set(error, "the certificate and " V2_SERVER_KEY_FILE_NAME
+                                " are missing in the data directory; restore copies of both");
+    if (keys->result == PRIVATE_FILE_FAILED)
+        return error_set(error, "%s", keys->error.text);
+    return keys->fresh.place == V2_AUTHORITY_ON_NODE ||
+           (present->certificate != NULL &&
+            v2_certificate_equal(fresh, &present->certificate->sent)) ||
+           v2_keys_check_time(fresh, now, error);
+}
+
+static void renew_v2_keys(struct reload *reload, const struct reload_keys *keys)
+{
+    const struct node_core *core = reload->operate->core;
+    struct handshakes *handshakes = reload->operate->mining->miners.handshakes;
+    const struct handshakes_view present = handshakes_view(handshakes);
+    // A node that could not save its authority key has logged that at its start.
+    if (handshakes == NULL || (keys->result == PRIVATE_FILE_MISSING && present.certificate == NULL))
+        return;
+    bool is_on_node = keys->fresh.place == V2_AUTHORITY_ON_NODE;
+    if (!check_v2_keys(keys, &present, net_loop_now(core->loop).wall, &reload->v2_problem)) {
+        is_on_node = is_on_node && present.certificate == NULL;
+        handshakes_refuse_keys(handshakes);
+        log_event(core->log, LOG_ERROR, "stratum",
+                  "keys for Stratum V2 not reloaded, the old ones stay",
+                  LOG_TEXT("reason", reload->v2_problem.text));
+    } else if (handshakes_set_keys(handshakes, &keys->fresh)) {
+        log_event(core->log, LOG_INFO, "stratum", "keys for Stratum V2 reloaded",
+                  LOG_TEXT("authority", handshakes_view(handshakes).authority));
+    } else {
+        return;
+    }
+    reload->v2_file = is_on_node ? AUTHORITY_FILE_NAME : V2_CERTIFICATE_FILE_NAME;
+}
+
 static void put_changed(struct sink *sink, const void *parent)
 {
     const struct reload *reload = parent;
     config_compare(reload->before, reload->fresh, report_key, &(struct key_report){reload, sink});
     if (error_is_set(&reload->certificate_problem))
         put_key(sink, "http-tls-cert", false, reload->certificate_problem.text);
+    if (reload->v2_file != NULL) {
+        struct changed_key row = {reload->v2_file, reload->v2_file, reload->v2_problem.text, false};
+        SINK_PUT(sink, &row);
+    }
 }
 
 struct warning_row {
@@ -269,6 +331,7 @@ static void apply(struct operation *operation, struct sink *answer)
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
     renew_certificate(&reload);
+    renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);
     sodium_memzero(reload.before, sizeof(*reload.before));
     free(reload.before);

@@ -51,9 +51,11 @@ static bool stage_parts(struct restoration *restore)
 // backup has no list that shows whether it ever had them.
 static bool is_stale(const struct backup_document *document, const char *name)
 {
+    bool is_for_miners =
+        strcmp(name, AUTHORITY_FILE_NAME) == 0 || strcmp(name, MINERS_TLS_FILE_NAME) == 0 ||
+        strcmp(name, V2_SERVER_KEY_FILE_NAME) == 0 || strcmp(name, V2_CERTIFICATE_FILE_NAME) == 0;
     return backup_files_find(&document->files, name) == NULL &&
-           (document->has_files ||
-            (strcmp(name, AUTHORITY_FILE_NAME) != 0 && strcmp(name, MINERS_TLS_FILE_NAME) != 0));
+           (document->has_files || !is_for_miners);
 }
 
 static bool replace_files(struct restoration *restore)

@@ -1,5 +1,6 @@
 // The member "stratum" of the document "status": all miners of this node together.
 #include "node/api/documents/report_parts.h"
+#include "node/view/view_certificate.h"
 #include "node/view/view_stratum.h"
 
 struct port_row {
@@ -39,6 +40,26 @@ static void put_closes(struct sink *sink, const void *parent)
     }
 }
 
+static const struct column certificate_columns[] = {
+    COLUMN("server_key", view_certificate, server_key, TEXT,
+           "Public key of this node that the authority has signed."),
+    COLUMN("valid_from", view_certificate, valid_from, TIME, NULL),
+    COLUMN("valid_until", view_certificate, valid_until, TIME, NULL,
+           .metric = METRIC("shoal_certificate_expiry_timestamp_seconds",
+                            "Expiry of the offline certificate for Stratum V2, or NaN.")),
+};
+static const struct schema certificate_schema = SCHEMA(view_certificate, certificate_columns);
+
+static void put_certificate(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    struct view_certificate certificate;
+    (void)parent;
+    view_certificate(sources->view, &certificate);
+    if (certificate.is_offline)
+        SINK_PUT(sink, &certificate);
+}
+
 static const struct column stratum_columns[] = {
     COLUMN("is_paused", view_stratum, totals.is_paused, BOOL, "True while miners have no work."),
     COLUMN("pause_reason", view_stratum, totals.pause_reason, TEXT,
@@ -59,6 +80,10 @@ static const struct column stratum_columns[] = {
     COLUMN("authority_key", view_stratum, authority_key, TEXT,
            "Authority public key for miners with Stratum V2, the last part of their URL "
            "`stratum2+tcp://HOST:PORT/KEY`."),
+    NESTED_BY("certificate", put_certificate, certificate_schema,
+              "Certificate for Stratum V2 from an offline authority key; null: the node has that "
+              "key, and signs its own.",
+              .null = IF_UNSET),
     COLUMN("sessions", view_stratum, totals.sessions, COUNT, "Connected miners.",
            .metric = METRIC_SERIES(
                "shoal_sessions", "state", "connected",

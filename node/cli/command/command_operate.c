@@ -1,10 +1,10 @@
 // The commands that control a running node. One row each translates the command line into an action
 // of operate.h.
+#include "node/cli/command/command_operate.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/cli/command/command_line.h"
-#include "node/client/node_client.h"
 #include "node/config/config_table.h"
 #include "node/base/text/units.h"
 
@@ -77,6 +77,16 @@ static int print_reload(struct json_value answer)
         json_to_text(v, text, sizeof(text));
         fprintf(stderr, "shoal: warning: %s\n", text);
     }
+    return status;
+}
+
+int command_operate_reload(struct node_client *client)
+{
+    struct error error;
+    struct json *json = node_client_get(client, "config/reload", &error);
+    int status = json == NULL ? command_fail(EXIT_FAILED, "not reloaded: %s", error.text)
+                              : print_reload(json_root(json));
+    json_free(json);
     return status;
 }
 

@@ -90,6 +90,33 @@ const struct command_verb command_token_verbs[] = {
     {0},
 };
 
+static const struct command_option authority_sign_options[] = {
+    {"for", "TIME", "lifetime of the certificate, from 1d to 3650d. Default: 180d", false},
+    {0},
+};
+
+const struct command_verb command_authority_verbs[] = {
+    {"new", "FILE", "create an authority key, and print its public key", NULL, false},
+    {"sign", "FILE SERVER-KEY",
+     "print a certificate for the server key of a node, signed with the authority key in FILE",
+     authority_sign_options, false},
+    {0},
+};
+
+static const struct command_option certificate_install_options[] = {
+    {"new-authority", NULL,
+     "accept another authority key than the present one; miners then need its public key", false},
+    {0},
+};
+
+const struct command_verb command_certificate_verbs[] = {
+    {"request", "", "print the server key of this node; the first call creates it", NULL, false},
+    {"install", "FILE",
+     "check and save a certificate, and reload a running node. FILE - is standard input",
+     certificate_install_options, false},
+    {0},
+};
+
 #define DATE_OPTIONS                                                                               \
     {"from", "DATE", "first day: 2026-12-31, 2026-12 or 2026", false},                             \
     {                                                                                              \

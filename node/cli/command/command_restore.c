@@ -29,7 +29,8 @@ struct restore {
 static bool has_node(const char *data)
 {
     return backup_has(data, BACKUP_STORE) || backup_has(data, IDENTITY_FILE_NAME) ||
-           backup_has(data, AUTHORITY_FILE_NAME) || backup_has(data, BACKUP_ACCOUNTS);
+           backup_has(data, AUTHORITY_FILE_NAME) || backup_has(data, V2_SERVER_KEY_FILE_NAME) ||
+           backup_has(data, BACKUP_ACCOUNTS);
 }
 
 static bool is_for_service(const struct restore *restore)

@@ -99,6 +99,18 @@ const struct command command_table[] = {
          "node: peers connect to only one of them. For a second node, delete " IDENTITY_FILE_NAME
          " from the restored directory before its first start.",
      .keys = COMMAND_KEYS_DATA, .options = restore_options, .run = command_restore},
+    {"authority", COMMAND_GROUP_RUN, "", "sign certificates for Stratum V2 on an offline machine",
+     .description =
+         "Miners with Stratum V2 recognise a node by the authority key, which controls no money. "
+         "This command lets that key stay on another machine, and needs no node or network. To "
+         "keep the key that miners have, sign with a copy of the node's authority.key.\n\n"
+         "  shoal authority sign authority.key SERVER-KEY > node.cert",
+     .verbs = command_authority_verbs, .run = command_authority},
+    {"certificate", COMMAND_GROUP_RUN, "", "request or install a certificate for Stratum V2",
+     .description = "With a certificate from \"shoal authority sign\", the node needs no "
+                    "authority.key, and warns before the certificate expires. Miners stay "
+                    "connected. Works without a running node, too.",
+     .keys = COMMAND_KEYS_DATA, .verbs = command_certificate_verbs, .run = command_certificate},
     {"status", COMMAND_GROUP_ASK, "", "show the status of the node",
      .description =
          "The most important problem comes first, then miners, earnings, blocks, daemons and "

@@ -11,7 +11,7 @@ extern const struct command command_table[];
 
 // command_options.c: rows that are long.
 extern const struct command_verb command_pool_verbs[], command_account_verbs[],
-    command_token_verbs[];
+    command_token_verbs[], command_authority_verbs[], command_certificate_verbs[];
 extern const struct command_option command_payouts_options[], command_statement_options[],
     command_work_options[];
 

@@ -33,6 +33,8 @@ command_run command_upgrade;
 command_run command_notify_test;
 // backup, restore: a node's data in a folder of its own.
 command_run command_backup, command_restore;
+// authority, certificate: the two sides of an offline authority key of Stratum V2.
+command_run command_authority, command_certificate;
 command_run command_help, command_version, command_man, command_completion;
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/cli/show/show_parts.h"
+#include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 
 // The most important problem of the node.
@@ -385,6 +386,18 @@ static void show_urls(struct json_value document, struct show_out *out)
         show_line(out, "", "stratum2+tcp://%s/%s", address, key.value);
 }
 
+static void show_certificate(struct json_value document, struct show_out *out)
+{
+    struct json_value certificate = json_get(json_get(document, "stratum"), "certificate");
+    char when[CALENDAR_TEXT_SIZE];
+    int64_t until;
+    if (!json_to_i64(json_get(certificate, "valid_until"), &until))
+        return;
+    calendar_write_time(until, 0, when);
+    show_line(out, "certificate", "for Stratum V2, %s at %s UTC",
+              until < show_get_number(document, "now") ? "expired" : "expires", when);
+}
+
 static void show_storage(struct json_value document, struct show_out *out)
 {
     struct json_value counts = json_get(document, "counts"), store = json_get(document, "store");
@@ -407,6 +420,7 @@ void show_status(struct json_value document, struct show_out *out)
     if (json_is_text(json_get(document, "dashboard_url")))
         show_line(out, "dashboard", "%s", show_get_text(document, "dashboard_url").value);
     show_urls(document, out);
+    show_certificate(document, out);
     show_line(out, "pool id", "%s", show_get_text(json_get(document, "pool"), "id").value);
     show_storage(document, out);
 }

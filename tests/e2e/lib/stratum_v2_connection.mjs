@@ -36,9 +36,11 @@ export class V2Connection {
      * @param {string | null} [options.authority] - Text form of the node's key; null: any node.
      * @param {number} [options.payloadMax] - Largest payload that the client can read.
      * @param {KeyPair} [options.pair] - Of the client; random by default.
+     * @param {number} [options.now] - The client's clock, in seconds since 1970.
      */
     constructor(port, { host = '127.0.0.1', authority = null, payloadMax = PAYLOAD_MAX,
-                        pair = undefined } = {}) {
+                        pair = undefined, now = undefined } = {}) {
+        this.now = now;
         this.place = { port, host };
         this.pair = pair;
         this.payloadMax = payloadMax;
@@ -67,7 +69,7 @@ export class V2Connection {
         const handshake = new Handshake(this.authority, this.pair);
         this.socket.write(handshake.pair.key);
         await this.until('the answer to the handshake', () => this.received.length >= ANSWER_SIZE);
-        const { toServer, toClient } = handshake.finish(this.take(ANSWER_SIZE));
+        const { toServer, toClient } = handshake.finish(this.take(ANSWER_SIZE), this.now);
         Object.assign(this, { toServer, toClient });
         this.readFrames();
     }

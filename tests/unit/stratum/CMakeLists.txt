@@ -4,7 +4,7 @@ target_compile_options(stratum_vardiff_test PRIVATE -O2) # its model miners take
 shoal_test(stratum_parts_test SOURCES parts_test.c LINKS shoal_stratum)
 shoal_test(stratum_upstream_test SOURCES upstream_test.c LINKS shoal_stratum)
 shoal_test(stratum_ban_test SOURCES ban_test.c LINKS shoal_stratum)
-foreach(part detect frame message noise url)
+foreach(part certificate_text detect frame message noise url)
   shoal_test(stratum_v2_${part}_test SOURCES v2_${part}_test.c LINKS shoal_stratum)
 endforeach()
 

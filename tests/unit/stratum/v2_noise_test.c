@@ -228,6 +228,32 @@ static void certificate_is_valid_for_a_month_and_renewed_daily(void **state)
                                      seconds(SIGNED_AT), &env));
 }
 
+static void assert_age(const struct v2_certificate *certificate, int64_t left_s, int stage,
+                       int64_t alerted_left_s)
+{
+    int64_t until = certificate->valid_until;
+    struct v2_certificate_age age = v2_certificate_age(certificate, seconds(until - left_s));
+    assert_int_equal(age.stage, stage);
+    assert_int_equal(age.alerted_at.ms, alerted_left_s < 0 ? 0 : 1000 * (until - alerted_left_s));
+}
+
+static void offline_certificate_alerts_a_month_and_three_days_before_its_end(void **state)
+{
+    (void)state;
+    const int64_t day = 86400;
+    struct v2_certificate certificate;
+    assert_false(v2_certificate_set_period(&certificate, seconds(day - 1), day));
+    assert_false(v2_certificate_set_period(&certificate, seconds(UINT32_MAX), 1));
+    assert_true(v2_certificate_set_period(&certificate, seconds(SIGNED_AT), 180 * day));
+    assert_age(&certificate, 181 * day + 1, V2_CERTIFICATE_EARLY, -1);
+    assert_age(&certificate, 181 * day, V2_CERTIFICATE_CURRENT, -1);
+    assert_age(&certificate, 30 * day + 1, V2_CERTIFICATE_CURRENT, -1);
+    assert_age(&certificate, 30 * day, V2_CERTIFICATE_EXPIRING, 30 * day);
+    assert_age(&certificate, 3 * day + 1, V2_CERTIFICATE_EXPIRING, 30 * day);
+    assert_age(&certificate, 0, V2_CERTIFICATE_EXPIRING, 3 * day);
+    assert_age(&certificate, -1, V2_CERTIFICATE_EXPIRED, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -240,6 +266,7 @@ int main(void)
         cmocka_unit_test(invalid_secret_gives_no_key),
         cmocka_unit_test(certificate_is_checked),
         cmocka_unit_test(certificate_is_valid_for_a_month_and_renewed_daily),
+        cmocka_unit_test(offline_certificate_alerts_a_month_and_three_days_before_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -141,3 +141,14 @@ WORLD_TEST(upload_that_may_not_or_does_not_end_changes_nothing)
     assert_false(has_files(&stopped));
     assert_int_equal(shoal_logged(scene.node, "restarting"), 0);
 }
+
+// The restored node could not start, and would have no page on which to repair that.
+WORLD_TEST(backup_with_a_server_key_and_no_certificate_is_refused)
+{
+    struct scene scene = scene_begin(world);
+    shoal_run(scene.node, "certificate request");
+    assert_int_equal(unlink(world_text(world, "%s/authority.key", shoal_data(scene.node))), 0);
+    struct answer file = client_get(client_with_role(scene.node, "admin"), "backup.tar");
+    struct upload upload = begin_upload(scene.node, file, "keep");
+    assert_contains(send_all(&upload).text, "does not fit the server key");
+}

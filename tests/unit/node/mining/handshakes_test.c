@@ -59,7 +59,8 @@ static void on_turn_ended(void *context, struct now now)
 
 static int set_up(void **state)
 {
-    static const uint8_t secret[CURVE_SECRET_SIZE] = {1};
+    struct v2_keys keys = {.secret = {1}};
+    assert_true(curve_public(keys.secret, &keys.certificate.authority));
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     assert_non_null(fixture);
     fixture->log = log_new_silent();
@@ -68,7 +69,7 @@ static int set_up(void **state)
     fixture->now.wall.ms = 20000 * DAY_MS;
     const struct handshakes_options options = {.loop = fixture->loop,
                                                .env = &fixture->env,
-                                               .authority_secret = secret,
+                                               .keys = &keys,
                                                .answered = on_answered,
                                                .is_open = is_open,
                                                .context = fixture};
@@ -106,7 +107,7 @@ static struct v2_certificate finish(struct fixture *fixture, size_t index)
     struct v2_url url;
     struct curve_x key;
     snprintf(text, sizeof(text), "stratum2+tcp://HOST:3333/%s",
-             handshakes_authority(fixture->handshakes));
+             handshakes_view(fixture->handshakes).authority);
     assert_int_equal(v2_url_parse(text, &url), V2_URL_OK);
     assert_true(v2_noise_finish(&client->key, client->answer, &certificate, &key, &keys));
     assert_memory_equal(&keys, &client->keys, sizeof(keys));
@@ -155,6 +156,28 @@ static void certificate_follows_the_clock(void **state)
     }
 }
 
+// The lane's thread has the old keys at that moment, because it makes its stock.
+static void new_keys_serve_the_next_handshake_and_are_not_renewed(void **state)
+{
+    struct fixture *fixture = *state;
+    static const uint8_t authority[CURVE_SECRET_SIZE] = {2};
+    struct v2_keys keys = {.place = V2_AUTHORITY_OFFLINE, .secret = {3}};
+    struct v2_whole_certificate *given = &keys.certificate;
+    assert_true(curve_public(authority, &given->authority));
+    assert_true(curve_public(keys.secret, &given->server));
+    assert_true(v2_certificate_set_period(&given->sent, fixture->now.wall, 90 * DAY_MS / 1000));
+    assert_true(v2_certificate_sign_period(&given->sent, authority, &given->server, &fixture->env));
+    assert_true(handshakes_set_keys(fixture->handshakes, &keys));
+    assert_false(handshakes_set_keys(fixture->handshakes, &keys));
+    for (size_t i = 0; i < 2; i++) {
+        say_hello(fixture, i);
+        net_loop_run(fixture->loop);
+        struct v2_certificate certificate = finish(fixture, i);
+        assert_true(v2_certificate_equal(&certificate, &given->sent));
+        fixture->now.wall.ms += 80 * DAY_MS;
+    }
+}
+
 // Devices that give up and connect again would otherwise wait behind their own old handshakes.
 static void client_that_left_costs_nothing(void **state)
 {
@@ -188,6 +211,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         TEST(crowd_is_answered_a_few_in_each_turn),
         TEST(certificate_follows_the_clock),
+        TEST(new_keys_serve_the_next_handshake_and_are_not_renewed),
         TEST(client_that_left_costs_nothing),
         TEST(full_queue_refuses_and_ends_with_the_node),
     };

@@ -1,5 +1,5 @@
 // The file with the secret of the authority key: created once, for its user alone, and read as
-// people copy it.
+// people copy it. The world's scene `certificate` has the files of an offline authority.
 #include "node/mining/v2_keys.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -26,7 +26,7 @@ struct fixture {
     struct log *log;
     struct test_log lines;
     struct env env;
-    uint8_t secret[CURVE_SECRET_SIZE];
+    struct v2_keys keys;
     struct error error;
 };
 
@@ -52,7 +52,7 @@ static int tear_down(void **state)
 
 static bool open_file(struct fixture *fixture)
 {
-    return v2_keys_open(fixture->folder.path, &fixture->env, fixture->secret, &fixture->error);
+    return v2_keys_open(fixture->folder.path, &fixture->env, &fixture->keys, &fixture->error);
 }
 
 static void write_file(const struct fixture *fixture, const void *content, size_t size)
@@ -72,26 +72,31 @@ static void first_start_creates_the_key_of_all_later_ones(void **state)
     mode_t mask = umask(0);
     assert_true(open_file(fixture));
     umask(mask);
-    memcpy(first, fixture->secret, sizeof(first));
+    memcpy(first, fixture->keys.secret, sizeof(first));
     assert_int_equal(stat(fixture->path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
-    memset(fixture->secret, 0, sizeof(fixture->secret));
+    memset(fixture->keys.secret, 0, sizeof(fixture->keys.secret));
     assert_true(open_file(fixture));
-    assert_memory_equal(fixture->secret, first, sizeof(first));
+    assert_memory_equal(fixture->keys.secret, first, sizeof(first));
 }
 
 static void key_of_another_pool_is_accepted_as_people_paste_it(void **state)
 {
     struct fixture *fixture = *state;
     static const char *const contents[] = {
-        SECRET, SECRET "\n", "\xef\xbb\xbf" SECRET "\r\n", "\"" SECRET "\"\n", "  " SECRET " \n\n",
+        SECRET,
+        SECRET "\n",
+        "\xef\xbb\xbf" SECRET "\r\n",
+        "\"" SECRET "\"\n",
+        "  " SECRET " \n\n",
+        "\r\n" SECRET,
     };
     for (size_t i = 0; i < sizeof(contents) / sizeof(contents[0]); i++) {
         struct curve_x key;
         char text[V2_URL_KEY_SIZE];
         write_file(fixture, contents[i], strlen(contents[i]));
         assert_true(open_file(fixture));
-        assert_true(curve_public(fixture->secret, &key));
+        assert_true(curve_public(fixture->keys.secret, &key));
         v2_url_write_key(&key, text);
         assert_string_equal(text, PUBLIC);
     }
@@ -143,7 +148,7 @@ static void unwritable_folder_does_not_stop_the_node(void **state)
     struct curve_x key;
     assert_int_equal(rmdir(fixture->folder.path), 0);
     assert_true(open_file(fixture));
-    assert_true(curve_public(fixture->secret, &key));
+    assert_true(curve_public(fixture->keys.secret, &key));
 }
 
 int main(void)
