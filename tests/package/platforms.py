@@ -163,6 +163,12 @@ def helm(check: Check, folder: pathlib.Path) -> None:
     said = render(folder, {"replicas": 2})
     check("it refuses replicas with different keys for Stratum V2",
           said.returncode != 0 and "authorityKey" in said.stdout, said.stdout)
+    said = render(folder, {"replicas": 2, "serverKey": "k", "certificate": "c"})
+    check("it gives replicas a certificate instead of the authority key",
+          'CERTIFICATE: "c"' in said.stdout and "authority.key" not in said.stdout, said.stdout)
+    said = render(folder, {"certificate": "c"})
+    check("it refuses a certificate without its server key",
+          said.returncode != 0 and "serverKey" in said.stdout, said.stdout)
 
 
 def api_server(check: Check, folder: pathlib.Path) -> None:

@@ -15,11 +15,15 @@ config: {}
 # Image built from node/packaging/Dockerfile.
 image: shoal:0.2.0
 # Each pod is a node of its own, with its own identity and copy of the share-chain. More than one
-# needs authorityKey, and a pool that runs already.
+# needs authorityKey or certificate, and a pool that runs already.
 replicas: 1
 # Secret key for Stratum V2, the same on all pods: the content of the file authority.key in the data
 # directory of a node. Empty: the node creates one.
 authorityKey: ""
+# Instead, with an offline authority key: the content of the files miners-v2.key and miners-v2.cert
+# (docs/authority-key.md).
+serverKey: ""
+certificate: ""
 # Service for miners: LoadBalancer or NodePort.
 minersServiceType: LoadBalancer
 # For a pool with the default parameters. One of version 1 or 2 needs up to 20Gi and 4Gi.

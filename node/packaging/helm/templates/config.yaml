@@ -2,9 +2,12 @@
 {{- if ne (.Values.config.SHOAL_FIRST_NODE | default 0 | toString) "0" }}
 {{- fail "with SHOAL_FIRST_NODE, each pod would start a share-chain of its own: set replicas=1, and install a second release with config.SHOAL_SEED=FIRST-peers:8400" }}
 {{- end }}
-{{- if not .Values.authorityKey }}
+{{- if not (or .Values.authorityKey .Values.certificate) }}
 {{- fail "several replicas need one key for Stratum V2: start one replica, then set authorityKey to the output of: kubectl exec POD -- cat /var/lib/shoal/authority.key" }}
 {{- end }}
+{{- end }}
+{{- if or (ne (empty .Values.serverKey) (empty .Values.certificate)) (and .Values.authorityKey .Values.certificate) }}
+{{- fail "set either authorityKey, or both serverKey and certificate" }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap
@@ -24,12 +27,14 @@ stringData:
   {{- /* Numbers of a values file are floats, which Helm writes as 1e+06. */}}
   {{ $key }}: {{ kindIs "float64" $value | ternary (toJson $value) $value | quote }}
   {{- end }}
-{{- if .Values.authorityKey }}
+{{- if or .Values.authorityKey .Values.certificate }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ .Release.Name }}-authority
 stringData:
-  KEY: {{ .Values.authorityKey | trim | quote }}
+  KEY: {{ or .Values.authorityKey .Values.serverKey | trim | quote }}
+  KEY_FILE: {{ empty .Values.certificate | ternary "authority.key" "miners-v2.key" }}
+  CERTIFICATE: {{ .Values.certificate | quote }}
 {{- end }}

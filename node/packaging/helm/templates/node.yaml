@@ -69,11 +69,18 @@ spec:
         fsGroup: 101
         fsGroupChangePolicy: OnRootMismatch # else each start gives the group access to the keys
         seccompProfile: {type: RuntimeDefault}
-      {{- if .Values.authorityKey }}
+      {{- if or .Values.authorityKey .Values.certificate }}
       initContainers:
         - name: authority-key
           image: {{ .Values.image }}
-          command: [sh, -c, 'umask 077 && echo "$KEY" >/var/lib/shoal/authority.key']
+          command:
+            - sh
+            - -ec
+            - |
+              umask 077
+              cd /var/lib/shoal
+              echo "$KEY" >"$KEY_FILE"
+              [ -z "$CERTIFICATE" ] || echo "$CERTIFICATE" >miners-v2.cert
           envFrom:
             - secretRef: {name: {{ .Release.Name }}-authority}
           securityContext:
