@@ -77,6 +77,9 @@ bool proxy_url_parse(const char *text, struct proxy_url *proxy, struct error *wr
 
 bool proxy_url_read(char text[CONFIG_TEXT_SIZE], struct error *wrong)
 {
+    struct text_span plain = plain_text_trim_item(text_span_of(text));
+    memmove(text, plain.at, plain.size);
+    text[plain.size] = '\0';
     struct proxy_url proxy;
     bool is_valid = proxy_url_parse(text, &proxy, wrong);
     explicit_bzero(&proxy, sizeof(proxy));

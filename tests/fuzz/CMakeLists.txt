@@ -51,7 +51,7 @@ shoal_fuzzer(loans_fuzz SOURCES loans_fuzz.c LINKS shoal_dht)
 set(sync ${CMAKE_SOURCE_DIR}/tests/unit/dht/sync)
 shoal_fuzzer(sync_fuzz SOURCES sync_fuzz.c ${sync}/sync_toy.c ${sync}/sync_toy_make.c
   ${sync}/sync_toy_table.c LINKS shoal_dht)
-foreach(decoder proxy_header web_socket)
+foreach(decoder proxy_header socks web_socket)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_io)
 endforeach()
 foreach(decoder http_fields notify_answer otlp_answer)

@@ -63,23 +63,25 @@ void client_route_find(struct net_loop *loop, enum net_party party, const char *
 // resolver.
 static curl_socket_t open_private(void *context, curlsocktype purpose, struct curl_sockaddr *to)
 {
+    struct client_route *route = context;
     struct net_address address;
-    (void)context;
     (void)purpose;
     net_address_from_socket(&to->addr, &address);
-    return net_proxy_is_private(&address.ip)
-               ? socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol)
-               : CURL_SOCKET_BAD;
+    if (!net_proxy_is_private(&address.ip))
+        return CURL_SOCKET_BAD;
+    route->has_private_address = true;
+    return socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
 }
 
-bool client_route_apply(const struct client_route *route, void *easy)
+bool client_route_apply(struct client_route *route, void *easy)
 {
     // Empty texts switch off the variables of the environment.
     return curl_easy_setopt(easy, CURLOPT_PROXY, route->proxy_url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SOCKS5_AUTH, (long)CURLAUTH_BASIC) == CURLE_OK &&
            (route->way != CLIENT_WAY_PRIVATE ||
-            curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_private) == CURLE_OK);
+            (curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_private) == CURLE_OK &&
+             curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, route) == CURLE_OK));
 }
 
 int64_t client_route_limit_ms(const struct client_route *route, int64_t direct_ms)
@@ -122,8 +124,16 @@ bool client_route_explain(const struct client_route *route, void *easy, int resu
                           size_t detail_size)
 {
     long code = CURLPX_OK;
-    if (route->way != CLIENT_WAY_PROXY || (result != CURLE_PROXY && result != CURLE_COULDNT_CONNECT &&
-                                           result != CURLE_COULDNT_RESOLVE_PROXY))
+    if (route->way == CLIENT_WAY_PRIVATE && result == CURLE_COULDNT_CONNECT &&
+        !route->has_private_address) {
+        snprintf(
+            detail, detail_size,
+            "its name has no private address; write its public name, which the proxy resolves");
+        return true;
+    }
+    if (route->way != CLIENT_WAY_PROXY ||
+        (result != CURLE_PROXY && result != CURLE_COULDNT_CONNECT &&
+         result != CURLE_COULDNT_RESOLVE_PROXY))
         return false;
     curl_easy_getinfo(easy, CURLINFO_PROXY_ERROR, &code);
     if (refusal_text(code) != NULL)

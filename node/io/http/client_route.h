@@ -17,6 +17,7 @@ enum client_way {
 // The owner wipes it. Its texts are empty unless the way is CLIENT_WAY_PROXY.
 struct client_route {
     enum client_way way;
+    bool has_private_address; // libcurl has dialed one on CLIENT_WAY_PRIVATE
     char proxy_name[PROXY_URL_NAME_SIZE];
     char proxy_url[CLIENT_ROUTE_URL_SIZE]; // socks5h://USER:PASSWORD@HOST:PORT
 };
@@ -24,8 +25,9 @@ struct client_route {
 // A text that is no URL with a host, such as the path of a program, counts as a public host.
 void client_route_find(struct net_loop *loop, enum net_party party, const char *url,
                        struct client_route *route);
-// Sets the route on a handle of libcurl. The handle must not be used if that fails.
-bool client_route_apply(const struct client_route *route, void *easy);
+// Sets the route on a handle of libcurl, which borrows it. The handle must not be used if that
+// fails.
+bool client_route_apply(struct client_route *route, void *easy);
 // The time limit for this route; 0, for none, stays.
 int64_t client_route_limit_ms(const struct client_route *route, int64_t direct_ms);
 // True if the result of libcurl is a failure of the route, and then rewrites `detail` to tell a

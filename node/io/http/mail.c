@@ -6,8 +6,11 @@
 #include "node/base/ip.h"
 #include "node/io/http/authorities.h"
 
+#define URL_SIZE 1024 // more than any receiver has
+
 struct transfer {
     const struct mail *mail;
+    struct client_route route;
     size_t sent;
     struct mail_answer answer;
 };
@@ -106,6 +109,15 @@ static bool set_account(CURL *easy, const struct mail *mail)
             curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password) == CURLE_OK);
 }
 
+// libcurl greets with the path of the URL, or else with the name of this machine.
+static bool set_url(CURL *easy, const struct mail *mail)
+{
+    char url[URL_SIZE];
+    snprintf(url, sizeof(url), "%s%s", mail->url,
+             mail->route.way == CLIENT_WAY_PROXY ? "/localhost" : "");
+    return curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK;
+}
+
 static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to)
 {
     const struct mail *mail = transfer->mail;
@@ -118,9 +130,9 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
     curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); // other threads run
     authorities_use_on_thread(easy);
-    return to != NULL && curl_easy_setopt(easy, CURLOPT_URL, mail->url) == CURLE_OK &&
+    return to != NULL && set_url(easy, mail) &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "smtp,smtps") == CURLE_OK &&
-           client_route_apply(&mail->route, easy) &&
+           client_route_apply(&transfer->route, easy) &&
            curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS,
                             (long)client_route_limit_ms(&mail->route, mail->timeout_ms)) ==
                CURLE_OK &&
@@ -159,13 +171,14 @@ struct mail_answer mail_send(const struct mail *mail)
     if (!has_smtp())
         return (struct mail_answer){.text = "this libcurl has no SMTP; install the full library "
                                             "(on Fedora, libcurl instead of libcurl-minimal)"};
+    transfer.route = mail->route;
     CURL *easy = curl_easy_init();
     struct curl_slist *to = curl_slist_append(NULL, mail->to);
     CURLcode result = CURLE_FAILED_INIT;
     if (easy != NULL && set_all(easy, &transfer, to)) {
         curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, detail);
         result = curl_easy_perform(easy);
-        (void)client_route_explain(&mail->route, easy, (int)result, detail, sizeof(detail));
+        (void)client_route_explain(&transfer.route, easy, (int)result, detail, sizeof(detail));
     }
     struct mail_answer answer = transfer.answer; // before the reply to QUIT
     answer.is_accepted = result == CURLE_OK;
@@ -173,5 +186,6 @@ struct mail_answer mail_send(const struct mail *mail)
         explain(result, detail, &answer);
     curl_easy_cleanup(easy);
     curl_slist_free_all(to);
+    explicit_bzero(&transfer.route, sizeof(transfer.route));
     return answer;
 }

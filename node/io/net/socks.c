@@ -1,7 +1,6 @@
 #include "node/io/net/socks.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/ip.h"
 
 enum { VERSION = 5, LOGIN_VERSION = 1, COMMAND_CONNECT = 1 };
 enum { METHOD_NONE = 0, METHOD_LOGIN = 2, METHOD_REFUSED = 0xff };
@@ -29,22 +28,17 @@ static enum socks_result send_login(struct socks *socks, struct buffer *out)
     return SOCKS_MORE;
 }
 
+// An IP address is sent as a name, too. Tor takes a binary one for the result of a local look-up:
+// it warns, and with SafeSocks it refuses.
 static enum socks_result send_request(struct socks *socks, struct buffer *out)
 {
-    static const uint8_t start[] = {VERSION, COMMAND_CONNECT, 0};
-    struct ip ip;
+    static const uint8_t start[] = {VERSION, COMMAND_CONNECT, 0, ADDRESS_NAME};
     socks->step = SOCKS_AT_REPLY;
     socks->size = 0;
     if (socks->port == 0)
         return SOCKS_DONE;
     write_bytes(out, start, sizeof(start));
-    if (ip_parse(socks->host, &ip)) {
-        write_u8(out, ip.family == IP_V4 ? ADDRESS_IPV4 : ADDRESS_IPV6);
-        write_bytes(out, ip.bytes, ip.family == IP_V4 ? 4 : 16);
-    } else {
-        write_u8(out, ADDRESS_NAME);
-        write_part(out, socks->host);
-    }
+    write_part(out, socks->host);
     write_u16(out, __builtin_bswap16(socks->port));
     return SOCKS_MORE;
 }
@@ -117,7 +111,7 @@ enum socks_result socks_receive(struct socks *socks, struct reader *in, struct b
 }
 
 // Tor reports a refusal by the exit's policy as 2, an unknown name as 4, and a slow circuit as 6.
-// The codes from 0xf0 are its ExtendedErrors for onion services (socks-extensions, section 3).
+// The codes from 0xf0 are its ExtendedErrors for onion services (its proposal 304).
 const char *socks_reply_text(uint8_t reply)
 {
     static const char *const texts[] = {

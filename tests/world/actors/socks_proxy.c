@@ -82,15 +82,8 @@ static void read_login(struct tunnel *tunnel, struct reader *in)
 static void read_request(struct tunnel *tunnel, struct reader *in)
 {
     struct socks_proxy *proxy = tunnel->proxy;
-    uint32_t start = read_u32_be(in);
-    struct ip ip = {.family = start == 0x05010001 ? IP_V4 : IP_V6};
-    if (start == 0x05010003) {
-        read_part(in, tunnel->host);
-    } else {
-        assert_true(start == 0x05010001 || start == 0x05010004);
-        read_bytes(in, ip.bytes, ip.family == IP_V4 ? 4 : 16);
-        ip_to_text(&ip, tunnel->host);
-    }
+    assert_int_equal(read_u32_be(in), 0x05010003); // CONNECT to a name
+    read_part(in, tunnel->host);
     tunnel->port = __builtin_bswap16(read_u16(in));
     assert_true(!in->failed && in->left == 0);
     proxy->targets = memory_resize(proxy->targets, proxy->targets_count + 1, sizeof(char *));
@@ -193,8 +186,7 @@ void socks_proxy_stop(struct socks_proxy *proxy)
     struct tunnel *tunnel;
     net_listener_close(proxy->listener);
     proxy->listener = NULL;
-    LIST_FOREACH(tunnel, &proxy->tunnels, link)
-    {
+    LIST_FOREACH(tunnel, &proxy->tunnels, link) {
         if (tunnel->client != NULL)
             net_connection_reset(tunnel->client);
         if (tunnel->target != NULL)

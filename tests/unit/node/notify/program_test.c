@@ -10,7 +10,10 @@
 #include <unistd.h>
 #include "node/notify/compose.h"
 #include "node/notify/format.h"
+#include "node/notify/sender.h"
 #include "node/base/thread.h"
+#include "node/io/net/proxy.h"
+#include "tests/support/test_loop.h"
 #include "tests/unit/node/notify/small_farm.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 
@@ -53,8 +56,9 @@ static void install(const struct fixture *fixture, const char *text)
 
 static int run(struct fixture *fixture, const char *input, int64_t timeout_ms)
 {
-    struct program_call call = {
-        fixture->path, {(const uint8_t *)input, strlen(input)}, timeout_ms, NULL};
+    struct program_call call = {.path = fixture->path,
+                                .input = {(const uint8_t *)input, strlen(input)},
+                                .timeout_ms = timeout_ms};
     return program_run(&call, fixture->answer);
 }
 
@@ -94,6 +98,32 @@ static void program_inherits_neither_sockets_nor_secrets(void **state)
     close(open_on_exec);
 }
 
+static void on_sent(void *context, const struct outbox_answer *answer)
+{
+    struct net_loop *loop = context;
+    assert_non_null(strstr(answer->text, "[socks5h://ana:a%40b@127.0.0.1:1]"));
+    net_loop_stop(loop);
+}
+
+static void program_of_a_node_with_a_proxy_is_told_to_use_it(void **state)
+{
+    struct fixture *fixture = *state;
+    struct net_loop *loop = test_loop_new(GUARD_MS);
+    struct http_client *client = http_client_new(loop);
+    struct receiver receiver = {.kind = RECEIVER_PROGRAM};
+    struct buffer body;
+    snprintf(receiver.url, sizeof(receiver.url), "%s", fixture->path);
+    install(fixture, "#!/bin/sh\necho \"[$ALL_PROXY]\" >&2; exit 1");
+    net_proxy_set(loop, "socks5://ana:a@b@127.0.0.1:1");
+    struct sender *sender = sender_new(client, &receiver, on_sent, loop);
+    buffer_init(&body, 1);
+    assert_true(sender_start(sender, &body));
+    net_loop_run(loop);
+    sender_free(sender, GUARD_MS);
+    http_client_free(client);
+    test_loop_free(loop);
+}
+
 // Sets the flag when the child of the program holds the pipe.
 struct child_watch {
     struct pollfd pipe;
@@ -120,7 +150,8 @@ static void program_ends_with_its_children_when_it_is_late_or_cancelled(void **s
     install(fixture, "#!/bin/sh\ntrap '' TERM; (printf x; sleep 30) >\"$0.fifo\" & wait");
     assert_int_equal(mkfifo(fixture->fifo, 0600), 0);
     struct child_watch watch = {{open(fixture->fifo, O_RDONLY | O_NONBLOCK), POLLIN, 0}, false};
-    struct program_call call = {fixture->path, {NULL, 0}, GUARD_MS, &watch.is_running};
+    struct program_call call = {
+        .path = fixture->path, .timeout_ms = GUARD_MS, .is_cancelled = &watch.is_running};
     assert_true(thread_start(&thread, await_child, &watch));
     assert_int_equal(program_run(&call, fixture->answer), -1);
     pthread_join(thread, NULL);
@@ -235,6 +266,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         PROGRAM_TEST(answer_tells_how_the_program_ended),
         PROGRAM_TEST(program_inherits_neither_sockets_nor_secrets),
+        PROGRAM_TEST(program_of_a_node_with_a_proxy_is_told_to_use_it),
         PROGRAM_TEST(children_of_the_program_do_not_stay_as_zombies),
         PROGRAM_TEST(program_ends_with_its_children_when_it_is_late_or_cancelled),
         PROGRAM_TEST(example_of_the_manual_pauses_and_resumes_a_machine),

@@ -1,0 +1,239 @@
+// Requests, streams and mails of libcurl on a loop with a proxy. All hosts are this machine, so a
+// connection that went around the proxy would reach nothing else.
+#include "node/io/http/client_route.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/io/http/client_stream.h"
+#include "node/io/http/http_client.h"
+#include "node/io/http/mail.h"
+#include "node/io/net/lane.h"
+#include "tests/unit/node/io/net/scripted_proxy.h"
+
+#define HERE       "socks5://127.0.0.1"
+#define TIMEOUT_MS 60000
+#define REDIRECT                                                                                   \
+    "HTTP/1.1 302 Found\r\nLocation: http://127.0.0.1:1/\r\nContent-Length: 0\r\n"                 \
+    "Connection: close\r\n\r\n"
+
+struct outcome {
+    struct net_loop *loop;
+    enum http_result result;
+    int status;
+    char text[256];
+};
+
+static void on_answered(void *context, const struct http_answer *answer)
+{
+    struct outcome *outcome = context;
+    outcome->result = answer->result;
+    outcome->status = answer->status;
+    snprintf(outcome->text, sizeof(outcome->text), "%s", answer->detail);
+    net_loop_stop(outcome->loop);
+}
+
+static struct outcome request(struct scripted_proxy *proxy, enum net_party party, const char *url)
+{
+    struct outcome outcome = {.loop = proxy->loop};
+    struct http_client *client = http_client_new(proxy->loop);
+    const struct http_call call = {.url = url,
+                                   .party = party,
+                                   .timeout_ms = TIMEOUT_MS,
+                                   .answered = on_answered,
+                                   .context = &outcome};
+    assert_non_null(http_client_start(client, &call));
+    net_loop_run(proxy->loop);
+    http_client_free(client);
+    return outcome;
+}
+
+static void request_uses_the_proxy_whatever_the_environment_says(void **state)
+{
+    struct scripted_proxy *proxy = *state;
+    scripted_proxy_use(proxy, "socks5://ana:p%40:/s@127.0.0.1");
+    proxy->script = (struct script){{ANSWERS_LOGIN, ANSWER(REPLY_CONNECTED), ANSWER(REDIRECT)}};
+    assert_int_equal(request(proxy, NET_PARTY_OWN, "http://hook.localhost/").status, 302);
+    assert_message(proxy, 1, "\1\3ana\5p@:/s");
+    assert_message(proxy, 2, "\5\1\0\3\16hook.localhost\0\x50");
+    assert_int_equal(proxy->connections_count, 1);
+}
+
+// The proxy's port stands for the server.
+static void daemon_and_private_receiver_are_asked_directly(void **state)
+{
+    struct scripted_proxy *proxy = *state;
+    char url[64];
+    scripted_proxy_use(proxy, HERE);
+    proxy->script = (struct script){{ANSWER(REDIRECT)}};
+    snprintf(url, sizeof(url), "http://localhost:%u/", (unsigned)proxy->port);
+    assert_int_equal(request(proxy, NET_PARTY_OWN, url).status, 302);
+    assert_int_equal(request(proxy, NET_PARTY_STRANGER, url).result, HTTP_PROXY_FAILED);
+    snprintf(url, sizeof(url), "http://daemon.localhost:%u/", (unsigned)proxy->port);
+    assert_int_equal(request(proxy, NET_PARTY_DAEMON, url).status, 302);
+}
+
+static void failed_request_names_the_proxy_or_the_target(void **state)
+{
+    struct scripted_proxy *proxy = *state;
+    const char *url = "http://hook.localhost:1/";
+    scripted_proxy_use(proxy, HERE);
+    proxy->script = (struct script){{ANSWERS_LOGIN, ANSWER("\5\2\0\1\0\0\0\0\0\0")}};
+    assert_string_equal(request(proxy, NET_PARTY_OWN, url).text,
+                        "the proxy cannot connect: its rules forbid this address or port");
+    proxy->script = (struct script){{ANSWER("\5\2"), ANSWER("\1\1")}};
+    assert_non_null(
+        strstr(request(proxy, NET_PARTY_OWN, url).text, "usable: it refuses the login"));
+    scripted_proxy_stop(proxy);
+    assert_non_null(strstr(request(proxy, NET_PARTY_OWN, url).text, "usable: connection refused"));
+}
+
+static struct client_route route_of(struct scripted_proxy *proxy, const char *url)
+{
+    struct client_route route;
+    client_route_find(proxy->loop, NET_PARTY_OWN, url, &route);
+    return route;
+}
+
+static void route_follows_the_host_that_libcurl_reads(void **state)
+{
+    static const char *const public[] = {"http://0xcb007107/", "http://127.0.0.1@hook.example/",
+                                         "http://hook.example#@nas/", "smtp://[2001:db8::7]",
+                                         "/usr/local/bin/notify"};
+    struct scripted_proxy *proxy = *state;
+    assert_int_equal(route_of(proxy, public[0]).way, CLIENT_WAY_DIRECT);
+    scripted_proxy_use(proxy, HERE);
+    for (size_t i = 0; i < sizeof(public) / sizeof(public[0]); i++)
+        assert_int_equal(route_of(proxy, public[i]).way, CLIENT_WAY_PROXY);
+    assert_int_equal(route_of(proxy, "smtps://[fd00::5]:465").way, CLIENT_WAY_PRIVATE);
+    const struct client_route one = route_of(proxy, "http://a.example/1");
+    const struct client_route same = route_of(proxy, "https://a.example/2");
+    const struct client_route other = route_of(proxy, "http://b.example/1");
+    assert_string_equal(one.proxy_url, same.proxy_url);
+    assert_string_not_equal(one.proxy_url, other.proxy_url);
+    assert_int_equal(client_route_limit_ms(&one, 1), 1 + NET_PROXY_EXTRA_MS);
+}
+
+static void on_stream_closed(void *context, const char *reason)
+{
+    struct outcome *outcome = context;
+    snprintf(outcome->text, sizeof(outcome->text), "%s", reason);
+    net_loop_stop(outcome->loop);
+}
+
+static struct outcome open_stream(struct scripted_proxy *proxy)
+{
+    struct outcome outcome = {.loop = proxy->loop};
+    const struct client_stream_events events = {.closed = on_stream_closed};
+    const struct client_stream_options options = {"localhost", 1, true, TIMEOUT_MS};
+    struct client_stream *stream = client_stream_open(proxy->loop, &options, &events, &outcome);
+    net_loop_run(proxy->loop);
+    client_stream_close(stream);
+    return outcome;
+}
+
+static void stream_to_a_private_pool_has_its_tls_inside_the_proxy(void **state)
+{
+    struct scripted_proxy *proxy = *state;
+    scripted_proxy_use(proxy, HERE);
+    proxy->script = (struct script){{ANSWERS_LOGIN, ANSWER(REPLY_CONNECTED), ANSWER("")}};
+    open_stream(proxy);
+    assert_message(proxy, 2, "\5\1\0\3\11localhost\0\1");
+    assert_int_equal(proxy->messages[3].bytes[0], 22); // a handshake of TLS
+    scripted_proxy_stop(proxy);
+    assert_non_null(strstr(open_stream(proxy).text, "is not usable: connection refused"));
+}
+
+struct mailing {
+    struct mail mail;
+    struct mail_answer answer;
+};
+
+static void run_mail(void *data, struct net_call *call)
+{
+    struct mailing *mailing = data;
+    (void)call;
+    mailing->answer = mail_send(&mailing->mail);
+}
+
+static void on_mailed(void *context, void *data)
+{
+    (void)data;
+    net_loop_stop(context);
+}
+
+static struct mail_answer send_mail(struct scripted_proxy *proxy, const char *url,
+                                    struct client_route route)
+{
+    static const atomic_bool is_cancelled;
+    struct mailing mailing = {.mail = {.url = url,
+                                       .route = route,
+                                       .user = "",
+                                       .from = "a@example.org",
+                                       .to = "b@example.org",
+                                       .timeout_ms = TIMEOUT_MS,
+                                       .is_cancelled = &is_cancelled}};
+    struct net_lane *lane =
+        net_lane_new(&(struct net_lane_options){.loop = proxy->loop, .load_max = 1});
+    const struct net_task task = {
+        .run = run_mail, .done = on_mailed, .context = proxy->loop, .data = &mailing};
+    assert_true(net_lane_submit(lane, &task));
+    net_loop_run(proxy->loop);
+    (void)net_lane_free(lane, NET_LANE_FOREVER);
+    return mailing.answer;
+}
+
+static void mail_uses_the_proxy(void **state)
+{
+    struct scripted_proxy *proxy = *state;
+    const char *url = "smtp://mail.localhost:1";
+    scripted_proxy_use(proxy, HERE);
+    proxy->script =
+        (struct script){{ANSWERS_LOGIN, ANSWER(REPLY_CONNECTED "220 hi\r\n"), ANSWER("")}};
+    send_mail(proxy, url, route_of(proxy, url));
+    assert_message(proxy, 2, "\5\1\0\3\16mail.localhost\0\1");
+    assert_message(proxy, 3, "EHLO localhost\r\n");
+    scripted_proxy_stop(proxy);
+    assert_non_null(strstr(send_mail(proxy, url, route_of(proxy, url)).text, "is not usable"));
+}
+
+// 0.0.0.0 stands for the public address of a name: it is not private, but leads to this machine.
+static void private_route_dials_no_other_address(void **state)
+{
+    struct scripted_proxy *proxy = *state;
+    char url[64];
+    proxy->script = (struct script){{ANSWER("")}};
+    snprintf(url, sizeof(url), "smtps://0.0.0.0:%u", (unsigned)proxy->port);
+    const struct client_route private = {.way = CLIENT_WAY_PRIVATE};
+    assert_non_null(strstr(send_mail(proxy, url, private).text, "has no private address"));
+    assert_int_equal(proxy->connections_count, 0);
+    send_mail(proxy, url, (struct client_route){.way = CLIENT_WAY_DIRECT});
+    assert_int_equal(proxy->connections_count, 1);
+    scripted_proxy_stop(proxy);
+    snprintf(url, sizeof(url), "smtps://localhost:%u", (unsigned)proxy->port);
+    assert_null(strstr(send_mail(proxy, url, private).text, "has no private address"));
+}
+
+#define TEST(name)                                                                                 \
+    cmocka_unit_test_setup_teardown(name, scripted_proxy_set_up, scripted_proxy_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(request_uses_the_proxy_whatever_the_environment_says),
+        TEST(daemon_and_private_receiver_are_asked_directly),
+        TEST(failed_request_names_the_proxy_or_the_target),
+        TEST(route_follows_the_host_that_libcurl_reads),
+        TEST(stream_to_a_private_pool_has_its_tls_inside_the_proxy),
+        TEST(mail_uses_the_proxy),
+        TEST(private_route_dials_no_other_address),
+    };
+    setenv("no_proxy", "*", 1);
+    setenv("NO_PROXY", "*", 1);
+    setenv("ALL_PROXY", "socks5://127.0.0.1:1", 1);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
