@@ -29,8 +29,8 @@ async function mine(scene, collector) {
 
 function judgeFormat(collector) {
     const { requests } = collector;
-    checkEqual('the traces have every span', [...new Set(spansOf(collector).map(({ name }) => name))]
-        .sort().join(), [...NAMES].sort().join());
+    const names = new Set(spansOf(collector).map(({ name }) => name));
+    checkEqual('the traces have every span', [...names].sort().join(), [...NAMES].sort().join());
     checkEqual('each request is valid by the decoder of OpenTelemetry',
                requests.map(({ text }) => faultOfRequest(text)).join(''), '');
     check('each is a POST of JSON to /v1/traces, with the password of the URL',

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/io/http/http_server.h"
 #include "tests/world/actors/inbox.h"
+#include "tests/world/actors/socks_proxy.h"
 #include "tests/world/client.h"
 #include "tests/world/scenes/loans.h"
 
@@ -370,5 +371,25 @@ WORLD_TEST(reload_moves_waiting_traces_to_the_new_url_and_hides_its_secrets)
     mine_one(&scene);
     world_advance(world, MINUTE);
     assert_int_equal(inbox_attempts(second), attempts);
+    assert_int_equal(shoal_logged(scene.node, FAILURE), 1);
     assert_int_equal(client_metric(client, DROPPED), 1);
+}
+
+WORLD_TEST(only_a_private_collector_is_reached_without_the_proxy)
+{
+    struct scene scene = scene_prepare(world);
+    struct socks_proxy *tor = socks_proxy_new(world, "tor");
+    shoal_configure(scene.node, "proxy = %s", socks_proxy_url(tor));
+    struct inbox *collector = start_traced(&scene);
+    socks_proxy_stop(tor);
+    mine_one(&scene);
+    assert_int_equal(inbox_attempts(collector), 1);
+    assert_null(strstr(host_contacts(shoal_host(scene.node)), "collector"));
+    assert_int_equal(shoal_logged(scene.node, FAILURE " reason=\"proxy "), 1);
+
+    const char *address = host_ip(world_home_host(world, "nas"));
+    struct inbox *at_home = inbox_new(world, "nas");
+    shoal_configure(scene.node, "otlp-url = http://%s", address);
+    shoal_reload(scene.node);
+    await_spans(world, at_home, NEW_BLOCK, 1);
 }
