@@ -234,6 +234,13 @@ groups:
           summary: "Node {{ $labels.instance }} is close to its limit of open files"
           description: "New connections will fail. Raise LimitNOFILE in the systemd unit."
 
+      - alert: ShoalCertificateExpires
+        expr: shoal_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The Stratum V2 certificate of node {{ $labels.instance }} expires within 14 days, or has expired"
+          description: "Sign a new one with the offline authority key, and run `shoal certificate install`."
+
       - alert: ShoalRestarts
         expr: changes(process_start_time_seconds{job="shoal"}[1h]) > 3
         labels: {severity: warning}

@@ -715,6 +715,24 @@ tests:
               summary: "A receiver of notifications of node a:1 fails"
               description: "Run `shoal status` for the receiver and the reason. Its messages wait until it is repaired."
 
+  - name: a certificate with 13 days left, one with 15, and a node that signs its own
+    interval: 1m
+    input_series:
+      - series: 'shoal_certificate_expiry_timestamp_seconds{instance="a:1",job="shoal"}'
+        values: 1123200x5
+      - series: 'shoal_certificate_expiry_timestamp_seconds{instance="b:1",job="shoal"}'
+        values: 1296000x5
+      - series: 'shoal_certificate_expiry_timestamp_seconds{instance="c:1",job="shoal"}'
+        values: NaN NaN NaN NaN NaN NaN
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: ShoalCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: "a:1", job: shoal}
+            exp_annotations:
+              summary: "The Stratum V2 certificate of node a:1 expires within 14 days, or has expired"
+              description: "Sign a new one with the offline authority key, and run `shoal certificate install`."
+
   - name: a worker that stops, one that moves to another node, and one that mines
     interval: 1m
     input_series:
