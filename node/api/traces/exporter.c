@@ -80,8 +80,8 @@ static void log_result(struct exporter *exporter, const struct error *problem)
     exporter->is_failure_logged = true;
     log_event(log, LOG_WARN, "traces", "cannot send traces to the collector",
               LOG_TEXT("reason", problem->text),
-              LOG_TEXT("what_to_do", "check that otlp-url has the collector's port for OTLP over "
-                                     "HTTP, usually 4318; mining is not affected"));
+              LOG_TEXT("what_to_do", "check the collector and otlp-url; OTLP over HTTP usually has "
+                                     "port 4318. Mining is not affected"));
 }
 
 // OTLP asks for jitter. A wait that outlasts every trace would only delay the count of the dropped.

@@ -379,13 +379,16 @@ WORLD_TEST(only_a_private_collector_is_reached_without_the_proxy)
 {
     struct scene scene = scene_prepare(world);
     struct socks_proxy *tor = socks_proxy_new(world, "tor");
-    shoal_configure(scene.node, "proxy = %s", socks_proxy_url(tor));
-    struct inbox *collector = start_traced(&scene);
+    struct inbox *collector = inbox_new(world, "collector.example.org");
+    shoal_configure(scene.node, "proxy = %s\notlp-url = http://collector.example.org",
+                    socks_proxy_url(tor));
+    scene_start(&scene);
+    await_spans(world, collector, NEW_BLOCK, 1);
     socks_proxy_stop(tor);
     mine_one(&scene);
     assert_int_equal(inbox_attempts(collector), 1);
     assert_null(strstr(host_contacts(shoal_host(scene.node)), "collector"));
-    assert_int_equal(shoal_logged(scene.node, FAILURE " reason=\"proxy "), 1);
+    assert_int_equal(shoal_logged(scene.node, "no connection through the proxy"), 1);
 
     const char *address = host_ip(world_home_host(world, "nas"));
     struct inbox *at_home = inbox_new(world, "nas");
