@@ -39,6 +39,7 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
     struct trial_seeds trial = {.pool = &change->pool,
                                 .secret = fresh->secret,
                                 .proxy = settings_trial_proxy(change),
+                                .is_first_start = change->is_first_start,
                                 .data = change->running.data,
                                 .seeds = &fresh->seed};
     if (fresh->seed.count == 0)

@@ -105,7 +105,7 @@ struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
 
 #define SWARM_HOST_SIZE 46
 // Address of a random known node that gives work to miners of others (stratum-public). False if
-// there is none, and behind a proxy, which a miner would not use to go there.
+// there is none.
 bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port);
 
 // Events of the share-chain.

@@ -171,8 +171,7 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
 {
     struct endpoint endpoint;
     struct now now = net_loop_now(swarm->core->loop);
-    if (swarm->network == NULL || swarm->is_proxied ||
-        !peers_find_server(network_peers(swarm->network), now, &endpoint))
+    if (swarm->network == NULL || !peers_find_server(network_peers(swarm->network), now, &endpoint))
         return false;
     ip_to_text(&endpoint.address, host);
     *port = endpoint.port;

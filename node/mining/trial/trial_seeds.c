@@ -13,10 +13,11 @@
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/trial/trial_knock.h"
 
-#define WAIT_MS   6000
-#define REPEAT_MS 2000  // a datagram may be lost
-#define KNOCK_MS  1000  // for an answer by UDP, before the knock over TCP
-#define PROXY_MS  12000 // for a seed behind a proxy; a test in Settings may take 14 s
+#define WAIT_MS        6000
+#define REPEAT_MS      2000  // a datagram may be lost
+#define KNOCK_MS       1000  // for an answer by UDP, before the knock over TCP
+#define PROXY_MS       12000 // for a seed behind a proxy; a test in Settings may take 14 s
+#define SETUP_PROXY_MS 30000
 
 struct asked_seed {
     struct seed_run *run;
@@ -266,12 +267,13 @@ static void open_dht(struct seed_run *run)
 static void ask(struct seed_run *run)
 {
     struct error wrong;
+    int64_t proxy_ms = run->trial->is_first_start ? SETUP_PROXY_MS : PROXY_MS;
     net_proxy_set(run->loop, run->trial->proxy);
     bool is_proxied = net_proxy_is_set(run->loop);
     if (!is_proxied)
         open_dht(run);
     run->timer = net_timer_new(run->loop, on_timer, run);
-    run->until = mono_after(net_loop_now(run->loop).mono, is_proxied ? PROXY_MS : WAIT_MS);
+    run->until = mono_after(net_loop_now(run->loop).mono, is_proxied ? proxy_ms : WAIT_MS);
     run->repeat_at = MONO_NEVER;
     run->knock_at = MONO_NEVER;
     for (size_t i = 0; i < run->trial->seeds->count; i++) {

@@ -10,8 +10,9 @@
 
 struct trial_seeds {
     const struct pool *pool;
-    const char *secret; // of a private pool, or ""
-    const char *proxy;  // the value of that key
+    const char *secret;  // of a private pool, or ""
+    const char *proxy;   // the value of that key
+    bool is_first_start; // the setup can wait longer for a proxy
     // The directory with the node's identity. Without one, the trial creates it: that takes
     // seconds.
     const char *data;
