@@ -6,7 +6,14 @@
 
 #define NODE_PORT 8400
 
-enum flight_kind { FLIGHT_DATAGRAM, FLIGHT_CONNECT, FLIGHT_CONNECTED, FLIGHT_BYTES, FLIGHT_CLOSED };
+enum flight_kind {
+    FLIGHT_DATAGRAM,
+    FLIGHT_CONNECT,
+    FLIGHT_CONNECTED,
+    FLIGHT_BYTES,
+    FLIGHT_CLOSED,
+    FLIGHT_POSTPONED
+};
 
 struct net_flight {
     enum flight_kind kind;
@@ -97,6 +104,8 @@ static void fly(struct network_toynet *toynet, const struct net_flight *head, co
         toynet->watch(head->from, head->to, head->kind == FLIGHT_BYTES ? &head->pipe : NULL, data,
                       size);
     int64_t latency_ms = simulated_latency_ms(head->from, head->to, 5, 55);
+    if (head->kind == FLIGHT_CONNECT)
+        latency_ms += toynet->nodes[head->from].connect_ms;
     flights_add(&toynet->flights, toynet->now.mono.ms + latency_ms, flight);
 }
 
@@ -140,7 +149,7 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
     struct net_node *node = context;
     size_t index = index_of(node->toynet, to);
     struct net_flight flight = {.kind = FLIGHT_DATAGRAM, .from = node->index, .to = index};
-    if (index == NET_NODES_MAX)
+    if (index == NET_NODES_MAX || node->blocks_udp || node->toynet->nodes[index].blocks_udp)
         return;
     node->sent_to |= UINT64_C(1) << index;
     fly(node->toynet, &flight, data, size);
@@ -153,6 +162,15 @@ static void on_connect(void *context, uint32_t stream, const struct endpoint *to
     size_t index = index_of(node->toynet, to);
     struct net_flight flight = {.kind = FLIGHT_CONNECT, .from = node->index, .to = index};
     node->punches += is_from_listener;
+    if (node->is_proxy_down) {
+        flight =
+            (struct net_flight){.kind = FLIGHT_POSTPONED,
+                                .from = node->index,
+                                .to = node->index,
+                                .pipe = new_pipe(node->toynet, node->index, stream, NET_NODES_MAX)};
+        fly(node->toynet, &flight, NULL, 0);
+        return;
+    }
     if (index == NET_NODES_MAX)
         return; // the connection attempt stays unanswered
     flight.pipe = new_pipe(node->toynet, node->index, stream, index);
@@ -385,6 +403,28 @@ void net_fill(struct network_toynet *toynet, size_t count)
     }
 }
 
+void net_use_proxy(struct net_node *node, const struct ip *exit)
+{
+    node->config.is_proxied = true;
+    node->config.has_ipv4 = false;
+    node->config.port = 0;
+    node->is_closed_in = true;
+    node->exit = *exit;
+}
+
+void net_break_proxy(struct net_node *node)
+{
+    struct network_toynet *toynet = node->toynet;
+    node->is_proxy_down = true;
+    for (size_t i = 0; i < toynet->pipes_count; i++) {
+        size_t other = toynet->pipes[i].ends[1].node;
+        if (toynet->pipes[i].ends[0].node != node->index || other == NET_NODES_MAX)
+            continue;
+        fly(toynet, &(struct net_flight){FLIGHT_CLOSED, node->index, other, i, 0}, NULL, 0);
+        fly(toynet, &(struct net_flight){FLIGHT_CLOSED, other, node->index, i, 0}, NULL, 0);
+    }
+}
+
 void net_kill(struct net_node *node)
 {
     struct network_toynet *toynet = node->toynet;
@@ -447,6 +487,8 @@ static void arrive_at_listener(struct network_toynet *toynet, const struct net_f
     struct endpoint from = toynet->nodes[flight->from].endpoint;
     if (meet_own_dial(toynet, flight) || node->has_filter)
         return;
+    if (toynet->nodes[flight->from].exit.family != IP_NONE)
+        from.address = toynet->nodes[flight->from].exit;
     if (!toynet->pipes[flight->pipe].is_punch)
         from.port = (uint16_t)(40000 + flight->pipe % 20000);
     toynet->pipes[flight->pipe].is_punch = false;
@@ -476,6 +518,9 @@ static void arrive_at_stream(struct network_toynet *toynet, const struct net_fli
         network_connected(node->network, stream, net_now(node));
     } else if (flight->kind == FLIGHT_BYTES) {
         network_received(node->network, stream, flight->data, flight->size, net_now(node));
+    } else if (flight->kind == FLIGHT_POSTPONED) {
+        pipe->ends[end].node = NET_NODES_MAX;
+        network_postponed(node->network, stream, net_now(node));
     } else {
         pipe->ends[end].node = NET_NODES_MAX;
         network_closed(node->network, stream, net_now(node));

@@ -36,6 +36,10 @@ struct net_node {
     // connection between two listening ports that it is dialling itself.
     bool has_filter;
     bool changes_ports;     // its connections never leave from the listening port
+    bool blocks_udp;        // no datagram leaves or arrives
+    bool is_proxy_down;     // its dials are postponed
+    int64_t connect_ms;     // added to the time of each of its dials
+    struct ip exit;         // the source of its connections; no family: its own address
     uint64_t sent_to;       // one bit per node
     int64_t clock_error_ms; // of its wall clock
     unsigned side;          // nodes on different sides cannot reach each other
@@ -101,6 +105,10 @@ struct net_node *net_add(struct network_toynet *toynet);
 void net_start(struct net_node *node);
 // Adds `count` nodes and starts one every 100 ms.
 void net_fill(struct network_toynet *toynet, size_t count);
+// Before its start: the node gets a proxy with this exit address, and no port or datagrams.
+void net_use_proxy(struct net_node *node, const struct ip *exit);
+// Ends the node's connections and sets is_proxy_down.
+void net_break_proxy(struct net_node *node);
 // Stops the node without notice.
 void net_kill(struct net_node *node);
 // Stops the node with BYE and keeps its saved state.

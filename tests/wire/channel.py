@@ -1,5 +1,6 @@
 """Opens the datagrams and streams of docs/wire.md, as a reader that has secrets of both ends."""
 
+import hashlib
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
@@ -55,6 +56,28 @@ def open_datagram(key: bytes, data: bytes) -> Datagram:
     if not reader.is_at_end() or len(data) > DATAGRAM_MAX:
         raise Refused(f"a datagram of {len(data)} bytes and kind {kind}")
     return Datagram(kind, token, transaction, identity, text)
+
+
+def open_stream_knock(
+    pool: bytes, seed_secret: bytes, initiator: Reader, responder: Reader
+) -> list[bytes]:
+    """The records in the answer to a knock of a public pool; none if the stream has no knock."""
+    knock = initiator.data[:48]
+    start = b"shoal stream knock" + b"\0" + pool + knock[:32]
+    pool_key, seed_key = blake2b_256(start), blake2b_256(start, x25519(seed_secret, knock[:32]))
+    if hashlib.blake2b(b"knock", key=pool_key, digest_size=16).digest() != knock[32:]:
+        return []
+    initiator.take(48)
+    long_nonce = responder.take(24)
+    text = unseal(pool_key, long_nonce, responder.take(2112))
+    if hashlib.blake2b(text[:2064], key=seed_key, digest_size=32).digest() != text[2064:]:
+        raise Refused("the proof of a knock's answer does not fit")
+    reader, records = Reader(text[:2064]), list[bytes]()
+    while len(records) < 8 and (size := reader.uint(2)):
+        records.append(reader.take(size))
+    if not records or any(reader.rest()):
+        raise Refused("the records of a knock's answer")
+    return records
 
 
 class Noise:

@@ -1,6 +1,7 @@
 // build/tests/record: a conversation of six nodes, as docs/wire.md describes it, for
-// tests/wire/run. They find each other by datagrams, four join late and fetch the chain, one of
-// them by a knock, a block is found, one borrows a template and hands over a block, one stops.
+// tests/wire/run. They find each other by datagrams, and one by a knock over TCP. Four join late
+// and fetch the chain, one of them by a knock, a block is found, one borrows a template and hands
+// over a block, one stops.
 // Everything is seeded, so that the same bytes come each time.
 //
 // A line for each fact, words separated by blanks, bytes in hex:
@@ -132,7 +133,10 @@ int main(void)
     const struct network_seed without_key = {.endpoint = toynet->nodes[0].endpoint};
     toynet->nodes[NODES - 1].config.seeds = &without_key;
     toynet->nodes[NODES - 1].config.seeds_count = 1;
-    for (size_t i = 2; i < NODES; i++)
+    toynet->nodes[2].blocks_udp = true;
+    net_start(&toynet->nodes[2]);
+    net_run(toynet, 150000); // until it asks for records
+    for (size_t i = 3; i < NODES; i++)
         net_start(&toynet->nodes[i]);
     net_run(toynet, 30000);
     mine(toynet, NODES, SHARES_AFTER);

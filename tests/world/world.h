@@ -88,6 +88,8 @@ const char *host_ip(const struct host *host);
 // Puts the host behind a router that drops unsolicited packets. A router that does not keep ports
 // gives each datagram flow and each connection another one.
 void host_add_router(struct host *host, bool keeps_ports);
+// No datagram leaves or reaches the host.
+void host_block_udp(struct host *host);
 // The router lets everything for this port in.
 void host_forward_port(struct host *host, uint16_t port);
 // A new loop on the host. The world runs it and frees it.

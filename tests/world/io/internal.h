@@ -24,7 +24,7 @@ struct router_flow {
 };
 
 struct host_router {
-    bool is_there, keeps_ports;
+    bool is_there, keeps_ports, blocks_udp;
     size_t forwarded_count;
     uint16_t forwarded[ROUTER_FORWARDED_MAX];
     struct router_flow flows[ROUTER_FLOWS_MAX];

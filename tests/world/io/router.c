@@ -10,6 +10,11 @@ void host_add_router(struct host *host, bool keeps_ports)
     host->router = (struct host_router){.is_there = true, .keeps_ports = keeps_ports};
 }
 
+void host_block_udp(struct host *host)
+{
+    host->router.blocks_udp = true;
+}
+
 void host_forward_port(struct host *host, uint16_t port)
 {
     assert(host->router.forwarded_count < ROUTER_FORWARDED_MAX);
@@ -60,6 +65,8 @@ uint16_t router_send(const struct route *route, uint16_t port, const struct net_
 
 bool router_receive(const struct route *route, uint16_t *port)
 {
+    if (route->from->router.blocks_udp || route->to->router.blocks_udp)
+        return false;
     for (size_t i = 0; i < ROUTER_FLOWS_MAX && route->to->router.is_there; i++) {
         const struct router_flow *flow = &route->to->router.flows[i];
         if (is_with(flow, &route->source) && flow->outside == *port) {

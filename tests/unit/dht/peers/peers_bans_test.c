@@ -44,6 +44,60 @@ static void ban_lasts_ten_minutes_by_address_and_by_identity(void **state)
     pool_close(&pool);
 }
 
+static void ban_spares_the_nodes_that_were_connected_from_its_address(void **state)
+{
+    (void)state;
+    struct pool pool;
+    uint32_t evicted = 0;
+    pool_open(&pool, NULL);
+    struct endpoint exit = host(20, 1, 1, 1), other_exit = host(20, 2, 1, 1);
+    assert_int_equal(call_us(&pool, 2, exit, &evicted), PEERS_ADMITTED);
+    uint32_t honest = pool.last_peer;
+    assert_int_equal(call_us(&pool, 3, host(20, 3, 1, 1), &evicted), PEERS_ADMITTED);
+    ban_ms(&pool, 1, exit);
+    ban_ms(&pool, 4, other_exit);
+    assert_true(is_there(&pool, honest));
+    peers_closed(pool.peers, honest, pool.now);
+    assert_true(peers_may_accept(pool.peers, &exit.address, pool.now));
+    assert_false(peers_may_accept(pool.peers, &other_exit.address, pool.now));
+    assert_int_equal(call_us(&pool, 1, exit, &evicted), PEERS_BANNED);
+    assert_int_equal(call_us(&pool, 3, exit, &evicted), PEERS_BANNED);
+    assert_int_equal(call_us(&pool, 2, other_exit, &evicted), PEERS_BANNED);
+    assert_int_equal(call_us(&pool, 2, exit, &evicted), PEERS_ADMITTED);
+
+    peers_closed(pool.peers, pool.last_peer, pool.now);
+    peers_ban(pool.peers, &exit.address, 1000, pool.now);
+    assert_false(peers_may_accept(pool.peers, &exit.address, pool.now));
+    assert_int_equal(call_us(&pool, 2, exit, &evicted), PEERS_BANNED);
+    pool_close(&pool);
+}
+
+static void attacker_has_one_try_for_each_connection_that_it_had_before_the_ban(void **state)
+{
+    (void)state;
+    struct pool pool;
+    uint32_t evicted = 0;
+    unsigned connected = 0, tries = 0;
+    pool_open(&pool, NULL);
+    struct endpoint exit = host(20, 1, 1, 1);
+    while (call_us(&pool, connected + 1, exit, &evicted) == PEERS_ADMITTED)
+        connected++;
+    assert_int_equal(connected, 6);
+    assert_true(peers_fault(pool.peers, 1, PEERS_SCORE_BAN, pool.now));
+    for (uint32_t peer = 1; peer <= connected; peer++)
+        peers_closed(pool.peers, peer, pool.now);
+    for (unsigned i = 0; i < 100; i++) {
+        if (call_us(&pool, 1 + i % 50, exit, &evicted) != PEERS_ADMITTED)
+            continue;
+        assert_true(peers_fault(pool.peers, pool.last_peer, PEERS_SCORE_BAN, pool.now));
+        peers_closed(pool.peers, pool.last_peer, pool.now);
+        tries++;
+    }
+    assert_int_equal(tries, connected - 1);
+    assert_false(peers_may_accept(pool.peers, &exit.address, pool.now));
+    pool_close(&pool);
+}
+
 static void ipv6_is_banned_by_64(void **state)
 {
     (void)state;
@@ -223,6 +277,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(ban_lasts_ten_minutes_by_address_and_by_identity),
+        cmocka_unit_test(ban_spares_the_nodes_that_were_connected_from_its_address),
+        cmocka_unit_test(attacker_has_one_try_for_each_connection_that_it_had_before_the_ban),
         cmocka_unit_test(ipv6_is_banned_by_64),
         cmocka_unit_test(bans_double_up_to_a_day_and_are_forgotten_after_two_clean_ones),
         cmocka_unit_test(crowded_pool_bans_by_identity_only),
