@@ -43,6 +43,10 @@ WORLD_TEST(a_fall_back_pool_is_reached_only_through_the_proxy_also_while_that_is
     assert_int_equal(foreign_pool_counts(other).open, 0);
     assert_int_equal(shoal_logged(scene.node, "proxy not usable"), 1);
     assert_contains(shoal_log(scene.node), ":9050 is not usable: connection refused");
+
+    socks_proxy_start(tor);
+    world_until(world, rig_connect(scene.rig) && rig_works_on(scene.rig, foreign_pool_tip(other)),
+                10 * MINUTE);
     assert_is_hidden(&scene);
 }
 

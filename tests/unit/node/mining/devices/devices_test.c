@@ -12,6 +12,7 @@
 #include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
+#include "node/io/net/proxy.h"
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 
@@ -115,6 +116,14 @@ static int set_up(void **state)
     mock_open(farm, &farm->axeos);
     mock_open(farm, &farm->cgminer);
     *state = farm;
+    return 0;
+}
+
+// Nothing listens at the proxy's port, so the devices are only reached directly.
+static int set_up_with_proxy(void **state)
+{
+    set_up(state);
+    net_proxy_set(((struct farm *)*state)->loop, "socks5://127.0.0.1:1");
     return 0;
 }
 
@@ -323,6 +332,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         FARM_TEST(axeos_tells_power_and_temperature),
         FARM_TEST(cgminer_api_is_asked_without_axeos),
+        {"axeos_is_asked_beside_a_proxy", axeos_tells_power_and_temperature, set_up_with_proxy,
+         tear_down, NULL},
+        {"cgminer_api_is_asked_beside_a_proxy", cgminer_api_is_asked_without_axeos,
+         set_up_with_proxy, tear_down, NULL},
         FARM_TEST(braiins_os_needs_two_commands_and_later_gets_only_these),
         FARM_TEST(antminer_has_a_temperature_and_with_the_new_api_a_power),
         FARM_TEST(several_miners_behind_one_address_are_not_asked),
