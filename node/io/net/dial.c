@@ -75,6 +75,7 @@ static void on_resolved(void *context, const struct net_address *addresses, size
     struct net_connection *connection = dial->connection;
     struct sockaddr_storage address;
     size_t chosen = 0;
+    (void)reason;
     dial->resolve = NULL;
     while (chosen + 1 < count && addresses[chosen].ip.family != IP_V4)
         chosen++;
@@ -82,7 +83,6 @@ static void on_resolved(void *context, const struct net_address *addresses, size
         net_connection_fail(connection, "host name not found");
         return;
     }
-    (void)reason;
     (void)net_address_to_socket(&addresses[chosen], &address);
     int result = uv_tcp_connect(&dial->request, &connection->uv.tcp,
                                 (const struct sockaddr *)&address, on_connect);

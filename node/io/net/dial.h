@@ -1,4 +1,4 @@
-// The two ways of net_connect, and what they share. Only for node/io/net: other code must not
+// The two ways of net_connect, and their shared parts. Only for node/io/net: other code must not
 // choose the way itself.
 #ifndef SHOAL_NODE_IO_NET_DIAL_H
 #define SHOAL_NODE_IO_NET_DIAL_H

@@ -46,7 +46,7 @@ static void blame_target(struct handshake *handshake, const char *reason)
     snprintf(handshake->failure, sizeof(handshake->failure), NET_PROXY_UNREACHED, reason);
 }
 
-// The step decides who has failed.
+// The step decides whether the proxy or the target has failed.
 static void blame(struct handshake *handshake, enum net_proxy_state state, const char *reason)
 {
     if (handshake->socks.step == SOCKS_AT_REPLY)

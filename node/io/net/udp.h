@@ -23,6 +23,7 @@ typedef void net_udp_received(void *context, const struct net_address *from, con
 // Binds an address such as "0.0.0.0:8400" or "[::]:8400"; an IPv6 socket receives IPv6 only. Port 0
 // selects a free port. NULL with a message in `error` that contains the address, the problem and
 // what to do.
+// Fails on a loop with a proxy.
 struct net_udp *net_udp_open(struct net_loop *loop, const char *address, net_udp_received *received,
                              void *context, struct error *error);
 void net_udp_close(struct net_udp *udp); // accepts NULL; nothing is received after it
