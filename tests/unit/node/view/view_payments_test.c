@@ -131,7 +131,9 @@ static void recorded_payment_is_mature_only_after_the_daemon_has_named_its_block
     const struct payment payment = {.id = facts.id, .height = facts.height};
     struct ledger_block *block = ledger_add_found(fixture->node.books.ledger, &facts);
     node_fixture_place(fixture, block, 1);
-    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct watch_tip){.height = 1000});
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN,
+                   &(struct watch_tip){.id = {{2}}, .height = 1000});
+    assert_true(view_is_mature(view_paid_maturity(fixture->node.view, COIN_OWN, facts.height)));
     assert_false(view_is_mature(view_recorded_maturity(fixture->node.view, COIN_OWN, &payment)));
     node_fixture_place(fixture, block, 1000);
     assert_true(view_is_mature(view_recorded_maturity(fixture->node.view, COIN_OWN, &payment)));
