@@ -102,6 +102,8 @@ function checkSame(name, actual, expected) {
     checkEqual(name, JSON.stringify(actual), JSON.stringify(expected));
 }
 
+// The notes have a gap while a slow node is still reading the daemon's blocks.
+const rowsOf = ({ payments, work }) => ({ payments, work });
 const sumOf = (rows, member) => rows.reduce((sum, row) => sum + row[member], 0);
 const ofKind = (events, kind) => events.filter(({ event }) => event === kind);
 
@@ -121,7 +123,7 @@ async function judgeLoads(site) {
     checkSame('worker names stay text', [...new Set(first.work.map(({ worker }) => worker))].sort(),
               [...NAMES.values()].sort());
     checkSame('work is loaded with all digits', first.work, (await site.node.ask('work')).work);
-    checkSame('a second run changes nothing', await site.load(), first);
+    checkSame('a second run changes no row', rowsOf(await site.load()), rowsOf(first));
 
     await rig.grain();
     await site.scene.daemon.rpc.call('devreorg', 1);
@@ -154,12 +156,15 @@ async function judgeFailures(site) {
         checkSame(`${name}: the run fails and changes nothing`, [code !== 0, await site.tables()],
                   [true, before]);
     }
-    const note = 'shoal: Gap in the records';
-    await load(`[ $1 = work ] || echo '${note}' >&2; ${real} | sed '/Z,/d; s/,[0-9.e-]*$/,0/'`);
+    const note = 'shoal: a note';
+    await load(`[ $1 = work ] || echo '${note}' >&2
+                ${real} 2>/dev/null | sed '/Z,/d; s/,[0-9.e-]*$/,0/'`);
     checkSame('a node that has lost its data leaves mature payments, all work, and its notes',
               await site.tables(), { payments: before.payments.filter((row) => row.is_mature),
                                      work: before.work, notes: [{ note }] });
-    checkSame('the next run completes the tables', await site.load(), before);
+    const after = await site.load();
+    checkSame('the next run completes the tables', rowsOf(after), rowsOf(before));
+    check('and replaces the notes', after.notes.every((row) => row.note !== note));
 }
 
 async function judgeStream(site) {
@@ -187,7 +192,7 @@ async function judgeStream(site) {
     checkSame('worker names stay text there',
               ofKind(events, 'miner_up').map(({ worker }) => worker), [...NAMES.values()]);
 
-    await site.node.process.stop();
+    checkEqual('the node stops', (await site.node.process.stop()).code, 0);
     await site.node.start();
     const after = await site.waitForEvent('the restart', (last, all) =>
         last === all.at(-1) && last.event !== 'missed' && ofKind(all, 'missed').length > 1);
