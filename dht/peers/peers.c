@@ -138,6 +138,8 @@ static void add_connection(struct peers *peers, const struct peers_connection *f
     *connection = (struct connected_peer){.connection = *from, .role = role, .since = now.mono};
     set_address(peers, connection);
     scores_restore(peers, connection, now);
+    if (peers->connections_count == 1)
+        peers->expiry_min = 0; // see book_keeps
 }
 
 // Both sides must keep the same one of two connections: the one dialled by the node with the

@@ -85,7 +85,8 @@ bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
 // addresses are left out, except in crowded pools. Returns how many were appended.
 size_t peers_sample(struct peers *peers, size_t count_max, struct now now, struct buffer *out);
 // Without the DHT, nothing renews most records. While this is set, a node that was reached stays in
-// the book after its record has expired, until it has failed for about two hours.
+// the book after its record has expired, until it has failed for about two hours and another node
+// is connected.
 void peers_keep_reached(struct peers *peers, bool is_set);
 size_t peers_book_count(const struct peers *peers);
 // False without an address, and for a private one unless the pool is crowded.

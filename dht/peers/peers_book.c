@@ -123,9 +123,11 @@ void peers_keep_reached(struct peers *peers, bool is_set)
     peers->keeps_reached = is_set;
 }
 
+// Without any connection, the failures may be those of our own line, or of Tor behind the proxy.
 bool book_keeps(const struct peers *peers, const struct book_node *node)
 {
-    return peers->keeps_reached && node->is_reached && !is_terrible(node);
+    return peers->keeps_reached && node->is_reached &&
+           (!is_terrible(node) || peers->connections_count == 0);
 }
 
 // Records of lost nodes are kept for one more day. After a network split of some hours, no node

@@ -237,7 +237,7 @@ static void log_lender(struct node_borrower *borrower, const struct coin_borrowi
     if (is_rotation ? hash_equal(&of->parts.status->lender, &lender->id.hash) : !may_log(borrower))
         return;
     char address[ENDPOINT_TEXT_SIZE];
-    endpoint_to_text(&lender->endpoint, address);
+    swarm_endpoint_text(borrower->swarm, &lender->endpoint, address);
     log_event(borrower->core->log, is_rotation ? LOG_DEBUG : LOG_INFO, "borrow",
               "borrowing templates from a peer", LOG_TEXT("chain", chain_name(borrower, of->coin)),
               LOG_TEXT("peer", address));
@@ -321,7 +321,7 @@ static void on_lender_left(void *context, enum coin coin, const struct loan_lend
     of->parts.status->lenders_left += is_fault ? 1 : 0;
     if (end_text(end) != NULL && may_log(borrower)) {
         char address[ENDPOINT_TEXT_SIZE];
-        endpoint_to_text(&lender->endpoint, address);
+        swarm_endpoint_text(borrower->swarm, &lender->endpoint, address);
         log_event(borrower->core->log, is_fault ? LOG_WARN : LOG_INFO, "borrow",
                   is_fault ? "leaving a faulty lender" : "lender lost",
                   LOG_TEXT("chain", chain_name(borrower, coin)), LOG_TEXT("peer", address),

@@ -108,7 +108,7 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
     find_own_daemon(view, coin, borrowing);
     borrowing->daemon = daemons[borrowing->own];
     if (status->state == BORROW_ACTIVE) {
-        endpoint_to_text(&status->lender_endpoint, borrowing->lender);
+        swarm_endpoint_text(view->mining->swarm, &status->lender_endpoint, borrowing->lender);
         borrowing->template_age_ms = view_now(view).mono.ms - status->template_at.ms;
     }
     if (view_lacks_own_work(view, coin))

@@ -1,13 +1,14 @@
 // The program that SHOAL_RELEASED names and this build mine in one pool. In a pool of version 2,
 // each catches up from the other. In the built-in pool litecoin-regtest, the earlier release stands
 // between two nodes of this build, and Litecoin Core judges their blocks. It is also the seed of
-// a borrower, whose share it must accept.
+// a borrower, whose share it must accept, and the peer of a node behind a proxy.
 import { addressOf } from '../lib/addresses.mjs';
 import { Asker } from '../lib/asker.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from '../lib/checks.mjs';
 import { Litecoind } from '../lib/daemons.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
-import { freePort } from '../lib/processes.mjs';
+import { Process, freePort } from '../lib/processes.mjs';
+import { httpText, readMetrics } from '../lib/prometheus.mjs';
 import { firstDifference, judgeBlock, linksOf, problemsOfLinks } from '../lib/referee.mjs';
 import { Rig } from '../lib/rig.mjs';
 import { Node } from '../lib/shoal.mjs';
@@ -42,6 +43,40 @@ async function mineInVersion2(program) {
     await catchUp(scene, released, scene.node);
     Object.assign(scene.node.flags, { found: 0, seed: (await released.ask('dht')).own.seed });
     await catchUp(scene, scene.node, released);
+}
+
+// The earlier release cannot answer the knock, so only the second seed leads to it.
+async function joinThroughProxy(program) {
+    const scene = await Scene.begin('seed');
+    const port = await freePort();
+    const released = await scene.startPeer('older',
+                                           { program, 'http-listen': `127.0.0.1:${port}` });
+    const seeds = await Promise.all([released, scene.node].map(async (node) =>
+        (await node.ask('dht')).own.seed));
+    await waitFor('the seed to know the earlier release', 2 * WAIT_S, async () =>
+        (await scene.node.ask('peers')).book === 1);
+    const proxyPort = await freePort();
+    new Process('microsocks', 'microsocks', ['-i', '127.0.0.1', '-p', `${proxyPort}`]);
+    const hidden = await Node.make('hidden', scene.pool, [scene.daemon.url], {
+        found: 0, seed: seeds[0], proxy: `socks5://127.0.0.1:${proxyPort}` });
+    hidden.launch();
+    await waitFor('the status to name the older release', 2 * WAIT_S, async () =>
+        (await hidden.ask('status')).banner.advice.includes('older release'));
+    await hidden.process.stop();
+    hidden.flags.seed = seeds[1];
+    await hidden.start();
+    await waitFor('two peers', WAIT_S, async () => (await hidden.ask('peers')).outbound === 2);
+    await scene.node.process.stop();
+    await scene.mine([await scene.connect('hidden', 'p2wpkh', { node: hidden })], 2);
+    await scene.waitForAgreement([hidden, released]);
+    const countPeersMessages = async () => readMetrics((await httpText(port, '/metrics')).body)
+        .shoal_peer_messages_received_total.samples
+        .find(({ labels }) => labels.type === 'peers').value;
+    const before = await countPeersMessages();
+    await waitFor('a request for records', 180, async () => await countPeersMessages() > before);
+    const { refused, bans, peers } = await released.ask('peers');
+    checkEqual('knocks and the request cause no ban and no points',
+               [refused, bans.length, ...peers.map(({ score }) => score)].join(), '0,0,0');
 }
 
 // The second node is the earlier release, and the seed of the others.
@@ -136,5 +171,6 @@ await script('earlier_release', async () => {
         return;
     }
     await part('version 2', () => mineInVersion2(program));
+    await part('behind a proxy', () => joinThroughProxy(program));
     await part('the built-in pool', () => mineInBuiltInPool(program));
 });

@@ -225,6 +225,23 @@ static void dead_proxy_costs_no_known_peer(void **state)
     network_toynet_free(toynet);
 }
 
+static void peers_outlast_two_days_in_which_the_proxy_reaches_none(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = pool_of(2);
+    struct net_node *node = add_proxied(toynet);
+    net_start(node);
+    net_run(toynet, 10000);
+    net_kill(&toynet->nodes[0]);
+    net_kill(&toynet->nodes[1]);
+    net_run(toynet, 48 * HOUR_MS);
+    net_start(&toynet->nodes[1]);
+    net_run(toynet, 3 * PEERS_LOST_MS);
+    assert_int_equal(node->peers, 1);
+    assert_int_equal(stats_of(node).book, 1);
+    network_toynet_free(toynet);
+}
+
 static void connections_that_the_proxy_cut_short_are_no_failures(void **state)
 {
     (void)state;
@@ -325,6 +342,7 @@ int main(void)
         cmocka_unit_test(slow_proxy_has_time_to_connect_and_its_node_passes_on_no_record),
         cmocka_unit_test(node_learns_of_later_nodes_from_its_peers),
         cmocka_unit_test(dead_proxy_costs_no_known_peer),
+        cmocka_unit_test(peers_outlast_two_days_in_which_the_proxy_reaches_none),
         cmocka_unit_test(connections_that_the_proxy_cut_short_are_no_failures),
         cmocka_unit_test(peers_are_remembered_over_a_restart_during_a_long_outage),
         cmocka_unit_test(node_joins_through_a_seed_that_has_no_slot_for_its_exit),
