@@ -42,8 +42,9 @@ int main(int argc, char **argv)
         return EXIT_MISUSED;
     }
     int status = run(argv[1], argc - 2, (const char *const *)(argv + 2));
-    // A full disk or a closed pipe behind stdout is a failure with an exit status of its own.
-    if (fflush(stdout) != 0 && status == EXIT_OK)
+    // A full disk or a closed pipe behind stdout is a failure with an exit status of its own. A
+    // command's own fflush may have met it already.
+    if ((fflush(stdout) != 0 || ferror(stdout) != 0) && status == EXIT_OK)
         return EXIT_FAILED;
     return status;
 }

@@ -102,6 +102,15 @@ static bool write_whole(int file, const uint8_t *bytes, size_t size)
     return fsync(file) == 0;
 }
 
+bool private_file_check_unused(const char *path, struct error *error)
+{
+    char fresh[PRIVATE_FILE_PATH_SIZE];
+    struct stat status;
+    fresh_path(path, fresh);
+    const char *used = lstat(path, &status) == 0 ? path : fresh;
+    return lstat(used, &status) != 0 || error_set(error, "\"%.300s\" already exists", used);
+}
+
 bool private_file_prepare(const char *path, const void *data, size_t size, struct error *error)
 {
     char fresh[PRIVATE_FILE_PATH_SIZE];

@@ -1,6 +1,6 @@
-// Small files that only their owner can read: the keys and accounts.json in the
-// data directory. They are read and replaced as a whole: a new file is written beside the old one
-// and renamed when it is on disk. Blocks on the disk, so use it only for files that change rarely.
+// Small files that only their owner can read: keys, and accounts.json. They are read and replaced
+// as a whole: a new file is written beside the old one and renamed when it is on disk. Blocks on
+// the disk, so use it only for files that change rarely.
 #ifndef SHOAL_NODE_IO_PRIVATE_FILE_H
 #define SHOAL_NODE_IO_PRIVATE_FILE_H
 
@@ -25,6 +25,9 @@ enum private_file {
 enum private_file private_file_read(const char *path, const char *holds, struct log *log,
                                     struct buffer *out, struct error *error);
 
+// False with a sentence if a write would destroy a file: PATH or PATH.new. Outside the data
+// directory, the second one may be a user's own.
+bool private_file_check_unused(const char *path, struct error *error);
 // Writes PATH.new (mode 0600) and waits until it is on disk. On failure returns false with a
 // sentence and leaves no file.
 bool private_file_prepare(const char *path, const void *data, size_t size, struct error *error);

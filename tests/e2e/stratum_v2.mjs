@@ -216,10 +216,13 @@ async function install({ node }, signed, ...flags) {
     check('offline: the certificate is installed', code === 0, signed.error + error);
 }
 
-async function judgeOfflineMistakes(server) {
+async function judgeOfflineMistakes({ node }, server) {
     const key = readFileSync(join(folder('offline'), 'authority.key'), 'utf8');
+    writeFileSync(join(folder('offline'), 'next.key.new'), key);
     const mistakes = [
         [['new', 'authority.key'], 'already exists'],
+        [['new', 'next.key'], 'next.key.new" already exists'],
+        [['sign', join(node.data, 'miners-v2.key'), server], 'is the node\'s server key'],
         [['sign', 'authority.key', key], 'another kind of key'],
         [['sign', 'authority.key', server, '--for', '90'], 'such as 90d'],
         [['sign', 'node.cert', server], 'is no authority key'],
@@ -230,6 +233,13 @@ async function judgeOfflineMistakes(server) {
         check(`offline: a mistake gets "${words}"`,
               code > 0 && out === '' && error.includes(words) && !error.includes(key.trim()),
               error);
+    }
+    for (const args of [['sign', 'authority.key', server], ['new', 'unprinted.key']]) {
+        const { code, error } = await runCommand(
+            'sh', ['-c', '"$0" authority "$@" >/dev/full', join(BIN, 'shoal'), ...args],
+            { cwd: folder('offline') });
+        check(`offline: "${args[0]}" fails if its output finds a full disk`,
+              code === 1 && !error.includes('Signed'), error);
     }
 }
 
@@ -270,7 +280,7 @@ async function mineWithOfflineKey(scene) {
     await submitShare(miner);
     judgeShares('offline: miner across a renewal', miner, 2);
     miner.connection.close();
-    await judgeOfflineMistakes(server);
+    await judgeOfflineMistakes(scene, server);
     await judgeNewAuthority(scene, server);
 }
 

@@ -1,16 +1,18 @@
 // `shoal authority new|sign`: the work of the machine that keeps the authority key of Stratum V2
 // offline. Needs no node, configuration or network. command_certificate.c is the node's side.
+#include <errno.h>
 #include <sodium.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include "node/base/secret.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
+#include "node/config/text_file.h"
 #include "node/io/net/loop.h"
 #include "node/mining/v2_keys.h"
-#include "node/config/text_file.h"
 
 #define FILE_MAX   4096 // bytes
 #define DAY_S      86400
@@ -30,10 +32,9 @@ static int create(const struct command_line *line, const struct env *env,
 {
     const char *path = line->arguments[0];
     char text[V2_URL_KEY_SIZE];
-    struct stat status;
     struct error error;
-    if (lstat(path, &status) == 0)
-        return command_fail(EXIT_FAILED, "\"%.300s\" already exists; choose another name", path);
+    if (!private_file_check_unused(path, &error))
+        return command_fail(EXIT_FAILED, "%s; choose another name", error.text);
     if (!v2_keys_create_secret(path, env, secret, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
     public_text(secret, text);
@@ -76,9 +77,10 @@ static int print_certificate(const struct v2_whole_certificate *certificate, con
     int status = command_print(&out);
     if (status != EXIT_OK)
         return status;
+    if (fflush(stdout) != 0)
+        return command_fail(EXIT_FAILED, "cannot write the certificate: %s", strerror(errno));
     calendar_write_time(certificate->sent.valid_from, 0, from);
     calendar_write_time(certificate->sent.valid_until, 0, until);
-    fflush(stdout);
     fprintf(stderr,
             "Signed by the authority %s.\nValid from %s until %s UTC.\n"
             "At the node, run: shoal certificate install FILE\n",
@@ -109,6 +111,11 @@ static int sign(const struct command_line *line, const struct env *env,
     if (!v2_certificate_set_period(&certificate.sent, net_wall_clock(NULL), lifetime_s))
         return command_fail(EXIT_FAILED, "the clock of this machine is wrong; set it first");
     certificate.authority = public_text(secret, authority);
+    // Both files have one format. A node that signed itself would hold its authority key again.
+    if (memcmp(&certificate.authority, &certificate.server, sizeof(certificate.server)) == 0)
+        return command_fail(EXIT_FAILED,
+                            "\"%.300s\" is the node's server key; sign with the authority key",
+                            line->arguments[0]);
     (void)v2_certificate_sign_period(&certificate.sent, secret, &certificate.server, env);
     return print_certificate(&certificate, authority);
 }
