@@ -145,6 +145,20 @@ def umbrel_for_cash(check: Check) -> None:
           manifest)
 
 
+def key_files(check: Check, folder: pathlib.Path) -> None:
+    """Runs the chart's init container on one volume, before and after a change of the values."""
+    chart = (PACKAGING / "helm/templates/node.yaml").read_text()
+    script = re.findall(r"^            - \|\n((?:              .*\n)+)", chart, re.MULTILINE)[0]
+    data = folder / "key-files"
+    data.mkdir()
+    for name, certificate in (("miners-v2.key", "c"), ("authority.key", "")):
+        run("sh", "-ec", script.replace("/var/lib/shoal", "."), cwd=data,
+            env={**os.environ, "KEY": "k", "KEY_FILE": name, "CERTIFICATE": certificate})
+        files = sorted(path.name for path in data.iterdir())
+        check(f"a pod with {name} has a certificate only if the values have one",
+              name in files and ("miners-v2.cert" in files) == bool(certificate), files)
+
+
 def render(folder: pathlib.Path, values: object) -> subprocess.CompletedProcess[str]:
     path = folder / "values.json"
     path.write_text(json.dumps(values))
@@ -225,6 +239,7 @@ def test(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
     second_pod(check, shoal, folder)
     umbrel(check, shoal, folder)
     umbrel_for_cash(check)
+    key_files(check, folder)
     if has("helm"):
         helm(check, folder)
     if has("helm", "kubectl", "kube-apiserver", "etcd", "openssl"):

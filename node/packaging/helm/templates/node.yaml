@@ -80,6 +80,7 @@ spec:
               umask 077
               cd /var/lib/shoal
               echo "$KEY" >"$KEY_FILE"
+              rm -f miners-v2.cert # an earlier one would take the place of authorityKey
               [ -z "$CERTIFICATE" ] || echo "$CERTIFICATE" >miners-v2.cert
           envFrom:
             - secretRef: {name: {{ .Release.Name }}-authority}
