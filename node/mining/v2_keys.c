@@ -194,6 +194,15 @@ enum private_file v2_keys_read(const char *data, struct log *log, struct v2_keys
     return PRIVATE_FILE_FAILED;
 }
 
+bool v2_keys_are_usable(const char *data)
+{
+    struct v2_keys keys;
+    struct error ignored;
+    bool is_usable = v2_keys_read(data, NULL, &keys, &ignored) != PRIVATE_FILE_FAILED;
+    sodium_memzero(&keys, sizeof(keys));
+    return is_usable;
+}
+
 bool v2_keys_open(const char *data, const struct env *env, struct v2_keys *keys,
                   struct error *error)
 {

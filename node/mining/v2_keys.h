@@ -45,6 +45,8 @@ enum private_file v2_keys_read(const char *data, struct log *log, struct v2_keys
 // written, logs it and succeeds: miners are served all the same.
 bool v2_keys_open(const char *data, const struct env *env, struct v2_keys *keys,
                   struct error *error);
+// False if v2_keys_read fails, so that a node would not start.
+bool v2_keys_are_usable(const char *data);
 
 // The public server key. Creates the key if there is none.
 bool v2_keys_request(const char *data, const struct env *env, struct curve_x *server,

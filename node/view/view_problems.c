@@ -577,14 +577,15 @@ static void find_v2_keys(struct problem_search *search)
                        .text = "The files for Stratum V2 in the data directory are unusable.",
                        .advice = "The node keeps its earlier keys only until it stops. Run "
                                  "\"shoal reload\" to see the cause."});
+    // The file may hold an earlier key: moved, it would overwrite the one that has signed.
     if (own.has_authority_file)
         add_worded(search,
                    (struct view_problem){
                        .kind = PROBLEM_AUTHORITY_KEY,
-                       .text = "The authority key of Stratum V2 is still on this node.",
-                       .advice = "The node uses a certificate instead. Move authority.key from the "
-                                 "data directory to the offline machine. Run \"shoal reload\" "
-                                 "afterwards."});
+                       .text = "An authority key of Stratum V2 is still on this node.",
+                       .advice = "The node uses a certificate instead. If the key that has signed "
+                                 "it is safe offline, delete authority.key in the data directory. "
+                                 "Run \"shoal reload\" afterwards."});
 }
 
 static void for_each_coin(struct problem_search *search,

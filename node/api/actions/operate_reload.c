@@ -249,6 +249,10 @@ static bool check_v2_keys(const struct reload_keys *keys, const struct handshake
                           struct wall_time now, struct error *error)
 {
     const struct v2_certificate *fresh = &keys->fresh.certificate.sent;
+    if (keys->result == PRIVATE_FILE_MISSING && present->certificate == NULL)
+        return error_set(error, "the file is missing; restore a copy, or restart the node: it then "
+                                "creates a new key, which miners with Stratum V2 need in their "
+                                "settings");
     if (keys->result == PRIVATE_FILE_MISSING)
         return error_set(error, "the certificate and " V2_SERVER_KEY_FILE_NAME
                                 " are missing in the data directory; restore copies of both");
@@ -265,8 +269,10 @@ static void renew_v2_keys(struct reload *reload, const struct reload_keys *keys)
     const struct node_core *core = reload->operate->core;
     struct handshakes *handshakes = reload->operate->mining->miners.handshakes;
     const struct handshakes_view present = handshakes_view(handshakes);
-    // A node that could not save its authority key has logged that at its start.
-    if (handshakes == NULL || (keys->result == PRIVATE_FILE_MISSING && present.certificate == NULL))
+    // A node that could not save its authority key has logged that at its start. After a refusal,
+    // the status promises that a reload names the cause.
+    if (handshakes == NULL || (keys->result == PRIVATE_FILE_MISSING &&
+                               present.certificate == NULL && !present.has_refused_keys))
         return;
     bool is_on_node = keys->fresh.place == V2_AUTHORITY_ON_NODE;
     if (!check_v2_keys(keys, &present, net_loop_now(core->loop).wall, &reload->v2_problem)) {

@@ -278,20 +278,11 @@ bool backup_check(const char *folder, struct backup_document *document, struct e
                                : check_unlisted(&unlisted, error);
 }
 
-// A node does not start unless its server key and its certificate belong together.
-static bool check_v2_keys(const char *folder, struct error *error)
-{
-    struct v2_keys keys;
-    struct error ignored;
-    bool is_good = v2_keys_read(folder, NULL, &keys, &ignored) != PRIVATE_FILE_FAILED;
-    sodium_memzero(&keys, sizeof(keys));
-    return is_good || refuse(folder, V2_CERTIFICATE_FILE_NAME,
-                             "is missing or damaged, or does not fit the server key", error);
-}
-
 bool backup_check_usable(const char *folder, struct backup_document *document, struct pool *pool,
                          struct error *error)
 {
     return check_contents(&(struct unlisted_backup){folder, document, pool}, error) &&
-           check_v2_keys(folder, error);
+           (v2_keys_are_usable(folder) ||
+            refuse(folder, V2_CERTIFICATE_FILE_NAME,
+                   "is missing or damaged, or does not fit the server key", error));
 }

@@ -20,6 +20,7 @@ static int request(const struct command_line *line)
     bool has_key =
         (net_env_init(&env, log) || error_set(&error, "no random numbers from the system")) &&
         v2_keys_request(line->config.data, &env, &server, &error);
+    bool can_start = v2_keys_are_usable(line->config.data);
     backup_use_own_rights();
     log_free(log);
     if (!has_key)
@@ -29,6 +30,9 @@ static int request(const struct command_line *line)
     fflush(stdout);
     fprintf(stderr, "This server key is no secret. At the machine with the authority key, run:\n"
                     "shoal authority sign KEY-FILE SERVER-KEY > FILE\n");
+    if (!can_start)
+        fprintf(stderr, "shoal: warning: the node cannot start until you install a certificate for "
+                        "this key\n");
     return EXIT_OK;
 }
 
@@ -101,7 +105,8 @@ static int install(const struct command_line *line, struct node_client *node)
     if (status == EXIT_OK && backup_has(line->config.data, AUTHORITY_FILE_NAME))
         fprintf(stderr,
                 "The node no longer needs %s/" AUTHORITY_FILE_NAME
-                ". Keep a copy offline, delete the file, and run \"shoal reload\".\n",
+                ". If the key that has signed is safe offline, delete the file, and run "
+                "\"shoal reload\".\n",
                 line->config.data);
     return status;
 }

@@ -144,6 +144,7 @@ WORLD_TEST(key_moves_offline_and_back_while_miners_stay)
     assert_contains(output.error, "delete the file");
     assert_contains(server, text_at(shoal_ask(node, "status"), "stratum.certificate.server_key"));
     assert_string_equal(problem_of(node), "authority_key");
+    assert_contains(text_at(shoal_ask(node, "status"), "banner.advice"), "delete authority.key");
     assert_int_equal(unlink(file_of(node, "authority.key")), 0);
     shoal_run(node, "reload");
     assert_string_equal(problem_of(node), "");
@@ -248,6 +249,37 @@ WORLD_TEST(unusable_certificate_is_neither_installed_nor_reloaded)
     assert_int_equal(unlink(file_of(node, "miners-v2.cert")), 0);
     assert_int_equal(unlink(file_of(node, "miners-v2.key")), 0);
     assert_contains(shoal_try(node, "reload").out, "are missing");
+}
+
+WORLD_TEST(reload_names_the_cause_as_long_as_the_status_has_the_problem)
+{
+    struct shoal *node = scene_begin(world).node;
+    write_file(file_of(node, "authority.key"), "abc");
+    assert_contains(shoal_try(node, "reload").out, "is damaged");
+    assert_int_equal(unlink(file_of(node, "authority.key")), 0);
+    assert_contains(shoal_try(node, "reload").out,
+                    "authority.key: not applied: the file is missing");
+    assert_string_equal(problem_of(node), "certificate_files");
+    write_file(file_of(node, "authority.key"), SECRET);
+    shoal_run(node, "reload");
+    assert_string_equal(problem_of(node), "");
+}
+
+static bool is_request_warned(struct shoal *node)
+{
+    return strstr(shoal_try(node, "certificate request").error, "cannot start") != NULL;
+}
+
+WORLD_TEST(request_warns_while_the_node_could_not_start)
+{
+    struct shoal *node = prepare(world).node;
+    assert_true(is_request_warned(node));
+    write_file(file_of(node, "authority.key"), SECRET);
+    assert_false(is_request_warned(node));
+    install(node, usual);
+    assert_false(is_request_warned(node));
+    assert_int_equal(unlink(file_of(node, "miners-v2.key")), 0);
+    assert_true(is_request_warned(node));
 }
 
 // As without sudo, where the command would otherwise make a second data directory.
