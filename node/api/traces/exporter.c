@@ -26,6 +26,7 @@ struct waiting_trace {
 struct exporter {
     struct exporter_options options;
     char configured[CONFIG_TEXT_SIZE]; // the value of otlp-url
+    struct http_url url;               // its parts; url.url is empty if they are unusable
     struct http_client *client;        // made for the first request, so that only traces use it
     struct http_exchange *exchange;    // of the oldest trace
     struct net_timer *timer;           // runs while traces wait and no request is under way
@@ -115,17 +116,17 @@ static void on_answer(void *context, const struct http_answer *answer)
 
 static bool start_request(struct exporter *exporter)
 {
-    struct http_url url;
+    const struct http_url *url = &exporter->url;
     if (exporter->client == NULL)
         exporter->client = http_client_new(exporter->options.loop);
-    if (exporter->client == NULL || !http_url_parse(exporter->configured, 0, &url))
+    if (exporter->client == NULL)
         return false;
     const struct buffer *request = &oldest(exporter)->request;
     const struct http_call call = {
-        .url = url.url,
+        .url = url->url,
         .party = NET_PARTY_OWN,
-        .user = url.user[0] != '\0' || url.password[0] != '\0' ? url.user : NULL,
-        .password = url.password,
+        .user = url->user[0] != '\0' || url->password[0] != '\0' ? url->user : NULL,
+        .password = url->password,
         .user_agent = "shoal/" SHOAL_VERSION,
         .body = request->data,
         .body_size = request->size,
@@ -137,7 +138,6 @@ static bool start_request(struct exporter *exporter)
         .context = exporter,
     };
     exporter->exchange = http_client_start(exporter->client, &call);
-    explicit_bzero(&url, sizeof(url));
     return exporter->exchange != NULL;
 }
 
@@ -165,8 +165,24 @@ void exporter_free(struct exporter *exporter)
     http_client_free(exporter->client);
     net_timer_free(exporter->timer);
     drop_all(exporter);
-    explicit_bzero(exporter->configured, sizeof(exporter->configured));
+    explicit_bzero(exporter, sizeof(*exporter));
     free(exporter);
+}
+
+// The configuration accepts some URLs that the HTTP client does not, such as one with a long token.
+static void read_url(struct exporter *exporter)
+{
+    struct error problem;
+    if (http_url_parse(exporter->configured, 0, &exporter->url))
+        return;
+    explicit_bzero(&exporter->url, sizeof(exporter->url));
+    drop_all(exporter);
+    error_set(&problem,
+              "otlp-url is malformed, or has over %d characters in its user or password, or over "
+              "%d in the rest",
+              HTTP_SECRET_SIZE - 1, HTTP_URL_SIZE - 1);
+    if (exporter->configured[0] != '\0')
+        log_result(exporter, &problem);
 }
 
 void exporter_configure(struct exporter *exporter, const struct config *config)
@@ -180,8 +196,7 @@ void exporter_configure(struct exporter *exporter, const struct config *config)
     // The operator who has changed the URL gets its result in the log.
     exporter->is_failure_logged = false;
     exporter->log_again_at = now_of(exporter).mono;
-    if (config->otlp_url[0] == '\0')
-        drop_all(exporter);
+    read_url(exporter);
     send_after(exporter, FIRST_WAIT_MS);
 }
 
@@ -207,7 +222,7 @@ void exporter_apply(struct exporter *exporter, const struct event *event)
 {
     if (event->kind != EVENT_TRACE || exporter->configured[0] == '\0')
         return;
-    if (exporter->ring.count == QUEUE_MAX) {
+    if (exporter->ring.count == QUEUE_MAX || exporter->url.url[0] == '\0') {
         exporter->counts.dropped++;
         return;
     }

@@ -7,7 +7,7 @@
 //   - The first trace waits a second, so that the request does not compete with the block's jobs.
 //   - After a failure that may pass, the request is repeated with a growing delay.
 //   - A trace is *dropped* if the queue is full, if it has waited for five minutes, if the
-//     collector refuses it, or if a reload removes the key. A changed URL gets the waiting traces.
+//     collector refuses it, or if there is no usable URL. A changed URL gets the waiting traces.
 //
 // A stop or an upgrade discards the queue.
 #ifndef SHOAL_NODE_API_TRACES_EXPORTER_H

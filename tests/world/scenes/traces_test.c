@@ -375,6 +375,22 @@ WORLD_TEST(reload_moves_waiting_traces_to_the_new_url_and_hides_its_secrets)
     assert_int_equal(client_metric(client, DROPPED), 1);
 }
 
+WORLD_TEST(url_that_no_request_can_have_is_named_as_the_cause)
+{
+    struct scene scene = scene_prepare(world);
+    struct inbox *collector = start_traced(&scene);
+    world_advance(world, SECOND); // the first trace gets its answer
+    shoal_configure(scene.node, "otlp-url = http://7:%0256d@collector", 0);
+    shoal_reload(scene.node);
+    mine_one(&scene);
+    assert_int_equal(shoal_logged(scene.node, "over 255 characters in its user or password"), 1);
+    assert_int_equal(client_metric(client_new(scene.node, "prometheus"), DROPPED), 1);
+    shoal_configure(scene.node, "otlp-url = http://7:%0255d@collector", 0);
+    shoal_reload(scene.node);
+    mine_one(&scene);
+    await_spans(world, collector, NEW_BLOCK, 2);
+}
+
 WORLD_TEST(only_a_private_collector_is_reached_without_the_proxy)
 {
     struct scene scene = scene_prepare(world);
