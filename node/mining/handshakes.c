@@ -19,7 +19,7 @@ struct handshake_answer {
     struct v2_noise_keys keys;
 };
 
-// What the lane's thread uses. The loop does not touch it while `is_running`.
+// The data of the lane's thread. The loop does not touch it while `is_running`.
 struct run {
     struct env env;
     struct v2_keys keys;
