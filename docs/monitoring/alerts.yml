@@ -67,6 +67,14 @@ groups:
           summary: "Calls to daemon {{ $labels.daemon }} of node {{ $labels.instance }} fail"
           description: "The daemon is overloaded or its connection is unreliable. Check its log and the node's log."
 
+      - alert: ShoalProxyDown
+        expr: shoal_proxy_up == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The proxy of node {{ $labels.instance }} is down"
+          description: "The node reaches no peer or fall-back pool. Start Tor or the other proxy; `shoal status` has the reason."
+
       - alert: ShoalNoPeers
         expr: sum by (instance, job) (shoal_peers) == 0
         for: 5m

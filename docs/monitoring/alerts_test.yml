@@ -127,6 +127,21 @@ tests:
         eval_time: 40m
         exp_samples: [{value: 1}]
 
+  - name: proxy down, beside a node without one
+    interval: 1m
+    input_series:
+      - series: 'shoal_proxy_up{instance="a:1",job="shoal"}'
+        values: 1x5 0x25
+      - series: 'shoal_proxy_up{instance="b:1",job="shoal"}'
+        values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalProxyDown",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalProxyDown",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{value: 1}]
+
   - name: no peers, neither inbound nor outbound
     interval: 1m
     input_series:

@@ -225,6 +225,8 @@ static const char *good_news_of(enum problem_kind kind)
         return "The coin daemon is fast enough again";
     case PROBLEM_DRAINED:
         return "The node accepts miners again";
+    case PROBLEM_PROXY:
+        return "The proxy works again";
     case PROBLEM_TWIN:
         return "This node has its identity to itself again";
     case PROBLEM_NETWORK:

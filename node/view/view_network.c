@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include "node/base/text/units.h"
 #include "node/mining/upstream/feeds.h"
+#include "node/view/view_proxy.h"
 #include "node/view/view_state.h"
 
 // Leaves the statistics as they are until the network has begun.
@@ -14,9 +15,20 @@ static struct swarm_view read_swarm(const struct view *view, struct network_stat
     return swarm;
 }
 
-void view_network(const struct view *view, struct view_network *network)
+// While the proxy fails, advice about seeds would mislead.
+static struct swarm_problem find_problem(const struct view *view)
 {
     struct swarm_problem problem = swarm_problem(view->mining->swarm);
+    struct view_proxy proxy = view_proxy(view);
+    if (problem.text == NULL || proxy.is_up)
+        return problem;
+    return (struct swarm_problem){
+        .text = proxy.problem, .advice = proxy.advice, .stops_work = problem.stops_work};
+}
+
+void view_network(const struct view *view, struct view_network *network)
+{
+    struct swarm_problem problem = find_problem(view);
     *network = (struct view_network){.may_mint = !problem.stops_work,
                                      .problem = problem.text,
                                      .rule_change = swarm_rules_problem(view->mining->swarm).text};
@@ -47,7 +59,7 @@ void view_sync_progress(const struct sync_stats *sync, char text[VIEW_PROGRESS_S
 
 static void find_stop(const struct view *view, struct view_sharechain *chain)
 {
-    struct swarm_problem problem = swarm_problem(view->mining->swarm);
+    struct swarm_problem problem = find_problem(view);
     struct feeds_view feeds;
     feeds_view(view->mining->miners.feeds, &feeds);
     const char *drained = work_drain_reason(&view->mining->work);
@@ -189,6 +201,7 @@ void view_discovery(const struct view *view, bool has_address, struct view_disco
     discovery->is_private = swarm.is_private;
     discovery->is_first_node = swarm.is_first_node;
     discovery->has_rendezvous = swarm.has_rendezvous;
+    discovery->is_behind_proxy = view_proxy(view).is_set;
     discovery->listen_port = swarm.listen_port;
     if (has_address)
         add_address(view, &swarm, discovery);

@@ -79,7 +79,7 @@ struct view_discovery {
     bool has_begun;    // the node takes part in the network
     struct network_stats stats;
     struct net_udp_stats datagrams;
-    bool is_private, is_first_node, is_entry_point, has_rendezvous;
+    bool is_private, is_first_node, is_entry_point, has_rendezvous, is_behind_proxy;
     size_t seeds;
     uint16_t listen_port; // 0: none
     struct rendezvous_view rendezvous;

@@ -12,6 +12,7 @@
 #include "node/view/view_certificate.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
+#include "node/view/view_proxy.h"
 #include "node/view/view_state.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
@@ -276,6 +277,20 @@ static void find_drained(struct problem_search *search)
                     .kind = PROBLEM_DRAINED, .is_intended = true, .is_pause_cause = true});
 }
 
+static bool find_proxy(struct problem_search *search)
+{
+    struct view_proxy proxy = view_proxy(search->view);
+    if (proxy.is_up)
+        return false;
+    add_worded(search, (struct view_problem){.kind = PROBLEM_PROXY,
+                                             .is_error = true,
+                                             .is_pause_cause =
+                                                 swarm_problem(search->mining->swarm).stops_work,
+                                             .text = proxy.problem,
+                                             .advice = proxy.advice});
+    return true;
+}
+
 static bool find_twin(struct problem_search *search)
 {
     struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
@@ -307,6 +322,11 @@ static void find_network(struct problem_search *search, const char *clock_hint)
     if (seeds != NULL)
         write_format(&search->text, ": %s", seeds);
     write_format(&search->advice, "%s%s%s", progress, network.advice, clock_hint);
+    // Tor accepts connections also while it has no network.
+    const char *unreached = view_proxy(search->view).unreached;
+    if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
+        write_format(&search->advice,
+                     " The proxy answers, but reaches no node (%s): check its log.", unreached);
     add(search, (struct view_problem){.kind = PROBLEM_NETWORK,
                                       .is_pause_cause = network.stops_work,
                                       .is_about_seeds = network.is_about_seeds});
@@ -633,7 +653,7 @@ static void find_all(struct problem_search *search)
         find_slow_daemon(search, COIN_AUX);
     find_drained(search);
     // A twin loses its peers repeatedly, and each loss would cause a notification.
-    if (!find_twin(search))
+    if (!find_proxy(search) && !find_twin(search))
         find_network(search, clock.hint);
     for_each_coin(search, find_no_lender);
     find_rejecting_upstream(search);

@@ -105,6 +105,8 @@ static const struct column dht_columns[] = {
            "True for a private pool, which needs a secret."),
     COLUMN("is_found", view_discovery, is_first_node, BOOL,
            "True if the node is configured as the first one of a new pool."),
+    COLUMN("is_behind_proxy", view_discovery, is_behind_proxy, BOOL,
+           "True if the node has a proxy. It then takes no part in the DHT, and has no address."),
     COLUMN("seeds", view_discovery, seeds, COUNT, "Configured seeds."),
     COLUMN("nodes_ipv4", view_discovery, stats.dht.nodes_ipv4, COUNT,
            "Nodes in the routing table for IPv4.",

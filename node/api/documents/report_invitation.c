@@ -10,6 +10,9 @@
     "peer-listen, TCP and UDP, and set peer-public or give its address for the invitation), or "   \
     "set rendezvous = 1 and restart it"
 
+#define BEHIND_PROXY                                                                               \
+    "behind its proxy, this node accepts no connections: pass on the invitation of another member"
+
 struct invitation_page {
     char text[INVITATION_TEXT_SIZE];
     const char *problem;
@@ -106,7 +109,7 @@ static void put_invitation(const struct report_sources *sources, struct report_c
     page.has_secret = invitation.secret[0] != '\0';
     page.has_rendezvous = invitation.has_rendezvous;
     if (page.problem == NULL && invitation.seeds_count == 0 && !invitation.has_rendezvous)
-        page.problem = NO_WAY_IN;
+        page.problem = own.is_behind_proxy ? BEHIND_PROXY : NO_WAY_IN;
     bool fits = page.problem != NULL || invitation_encode(&invitation, page.text);
     assert(fits); // with one seed
     SINK_PUT(sink, &page);

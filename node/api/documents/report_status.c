@@ -8,6 +8,7 @@
 #include "node/view/view_earnings.h"
 #include "node/view/view_node.h"
 #include "node/view/view_network.h"
+#include "node/view/view_proxy.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
 #include "node/view/view_work.h"
@@ -178,6 +179,14 @@ static const struct column prices_columns[] = {
 };
 static const struct schema prices_schema = SCHEMA(view_prices, prices_columns);
 
+static const struct column proxy_columns[] = {
+    COLUMN("is_up", view_proxy, is_up, BOOL, "False if its latest handshake has failed.",
+           .metric = METRIC("shoal_proxy_up", "1 if the SOCKS5 proxy answers; NaN without one.")),
+    COLUMN("problem", view_proxy, problem, TEXT, "Why it is not up; null: it is.",
+           .null = IF_UNSET),
+};
+static const struct schema proxy_schema = SCHEMA(view_proxy, proxy_columns);
+
 struct store_row {
     const char *health;
     struct error problem;
@@ -240,6 +249,7 @@ struct status_page {
     struct view_prices prices;
     bool shows_prices;
     struct view_network network;
+    struct view_proxy proxy;
     struct view_stratum stratum;
     struct view_upstream upstream;
     bool has_aux_daemon, has_job, has_upstream;
@@ -315,6 +325,9 @@ static const struct column status_columns[] = {
            .omit = UNLESS(status_page, has_aux_daemon)),
     NESTED("network", status_page, network, report_network_schema,
            "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
+    NESTED("proxy", status_page, proxy, proxy_schema,
+           "The SOCKS5 proxy that hides the node's IP address; null: none is configured.",
+           .null = UNLESS(status_page, proxy.is_set)),
     NESTED("store", status_page, store, store_schema, "Database of the node."),
     NESTED("stratum", status_page, stratum, report_stratum_schema,
            "Miners of this node together; counters begin with the start."),
@@ -355,6 +368,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .income = view_income(view),
         .prices = view_prices(view),
         .shows_prices = report_shows_power(sources, call),
+        .proxy = view_proxy(view),
         .store = make_store(sources->store),
         .upgrade = view_upgrade(view),
     };

@@ -137,6 +137,10 @@ static void show_rendezvous(struct json_value document, struct show_out *out)
 
 void show_reachability(struct json_value document, struct show_out *out)
 {
+    if (show_get_bool(document, "is_behind_proxy")) {
+        show_line(out, "address", "hidden by the proxy; the node accepts no connections");
+        return;
+    }
     show_own(document, out);
     show_rendezvous(document, out);
 }
@@ -145,6 +149,13 @@ void show_dht(struct json_value document, struct show_out *out)
 {
     struct json_value requests = json_get(document, "requests");
     struct json_value datagrams = json_get(document, "datagrams");
+    if (show_get_bool(document, "is_behind_proxy")) {
+        show_line(out, "network", "behind a proxy, without the DHT");
+        show_line(out, "contacts", "%s; %s", show_get_count(document, "book", "peer address").value,
+                  show_get_count(document, "seeds", "seed").value);
+        show_reachability(document, out);
+        return;
+    }
     show_line(out, "network", "%s%s",
               !show_get_bool(document, "has_begun")  ? "not started"
               : show_get_bool(document, "is_joined") ? "joined"

@@ -309,20 +309,32 @@ static void show_nodes(struct json_value document, struct show_out *out)
     if (!json_is_object(network))
         return;
     struct show_text sync = show_get_text(network, "sync"), progress = show_get_progress(network);
-    bool is_explained = json_text_equals(json_get(json_get(document, "banner"), "code"), "network");
+    struct json_value code = json_get(json_get(document, "banner"), "code");
+    bool is_explained = json_text_equals(code, "network") || json_text_equals(code, "proxy");
+    const char *first =
+        json_is_object(json_get(document, "proxy"))
+            ? "first node of the pool: behind its proxy, no other node can join"
+            : "first node of the pool: to join, others need its invitation (\"shoal invite\")";
     if (is_explained && strcmp(sync.value, "alone") == 0)
         sync = show_get_text(network, "problem");
     show_line(out, "nodes", "%" PRId64 " connected (%" PRId64 " inbound); %s",
               show_get_number(network, "peers"), show_get_number(network, "inbound"),
               progress.value[0] != '\0'            ? progress.value
-              : show_get_bool(network, "is_first") ? "first node of the pool: to join, others need "
-                                                     "its invitation (\"shoal invite\")"
+              : show_get_bool(network, "is_first") ? first
               : strcmp(sync.value, "done") == 0    ? "synced with the pool"
                                                    : sync.value);
     if (!is_explained)
         show_problem_of(out, "", "", network, "problem");
-    if (!json_text_equals(json_get(json_get(document, "banner"), "code"), "rule_change"))
+    if (!json_text_equals(code, "rule_change"))
         show_problem_of(out, "", "", network, "rule_change");
+}
+
+static void show_proxy(struct json_value proxy, struct show_out *out)
+{
+    if (json_is_object(proxy))
+        show_line(out, "proxy", "%s",
+                  show_get_bool(proxy, "is_up") ? "in use; it hides the IP address of this node"
+                                                : show_get_text(proxy, "problem").value);
 }
 
 static void show_pool(struct json_value document, struct show_out *out)
@@ -358,6 +370,7 @@ void show_overview(struct json_value document, struct show_out *out)
     if (!json_is_text(json_get(json_get(document, "borrowing"), "text")))
         show_self_check(document, "self_check", "self-check", out);
     show_self_check(document, "aux_self_check", "", out);
+    show_proxy(json_get(document, "proxy"), out);
     show_nodes(document, out);
     show_pool(document, out);
 }
