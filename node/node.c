@@ -136,7 +136,8 @@ static bool check_built_in(const struct node_options *options, struct error *err
             options->pool->name);
     log_event(options->log, LOG_WARN, "node", "joining a public pool",
               LOG_TEXT("pool", options->pool->name),
-              LOG_TEXT("what_becomes_public", POOL_BUILT_IN_PUBLIC));
+              LOG_TEXT("what_becomes_public",
+                       options->config->proxy[0] != '\0' ? PROXY_PUBLIC : POOL_BUILT_IN_PUBLIC));
     return true;
 }
 

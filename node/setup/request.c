@@ -16,6 +16,7 @@ static const struct flat_member {
     {"aux-daemon", "url", "aux_url", "aux_url"},
     {"aux-daemon", "user", "aux_user", "aux_url"},
     {"aux-daemon", "password", "aux_password", "aux_url"},
+    {"proxy", "proxy", "proxy", "proxy"},
     {"pool", "invitation", "invitation", "invitation"},
     {"pool", "pool_name", "pool_name", "pool_name"},
     {"pool", "hashrate", "hashrate", "hashrate"},

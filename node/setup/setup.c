@@ -163,11 +163,9 @@ static void answer_post(struct setup *setup, const struct http_request *request,
     static const struct {
         const char *path;
         enum setup_task_kind task;
-    } tasks[] = {{"/setup/find", SETUP_FIND},
-                 {"/setup/test", SETUP_TEST},
-                 {"/setup/invitation", SETUP_INVITATION},
-                 {"/setup/hashrate", SETUP_HASHRATE},
-                 {"/setup/finish", SETUP_FINISH}};
+    } tasks[] = {{"/setup/find", SETUP_FIND},         {"/setup/test", SETUP_TEST},
+                 {"/setup/proxy", SETUP_PROXY},       {"/setup/invitation", SETUP_INVITATION},
+                 {"/setup/hashrate", SETUP_HASHRATE}, {"/setup/finish", SETUP_FINISH}};
     if (!has_code(setup, request)) {
         http_reply_fail(reply, 401, "code", "The code is wrong.");
         return;

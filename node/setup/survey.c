@@ -6,6 +6,7 @@
 #include "node/coin/pow/target.h"
 #include "node/config/config_table.h"
 #include "node/config/invitation.h"
+#include "node/config/proxy_url.h"
 #include "sharechain/pool_built_in.h"
 
 #define HASHES_PER_DIFFICULTY 4294967296.0 // of the daemons' unit, for all algorithms
@@ -230,12 +231,24 @@ static void write_ports(struct json_writer *writer, const struct config *config)
     json_end_object(writer);
 }
 
+static void write_proxy(struct json_writer *writer, const struct config *config)
+{
+    char shown[CONFIG_TEXT_SIZE] = "";
+    struct buffer out;
+    buffer_init_fixed(&out, shown, sizeof(shown) - 1);
+    config_row_write(config_row_find("proxy"), config, &out);
+    json_write_text(writer, "proxy", shown);
+    json_write_text(writer, "proxy_public", PROXY_PUBLIC);
+}
+
 void setup_survey_write(struct json_writer *writer, const struct config *config,
                         const struct pool *pool)
 {
     if (pool != NULL)
         setup_survey_write_pool(writer, pool, config->rendezvous == CONFIG_ON);
     json_write_bool(writer, "has_peers", settings_has_way_in(config, pool));
+    json_write_bool(writer, "has_seeds", settings_has_way_in(config, NULL));
+    write_proxy(writer, config);
     json_write_bool(writer, "has_secret", config->secret[0] != '\0');
     json_write_bool(writer, "has_rendezvous", config->rendezvous == CONFIG_ON);
     write_public(writer);

@@ -14,13 +14,16 @@
 #define DOCUMENT_SIZE_MAX 65536
 #define ESCAPE_SIZE       6 // of a character in JSON, at most
 
-// The daemon decides the coin, and the pool the second coin.
-static const struct settings_card *const all_cards[] = {
-    &settings_daemon, &settings_pool, &settings_aux_daemon, &settings_ports, &setup_account_card};
-static const struct settings_card *const daemon_cards[] = {&settings_daemon, &settings_aux_daemon};
+// The proxy decides how the others are tested, the daemon the coin, and the pool the second coin.
+static const struct settings_card *const all_cards[] = {&settings_proxy, &settings_daemon,
+                                                        &settings_pool,  &settings_aux_daemon,
+                                                        &settings_ports, &setup_account_card};
+static const struct settings_card *const daemon_cards[] = {&settings_proxy, &settings_daemon,
+                                                           &settings_aux_daemon};
 // Without a first daemon, a test of the second one needs the pool.
-static const struct settings_card *const borrower_cards[] = {&settings_daemon, &settings_pool,
-                                                             &settings_aux_daemon};
+static const struct settings_card *const borrower_cards[] = {&settings_proxy, &settings_daemon,
+                                                             &settings_pool, &settings_aux_daemon};
+static const struct settings_card *const proxy_cards[] = {&settings_proxy};
 static const struct settings_card *const pool_cards[] = {&settings_pool};
 
 struct setup_task {
@@ -37,9 +40,11 @@ static struct settings_change *make_change(const struct setup_task *task, struct
     // The flat form of the test is about the first daemon alone.
     bool has_cards = json_is_object(given);
     if (task->kind == SETUP_TEST && json_is_object(json_get(given, "pool")))
-        return settings_change_new(borrower_cards, 3, cards);
+        return settings_change_new(borrower_cards, 4, cards);
     if (task->kind == SETUP_TEST)
-        return settings_change_new(daemon_cards, has_cards ? 2 : 1, cards);
+        return settings_change_new(daemon_cards, has_cards ? 3 : 2, cards);
+    if (task->kind == SETUP_PROXY)
+        return settings_change_new(proxy_cards, 1, cards);
     if (task->kind == SETUP_INVITATION)
         return settings_change_new(pool_cards, 1, cards);
     return settings_change_new(all_cards, sizeof(all_cards) / sizeof(all_cards[0]), cards);
@@ -119,6 +124,15 @@ static void test(struct settings_change *change, struct json_writer *writer)
         setup_survey_write_daemon(writer, "aux_daemon", &change->aux_daemon);
 }
 
+static void test_proxy(struct settings_change *change, struct json_writer *writer)
+{
+    if (!settings_change_edit(change) || change->setup.proxy[0] == '\0')
+        return;
+    change->card = &settings_proxy;
+    if (settings_proxy_try(change, change->setup.proxy))
+        json_write_text(writer, "result", change->result);
+}
+
 static void describe_invitation(struct settings_change *change, struct json_writer *writer)
 {
     if (!settings_change_edit(change))
@@ -171,6 +185,9 @@ void setup_task_run(struct setup_task *task)
         break;
     case SETUP_TEST:
         test(task->change, &writer);
+        break;
+    case SETUP_PROXY:
+        test_proxy(task->change, &writer);
         break;
     case SETUP_INVITATION:
         describe_invitation(task->change, &writer);

@@ -9,6 +9,7 @@
 enum setup_task_kind {
     SETUP_FIND,       // the configuration so far, and daemons and ports of this machine
     SETUP_TEST,       // asks the daemons
+    SETUP_PROXY,      // greets the proxy
     SETUP_INVITATION, // describes an invitation; takes no time
     SETUP_HASHRATE,   // reads a hashrate; takes no time
     SETUP_FINISH,     // saves account and settings

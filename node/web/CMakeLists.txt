@@ -13,7 +13,7 @@ set(files index.html markdown.js page_manual.js remedies.js
   workers.js zone.js icon.svg icon.png manifest.webmanifest
   activity.js good_news.js pool_life.js smoothing.js
   connect_devices.js connect_form.js copy.js field_notes.js setup_odds.js setup_running.js
-  setup_public_pools.js public_nodes.js settings_kinds_public.js)
+  setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js)
 
 # From Debian's packages node-d3-shape and node-d3-scale, after the parts that they depend on.
 set(d3_parts array collection color format interpolate path shape time time-format scale)
@@ -52,7 +52,7 @@ join_module(d3 globalThis.d3 ${d3_files})
 join_module(qrcode qrcode ${SHOAL_QRCODE_PATH}/qrcode.js)
 
 # The pages of the manual that an owner needs, in the order of their contents.
-set(manual_pages start install daemons joining bitcoin-cash dogecoin payments miners dashboard
+set(manual_pages start install daemons joining tor bitcoin-cash dogecoin payments miners dashboard
   notifications configuration operating fall-back troubleshooting commands large-sites
   authority-key notify-program databases glossary)
 list(TRANSFORM manual_pages REPLACE ".+" "${CMAKE_SOURCE_DIR}/docs/\\0.md")

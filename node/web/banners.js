@@ -20,6 +20,7 @@ const REPAIRS = {
     aux_daemon: { words: 'Change the daemon', href: '#/settings/aux-daemon' },
     no_lender: { words: 'Show the peers', href: '#/peers' },
     aux_no_lender: { words: 'Show the peers', href: '#/peers' },
+    proxy: { words: 'Change the proxy', href: '#/settings/proxy' },
     network: { words: 'Change the seeds', href: '#/settings/seeds' },
     solo: { words: 'Change the seeds', href: '#/settings/seeds' },
     upstream: { words: 'Change the fall-back pools', href: '#/settings/fall-back' },
@@ -170,9 +171,10 @@ function pauseAlarm(status) {
  * young pool begins like this. A seed that fails is a problem that the operator can solve.
  * @param {Api['Status']} status
  */
-export function isAlone({ banner, job, network, stratum, upstream }) {
-    return network?.peers === 0 && job !== null && (job.is_alone || network.is_first) &&
-        !stratum.is_paused && !upstream?.is_away && !banner?.is_about_seeds;
+export function isAlone({ banner, job, network, proxy, stratum, upstream }) {
+    return proxy?.is_up !== false && network?.peers === 0 && job !== null &&
+        (job.is_alone || network.is_first) && !stratum.is_paused && !upstream?.is_away &&
+        !banner?.is_about_seeds;
 }
 
 /** @param {Api['Status']} status @returns {boolean} Whether the node's own banner is about that. */
@@ -255,16 +257,17 @@ const CLOSED = {
 
 /** @param {Api['Status']} status - Of a node that is alone. @returns {Banner} */
 function aloneLine(status) {
-    const { banner, job, network, tip } = status;
+    const { banner, job, network, proxy, tip } = status;
     const hasCause = isAboutAlone(status) && banner?.code === 'network';
     const cause = hasCause ? [sentence(network?.problem ?? ''), adviceOf(status)] : [];
     if (job?.is_alone)
         return { tone: 'info', isLine: true, title: 'Solo mining until another node is found',
                  text: [job.explanation, ...cause].join(' '), link: repairOf(status) };
     return { tone: 'info', isLine: true, title: 'First node of a new pool',
-             text: ['Other nodes need your invitation to join.',
+             text: [proxy === null ? 'Other nodes need your invitation to join.' :
+                 'Behind its proxy, no other node can join.',
                     tip.height === 0 ? job?.explanation : '', ...cause].join(' '),
-             link: { words: 'Show the invitation', href: '#/peers' } };
+             link: proxy === null ? { words: 'Show the invitation', href: '#/peers' } : undefined };
 }
 
 /**

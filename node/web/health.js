@@ -224,6 +224,13 @@ function networkRow(status) {
         `${counted(network.peers, 'node')} connected`, note: syncWords(network) };
 }
 
+/** @param {Api['Status']} status @returns {Fact[]} */
+function proxyRows({ proxy }) {
+    return proxy === null ? [] : [{ label: 'Proxy', tone: proxy.is_up ? 'ok' : 'bad',
+                                    words: proxy.is_up ? 'in use' : 'not usable',
+                                    note: proxy.problem ?? 'hides the IP address of this node' }];
+}
+
 /** @param {Api['Status']} status @returns {Fact} */
 function diskRow({ store }) {
     const isHealthy = store.health === 'healthy';
@@ -248,7 +255,7 @@ function rowsOf(documents, now) {
             ...selfCheckRows(status.aux_self_check, AUX_MONEY.chain(), now), workRow(status),
             ...splitRows(status), ...fallBackRows(status),
             ...troubledRows(documents), ...refusedRows(documents),
-            recordRow(status, now), networkRow(status), diskRow(status)];
+            recordRow(status, now), ...proxyRows(status), networkRow(status), diskRow(status)];
 }
 
 /**

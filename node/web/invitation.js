@@ -101,6 +101,11 @@ export function makeInvitation(makeFrame = makeCard) {
             const isAdmin = hasRole(role, 'admin');
             if (isAdmin && dht === null)
                 return;
+            if (dht?.is_behind_proxy) {
+                rebuild(body, 'proxy', () => [make('p', {}, 'Behind its proxy, this node accepts no ' +
+                    'connections. Pass on the invitation of another member.')]);
+                return;
+            }
             // The invitation changes with the node's address.
             rebuild(body, isAdmin && [dht?.own.seed, dht?.has_begun], () => (isAdmin ?
                 adminChildren() :

@@ -52,9 +52,10 @@ function figures(peers, dht) {
         { label: 'Known addresses', value: count(peers.book), note: 'of other nodes' },
         { label: 'Received', value: bytes(peers.bytes_received),
           note: `${bytes(peers.bytes_sent)} sent` },
-        { label: 'Known in the DHT', value: counted((dht?.nodes_ipv4 ?? 0) + (dht?.nodes_ipv6 ?? 0),
-                                              'node'),
-          note: dht === null ? 'not available' : dht.is_joined ? 'joined' : 'not joined' },
+        dht?.is_behind_proxy ? { label: 'IP address', value: 'hidden', note: 'by a proxy' } :
+            { label: 'Known in the DHT',
+              value: counted((dht?.nodes_ipv4 ?? 0) + (dht?.nodes_ipv6 ?? 0), 'node'),
+              note: dht === null ? 'not available' : dht.is_joined ? 'joined' : 'not joined' },
     ];
 }
 
@@ -73,6 +74,11 @@ function rendezvousRow(rendezvous) {
 /** @param {Api['Dht']} dht @param {boolean} isSignedIn @returns {Fact[]} */
 function dhtRows(dht, isSignedIn) {
     const { own, requests } = dht;
+    if (dht.is_behind_proxy)
+        return [{ label: 'This node', tone: 'ok', words: 'behind a proxy',
+                  note: 'publishes no address, and accepts no connections' },
+                { label: 'Other nodes', words: 'found through seeds and peers',
+                  note: `${counted(dht.seeds, 'seed')}, ${counted(dht.book, 'node')} known` }];
     /** @type {[Tone, string]} */
     const reach = own.is_reachable ? ['ok', 'reachable from the internet'] :
         ['idle', 'not reachable from the internet; mining works without it'];

@@ -44,6 +44,7 @@ const REMEDIES = [
      '#/settings/peer-listen'],
     ['peer-listen', 'the port for other nodes', '#/settings/peer-listen'],
     ['peer-public', 'its public address', '#/settings/peer-public'],
+    ['correct the key proxy and restart the node', 'correct it in Settings', '#/settings/proxy'],
     ['run "shoal upgrade" or restart', 'restart'],
     ['Stop one of the two, delete identity.key in its data directory, and start it again',
      'At one of the two, download a backup and restore it with an identity of its own',

@@ -16,6 +16,7 @@ const RESTARTS = 'The node restarts with the backup.';
  * @property {string} path - Of the route, relative to the page.
  * @property {() => Record<string, string>} headers - That prove the right to restore.
  * @property {(note: string) => void} onDone - The node restarts with the backup.
+ * @property {() => string | undefined} [proxy] - That the owner has chosen in the setup.
  * @property {string} [question] - To confirm first.
  */
 
@@ -68,12 +69,14 @@ function readPiece(file, { received, piece_max: size }) {
 async function upload(options, file, isTwin, show) {
     /** @type {Progress | null} */
     let progress = null;
+    const proxy = options.proxy?.();
     let hasMissed = false, onlyPiecesFail = false;
     for (let misses = 0; misses < RETRIES_MAX;) {
         // After a miss, a request without a body tells how far the node has got.
         /** @type {Progress | null} */
         const next = progress === null ?
-            await post(options, `bytes=${file.size}&identity=${isTwin ? 'new' : 'keep'}`) :
+            await post(options, `bytes=${file.size}&identity=${isTwin ? 'new' : 'keep'}${
+                proxy === undefined ? '' : `&proxy=${encodeURIComponent(proxy)}`}`) :
             await post(options, `upload=${progress.upload}&offset=${progress.received}`,
                        hasMissed ? undefined : await readPiece(file, progress));
         onlyPiecesFail = !hasMissed; // the request before this one had an answer

@@ -1,10 +1,11 @@
 // The list of the cards that change the configuration, with their fields, words and requests. The
 // page Settings shows those with `state` (settings_card.js), and the first start those with `first`
-// (setup.js). The cards of daemons, pool and public node have files of their own.
+// (setup.js). The cards of daemons, proxy, pool and public node have files of their own.
 import { auxDaemon, daemon, templates } from './settings_kinds_daemon.js';
 import { pool, seeds } from './settings_kinds_pool.js';
+import { proxy } from './settings_kinds_proxy.js';
 import { publicNode } from './settings_kinds_public.js';
-import { PASSWORD, lines, valueOf } from './settings_values.js';
+import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
 
 /** @typedef {import('./settings_form.js').CardState} CardState */
 /** @typedef {import('./setup.js').Start} Start */
@@ -16,6 +17,7 @@ import { PASSWORD, lines, valueOf } from './settings_values.js';
  * In `state` and `first`, `wrong` is the field that the last problem named, and null hides the card.
  * @typedef {object} CardKind
  * @property {string} name - In the page address and in the request.
+ * @property {boolean} [isFolded] - At the first start: most owners leave it as it is.
  * @property {import('./settings_form.js').CardField[]} fields
  * @property {(sources: Sources, typed: Values, wrong: string) => CardState | null} [state]
  * @property {(start: Start, typed: Values, wrong: string) => CardState | null} [first]
@@ -44,6 +46,7 @@ export function movedPage({ http_port: typed }, { http_port: stored }) {
 /** @type {CardKind} */
 const ports = {
     name: 'ports',
+    isFolded: true,
     fields: [...PORTS,
              { key: 'peer-public', name: 'peer_public', label: 'Public IP address, if it is fixed' },
              { key: 'upnp', name: 'upnp', type: 'switch',
@@ -53,24 +56,27 @@ const ports = {
             'you reach it through a proxy, a container or a firewall, change the port there too.'),
     state({ config }) {
         const known = PORTS.map(({ key, name }) => [name, /:(\d+)(,|$)/.exec(valueOf(config, key))?.[1]])
-            .filter(([, port]) => port !== undefined);
+            .filter(([name, port]) => port !== undefined && !(name === 'peer_port' && hasProxy(config)));
         return {
             title: 'Ports', note: known.map(([, port]) => port).join(', '),
-            lead: 'The node tests a port before it saves it. A change for other nodes restarts it.',
-            values: { ...Object.fromEntries(known), peer_public: valueOf(config, 'peer-public'),
-                      upnp: valueOf(config, 'upnp') },
+            lead: `The node tests a port before it saves it. ${hasProxy(config) ?
+                'Behind its proxy, it needs none for other nodes.' :
+                'A change for other nodes restarts it.'}`,
+            values: { ...Object.fromEntries(known), ...(hasProxy(config) ? {} : {
+                peer_public: valueOf(config, 'peer-public'), upnp: valueOf(config, 'upnp') }) },
             hints: { stratum_port: 'After a change, enter the new port in each miner.',
                      peer_port: 'TCP and UDP', peer_public: 'Empty: the node finds it out.' } };
     },
     first(start) {
-        const known = Object.entries(start.ports).filter(([, { port }]) => port !== 0);
+        const known = Object.entries(start.ports).filter(([name, { port }]) =>
+            port !== 0 && !(name === 'peer_port' && start.hasProxy));
         const isLocked = (/** @type {string} */ name) => start.locked.some(({ key }) =>
             key === PORTS.find((field) => field.name === name)?.key);
         const offered = known.map(([name, { port, free }]) =>
             [name, String(isLocked(name) ? port : free || port)]);
         const taken = known.filter(([, { port, free }]) => free !== port);
         return {
-            title: 'Ports', note: offered.map(([, port]) => port).join(', '),
+            title: 'Ports',
             lead: taken.length === 0 ? '' : 'Another program uses a port that the node usually takes.',
             values: Object.fromEntries(offered),
             hints: { http_port: 'Keep it if the node runs in a container, or behind a proxy.',
@@ -160,5 +166,5 @@ const hosts = {
 };
 
 // In the order of the first start.
-export const KINDS = [daemon, auxDaemon, templates, pool, seeds, account, ports, fallBack, prices,
-                      hosts, publicNode];
+export const KINDS = [daemon, auxDaemon, templates, proxy, pool, seeds, account, ports, fallBack,
+                      prices, hosts, publicNode];

@@ -1,6 +1,6 @@
 // The cards that choose the pool, and how the node finds its other nodes (settings_kinds.js).
 import { loginFields } from './settings_kinds_daemon.js';
-import { PASSWORD, lines, valueOf } from './settings_values.js';
+import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
 import { counted } from './units.js';
 
 /** @typedef {import('./settings_kinds.js').CardKind} CardKind */
@@ -17,6 +17,8 @@ const HINTS = {
     seeds: 'HOST:PORT of a running node, or the line that its page Peers shows',
     hashrate: 'For example 1.2 TH/s or 9 GH/s',
 };
+const SEED_OF_PUBLIC = 'Behind a proxy, the node cannot search for the pool. Enter HOST:PORT of one ' +
+    'of its nodes, or join with the invitation of a member.';
 const NEW_HASHRATE = 'Hashrate of all miners of the pool, roughly';
 /** @type {Option[]} */
 const WAYS = [
@@ -25,6 +27,22 @@ const WAYS = [
     { value: 'new', words: 'Create a new pool', note: 'for your own miners, or for a club' },
     { value: 'file', words: 'Use a pool file',
       note: 'if you have no invitation; with the address of a running node' }];
+
+/** @param {boolean} isHidden - The node is behind a proxy. @returns {Option[]} */
+function waysOf(isHidden) {
+    return WAYS.map((way) => (isHidden && way.value === 'new' ?
+        { ...way, note: 'for your own miners: behind a proxy, no other node can join' } : way));
+}
+
+/** @param {string | undefined} choice */
+function isByName(choice) {
+    return /^(public$|pool )/.test(choice ?? '');
+}
+
+/** @param {string} choice @param {boolean} isHidden */
+function hintsOf(choice, isHidden) {
+    return isHidden && isByName(choice) ? { ...HINTS, seeds: SEED_OF_PUBLIC } : HINTS;
+}
 
 // Windows saves text as UTF-16.
 /** @param {File} file */
@@ -40,23 +58,26 @@ async function textOf(file) {
  * @param {string} choice
  * @param {Values} typed
  * @param {string} wrong
+ * @param {boolean} isHidden - The node is behind a proxy, and so has no rendezvous.
  * @returns {Record<string, string>}
  */
-function valuesOf(choice, typed, wrong) {
+function valuesOf(choice, typed, wrong, isHidden) {
     if (choice === 'new')
-        return { pool_name: 'home', private: '0', rendezvous: '0', hashrate: '' };
+        return { pool_name: 'home', private: '0', ...(isHidden ? {} : { rendezvous: '0' }), hashrate: '' };
+    const needsSeed = choice === 'file' || (isHidden && isByName(choice));
     return { ...(choice === 'invitation' ? { invitation: '' } : {}),
              ...(choice === 'file' ? { file: '', pool: '', secret: '' } : {}),
-             ...(choice === 'file' || wrong === 'seeds' || typed.seeds ? { seeds: '' } : {}) };
+             ...(needsSeed || wrong === 'seeds' || typed.seeds ? { seeds: '' } : {}) };
 }
 
 /** @param {import('./setup.js').Start} start @returns {Option} */
-function publicOption({ known, public: pools }) {
+function publicOption({ known, public: pools, hasProxy: isHidden }) {
     const chain = known?.chain ?? null;
     return chain !== null && !pools.chains.includes(chain) ?
         { value: 'public', words: 'Join the public pool', note: `${chain} has none`, isOff: true } :
         { value: 'public', words: `Join the public pool of ${chain ?? 'your coin'}`,
-          note: `Open to all miners, without an operator. ${pools.becomes_public}` };
+          note: `Open to all miners, without an operator. ${isHidden ?
+              'Behind a proxy, it needs a seed.' : pools.becomes_public}` };
 }
 
 /**
@@ -66,7 +87,7 @@ function publicOption({ known, public: pools }) {
  */
 function firstOptions(start) {
     if (!start.hasNoDaemon)
-        return [publicOption(start), ...WAYS];
+        return [publicOption(start), ...waysOf(start.hasProxy)];
     return [...start.public.chains.map((name) => ({ value: `pool ${name}`,
                                                     words: `Join the public pool of ${name}` })),
             ...WAYS.map((way) => (way.value === 'new' ?
@@ -87,7 +108,8 @@ export const pool = {
     question: () => 'Save this pool? If it is another one, the node restarts, and miners reconnect. ' +
         'Recorded payments stay listed, and you can return to the current pool here. New work in ' +
         'the other pool is paid from its sixth block on.',
-    state({ settings }, typed, wrong) {
+    state({ config, settings }, typed, wrong) {
+        const isHidden = hasProxy(config);
         const [current, ...others] = settings.pools;
         const choice = typed.choice ?? 'invitation';
         const chosen = others.find(({ value }) => `pool ${value}` === choice);
@@ -97,26 +119,29 @@ export const pool = {
         return {
             title: 'Pool', note: current.name,
             lead: `The node mines in the pool ${current.name}, on the chain ${current.chain}.`,
-            options: { choice: [...WAYS, ...others.map(({ value, name, kind }) => ({
+            options: { choice: [...waysOf(isHidden), ...others.map(({ value, name, kind }) => ({
                 value: `pool ${value}`, words: kind === 'earlier' ?
                     `Return to ${name} (${value.slice(0, 6)})` : `Join the public pool ${name}` }))] },
-            values: { choice: 'invitation', ...valuesOf(choice, typed, wrong),
+            values: { choice: 'invitation', ...valuesOf(choice, typed, wrong, isHidden),
                       ...(needsDaemon || choice === 'new' ? { url: '' } : {}),
                       ...(needsDaemon ? { user: '', password: '' } : {}) },
             labels: { choice: 'Change the pool', url: choice === 'new' ?
                 'For another coin: URL of its daemon' : 'URL of a daemon of the new pool’s coin' },
-            hints: { ...HINTS, url: choice === 'new' ? `Empty: the pool is on ${current.chain}.` :
-                'Empty: an earlier one, or that on the node’s machine.' } };
+            hints: { ...hintsOf(choice, isHidden && chosen?.kind !== 'earlier'),
+                     url: choice === 'new' ? `Empty: the pool is on ${current.chain}.` :
+                         'Empty: an earlier one, or that on the node’s machine.' } };
     },
     first(start, typed, wrong) {
         const own = 'Hashrate of your miners, to see how often blocks come (optional)';
+        // Without a proxy, the node would search for this pool.
+        const needsSeed = start.hasProxy && !start.has_seeds && Boolean(start.pool?.becomes_public);
         if (start.pool !== undefined)
             return { title: 'Pool', lead: `The node joins ${start.pool.name}, on ${start.pool.chain}.`,
-                     values: { ...(start.has_peers ? {} : { seeds: '' }),
+                     values: { ...(start.has_peers && !needsSeed ? {} : { seeds: '' }),
                                ...(start.hasNoDaemon ? {} : { hashrate: '' }) },
                      labels: { hashrate: own },
-                     hints: { ...HINTS, seeds: `${HINTS.seeds}. Leave it empty for the first node ` +
-                         'of a new pool.' } };
+                     hints: { ...HINTS, seeds: needsSeed ? SEED_OF_PUBLIC :
+                         `${HINTS.seeds}. Leave it empty for the first node of a new pool.` } };
         const options = firstOptions(start);
         // A locked check box shows the configured value.
         const fixed = (/** @type {string} */ name, /** @type {boolean} */ isOn) =>
@@ -125,11 +150,12 @@ export const pool = {
             title: 'Pool', lead: '', options: { choice: options },
             values: { choice: options[0].isOff ? 'new' : options[0].value,
                       ...(start.hasNoDaemon ? {} : { hashrate: '' }), // the odds need a daemon
-                      ...valuesOf(typed.choice, typed, wrong),
-                      ...(typed.choice === 'new' ? {
-                          private: fixed('secret', start.has_secret),
-                          rendezvous: fixed('rendezvous', start.has_rendezvous) } : {}) },
-            labels: { hashrate: typed.choice === 'new' ? NEW_HASHRATE : own }, hints: HINTS };
+                      ...valuesOf(typed.choice, typed, wrong, start.hasProxy),
+                      ...(typed.choice === 'new' ? { private: fixed('secret', start.has_secret) } : {}),
+                      ...(typed.choice === 'new' && !start.hasProxy ?
+                          { rendezvous: fixed('rendezvous', start.has_rendezvous) } : {}) },
+            labels: { hashrate: typed.choice === 'new' ? NEW_HASHRATE : own },
+            hints: hintsOf(typed.choice, start.hasProxy) };
     },
     async body({ choice, file, ...others }) {
         if (choice === 'file')
@@ -154,7 +180,7 @@ export const seeds = {
     state({ config, settings: { pools: [current] } }, typed) {
         const list = valueOf(config, 'seed'), rendezvous = valueOf(config, 'rendezvous');
         const isPublic = current.value === current.name; // other pools have an id as their value
-        const searches = rendezvous === 'auto' ? isPublic : rendezvous === '1';
+        const searches = !hasProxy(config) && (rendezvous === 'auto' ? isPublic : rendezvous === '1');
         const isPrivate = valueOf(config, 'secret') !== '';
         const isFirst = valueOf(config, 'first-node');
         return {
@@ -163,13 +189,14 @@ export const seeds = {
                 isFirst === '1' ? 'first node' : '',
             lead: 'A seed is a node through which this one finds the pool. The node restarts for a ' +
                 'change other than of seeds.',
-            values: { seeds: lines(list), rendezvous: searches ? '1' : '0',
+            values: { seeds: lines(list), ...(hasProxy(config) ? {} : { rendezvous: searches ? '1' : '0' }),
                       ...(isPublic && !isPrivate ? {} : { private: isPrivate ? '1' : '0' }),
                       ...(typed.private === '1' ? { secret: '' } : {}),
                       ...(isPublic ? {} : { first_node: isFirst }) },
             hints: {
                 ...HINTS, seeds: 'HOST:PORT of running nodes, one in each line, or the invitation ' +
-                    'of a member of this pool. An invitation can turn on the two options below.',
+                    `of a member of this pool. ${hasProxy(config) ? 'Onion addresses work with Tor.' :
+                        'An invitation can turn on the two options below.'}`,
                 secret: isPrivate ? 'Empty keeps the stored one.' : 'Empty: the node creates one.',
                 first_node: 'The node mines without other nodes. Turn this off once the pool has more.' } };
     },

@@ -1,5 +1,10 @@
 // The card that makes a node public: what that exposes, and whether its port is open.
-import { valueOf } from './settings_values.js';
+import { hasProxy, valueOf } from './settings_values.js';
+
+/** @type {import('./settings_form.js').CardState} */
+const BEHIND_PROXY = {
+    title: 'Public node', note: 'off', values: {},
+    lead: 'Behind its proxy, the node accepts no connections, and so no miners of others.' };
 
 /** @param {Api['Dht']['own'] | undefined} own @returns {string} */
 function portWords(own) {
@@ -18,7 +23,7 @@ export const publicNode = {
     name: 'public',
     fields: [{ key: 'stratum-public', name: 'public', type: 'switch',
                label: 'Serve the miners of others' }],
-    state: ({ config, dht }) => ({
+    state: ({ config, dht }) => (hasProxy(config) ? BEHIND_PROXY : {
         title: 'Public node', note: valueOf(config, 'stratum-public') === '1' ? 'on' : 'off',
         lead: 'People without a node can mine at this one, for their own addresses and without a ' +
             'fee. Other nodes then show your IP address on their page Pool, and anyone can ' +

@@ -7,6 +7,11 @@ export function valueOf(config, key) {
     return config.values.find(({ name }) => name === key)?.value ?? '';
 }
 
+/** @param {Api['Config']} config */
+export function hasProxy(config) {
+    return valueOf(config, 'proxy') !== '';
+}
+
 /** @param {string} list - As the document `config` has it. */
 export function lines(list) {
     return list.split(', ').join('\n');

@@ -45,13 +45,16 @@ const TYPING_MS = 200; // without input before the node checks a field
  */
 
 /**
- * The answer of setup/find, and in the last seven members what the page has learned since.
+ * The answer of setup/find, and in the last eight members what the page has learned since.
  * @typedef {object} Start
  * @property {boolean} has_account
  * @property {Pool} [pool] - The configured one.
  * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, becomes_public: string }} public
  *     - The built-in pools.
  * @property {boolean} has_peers - The node has seeds or rendezvous, or is the first of its pool.
+ * @property {boolean} has_seeds - It needs no rendezvous for that.
+ * @property {string} proxy - The configured one; '' for none.
+ * @property {string} proxy_public - As `becomes_public`, behind a proxy.
  * @property {boolean} has_secret
  * @property {boolean} has_rendezvous
  * @property {{ coin: string, aux_coin: string, program: string, port: number }[]} merged
@@ -64,6 +67,7 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @property {boolean} isReadable
  * @property {Daemon | null} known - The daemon of the answers, once its program is known.
  * @property {Daemon | null} knownAux - The same of the second coin, once it has answered a test.
+ * @property {boolean} hasProxy - A proxy is chosen or configured.
  * @property {boolean} isFounder - A new pool is chosen.
  * @property {boolean} hasNoDaemon - "No daemon yet" is chosen for the first coin.
  * @property {string | null} publicName - Of the public pool, if it is chosen by its name.
@@ -76,8 +80,8 @@ const answers = byId('answers');
 const finishButton = byId('finish');
 const steps = KINDS.filter(({ first }) => first !== undefined).map((kind) => new Step(kind));
 const stepOf = (/** @type {string | undefined} */ name) => steps.find(({ kind }) => kind.name === name);
-const [daemonStep, auxStep, poolStep, accountStep, portsStep] = /** @type {Step[]} */ (
-    ['daemon', 'aux-daemon', 'pool', 'account', 'ports'].map(stepOf));
+const [daemonStep, auxStep, proxyStep, poolStep, accountStep, portsStep] = /** @type {Step[]} */ (
+    ['daemon', 'aux-daemon', 'proxy', 'pool', 'account', 'ports'].map(stepOf));
 const becomesPublic = make('p', { class: 'banner', id: 'becomes-public', 'data-tone': 'info',
                                   role: 'status', hidden: '' });
 const odds = make('div', { id: 'odds', role: 'status' });
@@ -99,7 +103,7 @@ function headers() {
 }
 
 /**
- * @param {string} task - find, test, invitation, hashrate or finish.
+ * @param {string} task - find, test, proxy, invitation, hashrate or finish.
  * @param {object} body
  * @returns {Promise<{ document?: any, problems: Fault[] }>}
  */
@@ -131,8 +135,19 @@ function ifUsable(daemon) {
     return daemon?.problem === null ? daemon : null;
 }
 
+function showPublic() {
+    const text = start.publicName !== null ? start.public.becomes_public :
+        (start.pool ?? start.invited)?.becomes_public ?? '';
+    becomesPublic.hidden = text === '' && !start.hasProxy;
+    setText(becomesPublic, becomesPublic.hidden ? '' :
+        `What becomes public: ${start.hasProxy ? start.proxy_public : text}`);
+}
+
 function show() {
     let number = 0;
+    proxyStep.show(start, 0);
+    const { use = start.proxy === '' ? '0' : '1' } = proxyStep.form.typed(); // unless it is locked
+    start.hasProxy = use === '1';
     start.hasNoDaemon = daemonStep.form.typed().place === 'none';
     poolStep.show(start, 0); // the second coin depends on its choice
     const { choice = '' } = poolStep.form.typed();
@@ -140,10 +155,7 @@ function show() {
     start.publicName = /^pool (.*)/.exec(choice)?.[1] ?? null;
     for (const step of steps)
         number += step.show(start, number + 1) ? 1 : 0;
-    const text = start.publicName !== null ? start.public.becomes_public :
-        (start.pool ?? start.invited)?.becomes_public ?? '';
-    becomesPublic.hidden = text === '';
-    setText(becomesPublic, text && `What becomes public: ${text}`);
+    showPublic();
     showOdds(odds, {
         isNew: start.isFounder, hashrate: typedHashrate,
         daemon: ifUsable(start.known), auxCoin: start.known && (auxCoinOf(start)?.aux_coin ?? null),
@@ -172,7 +184,7 @@ function forgetDaemon() {
 
 async function runTest() {
     // Without a first daemon, the pool decides which second one is right.
-    const tested = [daemonStep, auxStep, ...(start.hasNoDaemon ? [poolStep] : [])];
+    const tested = [proxyStep, daemonStep, auxStep, ...(start.hasNoDaemon ? [poolStep] : [])];
     tested.forEach((step) => step.clearProblems());
     showOutcome(daemonStep.outcome, 'Connecting …', 'idle');
     const { document, problems } = await request('test', await requestOf(tested));
@@ -187,6 +199,15 @@ async function runTest() {
 
 function test() {
     testing ??= runTest();
+}
+
+async function testProxy() {
+    await testing;
+    proxyStep.clearProblems();
+    showOutcome(proxyStep.outcome, 'Connecting …', 'idle');
+    const { document, problems } = await request('proxy', await requestOf([proxyStep]));
+    showOutcome(proxyStep.outcome, document?.result ?? '', 'ok');
+    problems.forEach(showFault);
 }
 
 /** @returns {Promise<Pool | undefined>} The pool, if the invitation is valid and still chosen. */
@@ -250,7 +271,7 @@ async function isPublicKnown() {
     if (invitation === describedInvitation)
         return true;
     const pool = await describeInvitation();
-    if (pool === undefined || pool.becomes_public === null)
+    if (pool === undefined || pool.becomes_public === null || start.hasProxy)
         return true;
     showOutcome(byId('outcome'), 'Read above what becomes public, then start the node', 'idle');
     poolStep.card.scrollIntoView({ block: 'center' });
@@ -276,7 +297,7 @@ async function finish(event) {
     }
     const { account: name = '', account_password: password = '' } = accountStep.form.typed();
     links.end();
-    showRunning({ account: { name, password }, isFounder: start.isFounder,
+    showRunning({ account: { name, password }, isFounder: start.isFounder && !start.hasProxy,
                   moved: movedPage(portsStep.form.typed(),
                                    { http_port: String(start.ports.http_port.port) }) });
 }
@@ -289,6 +310,8 @@ function followInput({ target }) {
         return;
     if (input.type === 'radio' || step === daemonStep || step === auxStep)
         step?.clearProblems();
+    if (step === proxyStep)
+        showOutcome(proxyStep.outcome, '');
     if (step === daemonStep)
         forgetDaemon();
     if (step === auxStep)
@@ -305,7 +328,7 @@ function followInput({ target }) {
 /** @param {Start} found */
 function showSteps(found) {
     start = { ...found, isReadable: isReadable(), known: null, knownAux: null, invited: null,
-              isFounder: false, hasNoDaemon: false, publicName: null };
+              hasProxy: false, isFounder: false, hasNoDaemon: false, publicName: null };
     byId('code-form').hidden = true;
     answers.hidden = byId('restore').hidden = false;
     if (start.pool === undefined)
@@ -334,7 +357,7 @@ byId('code-form').addEventListener('submit', async (event) => {
         showSteps(document);
 });
 byId('restore').append(makeRestore({
-    path: 'setup/restore', headers,
+    path: 'setup/restore', headers, proxy: () => proxyStep.form.typed().proxy,
     onDone: (note) => {
         setText(byId('restored'), note);
         byId('restored').hidden = false;
@@ -344,6 +367,7 @@ byId('restore').append(makeRestore({
 answers.prepend(...steps.map(({ card }) => card));
 daemonStep.addTest('test', test);
 auxStep.addTest('test-aux', test);
+proxyStep.addTest('test-proxy', testProxy);
 poolStep.body.append(becomesPublic, odds);
 answers.addEventListener('submit', finish);
 answers.addEventListener('input', followInput);

@@ -23,7 +23,7 @@ export class Step {
     constructor(kind) {
         this.kind = kind;
         this.form = new CardForm(kind, true);
-        this.fold = kind.name === 'ports' ? makeFold(kind.name, kind.name) : null;
+        this.fold = kind.isFolded ? makeFold(kind.name, kind.name) : null;
         this.parts = this.fold ?? makeCard(kind.name, kind.name);
         this.card = this.parts.card;
         this.body = this.parts.body;
@@ -33,7 +33,7 @@ export class Step {
         this.body.append(this.form.element);
     }
 
-    /** The button is shown while the card asks for a URL. @param {string} id @param {() => void} run */
+    /** The button is shown while the card asks for an address. @param {string} id @param {() => void} run */
     addTest(id, run) {
         const button = make('button', { class: 'action', type: 'button', id }, 'Test');
         button.addEventListener('click', run);
@@ -54,8 +54,10 @@ export class Step {
         setTitle(this.parts, this.fold === null ? `${number}. ${state.title}` : state.title);
         setLead(this.parts, state.lead);
         if (this.fold !== null)
-            setText(this.fold.note, Object.values({ ...state.values, ...this.form.typed() }).join(', '));
-        this.buttons.hidden = this.form.typed().url === undefined;
+            setText(this.fold.note,
+                    state.note ?? Object.values({ ...state.values, ...this.form.typed() }).join(', '));
+        const { url, proxy } = this.form.typed();
+        this.buttons.hidden = (url ?? proxy) === undefined;
         return this.fold === null;
     }
 

@@ -29,6 +29,7 @@ static const struct operate_action *const actions[] = {
     &operate_settings_prices,
     &operate_settings_hosts,
     &operate_settings_public,
+    &operate_settings_proxy,
 };
 
 const struct api_route *operate_route(size_t i)

@@ -91,6 +91,17 @@ static void keep_page(struct fitting *fitting)
     }
 }
 
+// A restore must not reveal the address of a machine whose owner has chosen a proxy.
+static void keep_proxy(struct fitting *fitting)
+{
+    const struct config *own = &fitting->machine->config;
+    if (layer_of(own, "proxy") == CONFIG_LAYER_SETUP)
+        config_copy_key(&fitting->setup, own, "proxy");
+    else if (fitting->setup.proxy[0] != '\0' && !is_locked(fitting, "proxy"))
+        error_append(fitting->note, " The node connects only through the proxy of the backup. If "
+                                    "this machine has another one, change it in Settings.");
+}
+
 static bool write_setup(const struct fitting *fitting, struct error *error)
 {
     struct buffer text;
@@ -235,6 +246,7 @@ static bool fit(struct fitting *fitting, struct error *error)
     if (!config_setup_read(path, &fitting->setup, error))
         return error_prefix(error, "the settings of the backup cannot be read: ");
     keep_page(fitting);
+    keep_proxy(fitting);
     if (!read_fresh(fitting, error))
         return error_prefix(error, "the settings of the backup do not fit this machine: ");
     config_compare(&fitting->setup, &fitting->fresh, note_overridden, fitting);
@@ -299,6 +311,12 @@ void backup_settings_check(const struct config *own, const struct config *restor
 {
     const struct inspection inspection = {own, restored, net_loop_new(), warn};
     struct certificate_files files = {.identity = NULL};
+    struct error fault;
+    if (layer_of(own, "proxy") == CONFIG_LAYER_SETUP && restored->proxy[0] == '\0') {
+        error_set(&fault,
+                  "proxy: the backup has none, so peers will see the IP address of this machine");
+        warn_of(&inspection, &fault);
+    }
     if (inspection.loop == NULL)
         return;
     for (size_t k = 0; k < LISTENERS_COUNT; k++) {

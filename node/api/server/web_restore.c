@@ -46,7 +46,7 @@ struct web_restore {
     struct api_problem problem; // that has ended the upload
 };
 
-enum { UPLOAD, OFFSET, BYTES, IDENTITY };
+enum { UPLOAD, OFFSET, BYTES, IDENTITY, PROXY };
 
 static const struct api_parameter parameters[] = {
     [UPLOAD] = {"upload", API_NAME, .max = HTTP_UPLOAD_KEY_SIZE - 1, .has_no_default = true,
@@ -59,6 +59,9 @@ static const struct api_parameter parameters[] = {
     [IDENTITY] = {"identity", API_WORD, .words = "keep new",
                   .meaning = "In the first request: `new` if the node of the backup still runs "
                              "elsewhere."},
+    [PROXY] = {"proxy", API_NAME, .min = 1, .max = API_TEXT_SIZE - 1, .has_no_default = true,
+               .meaning = "In the first request: the proxy of the restored node. Without it, that "
+                          "of this node stays, or else that of the backup."},
 };
 
 static const struct column columns[] = {
@@ -228,8 +231,9 @@ static void submit(struct web_restore *restore, const struct restore_job *wanted
         write_reply(restore, reply);
 }
 
+// NULL with the reason if the proxy of the call is not valid.
 static struct backup_upload *make_upload(const struct web_restore_options *options,
-                                         bool keeps_identity)
+                                         const struct api_call *call, struct error *wrong)
 {
     struct error ignored;
     struct backup_machine *machine = memory_new(1, sizeof(*machine));
@@ -239,7 +243,10 @@ static struct backup_upload *make_upload(const struct web_restore_options *optio
     machine->has_node = options->setup_address == NULL;
     if (!machine->has_node && strcmp(options->setup_address, machine->config.http_listen) != 0)
         (void)config_setup_set(&machine->config, "http-listen", options->setup_address, &ignored);
-    struct backup_upload *upload = backup_upload_new(machine, keeps_identity);
+    const struct api_value *proxy = &call->values[PROXY];
+    struct backup_upload *upload = NULL;
+    if (!proxy->is_given || config_setup_set(&machine->config, "proxy", proxy->text, wrong))
+        upload = backup_upload_new(machine, strcmp(call->values[IDENTITY].text, "keep") == 0);
     explicit_bzero(machine, sizeof(*machine));
     free(machine);
     return upload;
@@ -268,12 +275,17 @@ static void begin(struct web_restore *restore, const struct api_call *call,
         http_reply_fail(reply, 409, NULL, "Another restore is in progress. Try again later.");
         return;
     }
+    struct backup_upload *upload = make_upload(&restore->options, call, &detail);
+    if (upload == NULL) {
+        error_prefix(&detail, "Nothing was changed: the address of the proxy ");
+        http_reply_fail(reply, 400, "proxy", detail.text);
+        return;
+    }
     drop_upload(restore);
     randombytes_buf(key, sizeof(key));
     sodium_bin2hex(restore->answer.upload, sizeof(restore->answer.upload), key, sizeof(key));
     restore->bytes = bytes;
-    restore->upload =
-        make_upload(&restore->options, strcmp(call->values[IDENTITY].text, "keep") == 0);
+    restore->upload = upload;
     submit(
         restore,
         &(struct restore_job){.step = STEP_BEGIN, .ticket = call->request->ticket, .bytes = bytes},

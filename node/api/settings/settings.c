@@ -26,6 +26,7 @@ static const struct {
     {"aux-daemon-cookie", {NULL}},
     {"borrow-templates", {NULL}},
     {"lend-templates", {NULL}},
+    {"proxy", {NULL}},
     {"pool", {"seed", "secret", "first-node"}},
     {"seed", {NULL}},
     {"secret", {NULL}},
@@ -248,10 +249,14 @@ static void note_difference(void *context, const char *key)
     *(const char **)context = key;
 }
 
+const struct config *settings_holder(const struct settings_change *change, const char *key)
+{
+    return settings_is_overridden(change, key) ? &change->before : &change->setup;
+}
+
 const char *settings_trial_proxy(const struct settings_change *change)
 {
-    const struct config *edited =
-        settings_is_overridden(change, "proxy") ? &change->before : &change->setup;
+    const struct config *edited = settings_holder(change, "proxy");
     return edited->proxy[0] != '\0' ? edited->proxy : change->running.proxy;
 }
 

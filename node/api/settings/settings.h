@@ -31,8 +31,8 @@ struct settings_card {
     bool (*test)(struct settings_change *change); // of `fresh`; sets `result`. NULL: no test
 };
 extern const struct settings_card settings_daemon, settings_aux_daemon, settings_templates,
-    settings_pool, settings_seeds, settings_ports, settings_public, settings_fall_back,
-    settings_prices, settings_hosts;
+    settings_proxy, settings_pool, settings_seeds, settings_ports, settings_public,
+    settings_fall_back, settings_prices, settings_hosts;
 
 struct settings_problem {
     const char *card; // its name; "" if the problem is one of the whole change
@@ -47,7 +47,8 @@ struct settings_change {
     // No node runs yet. The request has an object for each card, under the card's name. A locked
     // key keeps its value without a problem, and `pool` is zero unless one is configured.
     bool is_first_start;
-    bool has_had_peers; // the running node knows other nodes of its pool
+    bool has_had_peers;      // the running node knows other nodes of its pool
+    bool has_outbound_peers; // it can dial these again after a restart
     struct buffer request_text;
     struct json *request;
     // How the request has reached the node; zeros on the control socket.

@@ -34,6 +34,8 @@ bool settings_set_list(struct settings_change *change, const char *member, const
                        const struct config_list *list);
 // True if a higher layer sets the key.
 bool settings_is_overridden(const struct settings_change *change, const char *key);
+// The configuration that has the value of a key, after the edits so far.
+const struct config *settings_holder(const struct settings_change *change, const char *key);
 // The proxy for tests: that after the edits so far, or else that of the running node; "" for none.
 const char *settings_trial_proxy(const struct settings_change *change);
 // True if `fresh` differs from `before` in any key.
@@ -67,7 +69,15 @@ void settings_daemon_replace(struct config *setup, const struct config *from, bo
 bool settings_new_pool_make(struct settings_change *change, const struct chain_params *chain,
                             struct pool *pool);
 
+// settings_proxy.c
+// Whether the node has a proxy after the edits so far.
+bool settings_proxy_is_set(const struct settings_change *change);
+// Greets the proxy with this value of the key, and sets change->result. Contacts nothing else.
+bool settings_proxy_try(struct settings_change *change, const char *url);
+
 // settings_seeds.c
+// The problem of a node that would search for its pool, if it had no proxy.
+bool settings_seeds_fail_behind_proxy(struct settings_change *change);
 // Takes secret and rendezvous from an invitation. `member` is the one that had it.
 bool settings_seeds_follow(struct settings_change *change, const char *member,
                            const struct invitation *invitation);
@@ -77,6 +87,8 @@ bool settings_seeds_check_private(struct settings_change *change, const char *me
                                   const struct invitation *invitation);
 // Sets the keys of the members rendezvous, first_node, private and secret.
 bool settings_seeds_edit_switches(struct settings_change *change);
+// Sets the seeds from the text of the member seeds: a list of them, or an invitation to the pool.
+bool settings_seeds_edit(struct settings_change *change, const char *text);
 // Appends the seeds that the list lacks, as far as it has room.
 void settings_seeds_add(struct config_list *seeds, const struct config_list *more);
 void settings_seeds_add_invited(struct config_list *seeds, const struct invitation *invitation);

@@ -6,6 +6,7 @@
 #include <strings.h>
 #include "node/api/settings/settings_card.h"
 #include "node/base/memory.h"
+#include "node/config/proxy_url.h"
 #include "node/config/typed.h"
 #include "node/io/pool/pool_earlier.h"
 #include "node/io/pool/pool_value.h"
@@ -214,14 +215,26 @@ static bool stay_in_pool(struct settings_change *change, struct pool_wish *wish)
            set_joining(change, wish);
 }
 
+// Whether the node could join this pool before the first start's answers. A proxy among them ends
+// the rendezvous.
+static bool had_way_in(const struct settings_change *change, const struct pool *pool)
+{
+    return settings_has_way_in(&change->before, settings_proxy_is_set(change) ? NULL : pool);
+}
+
 // With a configured pool and no way to its other nodes, this node is the first one.
 static bool complete_pool(struct settings_change *change, struct pool_wish *wish)
 {
-    if (settings_has_way_in(&change->before, &change->pool))
+    if (had_way_in(change, &change->pool))
         return true;
-    return read_seeds(change, wish) &&
-           (wish->seeds.count > 0 ? settings_set_list(change, "seeds", "seed", &wish->seeds)
-                                  : settings_set(change, "seeds", "first-node", "1"));
+    if (!read_seeds(change, wish))
+        return false;
+    if (wish->seeds.count > 0)
+        return settings_set_list(change, "seeds", "seed", &wish->seeds);
+    bool would_search = pool_is_built_in(&change->pool) || change->before.rendezvous == CONFIG_ON;
+    if (would_search && settings_proxy_is_set(change))
+        return settings_seeds_fail_behind_proxy(change);
+    return settings_set(change, "seeds", "first-node", "1");
 }
 
 // Keys that were saved before stay, unless they contradict the choice: a node that joins is not the
@@ -314,8 +327,11 @@ static bool test_first(struct settings_change *change)
             change, "seeds",
             "The first node of a pool has no peer to borrow from. Enter a seed, or "
             "choose a coin daemon.");
-    return settings_has_way_in(&change->before, &change->pool) || fresh->is_first_node ||
-           swarm_wants_rendezvous(fresh, &change->pool) || settings_seeds_test(change, true);
+    // Seeds would fail with a proxy that has failed its test.
+    bool is_hopeless = change->problems_count > 0 && fresh->seed.count > 0;
+    return had_way_in(change, &change->pool) || fresh->is_first_node ||
+           swarm_wants_rendezvous(fresh, &change->pool) ||
+           (!is_hopeless && settings_seeds_test(change, true));
 }
 
 // In an earlier pool the node has saved peers, and with rendezvous it searches for them.
@@ -334,9 +350,10 @@ static bool test(struct settings_change *change)
         return false;
     memcpy(daemon, change->result, sizeof(daemon));
     snprintf(change->result, sizeof(change->result), "The pool is %s. %.220s%s", pool->name, daemon,
-             pool_is_built_in(pool) ? " " POOL_BUILT_IN_PUBLIC
-             : may_search           ? " " INVITATION_RENDEZVOUS_PUBLIC
-                                    : "");
+             change->fresh.proxy[0] != '\0' ? " " PROXY_PUBLIC
+             : pool_is_built_in(pool)       ? " " POOL_BUILT_IN_PUBLIC
+             : may_search                   ? " " INVITATION_RENDEZVOUS_PUBLIC
+                                            : "");
     return settings_seeds_test(change, !may_search && !change->is_return) &&
            (change->is_test || keep_left(change));
 }

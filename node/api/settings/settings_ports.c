@@ -160,7 +160,8 @@ static bool check_port(struct settings_change *change, enum settings_port which,
     struct error error;
     uint16_t port = settings_ports_get(wanted, which);
     const char *other = other_user(wanted, which, port);
-    if (port == 0 || is_own(change, which, port))
+    if (port == 0 || is_own(change, which, port) ||
+        (which == SETTINGS_PORT_PEER && settings_proxy_is_set(change)))
         return true;
     if (other != NULL)
         error_set(&error, "Port %u is the port for %s", (unsigned)port, other);

@@ -33,6 +33,14 @@ bool settings_has_way_in(const struct config *config, const struct pool *pool)
            (pool != NULL && swarm_wants_rendezvous(config, pool));
 }
 
+bool settings_seeds_fail_behind_proxy(struct settings_change *change)
+{
+    return settings_fail(change, "seeds",
+                         "Behind a proxy, the node cannot search for the pool. Enter a seed, "
+                         "HOST:PORT of a running node, or use the invitation of a member that "
+                         "accepts connections.");
+}
+
 bool settings_seeds_test(struct settings_change *change, bool must_answer)
 {
     const struct config *fresh = &change->fresh;
@@ -42,6 +50,8 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
                                 .is_first_start = change->is_first_start,
                                 .data = change->running.data,
                                 .seeds = &fresh->seed};
+    if (fresh->proxy[0] != '\0' && !settings_has_way_in(fresh, &change->pool))
+        return settings_seeds_fail_behind_proxy(change);
     if (fresh->seed.count == 0)
         return settings_has_way_in(fresh, &change->pool) ||
                settings_fail(change, "seeds",
@@ -95,12 +105,6 @@ bool settings_seeds_check_private(struct settings_change *change, const char *me
                          "nodes, and turn off Private there.");
 }
 
-// The configuration that has the value of a key, after the edits so far.
-static const struct config *holder_of(const struct settings_change *change, const char *key)
-{
-    return settings_is_overridden(change, key) ? &change->before : &change->setup;
-}
-
 // A page sends all its check boxes. Only one that differs sets its key, so the others keep their
 // defaults and cause no restart.
 static bool edit_switch(struct settings_change *change, const char *member, const char *key,
@@ -116,7 +120,7 @@ static bool edit_secret(struct settings_change *change)
     char text[SETTINGS_TEXT_SIZE];
     uint8_t secret[CONFIG_SECRET_SIZE];
     enum config_choice choice = settings_member_switch(change, "private");
-    bool is_private = holder_of(change, "secret")->secret[0] != '\0';
+    bool is_private = settings_holder(change, "secret")->secret[0] != '\0';
     settings_member_plain(change, "secret", text);
     if (text[0] == '\0' && (choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_private))
         return true;
@@ -138,10 +142,11 @@ bool settings_seeds_edit_switches(struct settings_change *change)
     if (settings_member_switch(change, "first_node") == CONFIG_ON &&
         pool_is_built_in(&change->pool))
         return settings_fail(change, "first_node", "A public pool has no first node.");
-    return edit_switch(change, "rendezvous", "rendezvous",
-                       swarm_wants_rendezvous(holder_of(change, "rendezvous"), &change->pool)) &&
+    return edit_switch(
+               change, "rendezvous", "rendezvous",
+               swarm_wants_rendezvous(settings_holder(change, "rendezvous"), &change->pool)) &&
            edit_switch(change, "first_node", "first-node",
-                       holder_of(change, "first-node")->is_first_node) &&
+                       settings_holder(change, "first-node")->is_first_node) &&
            edit_secret(change);
 }
 
@@ -164,7 +169,7 @@ static bool take_invitation(struct settings_change *change, const struct invitat
            settings_seeds_follow(change, "seeds", invitation);
 }
 
-static bool edit_seeds(struct settings_change *change, const char *text)
+bool settings_seeds_edit(struct settings_change *change, const char *text)
 {
     struct error problem;
     struct config_list seeds;
@@ -191,7 +196,7 @@ static bool edit(struct settings_change *change)
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
         has_others = has_others || json_is_present(settings_value(change, others[i]));
     bool is_set = settings_seeds_edit_switches(change) &&
-                  ((has_others && !has_seeds) || edit_seeds(change, text));
+                  ((has_others && !has_seeds) || settings_seeds_edit(change, text));
     explicit_bzero(text, sizeof(text));
     return is_set;
 }

@@ -62,7 +62,8 @@ static void advise_on_invitation(const char *value)
     for (size_t i = 0; i < invitation.seeds_count; i++)
         advise("The invitation has the seed %s.", invitation.seeds[i]);
     if (invitation.has_rendezvous)
-        advise("The invitation turns on rendezvous. " INVITATION_RENDEZVOUS_PUBLIC);
+        advise("The invitation turns on rendezvous, unless the node has a "
+               "proxy. " INVITATION_RENDEZVOUS_PUBLIC);
     if (invitation.secret[0] != '\0')
         advise("The invitation has the secret of a private pool, so it is a password. Arguments "
                "and flags are visible to all users of this machine; a file is not.");

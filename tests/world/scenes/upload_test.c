@@ -1,6 +1,7 @@
 // An admin restores a downloaded backup through the API, as Settings does.
 #include <unistd.h>
 #include "tests/world/actors/scene.h"
+#include "tests/world/actors/socks_proxy.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/loans.h"
@@ -60,6 +61,24 @@ static bool has_files(const struct upload *upload)
 static const char *identity_of(struct shoal *node)
 {
     return text_at(shoal_ask(node, "dht"), "own.node_id");
+}
+
+WORLD_TEST(restore_keeps_the_proxy_that_the_owner_has_chosen)
+{
+    struct scene scene = scene_begin(world);
+    struct answer file = client_get(client_with_role(scene.node, "admin"), "backup.tar");
+    socks_proxy_new(world, "tor");
+    assert_contains(
+        client_post(client_with_role(scene.node, "admin"), "restore?bytes=1&proxy=tor", NULL).text,
+        "the address of the proxy");
+    // The setup page sends its proxy with the first request, and the second restore has none.
+    static const char *const choices[] = {"keep&proxy=tor:9050", "keep"};
+    for (size_t i = 0; i < 2; i++) {
+        struct upload upload = begin_upload(scene.node, file, choices[i]);
+        assert_string_equal(text_at(send_all(&upload).json, "state"), "restarting");
+        world_advance(world, 5 * SECOND);
+        assert_true(truth_at(shoal_ask(scene.node, "status"), "proxy.is_up"));
+    }
 }
 
 WORLD_TEST(uploaded_backup_replaces_the_running_node)

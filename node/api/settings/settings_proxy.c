@@ -1,0 +1,97 @@
+// The card of the proxy. At the first start it runs before all others, whose tests need it.
+#include <stdio.h>
+#include <string.h>
+#include "node/api/settings/settings_card.h"
+#include "node/config/config_table.h"
+#include "node/mining/trial/trial_proxy.h"
+
+bool settings_proxy_is_set(const struct settings_change *change)
+{
+    return settings_holder(change, "proxy")->proxy[0] != '\0';
+}
+
+// A page has the stored value without its password, and sends that back.
+static bool is_as_shown(const struct settings_change *change, const char *text)
+{
+    char shown[CONFIG_TEXT_SIZE] = "";
+    struct buffer out;
+    buffer_init_fixed(&out, shown, sizeof(shown) - 1);
+    config_row_write(config_row_find("proxy"), &change->before, &out);
+    return strcmp(shown, text) == 0;
+}
+
+// An empty field must not remove the proxy of an owner who wants one, so only the switch does that.
+static bool edit_proxy(struct settings_change *change)
+{
+    char text[SETTINGS_TEXT_SIZE];
+    enum config_choice use = settings_member_switch(change, "use");
+    bool is_given = settings_member_plain(change, "proxy", text), is_set = true;
+    if (use == CONFIG_OFF)
+        is_set = settings_set(change, "use", "proxy", "");
+    else if (text[0] == '\0' && (is_given || use == CONFIG_ON))
+        is_set = settings_fail(change, "proxy",
+                               "Enter HOST:PORT of the proxy, such as 127.0.0.1:9050 for Tor.");
+    else if (is_given && !is_as_shown(change, text))
+        is_set = settings_set(change, "proxy", "proxy", text);
+    explicit_bzero(text, sizeof(text));
+    return is_set;
+}
+
+bool settings_proxy_try(struct settings_change *change, const char *url)
+{
+    struct net_proxy_view proxy;
+    (void)trial_proxy(url, &proxy);
+    switch (proxy.state) {
+    case NET_PROXY_NONE:
+    case NET_PROXY_UNTRIED:
+    case NET_PROXY_DOWN:
+        break;
+    case NET_PROXY_UP:
+        snprintf(change->result, sizeof(change->result), "The proxy at %s answers.", proxy.name);
+        return true;
+    case NET_PROXY_NOT_SOCKS:
+        return settings_refuse(change, 400, "proxy",
+                               "The program at %s is not a SOCKS5 proxy. The port of Tor is "
+                               "usually 9050, and that of Tor Browser 9150.",
+                               proxy.name);
+    case NET_PROXY_LOGIN_REFUSED:
+        return settings_refuse(change, 400, "proxy",
+                               "The proxy at %s refuses the login. Enter it as "
+                               "USER:PASSWORD@HOST:PORT.",
+                               proxy.name);
+    }
+    return settings_refuse(change, 400, "proxy",
+                           "No proxy answers at %s: %s. Start Tor or your other proxy, or correct "
+                           "the address.",
+                           proxy.name, proxy.reason);
+}
+
+// Settings takes seeds here, too: their own card would test them before the node has the proxy.
+static bool edit(struct settings_change *change)
+{
+    char seeds[SETTINGS_TEXT_SIZE];
+    settings_member_plain(change, "seeds", seeds);
+    bool is_set = edit_proxy(change) && (seeds[0] == '\0' || settings_seeds_edit(change, seeds));
+    explicit_bzero(seeds, sizeof(seeds));
+    return is_set;
+}
+
+// A node without a way to its pool may fail to start, and then returns to the settings without the
+// proxy.
+static bool test(struct settings_change *change)
+{
+    const struct config *fresh = &change->fresh;
+    if (fresh->proxy[0] == '\0') {
+        snprintf(change->result, sizeof(change->result),
+                 "Without a proxy, other nodes see the IP address of this one.");
+        return true;
+    }
+    if (!settings_proxy_try(change, fresh->proxy))
+        return false;
+    bool has_new_seeds = change->before.seed.count == 0 && fresh->seed.count > 0;
+    bool has_way = change->has_outbound_peers || settings_has_way_in(fresh, &change->pool);
+    return change->is_first_start || (has_way && !has_new_seeds) ||
+           settings_seeds_test(change, true);
+}
+
+const struct settings_card settings_proxy = {"proxy", edit, test};
