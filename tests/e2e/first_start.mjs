@@ -13,6 +13,7 @@ import { copySetting, fillConnect, readSettings, waitForMiner } from './lib/conn
 import { Litecoind } from './lib/daemons.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
 import { BIN, Process, TOP, folder } from './lib/processes.mjs';
+import { openSettings } from './lib/settings_steps.mjs';
 import { ADMIN_PASSWORD, PHONE, codeInLog, enterCode, enterDaemon, judgeLook, startNode }
     from './lib/setup.mjs';
 import { shoal } from './lib/shoal.mjs';
@@ -359,6 +360,49 @@ async function judgeInvited(browser, first, invitation) {
     await node.process.stop();
 }
 
+// proxy.mjs shows that nothing goes around the proxy; these are its pages.
+async function judgeHidden(browser, invitation) {
+    const { node, watched } = await openFurther(browser, 'hidden', 7, DAEMON);
+    const { page } = watched;
+    check('the proxy is offered, folded and off',
+          await page.isVisible('text=Hide the IP address') && await page.isHidden('#use-proxy'));
+    await watched.unfold('proxy');
+    await page.check('#use-proxy');
+    await page.click('#test-proxy');
+    await fault(watched, 'proxy-address', 'No proxy answers at 127.0.0.1:9050');
+    const proxy = new Process('microsocks', 'microsocks', ['-i', '127.0.0.1', '-p', '9050']);
+    check('behind it, a new pool has no rendezvous, and the node no port for peers',
+          await page.isHidden('#rendezvous') &&
+          !(await watched.text('#ports-fold')).includes('8407'));
+    await page.check('[value="invitation"]');
+    await page.fill('#invitation', invitation);
+    await watched.waitForText('#becomes-public', 'the address of the proxy instead of yours');
+    await page.click('#test-proxy');
+    await outcome(watched, 'proxy', 'The proxy at 127.0.0.1:9050 answers');
+    await judgeLook(watched, 'proxy');
+    await startNode(watched);
+    await page.goto(`${node.url}#/peers`);
+    await watched.waitForText('#dht', 'behind a proxy');
+    await watched.waitForText('#invitation', 'another member');
+    const peers = await watched.text('.page');
+    await watched.goTo('settings/proxy');
+    await page.locator('#set-proxy [name="proxy"]').waitFor();
+    await openSettings(watched);
+    const cards = await page.locator('details:has([id^="set-"])').allInnerTexts();
+    checkEqual('Peers and Settings have no advice on ports',
+               /.*(forward|UPnP|rendezvous|reachable|open port).*/i.exec(peers + cards.join())?.[0],
+               undefined);
+    await proxy.kill();
+    await watched.goTo('');
+    await watched.waitForText('#alarms', 'The proxy is down');
+    await page.click('#alarms >> text=Change the proxy');
+    await page.locator('#set-proxy [name="proxy"]').waitFor();
+    check('the alarm of a proxy that is down leads to its card', true);
+    await judgeLook(watched, 'proxy-down');
+    await watched.close();
+    await node.process.stop();
+}
+
 async function judgeLinks(watched) {
     const { page } = watched;
     await page.click('text=How to install a coin daemon');
@@ -558,6 +602,13 @@ async function judgePublicPool(browser) {
     check('the public pool says what becomes public',
           (await watched.text('#kind')).includes('Anyone can list the IP addresses'));
     await page.click('text=Join the public pool of litecoin-regtest');
+    await watched.unfold('proxy');
+    await page.check('#use-proxy');
+    await watched.waitForText('#kind', 'Behind a proxy, it needs a seed');
+    await page.fill('#proxy-address', '127.0.0.1:9');
+    await page.click('#finish');
+    await fault(watched, 'seed', 'Behind a proxy, the node cannot search for the pool');
+    await page.uncheck('#use-proxy');
     await startNode(watched);
     checkEqual('one click joins the public pool', (await node.report('status')).pool.id,
                (await shoal('pool', 'check', 'litecoin-regtest')).out.trim());
@@ -599,6 +650,7 @@ await script('first_start', async () => {
         await part('visitor', () => judgeVisitor(watched));
         await watched.close();
         await part('invitation', () => judgeInvited(browser, node, invitation));
+        await part('proxy', () => judgeHidden(browser, invitation));
         await part('joining', () => judgeJoining(node));
         await part('moving', () => judgeMoving(browser));
         await publicPool;

@@ -49,11 +49,11 @@ export class MockPool {
     }
 
     /** @param {number} port - 0: any free one. */
-    async listen(port = 0) {
+    async listen(port = 0, host = '127.0.0.1') {
         const accept = (socket) => this.accept(socket);
         this.server = this.tls === null ? createServer(accept) : createTls(this.tls, accept);
         this.server.on('tlsClientError', () => {}); // the client refuses the certificate
-        await new Promise((done) => this.server.listen(port, '127.0.0.1', done));
+        await new Promise((done) => this.server.listen(port, host, done));
         this.port = this.server.address().port;
         this.timer = setInterval(() => this.newJob(false), 1000 * this.jobSeconds);
         return this;

@@ -21,14 +21,14 @@ const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
 let homesCount = 0;
 
 // `through` is the command that enters a namespace; [] for the script's own.
-async function run(through, words, input) {
+export async function run(through, words, input) {
     const [command, ...args] = [...through, ...words];
     const { code, error } = await runCommand(command, args, { input });
     if (code !== 0)
         throw new Error(`${words.join(' ')}: ${error.trim().split('\n')[0]}`);
 }
 
-const ip = (through, lines) => run(through, ['ip', '-batch', '-'], `${lines.join('\n')}\n`);
+export const ip = (through, lines) => run(through, ['ip', '-batch', '-'], `${lines.join('\n')}\n`);
 const nft = (through, rules) => run(through, ['nft', '-f', '-'], `${rules}\n`);
 
 // Like a router for homes, it lets only answers in. Without the input chain, an early packet of the
@@ -40,6 +40,7 @@ function routerRules(keepsPorts) {
             type nat hook postrouting priority srcnat
             oifname "wan" masquerade ${keepsPorts ? '' : 'fully-random'}
         }
+        chain through { type filter hook forward priority filter; }
         chain in { type filter hook input priority filter; iifname "wan" drop; }
     }`;
 }
@@ -99,6 +100,13 @@ export class Home {
     forward(port) {
         const packets = `iifname "wan" meta l4proto { tcp, udp } th dport ${port}`;
         return nft(this.router, `add rule ip router forwarded ${packets} dnat to ${this.address}`);
+    }
+
+    // From now on, the router lets out only packets that match this expression of nftables.
+    allowOnly(packets) {
+        return nft(this.router, `flush chain ip router through
+            add rule ip router through ${packets} accept
+            add rule ip router through iifname "lan" drop`);
     }
 
     // What listens on this loopback port of the script appears on the home's loopback, too.

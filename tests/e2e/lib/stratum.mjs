@@ -160,6 +160,8 @@ export class StratumMiner {
     take(message) {
         if (message.method === 'mining.set_difficulty')
             this.difficulty = message.params[0];
+        if (message.method === 'mining.set_extranonce')
+            [this.extranonce1, this.extranonce2Digits] = [message.params[0], 2 * message.params[1]];
         if (message.method === 'mining.notify')
             this.takeJob(message.params);
     }
