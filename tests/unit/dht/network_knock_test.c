@@ -331,6 +331,24 @@ static void seed_stays_connected_if_the_address_in_its_record_does_not_work(void
     network_toynet_free(toynet);
 }
 
+// Of two connections, the seed would keep the newer one and this node the older one.
+static void knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = pool_of(1);
+    struct net_node *node = add_proxied(toynet);
+    node->connect_ms = PEERS_RETRY_MIN_MS + 10000;
+    net_start(node);
+    net_run(toynet, 3 * MINUTE_MS);
+    net_kill(&toynet->nodes[0]);
+    net_start(&toynet->nodes[0]);
+    net_run(toynet, 5 * MINUTE_MS);
+    assert_int_equal(stats_of(node).dialled, 3);
+    assert_int_equal(node->closed, 1);
+    assert_int_equal(node->peers, 1);
+    network_toynet_free(toynet);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -348,6 +366,7 @@ int main(void)
         cmocka_unit_test(node_joins_through_a_seed_that_has_no_slot_for_its_exit),
         cmocka_unit_test(ban_of_one_node_leaves_the_others_of_its_exit),
         cmocka_unit_test(seed_stays_connected_if_the_address_in_its_record_does_not_work),
+        cmocka_unit_test(knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection),
     };
     if (sodium_init() < 0)
         return 1;
