@@ -75,6 +75,7 @@ static void ask(struct test *test, enum coin coin, int64_t height)
     test->questions = 0;
     ledger_set_tip(test->ledger, coin, &(struct watch_tip){id_at(test, height), height});
     for (size_t count = 1; count > 0; test->questions += count) {
+        assert_in_range(test->questions, 0, 100000); // endless questions must not hang the test
         count = ledger_questions(test->ledger, coin, questions, WATCH_QUESTIONS_MAX);
         for (size_t i = 0; i < count; i++) {
             struct hash256 id = id_at(test, questions[i].height);
