@@ -13,8 +13,8 @@
 // store_end_start no read waits. A record that is neither among the latest puts nor in the kernel's
 // cache is then *late*: a thread fetches it and wakes the event loop, and the caller reads again.
 //
-// No time-out gives up a put or a read; time limits change only what the store reports. Puts stay
-// in memory until they are durable, without a limit. At 256 MB the node stops the miners' work.
+// Only a stop gives up a put or a read; other time limits change only what the store reports. Puts
+// stay in memory until they are durable, without a limit. At 256 MB the node stops miners' work.
 //
 //   slow disk     Puts gather in memory and share larger commits. Reads are late for longer. A
 //                 miner's answer waits for the commit of its share for one second at most. Catching
@@ -28,7 +28,9 @@
 //                 damaged page fails, until the store has moved all intact records to a new file.
 //                 store_next_notice reports the loss once. Only peers or a backup can restore it.
 //   crash         The file has all puts up to some number, at least store_durable, and none after
-//                 it. A stop waits 5 s for the disk, then only for a commit that is under way.
+//                 it.
+//   stop          It waits 5 s for the disk, then up to 30 s for a commit that is under way (0.5 s
+//                 if the disk hangs). Puts that are not durable by then are lost, as in a crash.
 //
 // Puts reach the disk in their order, but a commit may end between any two of them. A caller that
 // changes several records therefore orders them so that a start can continue from each step.

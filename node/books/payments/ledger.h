@@ -46,7 +46,9 @@
 //                     the block does not become final, and its payments stay as they were. Each
 //                     ledger_follow tries again, also without a daemon. After it has succeeded, the
 //                     block is checked once more. The scan and the walk over shares repeat the
-//                     block whose read was late.
+//                     block whose read was late. While the store is silent, the scan requests no
+//                     block. If it stays two or more blocks behind for 5 s, the time since its last
+//                     block is stated as a gap, until it has caught up.
 //   a time-out        Nothing changes without an answer, and the question is repeated, at most once
 //                     a second. No answer depends on an earlier one. While no daemon works, the
 //                     time since the last block read is stated as a gap, which closes when the scan
