@@ -148,11 +148,11 @@ WORLD_TEST(node_without_a_daemon_borrows_through_the_proxy)
 
 WORLD_TEST(known_peers_outlast_a_dead_or_hanging_proxy_and_a_restart)
 {
-    struct cluster cluster = cluster_begin(world, 2);
+    struct cluster cluster = cluster_begin(world, 3);
     struct socks_proxy *tor = socks_proxy_new(world, "tor");
     struct shoal *node = add_hidden(&cluster.scene, tor, "node");
     shoal_start(node);
-    world_until(world, node_peers(node) == 2, 5 * MINUTE);
+    world_until(world, node_peers(node) == 3, 5 * MINUTE);
     shoal_stop(cluster.nodes[0]);
     socks_proxy_stop(tor);
     world_advance(world, 3 * HOUR);
@@ -164,7 +164,7 @@ WORLD_TEST(known_peers_outlast_a_dead_or_hanging_proxy_and_a_restart)
     socks_proxy_stop(tor);
     socks_proxy_settings(tor)->fault = SOCKS_PROXY_WORKS;
     socks_proxy_start(tor);
-    world_until(world, node_peers(node) == 1, 7 * SECOND);
+    world_until(world, node_peers(node) == 2, 7 * SECOND);
 }
 
 static const char *id_at_peer(struct shoal *peer, struct shoal *node)
