@@ -107,6 +107,7 @@ static struct job *make_job(struct channel *channel, double wanted, double *ceil
                                       .commitment = &commitment,
                                       .own_prefix = &own_prefix,
                                       .payee = &channel->payee,
+                                      .previous = channel->jobs_count > 0 ? channel->jobs[0] : NULL,
                                       .number = channel->number,
                                       .extranonce = channel->extranonce,
                                       .is_early = channel->is_early,
@@ -361,26 +362,60 @@ static double rate_base(const struct channel *channel)
     return most > 0 && rate > most ? fmax(most, base) : fmax(rate, base);
 }
 
-// Asks the largest miners for fewer, harder shares if the node receives too many. They lose least
-// by it.
-void assign_rebalance(struct stratum *stratum)
+// Returns the sum of all wanted rates.
+static double reset_rates(struct channel *const *channels, size_t count)
 {
-    size_t count;
-    double limit = stratum->config.shares_per_second_max;
-    struct channel **channels = engine_channels_by_rate(stratum, NULL, &count);
     double sum = 0;
     for (size_t i = 0; i < count; i++) {
+        if (i + CHANNELS_AHEAD < count) {
+            const struct channel *ahead = channels[i + CHANNELS_AHEAD];
+            memory_prefetch(ahead, offsetof(struct channel, answers_held));
+            memory_prefetch(&ahead->users, sizeof(ahead->users));
+            memory_prefetch(&ahead->vardiff.rate_wanted, 1);
+        }
         channels[i]->vardiff.rate_wanted = rate_base(channels[i]);
         sum += channels[i]->is_mining ? channels[i]->vardiff.rate_wanted : 0;
     }
+    return sum;
+}
+
+static enum rank_class choose_mining(void *context, struct channel *channel)
+{
+    (void)context;
+    return channel->is_mining ? RANK_FIRST : RANK_NONE;
+}
+
+// Asks the largest miners for fewer, harder shares. They lose least by it.
+static void lower_rates(const struct stratum *stratum, struct channel *const *channels, double sum)
+{
+    double limit = stratum->config.shares_per_second_max;
+    // Steps that concern all miners need no order.
     double part = 1;
-    for (int step = 0; step < RATE_STEPS && sum > limit; step++) {
+    for (int step = 1; step < RATE_STEPS && sum / RATE_STEP > limit; step++) {
         part /= RATE_STEP;
-        for (size_t i = 0; i < count && sum > limit; i++) {
-            double lower = rate_base(channels[i]) * part;
-            sum -= channels[i]->is_mining ? channels[i]->vardiff.rate_wanted - lower : 0;
-            channels[i]->vardiff.rate_wanted = lower;
-        }
+        sum /= RATE_STEP;
     }
+    struct ranking ranking = rank_channels(stratum, choose_mining, NULL);
+    for (size_t i = 0; i < ranking.count; i++) {
+        if (i + CHANNELS_AHEAD < ranking.count)
+            memory_prefetch(&channels[ranking.items[i + CHANNELS_AHEAD].index]->vardiff.rate_wanted,
+                            1);
+        double *rate = &channels[ranking.items[i].index]->vardiff.rate_wanted;
+        *rate *= part;
+        if (sum <= limit)
+            continue;
+        sum -= *rate - *rate / RATE_STEP;
+        *rate /= RATE_STEP;
+    }
+    free(ranking.items);
+}
+
+void assign_rebalance(struct stratum *stratum)
+{
+    size_t count;
+    struct channel **channels = rank_list_channels(stratum, &count);
+    double sum = reset_rates(channels, count);
+    if (sum > stratum->config.shares_per_second_max)
+        lower_rates(stratum, channels, sum);
     free(channels);
 }

@@ -30,6 +30,8 @@ struct ban_entry {
 struct ban_table {
     const struct stratum_config *config;
     struct map *entries;
+    size_t connected_count;         // entries that have sessions
+    struct mono_time banned_until;  // no ban lasts longer
     struct mono_time walk_again_at; // make_room does nothing until then
 };
 
@@ -109,6 +111,12 @@ void ban_sweep(struct ban_table *table, struct mono_time now)
     }
 }
 
+// A large site has more connected addresses than ENTRIES_MAX. The limit of sessions bounds those.
+static size_t count_limited(const struct ban_table *table)
+{
+    return map_count(table->entries) - table->connected_count;
+}
+
 // The table is full, probably because one client uses many addresses: drop all entries without a
 // ban or sessions. If hardly any go, the next addresses do without an entry for a moment, because
 // each of them would cost another walk.
@@ -120,7 +128,7 @@ static void make_room(struct ban_table *table, struct mono_time now)
     if (now.ms < table->walk_again_at.ms)
         return;
     ban_sweep(table, now);
-    bool is_full = map_count(table->entries) >= ENTRIES_MAX;
+    bool is_full = count_limited(table) >= ENTRIES_MAX;
     while (is_full && map_next(table->entries, &cursor, &key, &value)) {
         const struct ban_entry *entry = value;
         if (entry->sessions == 0 && entry->banned_until.ms <= now.ms) {
@@ -128,7 +136,7 @@ static void make_room(struct ban_table *table, struct mono_time now)
             free(value);
         }
     }
-    if (map_count(table->entries) + ROOM_MIN > ENTRIES_MAX)
+    if (count_limited(table) + ROOM_MIN > ENTRIES_MAX)
         table->walk_again_at = mono_after(now, WALK_AGAIN_MS);
 }
 
@@ -149,9 +157,9 @@ static struct ban_entry *entry_for_score(struct ban_table *table, const struct h
     struct ban_entry *entry = map_find(table->entries, key);
     if (entry != NULL)
         return entry;
-    if (map_count(table->entries) >= ENTRIES_MAX) {
+    if (count_limited(table) >= ENTRIES_MAX) {
         make_room(table, now);
-        if (map_count(table->entries) >= ENTRIES_MAX)
+        if (count_limited(table) >= ENTRIES_MAX)
             return NULL;
     }
     return entry_get(table, key);
@@ -169,7 +177,7 @@ bool ban_next(const struct ban_table *table, size_t *cursor, struct mono_time no
 {
     struct hash256 key;
     void *value;
-    while (map_next(table->entries, cursor, &key, &value)) {
+    while (now.ms < table->banned_until.ms && map_next(table->entries, cursor, &key, &value)) {
         const struct ban_entry *entry = value;
         if (entry->banned_until.ms > now.ms) { // never true for user names
             address->family = (enum ip_family)key.bytes[0];
@@ -192,10 +200,17 @@ uint32_t ban_count(const struct ban_table *table, struct mono_time now)
     return count;
 }
 
+static void set_ban(struct ban_table *table, struct ban_entry *entry, struct mono_time until)
+{
+    entry->banned_until = until;
+    if (until.ms > table->banned_until.ms)
+        table->banned_until = until;
+}
+
 void ban_set(struct ban_table *table, const struct ip *address, struct mono_time until)
 {
     struct hash256 key = address_key(address);
-    entry_get(table, &key)->banned_until = until;
+    set_ban(table, entry_get(table, &key), until);
 }
 
 bool ban_lift(struct ban_table *table, const struct ip *address, struct mono_time now)
@@ -241,9 +256,8 @@ bool ban_add_offence(struct ban_table *table, const struct ip *address, enum ban
         return false;
     entry->score = 0;
     struct mono_time until = {now.ms + table->config->ban_ms};
-    if (until.ms > entry->banned_until.ms) { // an operator's ban may last longer
-        entry->banned_until = until;
-    }
+    if (until.ms > entry->banned_until.ms) // an operator's ban may last longer
+        set_ban(table, entry, until);
     return true;
 }
 
@@ -260,15 +274,16 @@ bool ban_take_connection(struct ban_table *table, const struct ip *address, stru
 void ban_session_joined(struct ban_table *table, const struct ip *address)
 {
     struct hash256 key = address_key(address);
-    entry_get(table, &key)->sessions++;
+    if (entry_get(table, &key)->sessions++ == 0)
+        table->connected_count++;
 }
 
 void ban_session_left(struct ban_table *table, const struct ip *address)
 {
     struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
-    if (entry != NULL && entry->sessions > 0)
-        entry->sessions--;
+    if (entry != NULL && entry->sessions > 0 && --entry->sessions == 0)
+        table->connected_count--;
 }
 
 uint32_t ban_sessions(const struct ban_table *table, const struct ip *address)

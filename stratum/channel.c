@@ -51,6 +51,7 @@ void channel_close(struct channel *channel, enum stratum_close reason)
     struct stratum *stratum = channel->session->engine;
     struct stratum_session_view view;
     channel->is_closed = true;
+    stratum->channels_authorized -= channel->is_authorized ? 1 : 0;
     feed_leave(channel);
     report_worker_rate(channel);
     report_channel(channel, stratum->now, &view);
@@ -76,6 +77,14 @@ void channel_clear(struct channel *channel)
     names_clear(&channel->users);
     free(channel->ignored_options);
     channel->ignored_options = NULL;
+}
+
+void channel_set_authorized(struct channel *channel, bool is_authorized)
+{
+    uint32_t *count = &channel->session->engine->channels_authorized;
+    if (!channel->is_closed && is_authorized != channel->is_authorized)
+        *count = is_authorized ? *count + 1 : *count - 1;
+    channel->is_authorized = is_authorized;
 }
 
 double channel_hashrate(const struct channel *channel)

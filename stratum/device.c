@@ -143,13 +143,24 @@ static const char *solo_remedy(const struct channel *channel)
                                : ", or mine solo: add solo to the password";
 }
 
-void device_report(const struct channel *channel, const char *reason)
+static void report(const struct channel *channel, const char *reason, const char *limit)
 {
     struct stratum *stratum = channel->session->engine;
     struct stratum_refused_device device = device_describe(channel, reason);
     if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
         log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
-                  LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason));
+                  LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason),
+                  LOG_TEXT("limit", limit));
+}
+
+void device_report(const struct channel *channel, const char *reason)
+{
+    report(channel, reason, "");
+}
+
+void device_report_refusal(const struct channel *channel, enum stratum_refusal refusal)
+{
+    report(channel, stratum_refusal_text(refusal), stratum_refusal_limit(refusal));
 }
 
 void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,
@@ -157,7 +168,7 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
 {
     struct session *session = channel->session;
     if (session->channels_count == 0) { // else the dialect ends the channel
-        channel->is_authorized = false;
+        channel_set_authorized(channel, false);
         channel->is_mining = false;
         session->close_reason = STRATUM_CLOSE_DEVICE_REFUSED;
         failover_begin(session, channel->user.size > 0 ? channel->user.text : session->peer.text);

@@ -88,51 +88,9 @@ struct channel *engine_channel(const struct stratum *stratum, uint64_t id)
     return found != NULL ? *found : NULL;
 }
 
-struct ranked {
-    struct channel *channel;
-    double hashrate;
-};
-
-static int compare_ranked(const void *a, const void *b)
-{
-    const struct ranked *left = a;
-    const struct ranked *right = b;
-    if (left->hashrate < right->hashrate || left->hashrate > right->hashrate)
-        return left->hashrate < right->hashrate ? 1 : -1;
-    return (left->channel->id > right->channel->id) - (left->channel->id < right->channel->id);
-}
-
 size_t engine_miners(const struct stratum *stratum)
 {
     return stratum->slots_used + stratum->channels_further;
-}
-
-static void rank(struct channel *channel, const struct stratum_feed *feed, struct ranked *ranked,
-                 size_t *count)
-{
-    if (feed == NULL || channel->feed == feed || channel->is_offered)
-        ranked[(*count)++] = (struct ranked){channel, channel_hashrate(channel)};
-}
-
-struct channel **engine_channels_by_rate(const struct stratum *stratum,
-                                         const struct stratum_feed *feed, size_t *count)
-{
-    *count = 0;
-    size_t most = engine_miners(stratum) + 1;
-    struct ranked *ranked = memory_resize(NULL, most, sizeof(*ranked));
-    struct channel **channels = memory_resize(NULL, most, sizeof(struct channel *));
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        struct session *session = stratum->slots[i];
-        if (session != NULL && session->channels_count == 0)
-            rank(&session->channel, feed, ranked, count);
-        for (size_t j = 0; session != NULL && j < session->channels_count; j++)
-            rank(session->channels[j], feed, ranked, count);
-    }
-    qsort(ranked, *count, sizeof(*ranked), compare_ranked);
-    for (size_t i = 0; i < *count; i++)
-        channels[i] = ranked[i].channel;
-    free(ranked);
-    return channels;
 }
 
 void engine_release_work(struct stratum *stratum, struct workbase *work)

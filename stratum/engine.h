@@ -7,6 +7,7 @@
 #define SHOAL_STRATUM_ENGINE_H
 
 #include "node/base/limits.h"
+#include "node/base/map.h"
 #include "node/base/ring.h"
 #include "node/base/token_bucket.h"
 #include "stratum/ban.h"
@@ -26,6 +27,7 @@
 #define SESSION_USER_AGENT_MAX 96
 #define SESSION_LINES_PER_MS   1000 // the limit of lines is a number in this time
 #define STRATUM_REFUSED_MAX    32
+#define CHANNELS_AHEAD         12 // a walk over all channels loads the one so many places ahead
 #define SESSION_SLOT_BITS      24 // low bits of an id; above them, a serial number never reused
 
 // Difficulty requested by the miner through password, user name, mining.suggest_difficulty or BIP
@@ -85,6 +87,7 @@ struct channel {
     struct session *session;
     struct stratum_feed *assigned; // by the owner; holds a reference
     struct stratum_feed *feed; // of its jobs: the assigned one, or in a split also the node's own
+    size_t feed_index;         // in assigned->miners
     uint64_t id;               // in events; unique like that of a session
     struct mono_time opened;
 
@@ -231,12 +234,28 @@ struct answer_queue {
     struct ring order;
 };
 
-// The ids of the channels that lack the newest work of their feed, in the order of sending.
-struct offers {
-    uint64_t *channels;
+// Channels of the class RANK_FIRST, then the others; within a class the highest hashrate first.
+struct ranking {
+    struct ranked {
+        uint64_t channel; // its id
+        uint32_t key;
+        uint32_t index; // in rank_list_channels
+    } * items;
     size_t count;
-    size_t clean_count; // the first ones, which need a clean job
+    size_t first_count;
+};
+
+// The channels that lack the newest work of their feed. The first class needs a clean job.
+struct offers {
+    struct ranking queue;
     size_t next;
+};
+
+// All sessions close, a part in each tick. Those that have connected since then stay.
+struct closing {
+    uint64_t id_end; // of the sessions that close; 0: none does
+    size_t slot;     // the next one
+    enum stratum_close reason;
 };
 
 // Submits whose hash a worker thread is computing.
@@ -285,6 +304,8 @@ struct stratum {
     size_t slots_used;
     size_t slots_cursor;     // where to search for a free slot
     size_t channels_further; // beyond one for each connection
+    uint32_t channels_authorized;
+    struct map *by_resume_key; // open sessions
     uint64_t next_serial;
     uint32_t next_extranonce;
     uint8_t extranonce_key[16]; // see set_number in channel.c
@@ -307,6 +328,7 @@ struct stratum {
     struct mono_time housekeeping_at;
 
     struct offers offers;
+    struct closing closing;
     bool are_jobs_deferred;
     struct answer_queue answers;
     struct hashing hashing;
@@ -326,10 +348,6 @@ void engine_leave(struct stratum *stratum);
 struct session *engine_session(const struct stratum *stratum, uint64_t id); // NULL if closed
 struct channel *engine_channel(const struct stratum *stratum, uint64_t id); // the same
 void engine_prefetch(const struct stratum *stratum, uint64_t id); // of a session or its channel
-// The channels of a feed and those that wait for an offer, or all if the feed is NULL; highest
-// hashrate first. The caller frees the array.
-struct channel **engine_channels_by_rate(const struct stratum *stratum,
-                                         const struct stratum_feed *feed, size_t *count);
 // Connections without a channel count as one.
 size_t engine_miners(const struct stratum *stratum);
 // Checks the limits for one more miner from this address, and counts it among those per second.
@@ -337,6 +355,12 @@ enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_
 void engine_count_refusal(struct stratum *stratum, enum stratum_refusal refusal);
 void engine_release_work(struct stratum *stratum, struct workbase *work);
 void engine_release_job(struct stratum *stratum, struct job *job); // job.c; accepts NULL
+
+// rank.c. The caller frees the arrays.
+struct channel **rank_list_channels(const struct stratum *stratum, size_t *count);
+enum rank_class { RANK_NONE, RANK_FIRST, RANK_LATER };
+typedef enum rank_class rank_choose(void *context, struct channel *channel);
+struct ranking rank_channels(const struct stratum *stratum, rank_choose *choose, void *context);
 
 // session.c
 struct session *session_open(struct stratum *stratum, const struct stratum_peer *peer);
@@ -372,6 +396,7 @@ void channel_close(struct channel *channel, enum stratum_close reason);
 // Ends work with a miner: closes its channel if the connection has others, else the connection.
 void channel_end(struct channel *channel, enum stratum_close reason);
 void channel_clear(struct channel *channel); // frees its content
+void channel_set_authorized(struct channel *channel, bool is_authorized);
 double channel_hashrate(const struct channel *channel);
 // As for sessions. Sends a job or another difficulty if that is due.
 void channel_tick(struct channel *channel);
@@ -423,6 +448,9 @@ void offer_restore(struct stratum *stratum); // queues the jobs that the previou
 
 // resume.c
 bool resume_is_possible(const struct session *session);
+// Makes an open session known by its present name, or ends that.
+void resume_add(struct session *session);
+void resume_remove(const struct session *session);
 void resume_park(struct session *session);
 // Restores extranonce and jobs of the lost session with this name (24 hex digits).
 bool resume_adopt(struct session *session, const struct line_value *name);
@@ -484,6 +512,8 @@ void protocol_report_method(struct session *session, const struct line_value *me
 struct stratum_refused_device device_describe(const struct channel *channel, const char *reason);
 // Lists and logs a miner that is refused for another reason than the size of the coinbase.
 void device_report(const struct channel *channel, const char *reason);
+// The same for a channel above a limit; the log names the key that raises it.
+void device_report_refusal(const struct channel *channel, enum stratum_refusal refusal);
 // Ends the channel so that its miner fails over. The parameters are those of `refused` in struct
 // dialect.
 void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,

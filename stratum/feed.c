@@ -42,7 +42,8 @@ void feed_join(struct channel *channel, struct stratum_feed *feed)
         return;
     feed->miners = memory_grow(feed->miners, feed->miners_count, &feed->miners_capacity,
                                sizeof(struct channel *));
-    feed->miners[feed->miners_count++] = channel;
+    channel->feed_index = feed->miners_count++;
+    feed->miners[channel->feed_index] = channel;
     feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
 }
 
@@ -52,10 +53,9 @@ void feed_leave(const struct channel *channel)
     struct stratum_feed *feed = channel->assigned;
     if (feed == stratum->own)
         return;
-    size_t i = feed->miners_count - 1;
-    while (feed->miners[i] != channel)
-        i--;
-    feed->miners[i] = feed->miners[--feed->miners_count];
+    struct channel *last = feed->miners[--feed->miners_count];
+    last->feed_index = channel->feed_index;
+    feed->miners[last->feed_index] = last;
     feed->used_until = mono_after(stratum->now.mono, FEED_UNDER_WAY_MS);
     if (feed->events.miner_left != NULL)
         feed->events.miner_left(feed->events.context);

@@ -146,6 +146,17 @@ static void complete(struct job *job, const uint8_t *number)
     compute_root(job, job->complete->extranonce, &job->complete->root);
 }
 
+static struct job_payee *hold_payee(const struct job_options *options)
+{
+    struct job_payee *paid = options->previous != NULL ? options->previous->paid : NULL;
+    if (paid == NULL || !payee_equal(&paid->payee, options->payee)) {
+        paid = memory_new(1, sizeof(*paid));
+        paid->payee = *options->payee;
+    }
+    paid->refs++;
+    return paid;
+}
+
 struct job *job_new(struct workbase *work, const struct job_options *options, struct mono_time now)
 {
     struct job *job =
@@ -162,7 +173,7 @@ struct job *job_new(struct workbase *work, const struct job_options *options, st
     job->time =
         work->time + (uint32_t)(now.ms > work->made.ms ? (now.ms - work->made.ms) / 1000 : 0);
     job->commitment = *options->commitment;
-    job->payee = *options->payee;
+    job->paid = hold_payee(options);
     job->extranonce = options->extranonce;
     job->is_early = options->is_early;
     if (job->time > job->commitment.time_max)
@@ -184,6 +195,7 @@ struct job *job_copy(const struct job *job, const struct job_options *options)
     copy->target = options->target;
     copy->seen = (struct duplicates){.count = 0};
     copy->work->refs++;
+    copy->paid->refs++;
     if (copy->own_prefix != NULL)
         copy->own_prefix->refs++;
     return copy;
@@ -195,6 +207,8 @@ struct workbase *job_free(struct job *job)
     duplicates_clear(&job->seen);
     if (job->own_prefix != NULL && --job->own_prefix->refs == 0)
         free(job->own_prefix);
+    if (--job->paid->refs == 0)
+        free(job->paid);
     free(job);
     return work;
 }
@@ -237,7 +251,7 @@ bool job_is_alike(const struct job *a, const struct job *b)
 {
     return a->work == b->work && !a->is_complete && !b->is_complete &&
            hash_equal(&a->commitment.share_info_hash, &b->commitment.share_info_hash) &&
-           payee_equal(&a->payee, &b->payee) && a->is_early == b->is_early;
+           payee_equal(&a->paid->payee, &b->paid->payee) && a->is_early == b->is_early;
 }
 
 size_t job_notify_size_max(const struct workbase *work)
@@ -374,19 +388,31 @@ void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRAN
     memcpy(out + parts.fixed + parts.rolled, number, rest);
 }
 
-#define CAPACITY_FIRST 8
+#define LIST_STEP      4 // entries by which a list grows
+#define LIST_MAX       16
+#define CAPACITY_FIRST 32
 #define CAPACITY_MAX   8192 // DUPLICATES_MAX is three quarters of it
 
-// The members of a key, with the flag in its padding.
+// The members of a key, without padding.
+struct duplicates_entry {
+    uint32_t extranonce2_low, extranonce2_high, time, nonce, version;
+};
+
 struct duplicates_slot {
-    uint64_t extranonce2;
-    uint32_t time, nonce, version;
+    struct duplicates_entry entry;
     bool is_used;
 };
 
-static struct duplicates_key key_in(const struct duplicates_slot *slot)
+static struct duplicates_entry entry_of(const struct duplicates_key *key)
 {
-    return (struct duplicates_key){slot->extranonce2, slot->time, slot->nonce, slot->version};
+    return (struct duplicates_entry){(uint32_t)key->extranonce2, (uint32_t)(key->extranonce2 >> 32),
+                                     key->time, key->nonce, key->version};
+}
+
+static struct duplicates_key key_in(const struct duplicates_entry *entry)
+{
+    return (struct duplicates_key){(uint64_t)entry->extranonce2_high << 32 | entry->extranonce2_low,
+                                   entry->time, entry->nonce, entry->version};
 }
 
 static uint64_t mix(uint64_t value)
@@ -407,10 +433,10 @@ static uint32_t first_slot(const struct duplicates *set, const struct duplicates
     return (uint32_t)state & (set->capacity - 1);
 }
 
-static bool key_equal(const struct duplicates_slot *a, const struct duplicates_key *b)
+static bool key_equal(const struct duplicates_entry *entry, const struct duplicates_key *key)
 {
-    return a->nonce == b->nonce && a->extranonce2 == b->extranonce2 && a->time == b->time &&
-           a->version == b->version;
+    const struct duplicates_entry other = entry_of(key);
+    return memcmp(entry, &other, sizeof(other)) == 0;
 }
 
 // The slot with this key, or the free slot for it. There is always a free one.
@@ -418,7 +444,7 @@ static struct duplicates_slot *slot_of(const struct duplicates *set,
                                        const struct duplicates_key *key, uint64_t seed)
 {
     uint32_t i = first_slot(set, key, seed);
-    while (set->slots[i].is_used && !key_equal(&set->slots[i], key))
+    while (set->slots[i].is_used && !key_equal(&set->slots[i].entry, key))
         i = (i + 1) & (set->capacity - 1);
     return &set->slots[i];
 }
@@ -430,11 +456,9 @@ static bool grow(struct duplicates *set, uint64_t seed)
     if (capacity > CAPACITY_MAX)
         return false;
     larger.slots = memory_new(capacity, sizeof(*larger.slots));
-    for (uint32_t i = 0; i < set->capacity; i++) {
-        struct duplicates_key key = key_in(&set->slots[i]);
-        if (set->slots[i].is_used)
-            *slot_of(&larger, &key, seed) = set->slots[i];
-    }
+    struct duplicates_key key;
+    for (uint32_t cursor = 0; duplicates_next(set, &cursor, &key);)
+        *slot_of(&larger, &key, seed) = (struct duplicates_slot){entry_of(&key), true};
     free(set->slots);
     *set = larger;
     return true;
@@ -443,23 +467,30 @@ static bool grow(struct duplicates *set, uint64_t seed)
 enum duplicates_result duplicates_insert(struct duplicates *set, const struct duplicates_key *key,
                                          uint64_t seed)
 {
-    struct duplicates_slot *slot = set->capacity > 0 ? slot_of(set, key, seed) : NULL;
-    if (slot != NULL && slot->is_used)
+    if (duplicates_has(set, key, seed))
         return DUPLICATES_SEEN;
-    if (set->count >= set->capacity / 4 * 3) {
-        if (!grow(set, seed))
-            return DUPLICATES_FULL;
-        slot = slot_of(set, key, seed);
+    if (set->capacity == 0 && set->count < LIST_MAX) {
+        if (set->count % LIST_STEP == 0)
+            set->list = memory_resize(set->list, set->count + LIST_STEP, sizeof(*set->list));
+        set->list[set->count++] = entry_of(key);
+        return DUPLICATES_NEW;
     }
-    assert(slot != NULL);
-    *slot = (struct duplicates_slot){key->extranonce2, key->time, key->nonce, key->version, true};
+    if (set->count >= set->capacity / 4 * 3 && !grow(set, seed))
+        return DUPLICATES_FULL;
+    *slot_of(set, key, seed) = (struct duplicates_slot){entry_of(key), true};
     set->count++;
     return DUPLICATES_NEW;
 }
 
 bool duplicates_has(const struct duplicates *set, const struct duplicates_key *key, uint64_t seed)
 {
-    return set->capacity > 0 && slot_of(set, key, seed)->is_used;
+    if (set->capacity > 0)
+        return slot_of(set, key, seed)->is_used;
+    for (uint32_t i = 0; i < set->count; i++) {
+        if (key_equal(&set->list[i], key))
+            return true;
+    }
+    return false;
 }
 
 void duplicates_prefetch(const struct duplicates *set, const struct duplicates_key *key,
@@ -467,14 +498,20 @@ void duplicates_prefetch(const struct duplicates *set, const struct duplicates_k
 {
     if (set->capacity > 0)
         memory_prefetch(&set->slots[first_slot(set, key, seed)], sizeof(*set->slots));
+    else if (set->count > 0)
+        memory_prefetch(set->list, set->count * sizeof(*set->list));
 }
 
 bool duplicates_next(const struct duplicates *set, uint32_t *cursor, struct duplicates_key *key)
 {
+    if (set->capacity == 0 && *cursor < set->count) {
+        *key = key_in(&set->list[(*cursor)++]);
+        return true;
+    }
     while (*cursor < set->capacity) {
         const struct duplicates_slot *slot = &set->slots[(*cursor)++];
         if (slot->is_used) {
-            *key = key_in(slot);
+            *key = key_in(&slot->entry);
             return true;
         }
     }

@@ -48,9 +48,13 @@ struct duplicates_key {
     uint32_t version;
 };
 
+// Most jobs get a few shares, which a list holds in half the memory of a table.
 struct duplicates {
-    struct duplicates_slot *slots;
-    uint32_t capacity;
+    union {
+        struct duplicates_entry *list;
+        struct duplicates_slot *slots;
+    };
+    uint32_t capacity; // of the table; 0 for a list
     uint32_t count;
 };
 
@@ -122,6 +126,12 @@ struct own_prefix {
     uint8_t bytes[];
 };
 
+// The jobs of a miner share their payee.
+struct job_payee {
+    uint32_t refs;
+    struct payee payee;
+};
+
 // A job whose extranonce the miner cannot change.
 struct complete_job {
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
@@ -137,10 +147,10 @@ struct job {
     struct mono_time made;
     uint32_t time; // first header time
     struct extranonce_parts extranonce;
+    bool is_early;    // the extranonce stands in the scriptSig
+    bool is_complete; // the miner receives the merkle root, not the coinbase
     struct stratum_commitment commitment;
-    struct payee payee;
-    bool is_early;                 // the extranonce stands in the scriptSig
-    bool is_complete;              // the miner receives the merkle root, not the coinbase
+    struct job_payee *paid;
     struct own_prefix *own_prefix; // NULL: the work's prefix
     struct duplicates seen;
     struct complete_job complete[]; // one element if is_complete
@@ -151,7 +161,8 @@ struct job_options {
     const struct stratum_commitment *commitment;
     const struct buffer *own_prefix; // size 0: the work's prefix
     const struct payee *payee;
-    const uint8_t *number; // of the miner, for a complete job
+    const struct job *previous; // of the miner; NULL: none
+    const uint8_t *number;      // of the miner, for a complete job
     struct extranonce_parts extranonce;
     bool is_early;
     bool is_complete;

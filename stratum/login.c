@@ -216,7 +216,7 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
     set_options(channel, &login->fields);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
-    channel->is_authorized = true;
+    channel_set_authorized(channel, true);
     count_user(channel, &channel->user);
     return true;
 }

@@ -5,66 +5,62 @@
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
-static void append(struct offers *offers, struct channel *const *channels, size_t count,
-                   bool is_clean)
+struct offered_work {
+    const struct stratum_feed *feed; // NULL: there is no new work
+    bool is_clean;
+};
+
+// A miner on an old block loses all of its work, any other only fees.
+static enum rank_class offer(void *context, struct channel *channel)
 {
-    for (size_t i = 0; i < count; i++) {
-        if (channels[i]->is_offered && channels[i]->is_job_clean == is_clean)
-            offers->channels[offers->count++] = channels[i]->id;
+    const struct offered_work *work = context;
+    if (channel->feed == work->feed && channel->is_mining) {
+        channel->is_offered = true;
+        channel->is_job_clean |= work->is_clean;
     }
+    if (!channel->is_offered)
+        return RANK_NONE;
+    return channel->is_job_clean ? RANK_FIRST : RANK_LATER;
 }
 
-static void make_queue(struct offers *offers, struct channel *const *channels, size_t count)
+static void make_queue(struct stratum *stratum, struct offered_work work)
 {
-    *offers = (struct offers){
-        .channels = memory_resize(offers->channels, count + 1, sizeof(*offers->channels))};
-    // A miner on an old block loses all of its work, any other only fees.
-    append(offers, channels, count, true);
-    offers->clean_count = offers->count;
-    append(offers, channels, count, false);
+    free(stratum->offers.queue.items);
+    stratum->offers = (struct offers){.queue = rank_channels(stratum, offer, &work)};
 }
 
 void offer_work(struct stratum *stratum, const struct stratum_feed *feed, bool is_clean)
 {
-    size_t count;
-    struct channel **channels = engine_channels_by_rate(stratum, feed, &count);
-    for (size_t i = 0; i < count; i++) {
-        if (channels[i]->feed == feed && channels[i]->is_mining) {
-            channels[i]->is_offered = true;
-            channels[i]->is_job_clean |= is_clean;
-        }
-    }
-    make_queue(&stratum->offers, channels, count);
-    free(channels);
+    make_queue(stratum, (struct offered_work){feed, is_clean});
     offer_continue(stratum);
 }
 
 void offer_restore(struct stratum *stratum)
 {
-    size_t count;
-    struct channel **channels = engine_channels_by_rate(stratum, NULL, &count);
-    make_queue(&stratum->offers, channels, count);
-    free(channels);
+    make_queue(stratum, (struct offered_work){.feed = NULL});
 }
 
 // An event handler may set newer work, which replaces the queue.
 void offer_continue(struct stratum *stratum)
 {
     struct offers *offers = &stratum->offers;
-    for (size_t sent = 0; sent < STRATUM_JOBS_PER_TURN && offers->next < offers->count;) {
-        struct channel *channel = engine_channel(stratum, offers->channels[offers->next++]);
-        if (offers->next < offers->count)
-            engine_prefetch(stratum, offers->channels[offers->next]);
+    const struct ranking *queue = &offers->queue;
+    for (size_t sent = 0, seen = 0; sent < STRATUM_JOBS_PER_TURN &&
+                                    seen < STRATUM_MINERS_PER_TURN && offers->next < queue->count;
+         seen++) {
+        struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
+        if (offers->next < queue->count)
+            engine_prefetch(stratum, queue->items[offers->next].channel);
         if (channel == NULL || !channel->is_offered)
             continue;
         channel->is_offered = false;
         assign_job(channel, false);
         sent++;
     }
-    if (offers->next < offers->count)
+    if (offers->next < queue->count)
         return;
-    free(offers->channels);
-    *offers = (struct offers){.channels = NULL};
+    free(queue->items);
+    *offers = (struct offers){.next = 0};
 }
 
 void stratum_defer_jobs(struct stratum *stratum, bool is_deferred)
@@ -74,5 +70,5 @@ void stratum_defer_jobs(struct stratum *stratum, bool is_deferred)
 
 bool stratum_owes_clean_jobs(const struct stratum *stratum)
 {
-    return stratum->offers.next < stratum->offers.clean_count;
+    return stratum->offers.next < stratum->offers.queue.first_count;
 }

@@ -1,4 +1,6 @@
 // Texts and documents for users, API and metrics.
+#include <stdlib.h>
+#include "node/base/memory.h"
 #include "stratum/engine.h"
 
 #define SHARES_FOR_A_RATE 16
@@ -71,18 +73,64 @@ void report_worker_rate(struct channel *channel)
 void stratum_each_session(const struct stratum *stratum, struct now now,
                           stratum_session_visitor *visitor, void *context)
 {
-    struct stratum_session_view view;
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        const struct session *session = stratum->slots[i];
-        if (session != NULL && session->channels_count == 0) {
-            report_channel(&session->channel, now, &view);
-            visitor(context, &view);
-        }
-        for (size_t j = 0; session != NULL && j < session->channels_count; j++) {
-            report_channel(session->channels[j], now, &view);
-            visitor(context, &view);
-        }
+    size_t count;
+    struct channel **channels = rank_list_channels(stratum, &count);
+    for (size_t i = 0; i < count; i++) {
+        struct stratum_session_view view;
+        if (i + 2 < count)
+            memory_prefetch(channels[i + 2], sizeof(struct channel));
+        report_channel(channels[i], now, &view);
+        visitor(context, &view);
     }
+    free(channels);
+}
+
+bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now now,
+                          struct stratum_session_view *view)
+{
+    const struct channel *channel = engine_channel(stratum, id);
+    // A connection with channels is no miner itself.
+    if (channel == NULL || (channel->v2 == NULL && channel->session->channels_count > 0))
+        return false;
+    report_channel(channel, now, view);
+    return true;
+}
+
+static void prefetch_line(const struct channel *channel)
+{
+    memory_prefetch(channel, offsetof(struct channel, user.text));
+    memory_prefetch(&channel->payee, sizeof(channel->payee));
+    memory_prefetch(&channel->rate, sizeof(channel->rate) + sizeof(channel->shares[0]));
+}
+
+void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
+                       void *context)
+{
+    size_t count;
+    struct channel **channels = rank_list_channels(stratum, &count);
+    for (size_t i = 0; i < count; i++) {
+        const struct channel *channel = channels[i];
+        const struct session *session = channel->session;
+        if (i + CHANNELS_AHEAD < count)
+            prefetch_line(channels[i + CHANNELS_AHEAD]);
+        if (i + CHANNELS_AHEAD / 2 < count)
+            memory_prefetch(&channels[i + CHANNELS_AHEAD / 2]->session->kind, 1);
+        bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
+        const struct stratum_session_line line = {
+            .session = channel->id,
+            .address = session->peer.text,
+            .user_agent = session->user_agent,
+            .kind = session->kind->name,
+            .worker = channel->user.text + channel->user.worker_at,
+            .payout = channel->is_authorized ? &channel->payee.payout : NULL,
+            .aux_payout = has_aux ? &channel->payee.aux : NULL,
+            .coinbase_max = device_coinbase_max(channel),
+            .accepted = channel->shares[STRATUM_ACCEPTED],
+            .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
+            .rate = &channel->rate};
+        visitor(context, &line);
+    }
+    free(channels);
 }
 
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
@@ -125,6 +173,13 @@ const char *stratum_refusal_text(enum stratum_refusal refusal)
         [STRATUM_REFUSED_MEMORY] = "out of memory",
     };
     return texts[refusal];
+}
+
+const char *stratum_refusal_limit(enum stratum_refusal refusal)
+{
+    return refusal == STRATUM_REFUSED_ADDRESS ? "stratum-connections-per-address"
+           : refusal == STRATUM_REFUSED_FULL  ? "stratum-connections"
+                                              : "";
 }
 
 const char *stratum_close_text(enum stratum_close reason)

@@ -76,7 +76,7 @@ static void settle_works(struct stratum_restore *restoring)
 static void restore_job(const struct stratum_restore *restoring, struct codec *record,
                         struct channel *channel)
 {
-    struct job saved = {.id = 0};
+    struct job saved = {.paid = &(struct job_payee){.refs = 1}};
     struct saved_job parts = {.work = UINT32_MAX};
     uint8_t prefix_bytes[STRATUM_OWN_PREFIX_MAX];
     struct buffer prefix;
@@ -91,7 +91,9 @@ static void restore_job(const struct stratum_restore *restoring, struct codec *r
     const struct job_options options = {.id = saved.id,
                                         .commitment = &saved.commitment,
                                         .own_prefix = &prefix,
-                                        .payee = &saved.payee,
+                                        .payee = &saved.paid->payee,
+                                        .previous =
+                                            channel->jobs_count > 0 ? channel->jobs[0] : NULL,
                                         .extranonce = saved.extranonce,
                                         .is_early = saved.is_early,
                                         .difficulty = saved.difficulty,
@@ -132,7 +134,10 @@ static bool restore_session(const struct stratum_restore *restoring, struct code
     if (!reserve_id(stratum, id))
         return false;
     struct session *session = session_open(stratum, &peer);
+    resume_remove(session);
     fill_session(restoring, record, session);
+    resume_add(session);
+    stratum->channels_authorized += session->channel.is_authorized ? 1 : 0;
     session_reschedule(session);
     channel_reschedule(&session->channel);
     return codec_is_ok(record);

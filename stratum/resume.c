@@ -59,24 +59,42 @@ static bool has_name(const struct session *session, const uint8_t *name)
            memcmp(session->resume_key, name + EXTRANONCE_NUMBER_SIZE, SESSION_RESUME_KEY_SIZE) == 0;
 }
 
+static uint64_t number_of(const uint8_t key[SESSION_RESUME_KEY_SIZE])
+{
+    uint64_t number;
+    memcpy(&number, key, sizeof(number));
+    return number;
+}
+
+void resume_add(struct session *session)
+{
+    map_set_number(session->engine->by_resume_key, number_of(session->resume_key), session);
+}
+
+// The key of a resumed session has passed to its successor.
+void resume_remove(const struct session *session)
+{
+    struct map *map = session->engine->by_resume_key;
+    if (map_find_number(map, number_of(session->resume_key)) == session)
+        map_remove_number(map, number_of(session->resume_key));
+}
+
 // The name proves the miner's identity, because eight of its bytes are random. Its old connection
 // may still seem alive here long after the miner lost it.
 static struct session *find_connected(struct session *session, const uint8_t *name)
 {
-    const struct stratum *stratum = session->engine;
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        struct session *other = stratum->slots[i];
-        if (other != NULL && other != session && has_name(other, name))
-            return other;
-    }
-    return NULL;
+    struct session *other =
+        map_find_number(session->engine->by_resume_key, number_of(name + EXTRANONCE_NUMBER_SIZE));
+    return other != NULL && other != session && has_name(other, name) ? other : NULL;
 }
 
 static void adopt(struct session *session, struct session *lost)
 {
     struct channel *channel = &session->channel;
     struct channel *old = &lost->channel;
+    resume_remove(session);
     memcpy(session->resume_key, lost->resume_key, SESSION_RESUME_KEY_SIZE);
+    resume_add(session);
     memcpy(channel->number, old->number, sizeof(channel->number));
     channel->extranonce = old->extranonce;
     channel->is_early = old->is_early;

@@ -286,7 +286,7 @@ void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *pa
     codec_u32(codec, "time", &job->time);
     extranonce_fields(codec, &job->extranonce);
     commitment_fields(codec, &job->commitment);
-    payee_fields(codec, &job->payee);
+    payee_fields(codec, &job->paid->payee);
     codec_bool(codec, "is_early", &job->is_early);
     codec_u32(codec, "work", &parts->work);
     codec_view(codec, "prefix", &parts->prefix);

@@ -67,6 +67,7 @@ struct session *session_open(struct stratum *stratum, const struct stratum_peer 
     take_slot(stratum, session);
     channel_open(&session->channel, session, session->id);
     env_random_bytes(stratum->env, session->resume_key, sizeof(session->resume_key));
+    resume_add(session);
     ban_session_joined(stratum->bans, &session->peer.ip);
     stratum->totals.connections++;
     session_reschedule(session);
@@ -104,6 +105,7 @@ void session_close(struct session *session, enum stratum_close reason)
     stratum->totals.closes[reason]++;
     stratum->slots[session->id & SLOT_MASK] = NULL;
     stratum->slots_used--;
+    resume_remove(session);
     schedule_remove(&stratum->schedule, &session->node);
     ban_session_left(stratum->bans, &session->peer.ip);
     for (size_t i = 1; i < session->channels_count; i++)

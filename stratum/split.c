@@ -112,7 +112,7 @@ bool split_choose(struct channel *channel)
 void split_choose_all(struct stratum *stratum)
 {
     size_t count;
-    struct channel **channels = engine_channels_by_rate(stratum, NULL, &count);
+    struct channel **channels = rank_list_channels(stratum, &count);
     for (size_t i = 0; i < count; i++)
         split_choose(channels[i]);
     free(channels);

@@ -10,7 +10,9 @@
 #include "stratum/submit.h"
 #include "stratum/v2_session.h"
 
-#define OUT_SIZE_MAX (4u << 20)
+#define OUT_SIZE_MAX          (4u << 20)
+#define SHARES_PER_MINUTE     15   // of a miner
+#define SHARES_PER_SECOND_MAX 2000 // of all, on a small machine
 
 struct stratum_config stratum_config_default(const struct chain_params *chain)
 {
@@ -28,8 +30,8 @@ struct stratum_config stratum_config_default(const struct chain_params *chain)
         .lines_per_second = 200,
         .lines_burst = 4000,
         .difficulty_start = 1024,
-        .shares_per_minute = 15,
-        .shares_per_second_max = 2000,
+        .shares_per_minute = SHARES_PER_MINUTE,
+        .shares_per_second_max = SHARES_PER_SECOND_MAX,
         .first_line_ms = 10000,
         .authorize_ms = 15000,
         .idle_ms = 7200000,
@@ -71,6 +73,7 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     buffer_init(&stratum->payload, V2_FRAME_PAYLOAD_MAX);
     stratum->own = stratum_feed_open(&own);
     stratum->bans = ban_table_new(env, &stratum->config);
+    stratum->by_resume_key = map_new(env);
     return stratum;
 }
 
@@ -86,7 +89,8 @@ void stratum_free(struct stratum *stratum)
     hashing_free(stratum);
     engine_release_work(stratum, stratum->own->work);
     feed_release(stratum->own);
-    free(stratum->offers.channels);
+    free(stratum->offers.queue.items);
+    map_free(stratum->by_resume_key);
     free(stratum->answers.items);
     ban_table_free(stratum->bans);
     schedule_clear(&stratum->schedule);
@@ -199,17 +203,49 @@ static struct schedule_node *next_due(const struct schedule *schedule, struct mo
     return first != NULL && first->at.ms <= now.ms ? first : NULL;
 }
 
+// Drained sessions get client.reconnect first.
+static void close_some(struct stratum *stratum)
+{
+    struct closing *closing = &stratum->closing;
+    for (size_t closed = 0; closed < STRATUM_MINERS_PER_TURN && closing->id_end != 0;) {
+        if (closing->slot == stratum->slots_count) {
+            closing->id_end = 0;
+            return;
+        }
+        struct session *session = stratum->slots[closing->slot++];
+        if (session == NULL || session->id >= closing->id_end)
+            continue;
+        closed += session->channels_count > 0 ? session->channels_count : 1;
+        if (closing->reason == STRATUM_CLOSE_DRAINED && session->is_subscribed)
+            session->dialect->reconnect(session);
+        session_close(session, closing->reason);
+    }
+}
+
+// Miners that have connected together have the same deadlines. A tick of one channel can give a job
+// to its whole group, so jobs count, too.
+static void tick_some(struct stratum *stratum)
+{
+    struct schedule_node *first;
+    for (size_t i = 0; i < STRATUM_MINERS_PER_TURN &&
+                       (first = next_due(&stratum->schedule, stratum->now.mono)) != NULL;
+         i++)
+        session_tick((struct session *)first);
+    uint64_t jobs_end = stratum->totals.jobs_sent + STRATUM_MINERS_PER_TURN;
+    for (size_t i = 0; i < STRATUM_MINERS_PER_TURN && stratum->totals.jobs_sent < jobs_end &&
+                       (first = next_due(&stratum->channels_schedule, stratum->now.mono)) != NULL;
+         i++)
+        channel_tick((struct channel *)first);
+}
+
 void stratum_tick(struct stratum *stratum, struct now now)
 {
     engine_enter(stratum, now);
     answers_release(stratum, 0);
+    close_some(stratum);
     if (!stratum->are_jobs_deferred)
         offer_continue(stratum);
-    struct schedule_node *first;
-    while ((first = next_due(&stratum->schedule, stratum->now.mono)) != NULL)
-        session_tick((struct session *)first);
-    while ((first = next_due(&stratum->channels_schedule, stratum->now.mono)) != NULL)
-        channel_tick((struct channel *)first);
+    tick_some(stratum);
     if (stratum->housekeeping_at.ms <= stratum->now.mono.ms)
         keep_house(stratum);
     engine_leave(stratum);
@@ -217,7 +253,8 @@ void stratum_tick(struct stratum *stratum, struct now now)
 
 struct mono_time stratum_next_deadline(const struct stratum *stratum)
 {
-    if (stratum->offers.count > 0 && !stratum->are_jobs_deferred)
+    if ((stratum->offers.queue.count > 0 && !stratum->are_jobs_deferred) ||
+        stratum->closing.id_end != 0)
         return stratum->now.mono;
     const struct schedule_node *first = schedule_first(&stratum->schedule);
     struct mono_time deadline = answers_deadline(stratum);
@@ -231,17 +268,11 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum)
     return deadline;
 }
 
-// Drained sessions get client.reconnect first.
 static void close_all(struct stratum *stratum, enum stratum_close reason)
 {
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        struct session *session = stratum->slots[i];
-        if (session == NULL)
-            continue;
-        if (reason == STRATUM_CLOSE_DRAINED && session->is_subscribed)
-            session->dialect->reconnect(session);
-        session_close(session, reason);
-    }
+    stratum->closing =
+        (struct closing){.id_end = stratum->next_serial << SESSION_SLOT_BITS, .reason = reason};
+    close_some(stratum);
 }
 
 void stratum_pause(struct stratum *stratum, const char *reason, struct now now)
@@ -295,14 +326,6 @@ void stratum_hashed(struct stratum *stratum, uint64_t token, const struct hash25
     engine_leave(stratum);
 }
 
-static uint32_t count_authorized(const struct session *session)
-{
-    uint32_t count = session->channel.is_authorized ? 1 : 0;
-    for (size_t i = 0; i < session->channels_count; i++)
-        count += session->channels[i]->is_authorized ? 1 : 0;
-    return count;
-}
-
 void stratum_totals(const struct stratum *stratum, struct now now, struct stratum_totals *totals)
 {
     *totals = stratum->totals;
@@ -319,10 +342,7 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     totals->hashrate_1h = rate_get(&stratum->rate, RATE_1H, now.mono);
     totals->pool_hashrate_10m = rate_get(&stratum->pool_rate, RATE_10M, now.mono);
     totals->foreign_hashrate_1h = rate_get(&stratum->foreign_rate, RATE_1H, now.mono);
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        const struct session *session = stratum->slots[i];
-        totals->sessions_authorized += session != NULL ? count_authorized(session) : 0;
-    }
+    totals->sessions_authorized = stratum->channels_authorized;
 }
 
 bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now)
@@ -377,6 +397,11 @@ void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *li
     struct stratum_config *config = &stratum->config;
     config->sessions_max = limits->sessions_max;
     config->connections_burst = limits->sessions_max; // all return at once after an outage
+    // An operator that admits more miners has chosen a machine for their shares. Slow hashes would
+    // need several processors, so their limit stays.
+    if (!stratum->algorithm->is_slow)
+        config->shares_per_second_max =
+            fmax(SHARES_PER_SECOND_MAX, limits->sessions_max * (SHARES_PER_MINUTE / 60.0));
     config->sessions_per_address_max = limits->sessions_per_address_max;
     config->difficulty_start = limits->difficulty_start;
     config->difficulty_min = limits->difficulty_min;

@@ -62,6 +62,8 @@ enum stratum_refusal {
     STRATUM_REFUSALS_COUNT
 };
 const char *stratum_refusal_text(enum stratum_refusal refusal);
+// The configuration key that raises the limit behind a refusal; "" if there is none.
+const char *stratum_refusal_limit(enum stratum_refusal refusal);
 
 enum stratum_close {
     STRATUM_CLOSE_DISCONNECTED, // closed by the miner
@@ -297,7 +299,7 @@ struct stratum_config {
     double difficulty_min;        // 0: none
     double difficulty_fixed;      // 0: variable difficulty
     double shares_per_minute;     // target per session
-    double shares_per_second_max; // limit for the whole node
+    double shares_per_second_max; // limit for the whole node; stratum_set_limits may raise it
     int64_t first_line_ms;
     int64_t authorize_ms;
     int64_t idle_ms;        // without any line
@@ -334,6 +336,9 @@ void stratum_receive(struct stratum *stratum, uint64_t id, const void *bytes, si
 void stratum_drained(struct stratum *stratum, uint64_t id, struct now now);
 // The connection ended or failed.
 void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now);
+// A tick handles the deadlines of so many miners, and is then due again at once. The same holds for
+// the closing of all sessions, which the functions below only begin.
+#define STRATUM_MINERS_PER_TURN 256
 void stratum_tick(struct stratum *stratum, struct now now);
 // The time of the next stratum_tick; MONO_NEVER if none is needed.
 struct mono_time stratum_next_deadline(const struct stratum *stratum);
@@ -496,6 +501,25 @@ typedef void stratum_session_visitor(void *context, const struct stratum_session
 // Visits all sessions in no particular order. The visitor must not call the engine.
 void stratum_each_session(const struct stratum *stratum, struct now now,
                           stratum_session_visitor *visitor, void *context);
+
+// False if the session does not exist.
+bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now now,
+                          struct stratum_session_view *view);
+
+// The members of stratum_session_view by which pages count, choose and sort miners.
+struct stratum_session_line {
+    uint64_t session;
+    const char *address, *user_agent, *kind, *worker;
+    const struct script *payout, *aux_payout;
+    uint32_t coinbase_max;
+    uint64_t accepted;
+    struct wall_time connected_at;
+    const struct rate *rate; // of its accepted work (rate.h)
+};
+typedef void stratum_line_visitor(void *context, const struct stratum_session_line *line);
+// The same as stratum_each_session at a fraction of its cost.
+void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
+                       void *context);
 
 typedef void stratum_refused_visitor(void *context, const struct stratum_refused_device *device);
 // The most recently refused miners, at most 32 different ones, newest first.

@@ -272,7 +272,7 @@ static void describe_share(const struct channel *channel, const struct submit *s
     share->session = channel != NULL ? channel->id : 0;
     share->user = channel != NULL && submit->user != NULL ? submit->user->text : "";
     share->owner = job->work->owner;
-    share->payee = &job->payee;
+    share->payee = &job->paid->payee;
     share->commitment = &job->commitment;
     share->prefix = job_prefix(job);
     memcpy(share->header, submit->header, HEADER_SIZE);
@@ -348,7 +348,7 @@ static void answer_accepted(struct channel *channel, const struct submit *submit
 static bool is_aux_block(const struct job *job, const struct hash256 *hash)
 {
     const struct u256 *target = &job->work->aux_target;
-    bool has_block = !job->commitment.is_solo || job->payee.aux.size > 0;
+    bool has_block = !job->commitment.is_solo || job->paid->payee.aux.size > 0;
     return has_block && !u256_is_zero(target) && target_is_met(hash, target);
 }
 
@@ -418,6 +418,7 @@ void submit_share(struct channel *channel, struct submit *submit)
     struct stratum *stratum = channel->session->engine;
     submit->verdict = submit_check(channel, submit);
     struct duplicates_key key = key_of(submit);
+    memory_prefetch(submit->job->paid, sizeof(*submit->job->paid));
     duplicates_prefetch(&submit->job->seen, &key, stratum->duplicates_seed);
     job_header(submit->job, &submit->solution, submit->header);
     enum duplicates_result noted = note_solution(channel, submit, &key);

@@ -50,7 +50,7 @@ static bool may_add(const struct session *session)
     if (refusal == STRATUM_CONNECTED)
         return true;
     engine_count_refusal(session->engine, refusal);
-    device_report(&session->channel, stratum_refusal_text(refusal));
+    device_report_refusal(&session->channel, refusal);
     return false;
 }
 

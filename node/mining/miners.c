@@ -20,6 +20,10 @@
 #include "node/mining/work.h"
 #include "stratum/v2_detect.h"
 
+// A listener passes so many connections beyond the limit to the engine, which counts and logs their
+// refusal.
+#define REFUSED_AT_ONCE 16
+
 struct miner_socket {
     struct node_miners *miners;
     struct net_connection *connection;
@@ -124,14 +128,12 @@ static void fill_peer(const struct net_connection *connection, struct stratum_pe
 static void log_refused(struct node_miners *miners, const struct stratum_peer *peer,
                         enum stratum_refusal refusal)
 {
-    const char *option = refusal == STRATUM_REFUSED_ADDRESS ? "stratum-connections-per-address"
-                         : refusal == STRATUM_REFUSED_FULL  ? "stratum-connections"
-                                                            : NULL;
-    bool is_loud = option != NULL &&
+    const char *option = stratum_refusal_limit(refusal);
+    bool is_loud = option[0] != '\0' &&
                    log_take_turn(&miners->refusal_log_again_at, net_loop_now(miners->core->loop));
     log_event(miners->core->log, is_loud ? LOG_WARN : LOG_DEBUG, "stratum", "connection refused",
               LOG_TEXT("peer", peer->text), LOG_TEXT("reason", stratum_refusal_text(refusal)),
-              LOG_TEXT("limit", option == NULL ? "" : option));
+              LOG_TEXT("limit", option));
 }
 
 static void add_socket(struct miner_socket *socket)
@@ -213,7 +215,7 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
             // own family.
             .is_ipv6_only = addresses->count > 1,
             .is_proxied = is_proxied,
-            .connections_max = miners->core->config->stratum_connections,
+            .connections_max = miners->core->config->stratum_connections + REFUSED_AT_ONCE,
             .send_bytes_max = send_bytes_max(miners->core->pool),
             .is_patient = true,
             .accepted = on_accepted,

@@ -35,6 +35,8 @@ shoal_test(stratum_v2_session_test SOURCES v2_session_test.c LINKS stratum_rig)
 shoal_test(stratum_v2_answers_test SOURCES v2_answers_test.c LINKS stratum_rig)
 shoal_test(stratum_v2_channels_test SOURCES v2_channels_test.c LINKS stratum_rig)
 shoal_test(stratum_v2_time_test SOURCES v2_time_test.c LINKS stratum_rig)
+shoal_test(stratum_site_test SOURCES site_test.c LINKS stratum_rig)
+target_link_options(stratum_site_test PRIVATE -Wl,--wrap=vardiff_estimate,--wrap=qsort)
 shoal_test(stratum_memory_test SOURCES memory_test.c ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS stratum_rig)
 target_link_options(stratum_memory_test PRIVATE ${HEAP_LINK_OPTIONS})

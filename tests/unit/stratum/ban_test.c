@@ -254,6 +254,19 @@ static void flood_of_addresses_does_not_displace_a_ban(void **state)
     ban_table_free(table);
 }
 
+static void connected_addresses_leave_the_table_free_for_others(void **state)
+{
+    (void)state;
+    struct ban_table *table = ban_table_new(&test_env, &test_config);
+    for (uint32_t i = 0; i < 20000; i++) {
+        struct ip peer = ipv4(10, 0, (uint8_t)(i >> 8), (uint8_t)i);
+        ban_session_joined(table, &peer);
+    }
+    assert_int_equal(ban_user_backoff_ms(table, "typo", start), 3000);
+    assert_true(offend(table, ipv4(198, 51, 100, 1), BAN_FLOOD, 2, start));
+    ban_table_free(table);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -269,6 +282,7 @@ int main(void)
         cmocka_unit_test(table_full_of_bans_is_walked_once_a_second),
         cmocka_unit_test(table_full_of_bans_takes_one_of_an_operator),
         cmocka_unit_test(flood_of_addresses_does_not_displace_a_ban),
+        cmocka_unit_test(connected_addresses_leave_the_table_free_for_others),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "stratum/engine.h"
+#include "stratum/job.h"
 #include "tests/support/heap.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -120,6 +121,22 @@ static void everything_is_given_back(void **state)
     assert_int_equal(heap()->bytes, before);
 }
 
+static void shares_of_a_usual_job_take_20_bytes_each(void **state)
+{
+    (void)state;
+    struct duplicates set = {.count = 0};
+    int64_t before = heap()->bytes;
+    for (uint32_t count = 1; count <= 40; count++) {
+        const struct duplicates_key key = {.extranonce2 = (uint64_t)count << 32};
+        assert_int_equal(duplicates_insert(&set, &key, 7), DUPLICATES_NEW);
+        for (uint64_t i = 1; i <= count; i++)
+            assert_true(duplicates_has(&set, &(struct duplicates_key){.extranonce2 = i << 32}, 7));
+        if (count == 8)
+            assert_in_range(heap()->bytes - before, 8 * 20, 8 * 20 + 16);
+    }
+    duplicates_clear(&set);
+}
+
 int main(void)
 {
     _Static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
@@ -129,6 +146,7 @@ int main(void)
         cmocka_unit_test(early_extranonce_needs_no_more_memory),
         cmocka_unit_test(idle_session_with_prefixes_of_its_own_stays_within_it_too),
         cmocka_unit_test(everything_is_given_back),
+        cmocka_unit_test(shares_of_a_usual_job_take_20_bytes_each),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

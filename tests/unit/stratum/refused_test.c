@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "tests/support/test_log.h"
-#include "tests/unit/stratum/rig.h"
+#include "tests/unit/stratum/rig_v2.h"
 
 #define SITE          "198.51.100.7" // one public address for all machines of a site
 #define WRONG_ADDRESS "bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt08q"
@@ -184,6 +184,21 @@ static void silence_and_junk_ban_nobody(void **state)
     rig_free(rig);
 }
 
+static void log_names_the_key_for_a_channel_above_the_limit(void **state)
+{
+    (void)state;
+    static struct test_log logged;
+    struct rig *rig = rig_with_log(&logged);
+    struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
+    rig_v2_channel(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    stratum_set_limits(rig->stratum,
+                       &(struct stratum_limits){.sessions_max = 9, .sessions_per_address_max = 1});
+    rig_v2_expect_refused(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS, "too-many-channels");
+    assert_int_equal(test_log_count(&logged, "limit=stratum-connections-per-address"), 1);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -193,6 +208,7 @@ int main(void)
         cmocka_unit_test(shares_for_a_second_address_are_refused_and_ban_nobody),
         cmocka_unit_test(other_protocols_are_named_and_ban_nobody),
         cmocka_unit_test(silence_and_junk_ban_nobody),
+        cmocka_unit_test(log_names_the_key_for_a_channel_above_the_limit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

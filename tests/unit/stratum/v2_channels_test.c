@@ -379,6 +379,8 @@ static void slow_proxy_receives_only_the_newest_jobs(void **state)
     assert_true(size > 0 && size <= 200 * STRATUM_JOBS_PER_TURN);
     // Meanwhile, the channels need no time.
     rig_pass_ms(rig, 20000);
+    for (size_t i = 0; i < 1000 / STRATUM_MINERS_PER_TURN; i++)
+        rig_pass_ms(rig, 0);
     assert_true(stratum_next_deadline(rig->stratum).ms - rig->now.mono.ms >= 1000);
     rig->queued = 0;
     stratum_drained(rig->stratum, scene.v2->session, rig->now);

@@ -1,0 +1,77 @@
+// Lists of all channels, and their order by hashrate. A new block waits for that order, so it costs
+// one visit of each channel and no comparisons.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "stratum/engine.h"
+
+#define DIGIT_BITS 8
+#define DIGITS     (1u << DIGIT_BITS)
+#define KEY_LATER  (UINT32_C(1) << 31)
+
+struct channel **rank_list_channels(const struct stratum *stratum, size_t *count)
+{
+    struct channel **channels =
+        memory_resize(NULL, engine_miners(stratum) + 1, sizeof(struct channel *));
+    *count = 0;
+    for (size_t i = 0; i < stratum->slots_count; i++) {
+        struct session *session = stratum->slots[i];
+        if (i + CHANNELS_AHEAD < stratum->slots_count && stratum->slots[i + CHANNELS_AHEAD] != NULL)
+            memory_prefetch(&stratum->slots[i + CHANNELS_AHEAD]->channels_count, 1);
+        if (session != NULL && session->channels_count == 0)
+            channels[(*count)++] = &session->channel;
+        for (size_t j = 0; session != NULL && j < session->channels_count; j++)
+            channels[(*count)++] = session->channels[j];
+    }
+    return channels;
+}
+
+// The bits of positive floats are in the order of their values.
+static uint32_t make_key(const struct channel *channel, enum rank_class class)
+{
+    float hashrate = (float)channel_hashrate(channel);
+    uint32_t bits;
+    memcpy(&bits, &hashrate, sizeof(bits));
+    return (~bits & ~KEY_LATER) | (class == RANK_LATER ? KEY_LATER : 0);
+}
+
+// One pass of a radix sort; it keeps the order of equal digits.
+static void sort_by_digit(const struct ranked *from, struct ranked *to, size_t count,
+                          unsigned shift)
+{
+    size_t places[DIGITS + 1] = {0};
+    for (size_t i = 0; i < count; i++)
+        places[(from[i].key >> shift) % DIGITS + 1]++;
+    for (size_t digit = 1; digit < DIGITS; digit++)
+        places[digit] += places[digit - 1];
+    for (size_t i = 0; i < count; i++)
+        to[places[(from[i].key >> shift) % DIGITS]++] = from[i];
+}
+
+struct ranking rank_channels(const struct stratum *stratum, rank_choose *choose, void *context)
+{
+    size_t count;
+    struct channel **channels = rank_list_channels(stratum, &count);
+    struct ranking ranking = {.items = memory_resize(NULL, count + 1, sizeof(*ranking.items))};
+    for (size_t i = 0; i < count; i++) {
+        if (i + CHANNELS_AHEAD < count) {
+            memory_prefetch(channels[i + CHANNELS_AHEAD], offsetof(struct channel, answers_held));
+            memory_prefetch(&channels[i + CHANNELS_AHEAD]->vardiff,
+                            offsetof(struct vardiff, silent_since));
+        }
+        enum rank_class class = choose(context, channels[i]);
+        if (class == RANK_NONE)
+            continue;
+        ranking.items[ranking.count++] =
+            (struct ranked){channels[i]->id, make_key(channels[i], class), (uint32_t)i};
+        ranking.first_count += class == RANK_FIRST ? 1 : 0;
+    }
+    free(channels);
+    struct ranked *spare = memory_resize(NULL, ranking.count + 1, sizeof(*spare));
+    for (unsigned shift = 0; shift < 32; shift += 2 * DIGIT_BITS) {
+        sort_by_digit(ranking.items, spare, ranking.count, shift);
+        sort_by_digit(spare, ranking.items, ranking.count, shift + DIGIT_BITS);
+    }
+    free(spare);
+    return ranking;
+}

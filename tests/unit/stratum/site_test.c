@@ -1,0 +1,241 @@
+// Many miners at one node: no call of the engine does much more than visit each of them once. The
+// linker counts the estimates of hashrates and the items that are sorted by comparisons.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <cmocka.h>
+#include "stratum/engine.h"
+#include "tests/unit/stratum/rig_feed.h"
+
+#define MINERS (2 * STRATUM_MINERS_PER_TURN + 50)
+
+typedef int comparison(const void *a, const void *b);
+double __real_vardiff_estimate(const struct vardiff *vardiff, struct mono_time now);
+double __wrap_vardiff_estimate(const struct vardiff *vardiff, struct mono_time now);
+void __real_qsort(void *items, size_t count, size_t size, comparison *compare);
+void __wrap_qsort(void *items, size_t count, size_t size, comparison *compare);
+
+static struct work_done {
+    size_t estimates, sorted;
+} * work_done(void)
+{
+    static struct work_done done;
+    return &done;
+}
+
+double __wrap_vardiff_estimate(const struct vardiff *vardiff, struct mono_time now)
+{
+    work_done()->estimates++;
+    return __real_vardiff_estimate(vardiff, now);
+}
+
+void __wrap_qsort(void *items, size_t count, size_t size, comparison *compare)
+{
+    work_done()->sorted += count;
+    __real_qsort(items, count, size, compare);
+}
+
+// The hashrates are spread over many powers of two, in another order than the sessions.
+static double hashrate_of(size_t i)
+{
+    double rank = (double)(1 + i * 37 % MINERS);
+    return 100 * rank * rank * rank;
+}
+
+static struct rig *site_new(const char *chain, uint64_t sessions[MINERS])
+{
+    struct rig *rig = rig_new(chain);
+    rig->grain_target = rig_target(rig, 1e12);
+    rig_start(rig);
+    rig_work(rig, 0x11, true);
+    for (size_t i = 0; i < MINERS; i++) {
+        rig->worker_rate = hashrate_of(i);
+        sessions[i] = rig_miner_open(rig, "test/1").session;
+    }
+    return rig;
+}
+
+static bool is_due(const struct rig *rig)
+{
+    return stratum_next_deadline(rig->stratum).ms <= rig->now.mono.ms;
+}
+
+static void new_block_orders_all_miners_without_comparing_them(void **state)
+{
+    (void)state;
+    uint64_t sessions[MINERS];
+    double hashrates[MINERS]; // in the order of the jobs
+    struct rig *rig = site_new("regtest", sessions);
+    uint32_t first_job = rig->stratum->next_job;
+    *work_done() = (struct work_done){0};
+    rig_work(rig, 0x22, true);
+    assert_int_equal(work_done()->sorted, 0);
+    for (size_t i = 0; i < MINERS; i++) {
+        const struct channel *channel = engine_channel(rig->stratum, sessions[i]);
+        assert_in_range(channel->jobs[0]->id - first_job, 0, MINERS - 1);
+        hashrates[channel->jobs[0]->id - first_job] = channel_hashrate(channel);
+    }
+    for (size_t i = 1; i < MINERS; i++)
+        assert_true(hashrates[i] <= hashrates[i - 1]);
+    assert_true(hashrates[0] > 1e6 * hashrates[MINERS - 1]);
+    rig_free(rig);
+}
+
+static void jobs_that_are_due_together_take_several_ticks(void **state)
+{
+    (void)state;
+    uint64_t sessions[MINERS];
+    struct rig *rig = site_new("regtest", sessions);
+    size_t ticks = 1;
+    rig_pass_ms(rig, rig->config.refresh_ms);
+    assert_int_equal(rig_totals(rig).jobs_sent, MINERS + STRATUM_MINERS_PER_TURN);
+    for (; is_due(rig); ticks++)
+        rig_pass_ms(rig, 0);
+    assert_int_equal(ticks, 3);
+    assert_int_equal(rig_totals(rig).jobs_sent, 2 * MINERS);
+    rig_free(rig);
+}
+
+static void silent_connections_close_in_several_ticks(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    rig_work(rig, 0x11, true);
+    for (size_t i = 0; i < MINERS; i++)
+        rig_connect(rig, "192.0.2.1");
+    rig_pass_ms(rig, rig->config.first_line_ms);
+    assert_int_equal(rig_totals(rig).sessions, MINERS - STRATUM_MINERS_PER_TURN);
+    rig_run_ms(rig, 1);
+    assert_int_equal(rig_totals(rig).sessions, 0);
+    rig_free(rig);
+}
+
+static void miners_are_sent_away_in_several_ticks_and_later_ones_stay(void **state)
+{
+    (void)state;
+    uint64_t sessions[MINERS];
+    struct rig *rig = site_new("regtest", sessions);
+    stratum_send_away(rig->stratum, "drained", rig->now);
+    assert_int_equal(rig_totals(rig).sessions_authorized, MINERS - STRATUM_MINERS_PER_TURN);
+    rig->is_work_left = true;
+    rig_work(rig, 0x22, true);
+    uint64_t later = rig_miner_open(rig, "test/1").session;
+    while (is_due(rig))
+        rig_pass_ms(rig, 0);
+    for (size_t i = 0; i < MINERS; i++) {
+        assert_int_equal(rig_count(rig_take(rig, sessions[i]), "client.reconnect"), 1);
+        rig_assert_closed(rig, sessions[i], STRATUM_CLOSE_DRAINED);
+    }
+    rig_assert_open(rig, later);
+    assert_int_equal(rig_totals(rig).sessions_authorized, 1);
+    rig_free(rig);
+}
+
+static double wanted_rates(const struct rig *rig, const uint64_t sessions[MINERS])
+{
+    double sum = 0;
+    for (size_t i = 0; i < MINERS; i++)
+        sum += engine_channel(rig->stratum, sessions[i])->vardiff.rate_wanted;
+    return sum;
+}
+
+static void limit_of_shares_grows_with_the_limit_of_miners(void **state)
+{
+    (void)state;
+    uint64_t sessions[MINERS];
+    struct rig *rig = site_new("regtest", sessions);
+    // Ten shares a second of each miner, as from forty times as many at the default.
+    struct stratum_limits limits = {.sessions_max = 4096, .shares_per_minute = 600};
+    stratum_set_limits(rig->stratum, &limits);
+    assign_rebalance(rig->stratum);
+    assert_in_range(wanted_rates(rig, sessions), 1990, 2000);
+    limits.sessions_max = 40 * MINERS;
+    stratum_set_limits(rig->stratum, &limits);
+    *work_done() = (struct work_done){0};
+    assign_rebalance(rig->stratum);
+    assert_int_equal(wanted_rates(rig, sessions), 10 * MINERS);
+    assert_int_equal(work_done()->estimates, 0); // below the limit, no order is needed
+    rig->stratum->config.shares_per_second_max = 100;
+    assign_rebalance(rig->stratum);
+    assert_in_range(wanted_rates(rig, sessions), 98, 100);
+    rig_free(rig);
+}
+
+static void limit_of_slow_hashes_stays(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_new("litecoin");
+    rig_start(rig);
+    stratum_set_limits(rig->stratum, &(struct stratum_limits){.sessions_max = 100000});
+    assert_int_equal(rig->stratum->config.shares_per_second_max, 2000);
+    rig_free(rig);
+}
+
+// A walk over the sessions would read this pointer, and end the test.
+static void totals_and_resuming_read_no_other_session(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    rig_work(rig, 0x11, true);
+    uint64_t other = rig_miner_open(rig, "test/1").session;
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct session *kept = engine_session(rig->stratum, other);
+    assert_ptr_equal(rig->stratum->slots[0], kept);
+    rig->stratum->slots[0] = (struct session *)(uintptr_t)64;
+    for (int i = 0; i < 2; i++) {
+        struct rig_miner again = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
+        rig_miner_begin(&again, "test/1", RIG_ADDRESS ".rig", miner.name);
+        rig_assert_closed(rig, miner.session, STRATUM_CLOSE_RESUMED);
+        assert_int_equal(rig_totals(rig).sessions_authorized, 2);
+        miner = again;
+    }
+    rig->stratum->slots[0] = kept;
+    rig_pass_on(rig, NULL);
+    assert_int_equal(rig_totals(rig).sessions_authorized, 2);
+    struct rig_miner again = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
+    rig_miner_begin(&again, "test/1", RIG_ADDRESS ".rig", miner.name);
+    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_RESUMED);
+    rig_free(rig);
+}
+
+static void miner_leaves_a_feed_without_a_search(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    uint64_t sessions[3];
+    rig_feed_open(&pool, rig, 8);
+    rig_feed_work(&pool, 0x33, true);
+    for (size_t i = 0; i < 3; i++) {
+        struct rig_miner miner = rig_miner_open(rig, "test/1");
+        rig_feed_assign(&miner, &pool);
+        sessions[i] = miner.session;
+    }
+    stratum_disconnected(rig->stratum, sessions[0], rig->now);
+    assert_int_equal(pool.feed->miners_count, 2);
+    for (size_t i = 1; i < 3; i++) {
+        const struct channel *channel = engine_channel(rig->stratum, sessions[i]);
+        assert_ptr_equal(pool.feed->miners[channel->feed_index], channel);
+        assert_true(channel->feed_index < 2);
+    }
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(new_block_orders_all_miners_without_comparing_them),
+        cmocka_unit_test(jobs_that_are_due_together_take_several_ticks),
+        cmocka_unit_test(silent_connections_close_in_several_ticks),
+        cmocka_unit_test(miners_are_sent_away_in_several_ticks_and_later_ones_stay),
+        cmocka_unit_test(limit_of_shares_grows_with_the_limit_of_miners),
+        cmocka_unit_test(limit_of_slow_hashes_stays),
+        cmocka_unit_test(totals_and_resuming_read_no_other_session),
+        cmocka_unit_test(miner_leaves_a_feed_without_a_search),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
