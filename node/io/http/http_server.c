@@ -11,9 +11,10 @@
 #include "node/io/http/http_internal.h"
 #include "node/base/thread.h"
 
-#define TURN_REQUESTS 4     // in one turn of the owner's loop, which also serves miners
-#define ENTRIES_MAX   65536 // limit of pending entries; above it, all streams are closed
-#define NICENESS      5     // of the thread: answers to miners have priority over web pages
+#define TURN_NS       2000000 // after which a turn takes no further request
+#define TURN_REQUESTS 4       // in one turn of the owner's loop, which also serves miners
+#define ENTRIES_MAX   65536   // limit of pending entries; above it, all streams are closed
+#define NICENESS      5       // of the thread: answers to miners have priority over web pages
 
 enum entry_kind {
     ENTRY_REQUEST,       // to the owner: call the handler
@@ -304,8 +305,13 @@ static void on_wake(void *context)
     pthread_mutex_lock(&server->mutex);
     STAILQ_CONCAT(&server->asked, &server->to_owner);
     pthread_mutex_unlock(&server->mutex);
-    for (size_t i = 0; i < TURN_REQUESTS && (entry = queue_take(&server->asked)) != NULL; i++)
+    // A page asks for several documents at once, and each takes milliseconds at a large site.
+    uint64_t end_ns = net_clock_ns() + TURN_NS;
+    for (size_t i = 0; i < TURN_REQUESTS && (entry = queue_take(&server->asked)) != NULL; i++) {
         handle(server, entry);
+        if (net_clock_ns() > end_ns)
+            break;
+    }
     if (!STAILQ_EMPTY(&server->asked))
         net_wake_send(server->wake);
 }

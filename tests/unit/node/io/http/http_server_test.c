@@ -26,7 +26,9 @@ struct fixture {
     struct http_server *server;
     uint64_t ticket; // of the newest request
     uint64_t opened, closed;
-    unsigned kept; // answers that may be cached
+    unsigned kept;       // answers that may be cached
+    unsigned slow_turns; // with a request for /slow
+    struct mono_time slow_turn_at;
 };
 
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
@@ -34,6 +36,13 @@ static void on_request(void *context, const struct http_request *request, struct
     struct fixture *fixture = context;
     const char *path = request->path;
     fixture->ticket = request->ticket;
+    if (strcmp(path, "/slow") == 0) {
+        struct mono_time turn_at = net_loop_now(fixture->loop).mono;
+        fixture->slow_turns += turn_at.ms != fixture->slow_turn_at.ms ? 1 : 0;
+        fixture->slow_turn_at = turn_at;
+        for (uint64_t end_ns = net_clock_ns() + 3000000; net_clock_ns() < end_ns;)
+            continue;
+    }
     if (strcmp(path, "/held") == 0) {
         reply->is_held = true;
     } else if (strcmp(path, "/kept") == 0) {
@@ -550,6 +559,24 @@ static void address_that_is_none_or_taken_is_refused(void **state)
     assert_non_null(strstr(error.text, "port is in use"));
 }
 
+static void slow_requests_get_a_turn_each(void **state)
+{
+    struct fixture *fixture = *state;
+    struct http_server_counts counts = {.requests = 0};
+    int clients[4];
+    for (size_t i = 0; i < 4; i++) {
+        clients[i] = dial(fixture);
+        say(clients[i], GET("/slow"));
+    }
+    while (counts.requests < 4)
+        http_server_counts(fixture->server, &counts);
+    for (size_t i = 0; i < 4; i++) {
+        assert_hears(fixture, clients[i], "/slow 0 ");
+        close(clients[i]);
+    }
+    assert_int_equal(fixture->slow_turns, 4);
+}
+
 int main(void)
 {
 #define SERVER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -571,6 +598,7 @@ int main(void)
         SERVER_TEST(stream_is_ended_by_its_ticket),
         SERVER_TEST(closing_ends_streams_and_requests_under_way),
         SERVER_TEST(address_that_is_none_or_taken_is_refused),
+        cmocka_unit_test_setup_teardown(slow_requests_get_a_turn_each, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
