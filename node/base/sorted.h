@@ -1,5 +1,5 @@
-// Binary search for where a key belongs in a sorted array: to insert it, or to visit the items from
-// there on. To find an equal item, bsearch is enough.
+// Sorted arrays: a binary search for where a key belongs, to insert it or to visit the items from
+// there on, and the sorting of one page. To find an equal item, bsearch is enough.
 #ifndef SHOAL_NODE_BASE_SORTED_H
 #define SHOAL_NODE_BASE_SORTED_H
 
@@ -22,5 +22,13 @@ static inline size_t sorted_index(const void *key, const void *array, size_t cou
     }
     return low;
 }
+
+struct sorted_range {
+    size_t begin, end;
+};
+// Gives the wanted places the items that qsort would put there, with about three comparisons for
+// each item of a long array. The other items are in no particular order.
+void sorted_part(void *array, size_t count, size_t size,
+                 int (*compare)(const void *a, const void *b), struct sorted_range wanted);
 
 #endif

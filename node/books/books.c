@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include "node/coin/pow/target.h"
 
-// Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 5 KB of
+// Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 3.5 KB of
 // memory with its history, and only a name with accepted work is kept.
 #define ADDRESSES_MAX 4096
 #define WORKERS_MAX   131072

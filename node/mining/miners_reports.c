@@ -87,11 +87,11 @@ struct visit {
     void *visitor;
 };
 
-static void see(void *context, const struct stratum_session_view *view)
+static void see(void *context, const struct stratum_session_line *view)
 {
     const struct visit *visit = context;
     const struct net_connection *connection = miners_connection(visit->miners, view->session);
-    if (!view->is_authorized || view->payout == NULL || connection == NULL)
+    if (view->payout == NULL || connection == NULL)
         return;
     struct device_session session = {
         .address = net_connection_peer(connection),
@@ -106,7 +106,7 @@ static void each_session(void *context, device_session_seen *seen, void *visitor
 {
     const struct node_miners *miners = context;
     struct visit visit = {miners, seen, visitor};
-    stratum_each_session(miners->stratum, net_loop_now(miners->core->loop), see, &visit);
+    stratum_each_line(miners->stratum, net_loop_now(miners->core->loop), see, &visit);
 }
 
 void miners_configure_devices(struct node_miners *miners)

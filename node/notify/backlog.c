@@ -1,62 +1,122 @@
 #include "node/notify/backlog.h"
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
+
+// The facts about one address, as a chain of their indexes.
+struct owner_facts {
+    struct script payout;
+    size_t first, last, count;
+};
 
 struct backlog_event {
     struct backlog_event *next;
-    struct notify_event rest;   // has the facts that are not taken yet
-    struct notify_fact facts[]; // by address
+    const char *kind;
+    struct wall_time at;
+    struct notify_fact *facts;
+    size_t *successors; // of each fact in its chain
+    size_t count, chained_count;
+    struct owner_facts *owners; // by address
+    size_t owners_count, owners_capacity, owners_taken;
 };
 
-static int compare_payouts(const void *a, const void *b)
+static bool has_payout(const struct notify_event *event)
 {
-    const struct notify_fact *left = a, *right = b;
-    return script_compare(&left->payout, &right->payout);
+    for (size_t i = 0; i < event->count; i++) {
+        if (event->facts[i].payout.size > 0)
+            return true;
+    }
+    return false;
 }
 
 void backlog_add(struct notify_backlog *backlog, const struct notify_event *event)
 {
-    struct backlog_event *added =
-        memory_new(1, sizeof(*added) + event->count * sizeof(added->facts[0]));
-    struct backlog_event **end = &backlog->first;
-    added->rest =
-        (struct notify_event){.kind = event->kind, .at = event->at, .facts = added->facts};
-    for (size_t i = 0; i < event->count; i++) {
-        if (event->facts[i].payout.size > 0)
-            added->facts[added->rest.count++] = event->facts[i];
-    }
-    if (added->rest.count == 0) {
-        free(added);
+    if (!has_payout(event))
         return;
+    struct backlog_event *added = memory_new(1, sizeof(*added));
+    struct backlog_event **end = &backlog->first;
+    *added = (struct backlog_event){.kind = event->kind,
+                                    .at = event->at,
+                                    .successors = memory_new(event->count, sizeof(size_t)),
+                                    .count = event->count};
+    if (event->array != NULL) {
+        added->facts = *event->array;
+        *event->array = NULL;
+    } else {
+        added->facts = memory_copy(event->facts, event->count * sizeof(*event->facts));
     }
-    qsort(added->facts, added->rest.count, sizeof(added->facts[0]), compare_payouts);
     while (*end != NULL)
         end = &(*end)->next;
     *end = added;
 }
 
-// The number of facts about the first address.
-static size_t count_first(const struct notify_event *event)
+static bool is_before(const void *item, const void *payout)
 {
-    size_t count = 1;
-    while (count < event->count && compare_payouts(event->facts, &event->facts[count]) == 0)
-        count++;
-    return count;
+    const struct owner_facts *owner = item;
+    return script_compare(&owner->payout, payout) < 0;
+}
+
+static void chain_next(struct backlog_event *event)
+{
+    size_t fact = event->chained_count++;
+    const struct script *payout = &event->facts[fact].payout;
+    if (payout->size == 0)
+        return;
+    size_t at =
+        sorted_index(payout, event->owners, event->owners_count, sizeof(*event->owners), is_before);
+    if (at < event->owners_count && script_equal(&event->owners[at].payout, payout)) {
+        struct owner_facts *owner = &event->owners[at];
+        event->successors[owner->last] = fact;
+        owner->last = fact;
+        owner->count++;
+        return;
+    }
+    event->owners = memory_grow(event->owners, event->owners_count, &event->owners_capacity,
+                                sizeof(*event->owners));
+    memmove(&event->owners[at + 1], &event->owners[at],
+            (event->owners_count++ - at) * sizeof(*event->owners));
+    event->owners[at] = (struct owner_facts){*payout, fact, fact, 1};
+}
+
+// Returns the number of its facts.
+static size_t take_owner(struct backlog_event *event, notify_happened *happened, void *context)
+{
+    const struct owner_facts *owner = &event->owners[event->owners_taken++];
+    struct notify_event part = {
+        .kind = event->kind, .at = event->at, .facts = event->facts, .count = owner->count};
+    // A site with one address needs no copy.
+    struct notify_fact *facts =
+        owner->count == event->count ? NULL : memory_resize(NULL, owner->count, sizeof(*facts));
+    for (size_t i = 0, fact = owner->first; facts != NULL && i < owner->count; i++) {
+        facts[i] = event->facts[fact];
+        fact = event->successors[fact];
+        part.facts = facts;
+    }
+    happened(context, &part);
+    free(facts);
+    return part.count;
 }
 
 void backlog_take(struct notify_backlog *backlog, size_t addresses_max, notify_happened *happened,
                   void *context)
 {
-    for (size_t i = 0; i < addresses_max && backlog->first != NULL; i++) {
+    for (size_t addresses = 0, facts = 0;
+         addresses < addresses_max && facts < BACKLOG_FACTS_AT_ONCE && backlog->first != NULL;) {
         struct backlog_event *first = backlog->first;
-        struct notify_event part = first->rest;
-        part.count = count_first(&part);
-        happened(context, &part);
-        first->rest.facts += part.count;
-        first->rest.count -= part.count;
-        if (first->rest.count > 0)
+        if (first->chained_count < first->count) {
+            chain_next(first);
+            facts++;
+            continue;
+        }
+        facts += take_owner(first, happened, context);
+        addresses++;
+        if (first->owners_taken < first->owners_count)
             continue;
         backlog->first = first->next;
+        free(first->facts);
+        free(first->successors);
+        free(first->owners);
         free(first);
     }
 }

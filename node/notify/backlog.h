@@ -2,12 +2,12 @@
 // 10 us and an event can concern thousands of addresses, so the caller takes a part in each turn.
 //
 // The backlog is empty or pending: backlog_add fills it, and backlog_take empties it, the oldest
-// event first. It exists only in memory. While it is pending, notify.c therefore begins no new
+// event first. It exists only in memory. While it is pending, notify.c therefore continues no
 // look, starts no delivery from its timer, and does not save which events it has reported. After a
 // crash, the watches find those events again.
 //
-// Invariant: each event in it has at least one fact left, and its facts are sorted by address, so
-// that an owner gets one message for each event.
+// Invariant: each event in it has at least one fact left. Its facts are grouped by address before
+// the first ones are taken, so that an owner gets one message for each event.
 #ifndef SHOAL_NODE_NOTIFY_BACKLOG_H
 #define SHOAL_NODE_NOTIFY_BACKLOG_H
 
@@ -18,10 +18,12 @@ struct notify_backlog {
     struct backlog_event *first; // NULL: it is empty
 };
 
-// Copies the kind, the time and the facts that have a payout address, if there are any.
+// Keeps the kind, the time and the facts, if any of them has a payout address.
 void backlog_add(struct notify_backlog *backlog, const struct notify_event *event);
 // Removes the facts of up to this many addresses, those of the oldest event first. Each call of
-// `happened` gets all facts that one event has about one address.
+// `happened` gets all facts that one event has about one address. It returns early once it has
+// grouped or removed BACKLOG_FACTS_AT_ONCE facts.
+#define BACKLOG_FACTS_AT_ONCE 1024
 void backlog_take(struct notify_backlog *backlog, size_t addresses_max, notify_happened *happened,
                   void *context);
 

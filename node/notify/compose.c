@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/notify/draft.h"
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/coin/address.h"
 
 // By name, with shed-2 before shed-10; payments and blocks by height.
@@ -37,7 +38,10 @@ static void fill_in(const struct draft *draft, const struct script *payout)
     char address[ADDRESS_SIZE_MAX];
     struct notify_message *message = draft->message;
     const struct notify_kind *kind = message->kind;
-    qsort(draft->facts, draft->count, sizeof(*draft->facts), compare_facts);
+    // A message names only the first workers, and all of a site can stop at once.
+    size_t named = kind->subject == NOTIFY_OF_WORKERS ? MESSAGE_WORKERS_MAX : draft->count;
+    sorted_part(draft->facts, draft->count, sizeof(*draft->facts), compare_facts,
+                (struct sorted_range){0, named});
     if (payout != NULL && address_encode(draft->pool->chain, payout, address))
         snprintf(message->address, sizeof(message->address), "%s", address);
     if (kind->subject == NOTIFY_OF_WORKERS || draft->event->code != NULL)

@@ -37,6 +37,9 @@ struct notify_event {
     struct wall_time at;
     const struct notify_fact *facts;
     size_t count;
+    // If not NULL, the place of the pointer to `facts`, an array on the heap. A receiver that keeps
+    // the array sets that pointer to NULL.
+    struct notify_fact **array;
     const char *code;   // of a problem
     const char *text;   // of a problem: sentences
     const char *advice; // the same

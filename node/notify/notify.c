@@ -33,6 +33,7 @@ struct notify {
     struct notify_history *history;
     // The look that has filled it is saved when it is empty, so that a crash loses no message.
     struct notify_backlog backlog;
+    bool is_looking;            // the watches need another turn
     uint64_t number_before;     // of the outbox, when that look began
     struct watch_node failures; // of receivers; the code of each is the receiver's id
     struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
@@ -94,6 +95,19 @@ bool notify_owner_url(const struct notify *notify, const struct script *payout, 
     return false;
 }
 
+static void add_for_program(void *context, const struct script *payout,
+                            const struct notify_message *message)
+{
+    (void)payout;
+    delivery_add(context, "", message);
+}
+
+// A program gets a message for each worker, so those wait in the backlog like the ones of owners.
+static bool is_of_workers(const struct notify_event *event)
+{
+    return notify_kind_find(event->kind)->subject == NOTIFY_OF_WORKERS;
+}
+
 // The event has the facts about one address.
 static void add_for_owner(void *context, const struct notify_event *event)
 {
@@ -108,14 +122,9 @@ static void add_for_owner(void *context, const struct notify_event *event)
     for (size_t i = 0; i < notify->to_count; i++) {
         if (delivery_is_for_owners(notify->to[i]))
             delivery_add(notify->to[i], topic, &message);
+        else if (notify->to[i]->receiver.kind == RECEIVER_PROGRAM && is_of_workers(event))
+            compose_for_program(event, notify->options.pool, add_for_program, notify->to[i]);
     }
-}
-
-static void add_for_program(void *context, const struct script *payout,
-                            const struct notify_message *message)
-{
-    (void)payout;
-    delivery_add(context, "", message);
 }
 
 static void offer(const struct notify *notify, struct notify_delivery *to,
@@ -136,11 +145,18 @@ static void on_event(void *context, const struct notify_event *event)
     struct notify_message message;
     log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
               LOG_TEXT("about", event->kind), LOG_U64("count", event->count));
-    if (compose_message(event, notify->options.pool, NULL, &message))
+    bool is_news = compose_message(event, notify->options.pool, NULL, &message);
+    if (is_news)
         history_add(notify->history, NULL, &message);
     backlog_add(&notify->backlog, event);
-    for (size_t i = 0; i < notify->to_count; i++)
-        offer(notify, notify->to[i], event);
+    for (size_t i = 0; i < notify->to_count; i++) {
+        struct notify_delivery *to = notify->to[i];
+        bool is_program = to->receiver.kind == RECEIVER_PROGRAM;
+        if (is_program ? !is_of_workers(event) : to->payout.size > 0)
+            offer(notify, to, event);
+        else if (!is_program && !delivery_is_for_owners(to) && is_news)
+            delivery_add(to, "", &message); // the same for all receivers of the operator
+    }
 }
 
 // This names a receiver, so it reaches neither owners nor the history. Receivers that fail
@@ -252,11 +268,16 @@ static void update_roster(struct notify *notify)
                   LOG_U64("count", change.dropped));
 }
 
-// Writes the messages of so many addresses, and saves the look after the last one.
-static void finish_look(struct notify *notify, size_t addresses_max, struct now now)
+static bool is_busy(const struct notify *notify)
 {
-    backlog_take(&notify->backlog, addresses_max, add_for_owner, notify);
-    if (notify->backlog.first != NULL)
+    return notify->is_looking || notify->backlog.first != NULL;
+}
+
+// Writes the messages of some addresses, and saves the look after the last one.
+static void finish_look(struct notify *notify, struct now now)
+{
+    backlog_take(&notify->backlog, STEP_ADDRESSES, add_for_owner, notify);
+    if (is_busy(notify))
         return;
     save_state(notify);
     if (outbox_last_number(notify->means.outbox) == notify->number_before)
@@ -266,13 +287,13 @@ static void finish_look(struct notify *notify, size_t addresses_max, struct now 
     notify->means.saved_at = now.mono;
 }
 
-static void take_look(struct notify *notify, struct now now)
+static void continue_look(struct notify *notify, struct now now)
 {
     const struct look look = {notify->options.view, notify->options.clock, notify->away_ms, now};
-    notify->number_before = outbox_last_number(notify->means.outbox);
-    watches_look(notify->watches, &look);
-    look_for_failures(notify, &look);
-    finish_look(notify, STEP_ADDRESSES, now);
+    notify->is_looking = !watches_look(notify->watches, &look);
+    if (!notify->is_looking)
+        look_for_failures(notify, &look);
+    finish_look(notify, now);
 }
 
 static void on_timer(void *context, struct now now)
@@ -280,13 +301,16 @@ static void on_timer(void *context, struct now now)
     struct notify *notify = context;
     int64_t look_ms = notify->away_ms / LOOKS_PER_AWAY;
     if (notify->backlog.first != NULL) {
-        finish_look(notify, STEP_ADDRESSES, now);
+        finish_look(notify, now);
+    } else if (notify->is_looking) {
+        continue_look(notify, now_of(notify));
     } else if (mono_is_due(notify->look_at, now)) {
         notify->look_at = mono_after(now.mono, look_ms < LOOK_MS_MAX ? look_ms : LOOK_MS_MAX);
         update_roster(notify);
-        take_look(notify, now_of(notify));
+        notify->number_before = outbox_last_number(notify->means.outbox);
+        continue_look(notify, now_of(notify));
     }
-    if (notify->backlog.first != NULL) {
+    if (is_busy(notify)) {
         net_timer_start(notify->timer, mono_after(now.mono, 1));
         return;
     }
@@ -507,8 +531,10 @@ void notify_free(struct notify *notify)
 {
     if (notify == NULL)
         return;
-    if (notify->backlog.first != NULL)
-        finish_look(notify, SIZE_MAX, now_of(notify));
+    while (notify->is_looking)
+        continue_look(notify, now_of(notify));
+    while (notify->backlog.first != NULL)
+        finish_look(notify, now_of(notify));
     for (size_t i = 0; i < notify->to_count; i++)
         sender_cancel(notify->to[i]->sender);
     for (size_t i = 0; i < notify->to_count; i++)

@@ -44,6 +44,26 @@ struct watched {
     struct watched_trouble troubles[];              // one for each of watch_workers.kinds
 };
 
+// A look makes these passes in their order, each of which can take several turns:
+//
+//   LISTED     examines the workers that the node lists, and adds some to `watched`
+//   FORGOTTEN  examines the other watched ones
+//   WAITING    for one trouble and stage, a *group*: searches a worker that has waited long enough
+//   GATHERING  if there is one, collects the whole group and reports it; then WAITING for the next
+//   DROPPING   removes workers from `watched`
+//
+// No other pass changes `watched`, so its cursor stays valid between turns.
+enum pass { NOT_LOOKING, LISTED, FORGOTTEN, WAITING, GATHERING, DROPPING };
+
+struct progress {
+    enum pass pass;
+    struct worker_place place; // of LISTED
+    size_t cursor;             // of the other passes
+    size_t group;              // twice the index of its trouble, plus one for ENDED
+    struct notify_fact *facts; // of GATHERING
+    size_t facts_count;
+};
+
 struct watch_workers {
     notify_happened *happened;
     void *context;
@@ -52,6 +72,7 @@ struct watch_workers {
     struct map *watched; // only workers with a trouble or a device
     struct market_average market;
     uint64_t look;
+    struct progress progress;
     struct wall_time began_at; // what happened before is no news
     struct mono_time serving_since;
     bool is_serving;
@@ -95,6 +116,7 @@ void watch_workers_free(struct watch_workers *watch)
     while (map_next(watch->watched, &cursor, &key, &watched))
         free(watched);
     map_free(watch->watched);
+    free(watch->progress.facts);
     free(watch);
 }
 
@@ -249,30 +271,23 @@ static bool outlasts_worker(const struct workers_check *look, const struct watch
     return false;
 }
 
-// Those that the node no longer lists.
-static void see_forgotten(const struct workers_check *look)
+// Examines a worker if the node no longer lists it.
+static void see_forgotten(const struct workers_check *look, struct watched *watched)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *at;
-    while (map_next(look->watch->watched, &cursor, &key, &at)) {
-        struct watched *watched = at;
-        if (watched->look == look->watch->look)
-            continue;
-        // By a clock that is ahead, all absent workers are inactive. Their troubles still get an
-        // end.
-        if (!book_clock_is_confirmed(look->clock) && has_reported(look->watch, watched))
-            watched->look = look->watch->look;
-        if (!outlasts_worker(look, watched))
-            continue;
+    if (watched->look == look->watch->look)
+        return;
+    // By a clock that is ahead, all absent workers are inactive. Their troubles still get an end.
+    if (!book_clock_is_confirmed(look->clock) && has_reported(look->watch, watched))
         watched->look = look->watch->look;
-        const struct view_worker absent = {
-            .payout = &watched->payout,
-            .book = {.name = watched->name, .pace = &(struct worker_pace){.is_checked = false}}};
-        examine(look, watched,
-                &(struct examined_worker){.figures = &absent,
-                                          .device = {.watts = NAN, .temperature_c = NAN}});
-    }
+    if (!outlasts_worker(look, watched))
+        return;
+    watched->look = look->watch->look;
+    const struct view_worker absent = {
+        .payout = &watched->payout,
+        .book = {.name = watched->name, .pace = &(struct worker_pace){.is_checked = false}}};
+    examine(look, watched,
+            &(struct examined_worker){.figures = &absent,
+                                      .device = {.watts = NAN, .temperature_c = NAN}});
 }
 
 static struct notify_fact fact_of(const struct watched *watched,
@@ -289,22 +304,6 @@ static struct notify_fact fact_of(const struct watched *watched,
     return fact;
 }
 
-// Whether any worker has been in this stage since `before`.
-static bool is_group_due(const struct watch_workers *watch, size_t trouble, enum stage stage,
-                         struct mono_time before)
-{
-    size_t cursor = 0;
-    struct hash256 key;
-    void *at;
-    while (map_next(watch->watched, &cursor, &key, &at)) {
-        const struct watched *watched = at;
-        if (watched->troubles[trouble].stage == stage &&
-            watched->troubles[trouble].since.ms <= before.ms)
-            return true;
-    }
-    return false;
-}
-
 // No news about a machine that is off.
 static void end_troubles_of_absent(const struct watch_workers *watch, struct watched *watched)
 {
@@ -314,62 +313,110 @@ static void end_troubles_of_absent(const struct watch_workers *watch, struct wat
     }
 }
 
-// Reports all workers in this stage of trouble i, if the first of them has waited long enough.
-static void report_group(const struct workers_check *look, size_t i, enum stage stage,
-                         int64_t wait_ms)
+static enum stage stage_of(const struct progress *progress)
+{
+    return progress->group % 2 == 0 ? FOUND : ENDED;
+}
+
+static void begin_pass(struct progress *progress, enum pass pass)
+{
+    progress->pass = pass;
+    progress->cursor = 0;
+}
+
+static void check_waiting(const struct workers_check *look, const struct watched *watched)
+{
+    struct progress *progress = &look->watch->progress;
+    const struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
+    int64_t wait_ms = look->away_ms / (stage_of(progress) == FOUND ? 2 : 5);
+    if (trouble->stage != stage_of(progress) || trouble->since.ms > look->now.mono.ms - wait_ms)
+        return;
+    progress->facts = memory_new(map_count(look->watch->watched), sizeof(*progress->facts));
+    progress->facts_count = 0;
+    begin_pass(progress, GATHERING);
+}
+
+static void gather(const struct workers_check *look, struct watched *watched)
 {
     struct watch_workers *watch = look->watch;
-    size_t cursor = 0;
-    struct hash256 key;
-    void *at;
-    if (!is_group_due(watch, i, stage, mono_after(look->now.mono, -wait_ms)))
+    struct progress *progress = &watch->progress;
+    struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
+    if (trouble->stage != stage_of(progress))
         return;
-    const struct notify_kind *kind = watch->kinds[i];
-    struct notify_fact *facts = memory_new(map_count(watch->watched), sizeof(*facts));
-    struct notify_event event = {
-        .kind = stage == FOUND ? kind->name : kind->end, .at = look->now.wall, .facts = facts};
-    while (map_next(watch->watched, &cursor, &key, &at)) {
-        struct watched *watched = at;
-        struct watched_trouble *trouble = &watched->troubles[i];
-        if (trouble->stage != stage)
-            continue;
-        if (stage == FOUND || !trouble->finding.ends_silently)
-            facts[event.count++] = fact_of(watched, trouble);
-        trouble->stage = stage == FOUND ? REPORTED : QUIET;
-        trouble->since = look->now.mono;
-        if (stage == FOUND && strcmp(kind->name, "worker_away") == 0)
-            end_troubles_of_absent(watch, watched);
-    }
+    if (trouble->stage == FOUND || !trouble->finding.ends_silently)
+        progress->facts[progress->facts_count++] = fact_of(watched, trouble);
+    trouble->stage = trouble->stage == FOUND ? REPORTED : QUIET;
+    trouble->since = look->now.mono;
+    if (trouble->stage == REPORTED &&
+        strcmp(watch->kinds[progress->group / 2]->name, "worker_away") == 0)
+        end_troubles_of_absent(watch, watched);
+}
+
+static void report_group(struct watch_workers *watch, struct wall_time now)
+{
+    struct progress *progress = &watch->progress;
+    const struct notify_kind *kind = watch->kinds[progress->group / 2];
+    const struct notify_event event = {.kind = stage_of(progress) == FOUND ? kind->name : kind->end,
+                                       .at = now,
+                                       .facts = progress->facts,
+                                       .count = progress->facts_count,
+                                       .array = &progress->facts};
     if (event.count > 0 && event.kind != NULL)
         watch->happened(watch->context, &event);
     watch->has_changed = true;
-    free(facts);
+    free(progress->facts);
+    progress->facts = NULL;
 }
 
-// Removes workers without trouble or device, and those that the node has forgotten.
-static void drop_quiet(struct watch_workers *watch)
+// Removes a worker without trouble or device, or one that the node has forgotten.
+static void drop_quiet(struct watch_workers *watch, const struct watched *watched)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *at;
-    while (map_next(watch->watched, &cursor, &key, &at)) {
-        struct watched *watched = at;
-        bool is_quiet = watched->device.family == IP_NONE;
-        for (size_t i = 0; i < watch->kinds_count; i++)
-            is_quiet = is_quiet && watched->troubles[i].stage == QUIET;
-        if (is_quiet || watched->look != watch->look)
-            free(map_remove(watch->watched, &watched->key));
-    }
+    bool is_quiet = watched->device.family == IP_NONE;
+    for (size_t i = 0; i < watch->kinds_count; i++)
+        is_quiet = is_quiet && watched->troubles[i].stage == QUIET;
+    if (is_quiet || watched->look != watch->look)
+        free(map_remove(watch->watched, &watched->key));
 }
 
-void watch_workers_look(struct watch_workers *watch, const struct look *look)
+static void end_pass(const struct workers_check *look)
+{
+    struct progress *progress = &look->watch->progress;
+    if (progress->pass == DROPPING) {
+        *progress = (struct progress){.pass = NOT_LOOKING};
+        return;
+    }
+    if (progress->pass == GATHERING)
+        report_group(look->watch, look->now.wall);
+    progress->group += progress->pass == FORGOTTEN ? 0 : 1;
+    begin_pass(progress, progress->group < 2 * look->watch->kinds_count ? WAITING : DROPPING);
+}
+
+// One step of a pass over the watched workers.
+static void visit_watched(const struct workers_check *look)
+{
+    struct progress *progress = &look->watch->progress;
+    struct hash256 key;
+    void *watched;
+    if (!map_next(look->watch->watched, &progress->cursor, &key, &watched))
+        end_pass(look);
+    else if (progress->pass == FORGOTTEN)
+        see_forgotten(look, watched);
+    else if (progress->pass == WAITING)
+        check_waiting(look, watched);
+    else if (progress->pass == GATHERING)
+        gather(look, watched);
+    else
+        drop_quiet(look->watch, watched);
+}
+
+// False if the node serves no miners.
+static bool begin_look(struct watch_workers *watch, const struct look *look)
 {
     const struct now now = look->now;
-    struct workers_check check = {watch, look->view, look->clock, look->away_ms, now};
     bool was_serving = watch->is_serving;
     watch->is_serving = view_is_serving(look->view);
     if (!watch->is_serving)
-        return;
+        return false;
     if (!was_serving)
         watch->serving_since = now.mono;
     if (book_clock_is_confirmed(look->clock) && watch->began_at.ms > now.wall.ms) {
@@ -379,13 +426,25 @@ void watch_workers_look(struct watch_workers *watch, const struct look *look)
     watch->look++;
     struct view_market market = view_market(look->view);
     market_average_add(&watch->market, &market, now.mono);
-    view_each_worker(look->view, NULL, now, see, &check);
-    see_forgotten(&check);
-    for (size_t i = 0; i < watch->kinds_count; i++) {
-        report_group(&check, i, FOUND, look->away_ms / 2);
-        report_group(&check, i, ENDED, look->away_ms / 5);
-    }
-    drop_quiet(watch);
+    watch->progress.pass = LISTED;
+    return true;
+}
+
+bool watch_workers_look(struct watch_workers *watch, const struct look *look)
+{
+    struct workers_check check = {watch, look->view, look->clock, look->away_ms, look->now};
+    struct progress *progress = &watch->progress;
+    size_t left = WATCH_WORKERS_AT_ONCE;
+    if (progress->pass == NOT_LOOKING && !begin_look(watch, look))
+        return true;
+    if (progress->pass == LISTED)
+        left -= view_next_workers(
+            look->view, &(struct view_step){&progress->place, left, look->now}, see, &check);
+    if (progress->pass == LISTED && left > 0)
+        begin_pass(progress, FORGOTTEN);
+    for (; left > 0 && progress->pass != NOT_LOOKING; left--)
+        visit_watched(&check);
+    return progress->pass == NOT_LOOKING;
 }
 
 bool watch_workers_has_changed(struct watch_workers *watch)
@@ -510,16 +569,20 @@ void watch_workers_save(struct watch_workers *watch, struct codec *codec)
     void *at;
     codec_wall(codec, "began_at", &watch->began_at);
     while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
+        if (!has_reported(watch, at))
+            continue;
         struct saved_details saved = details_of(watch, at);
-        if (saved.worker.count > 0 && worker_fields(codec, &saved.worker))
+        if (worker_fields(codec, &saved.worker))
             count++;
     }
     worker_fields(codec, &(struct saved_worker){.count = 0});
     for (cursor = count = 0; count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at);) {
         struct watched *watched = at;
-        struct saved_details saved = details_of(watch, watched);
         watched->saved_efficiency = watched->efficiency;
-        if (saved.is_there && details_fields(codec, &saved))
+        if (watched->device.family == IP_NONE && !has_reported(watch, watched))
+            continue;
+        struct saved_details saved = details_of(watch, watched);
+        if (details_fields(codec, &saved))
             count++;
     }
     details_fields(codec, &(struct saved_details){.is_there = false});

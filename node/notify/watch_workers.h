@@ -16,7 +16,10 @@ struct watch_workers;
 struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
                                         void *context, struct now now);
 void watch_workers_free(struct watch_workers *watch);
-void watch_workers_look(struct watch_workers *watch, const struct look *look);
+// Begins or continues a look, with at most WATCH_WORKERS_AT_ONCE visits of workers. Returns false
+// if it needs another call.
+#define WATCH_WORKERS_AT_ONCE 4096
+bool watch_workers_look(struct watch_workers *watch, const struct look *look);
 // True once after each change of what was reported.
 bool watch_workers_has_changed(struct watch_workers *watch);
 void watch_workers_save(struct watch_workers *watch, struct codec *codec);

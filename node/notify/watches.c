@@ -13,6 +13,7 @@ struct watches {
     struct watch_node node;
     struct watch_workers *workers;
     struct watch_money *money;
+    bool is_looking; // at the workers
 };
 
 struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
@@ -43,11 +44,14 @@ static int64_t zone_seconds(struct now now)
     return local.tm_gmtoff;
 }
 
-void watches_look(struct watches *watches, const struct look *look)
+bool watches_look(struct watches *watches, const struct look *look)
 {
-    watch_node_look(&watches->node, look);
-    watch_workers_look(watches->workers, look);
-    watch_money_look(watches->money, look, zone_seconds(look->now));
+    if (!watches->is_looking)
+        watch_node_look(&watches->node, look);
+    watches->is_looking = !watch_workers_look(watches->workers, look);
+    if (!watches->is_looking)
+        watch_money_look(watches->money, look, zone_seconds(look->now));
+    return !watches->is_looking;
 }
 
 bool watches_save(struct watches *watches, struct buffer *out)

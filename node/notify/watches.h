@@ -15,7 +15,8 @@ struct watches;
 struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
                             struct now now);
 void watches_free(struct watches *watches); // NULL is allowed
-void watches_look(struct watches *watches, const struct look *look);
+// Begins or continues a look. Returns false if it needs another call (watch_workers_look).
+bool watches_look(struct watches *watches, const struct look *look);
 // Writes the record. False if nothing has changed since the last call, or if it does not fit.
 bool watches_save(struct watches *watches, struct buffer *out);
 // Ignores a record of an unknown version.

@@ -23,7 +23,8 @@ static void add_miner(void *context, const struct miner_view *miner)
 static void add_workers(const struct view *view, const struct script *payout, bool has_temperatures,
                         struct view_activity *activity)
 {
-    struct worker_choice choice = {.prefix = "", .text = "", .order = "state"};
+    struct worker_choice choice = {
+        .prefix = "", .text = "", .order = "state", .page.end = VIEW_ACTIVE_WORKERS_MAX};
     struct view_workers list;
     for (size_t i = 0; i < WORKER_STATES_COUNT; i++)
         choice.states[i] = i != WORKER_INACTIVE;

@@ -178,7 +178,7 @@ struct aux_miners {
     unsigned paid, unpaid; // connected miners with and without an auxiliary address
 };
 
-static void count_miner(void *context, const struct stratum_session_view *session)
+static void count_miner(void *context, const struct stratum_session_line *session)
 {
     struct aux_miners *miners = context;
     if (session->payout == NULL || !script_equal(session->payout, miners->payout))
@@ -195,7 +195,7 @@ static void advise(const struct view *view, const struct script *script, bool is
 {
     const char *chain = chain_title(&view->pool->aux_chain->params);
     struct aux_miners miners = {.payout = script};
-    stratum_each_session(view->mining->miners.stratum, view_now(view), count_miner, &miners);
+    stratum_each_line(view->mining->miners.stratum, view_now(view), count_miner, &miners);
     bool is_here = miners.paid + miners.unpaid > 0;
     bool has_daemon = view_has_daemon(view, COIN_AUX);
     error_clear(out);

@@ -141,11 +141,11 @@ static void add_refusal(void *context, const struct stratum_refused_device *devi
     page->refusals[place] = row;
 }
 
-static void add_session(void *context, const struct stratum_session_view *session)
+static void add_session(void *context, const struct stratum_session_line *session)
 {
     struct view_connect *page = context;
     const char *worker = page->question->worker;
-    if (!session->is_authorized)
+    if (session->payout == NULL)
         return;
     for (size_t i = 0; i < page->refusals_count; i++) {
         struct view_refusal *refusal = &page->refusals[i];
@@ -159,7 +159,7 @@ static void add_session(void *context, const struct stratum_session_view *sessio
         (worker != NULL && strcmp(worker, session->worker) != 0))
         return;
     page->connections++;
-    page->shares += session->shares[STRATUM_ACCEPTED];
+    page->shares += session->accepted;
 }
 
 void view_connect(const struct view *view, const struct connect_question *question,
@@ -179,5 +179,5 @@ void view_connect(const struct view *view, const struct connect_question *questi
     find_own_ip(view, page);
     stratum_each_refused(miners->stratum, add_refusal, page);
     if (page->address[0] != '\0' || page->refusals_count > 0)
-        stratum_each_session(miners->stratum, page->now, add_session, page);
+        stratum_each_line(miners->stratum, page->now, add_session, page);
 }

@@ -42,42 +42,56 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
         stratum->port = stratum->ports[0];
 }
 
+struct session_pick {
+    double hashrate;
+    uint64_t session;
+};
+
 struct session_list {
-    struct stratum_session_view *items;
-    size_t count, capacity;
+    struct session_pick *items;
+    size_t count;
+    struct mono_time now;
     // Filters; NULL for none.
     const struct script *payout;
     const char *worker;
 };
 
-static void add_session(void *context, const struct stratum_session_view *session)
+static void add_session(void *context, const struct stratum_session_line *line)
 {
     struct session_list *list = context;
-    bool is_wanted = (list->worker == NULL || strcmp(list->worker, session->worker) == 0) &&
-                     (list->payout == NULL ||
-                      (session->payout != NULL && script_equal(list->payout, session->payout)));
-    if (list->count < list->capacity && is_wanted)
-        list->items[list->count++] = *session;
+    if ((list->payout == NULL ||
+         (line->payout != NULL && script_equal(list->payout, line->payout))) &&
+        (list->worker == NULL || strcmp(list->worker, line->worker) == 0))
+        list->items[list->count++] =
+            (struct session_pick){rate_get(line->rate, RATE_10M, list->now), line->session};
 }
 
 // Largest first. Equal ones: the oldest connection first.
 static int compare_sessions(const void *a, const void *b)
 {
-    const struct stratum_session_view *left = a, *right = b;
-    double difference = right->hashrate_10m - left->hashrate_10m;
+    const struct session_pick *left = a, *right = b;
+    double difference = right->hashrate - left->hashrate;
     if (difference < 0 || difference > 0)
         return difference > 0 ? 1 : -1;
-    return left->session > right->session ? 1 : -1;
+    return (left->session > right->session) - (left->session < right->session);
 }
 
 struct view_sessions view_sessions(const struct view *view, const struct script *payout,
-                                   const char *worker)
+                                   const char *worker, struct sorted_range page)
 {
-    size_t most = view_stratum_totals(view).sessions;
-    struct session_list list = {memory_new(most, sizeof(*list.items)), 0, most, payout, worker};
-    stratum_each_session(view->mining->miners.stratum, view_now(view), add_session, &list);
-    qsort(list.items, list.count, sizeof(*list.items), compare_sessions);
-    return (struct view_sessions){list.items, list.count};
+    const struct stratum *stratum = view->mining->miners.stratum;
+    struct now now = view_now(view);
+    struct session_list list = {memory_new(view_stratum_totals(view).sessions, sizeof(*list.items)),
+                                0, now.mono, payout, worker};
+    stratum_each_line(stratum, now, add_session, &list);
+    sorted_part(list.items, list.count, sizeof(*list.items), compare_sessions, page);
+    size_t end = page.end < list.count ? page.end : list.count;
+    size_t count = page.begin < end ? end - page.begin : 0;
+    struct view_sessions sessions = {list.count, memory_new(count, sizeof(*sessions.page))};
+    for (size_t i = 0; i < count; i++)
+        stratum_find_session(stratum, list.items[page.begin + i].session, now, &sessions.page[i]);
+    free(list.items);
+    return sessions;
 }
 
 struct view_connection view_connection(const struct view *view,

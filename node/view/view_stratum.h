@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_STRATUM_H
 #define SHOAL_NODE_VIEW_VIEW_STRATUM_H
 
+#include "node/base/sorted.h"
 #include "node/books/miners/miner_book.h"
 #include "node/config/config.h"
 #include "node/config/host_port.h"
@@ -26,14 +27,14 @@ struct view_stratum {
 };
 void view_stratum(const struct view *view, struct view_stratum *stratum);
 
-// The highest hashrate first. The caller frees the items.
 struct view_sessions {
-    struct stratum_session_view *items;
     size_t count;
+    struct stratum_session_view *page; // the caller frees it
 };
-// Those with this address and worker name; NULL stands for any.
+// Those with this address and worker name; NULL stands for any. `page` names places in their order,
+// which has the highest hashrate first.
 struct view_sessions view_sessions(const struct view *view, const struct script *payout,
-                                   const char *worker);
+                                   const char *worker, struct sorted_range page);
 
 // A session with what only the rows of a page need.
 struct view_connection {

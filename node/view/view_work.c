@@ -209,11 +209,11 @@ bool view_job(const struct view *view, struct view_job *job)
     return true;
 }
 
-static void add_device(void *context, const struct stratum_session_view *session)
+static void add_device(void *context, const struct stratum_session_line *session)
 {
     struct view_coinbase *coinbase = context;
     size_t i = 0;
-    if (!session->is_authorized)
+    if (session->payout == NULL)
         return;
     while (i < coinbase->limits_count &&
            (strcmp(coinbase->limits[i].kind, session->kind) != 0 ||
@@ -265,6 +265,6 @@ bool view_template(const struct view *view, struct view_template *made)
         made->weight += made->block.txs[i].weight;
         made->sigops += made->block.txs[i].sigops;
     }
-    stratum_each_session(view->mining->miners.stratum, view_now(view), add_device, &made->coinbase);
+    stratum_each_line(view->mining->miners.stratum, view_now(view), add_device, &made->coinbase);
     return true;
 }

@@ -105,21 +105,29 @@ static void see_worker(void *context, const struct worker_view *book)
     walk->visit_worker(walk->context, &worker);
 }
 
-static void see_workers(void *context, const struct miner_view *miner)
-{
-    const struct book_walk *walk = context;
-    view_each_worker(walk->view, &miner->payout, walk->now, walk->visit_worker, walk->context);
-}
-
 void view_each_worker(const struct view *view, const struct script *payout, struct now now,
                       view_worker_visit *visit, void *context)
 {
     struct book_walk walk = {view, now, .visit_worker = visit, .context = context,
                              .payout = payout};
-    if (payout == NULL)
-        miner_book_each(view->books->miner_book, now, see_workers, &walk);
-    else
-        miner_book_each_worker(view->books->miner_book, payout, now, see_worker, &walk);
+    miner_book_each_worker(view->books->miner_book, payout, now, see_worker, &walk);
+}
+
+static void see_next_worker(void *context, const struct script *payout, const struct worker *worker)
+{
+    struct book_walk *walk = context;
+    struct worker_view book;
+    miner_book_view_worker(walk->view->books->miner_book, worker, walk->now, &book);
+    walk->payout = payout;
+    see_worker(walk, &book);
+}
+
+size_t view_next_workers(const struct view *view, const struct view_step *step,
+                         view_worker_visit *visit, void *context)
+{
+    struct book_walk walk = {view, step->now, .visit_worker = visit, .context = context};
+    return miner_book_next_workers(view->books->miner_book, step->place, step->most,
+                                   see_next_worker, &walk);
 }
 
 // A chosen worker. Equal keys: by name.
@@ -144,39 +152,53 @@ static double state_key(const struct worker_line *line)
     return (double)line->state * span_ms - since_ms;
 }
 
-static double make_key(const struct view_workers *list, const struct worker_line *line,
-                       const char *order)
+static double hashrate_key(const struct worker_line *line, struct now now)
 {
-    struct worker_view worker;
-    if (strcmp(order, "name") == 0)
-        return 0;
-    if (strcmp(order, "state") == 0)
-        return state_key(line);
-    miner_book_view_worker(list->view->books->miner_book, line->worker, view_now(list->view),
-                           &worker);
-    if (strcmp(order, "share") == 0)
-        return (double)worker.figures.share_at.ms;
     // The ten-minute average outlasts a connection.
-    return worker.connections > 0 ? -worker.figures.hashrates[RATE_10M] : 0;
+    bool is_online = line->state != WORKER_AWAY && line->state != WORKER_INACTIVE;
+    return is_online ? -rate_get(line->rate, RATE_10M, now.mono) : 0;
+}
+
+static bool is_chosen(const struct worker_line *line, const struct worker_choice *choice)
+{
+    return choice->states[line->state] &&
+           (choice->text[0] == '\0' || strcasestr(line->name, choice->text) != NULL ||
+            strcasestr(line->device, choice->text) != NULL);
 }
 
 static void pick(struct view_workers *list, const struct worker_choice *choice)
 {
     struct worker_pick *picks = memory_new(list->count, sizeof(*picks));
+    struct now now = view_now(list->view);
+    bool is_by_state = strcmp(choice->order, "state") == 0,
+         is_by_hashrate = strcmp(choice->order, "hashrate") == 0,
+         is_by_share = strcmp(choice->order, "share") == 0;
     size_t count = 0;
     bool is_sorted = true;
     for (size_t i = 0; i < list->count; i++) {
         const struct worker_line *line = &list->lines[i];
-        if (!choice->states[line->state] ||
-            (choice->text[0] != '\0' && strcasestr(line->name, choice->text) == NULL &&
-             strcasestr(line->device, choice->text) == NULL))
+        const struct worker_line *ahead =
+            i + WORKERS_AHEAD < list->count ? line + WORKERS_AHEAD : line;
+        if (is_by_hashrate)
+            memory_prefetch(ahead->rate, sizeof(*ahead->rate));
+        if (is_by_share)
+            memory_prefetch(ahead->share_at, 1);
+        if (choice->text[0] != '\0') {
+            memory_prefetch(ahead->name, 1);
+            memory_prefetch(ahead->device, 1);
+        }
+        if (!is_chosen(line, choice))
             continue;
-        picks[count] = (struct worker_pick){make_key(list, line, choice->order), line};
-        is_sorted = is_sorted && (count == 0 || picks[count - 1].key <= picks[count].key);
+        double key = is_by_state      ? state_key(line)
+                     : is_by_hashrate ? hashrate_key(line, now)
+                     : is_by_share    ? (double)line->share_at->ms
+                                      : 0;
+        picks[count] = (struct worker_pick){key, line};
+        is_sorted = is_sorted && (count == 0 || picks[count - 1].key <= key);
         count++;
     }
     if (!is_sorted)
-        qsort(picks, count, sizeof(*picks), compare_picks);
+        sorted_part(picks, count, sizeof(*picks), compare_picks, choice->page);
     list->picks = picks;
     list->picks_count = count;
 }
@@ -190,7 +212,7 @@ void view_workers_init(struct view_workers *list, const struct view *view,
     *list = (struct view_workers){.view = view, .lines = memory_new(count, sizeof(*list->lines))};
     miner_book_list_workers(book, payout, view_now(view), list->lines, count);
     for (size_t i = 0; i < count; i++) {
-        if (strncmp(list->lines[i].name, choice->prefix, prefix_size) != 0)
+        if (prefix_size > 0 && strncmp(list->lines[i].name, choice->prefix, prefix_size) != 0)
             continue;
         list->workers.of[list->lines[i].state]++;
         list->lines[list->count++] = list->lines[i];
@@ -217,9 +239,11 @@ void view_workers_each_group(const struct view_workers *list, view_group_visit *
                              void *context)
 {
     size_t common = SIZE_MAX, groups = 0;
-    for (size_t i = 0; i < list->count; i++)
+    for (size_t i = 0; i < list->count && common > 0; i++)
         common = worker_group_common(list->lines[0].name, list->lines[i].name, common);
     for (size_t i = 0; i < list->count && groups < GROUPS_MAX;) {
+        if (i + WORKERS_AHEAD < list->count)
+            memory_prefetch(list->lines[i + WORKERS_AHEAD].name, 1);
         // The size includes the separator. A name without one matches only itself, and is no group.
         const char *name = list->lines[i].name;
         size_t size = worker_group_size(name, common) + 1;

@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_WORKERS_H
 #define SHOAL_NODE_VIEW_VIEW_WORKERS_H
 
+#include "node/base/sorted.h"
 #include "node/books/miners/miner_book.h"
 #include "node/view/view.h"
 
@@ -37,17 +38,25 @@ struct view_worker {
 // False if the book does not have it. The answer points to `payout`.
 bool view_find_worker(const struct view *view, const struct script *payout, const char *name,
                       struct view_worker *worker);
-// Visits the workers of an address in the order of their names, and copies no list. payout: NULL
-// for one address after the other.
+// Visits the workers of an address in the order of their names, and copies no list.
 typedef void view_worker_visit(void *context, const struct view_worker *worker);
 void view_each_worker(const struct view *view, const struct script *payout, struct now now,
                       view_worker_visit *visit, void *context);
+// The same for all addresses, in several turns: see miner_book_next_workers.
+struct view_step {
+    struct worker_place *place;
+    size_t most;
+    struct now now;
+};
+size_t view_next_workers(const struct view *view, const struct view_step *step,
+                         view_worker_visit *visit, void *context);
 
 struct worker_choice {
     const char *prefix; // of the names
     bool states[WORKER_STATES_COUNT];
     const char *text;  // in the name or device
     const char *order; // "state" (problems first), "name", "hashrate" or "share" (oldest first)
+    struct sorted_range page; // the places in that order that are read
 };
 
 // A sorted choice of workers. It has only what sorting needs, so that a page of a large farm is
@@ -65,7 +74,7 @@ struct view_workers {
 void view_workers_init(struct view_workers *list, const struct view *view,
                        const struct script *payout, const struct worker_choice *choice);
 void view_workers_clear(struct view_workers *list);
-// The index is below picks_count.
+// The index is below picks_count, and within the page of the choice.
 struct view_worker view_workers_get(const struct view_workers *list, size_t index);
 
 // Two or more workers whose names have the same beginning (worker_group.h).

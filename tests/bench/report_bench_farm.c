@@ -191,9 +191,11 @@ static double statement_ns(struct farm *farm)
 
 static double metrics_ns(struct farm *farm)
 {
-    buffer_reset(&farm->out);
     double begin = bench_cpu_ns();
-    meter_write_workers(idle_node_sources(&farm->node), &farm->out);
+    for (struct meter_place place = {.metric = 0}; !place.is_done;) {
+        buffer_reset(&farm->out);
+        meter_write_workers(idle_node_sources(&farm->node), &place, &farm->out);
+    }
     return bench_cpu_ns() - begin;
 }
 
@@ -205,8 +207,9 @@ static void read_device(void *view, const struct view_worker *worker)
 static double notify_ns(struct farm *farm)
 {
     double begin = bench_cpu_ns();
-    view_each_worker(farm->node.view, NULL, view_now(farm->node.view), read_device,
-                     farm->node.view);
+    const struct view_step all = {&(struct worker_place){.name = ""}, SIZE_MAX,
+                                  view_now(farm->node.view)};
+    view_next_workers(farm->node.view, &all, read_device, farm->node.view);
     return bench_cpu_ns() - begin;
 }
 

@@ -9,24 +9,12 @@ static const struct api_parameter disconnect_parameters[] = {
      .meaning = "Number of the connection, as the document miners shows it.", .is_required = true},
 };
 
-struct session_search {
-    uint64_t session;
-    bool is_found;
-};
-
-static void find_session(void *context, const struct stratum_session_view *session)
-{
-    struct session_search *search = context;
-    search->is_found = search->is_found || session->session == search->session;
-}
-
 static bool check_disconnect(struct operation *operation)
 {
     struct node_operate *operate = operation->operate;
-    struct session_search search = {.session = operation->values[0].number};
-    stratum_each_session(operate->mining->miners.stratum, net_loop_now(operate->core->loop),
-                         find_session, &search);
-    return search.is_found ||
+    struct stratum_session_view session;
+    return stratum_find_session(operate->mining->miners.stratum, operation->values[0].number,
+                                net_loop_now(operate->core->loop), &session) ||
            api_problem_set(&operation->task.change.problem, 404, "session",
                            "session: no connected miner has this number; \"shoal miners\" shows "
                            "them.");

@@ -127,6 +127,12 @@ const struct chain_params *report_chain_params(const struct report_sources *sour
 static const struct column next_columns[] = {COLUMN_NEXT(report_next, from)};
 const struct schema report_next_schema = SCHEMA(report_next, next_columns);
 
+struct sorted_range report_range(const struct report_call *call)
+{
+    struct report_page page = report_page(call, SIZE_MAX);
+    return (struct sorted_range){page.begin, page.end};
+}
+
 struct report_page report_page(const struct report_call *call, size_t count)
 {
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");

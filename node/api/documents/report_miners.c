@@ -93,7 +93,8 @@ static void put_sessions(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     const struct miners_page *page = parent;
     for (size_t i = page->page.begin; i < page->page.end; i++) {
-        struct view_connection row = view_connection(sources->view, &page->list.items[i]);
+        struct view_connection row =
+            view_connection(sources->view, &page->list.page[i - page->page.begin]);
         if (!page->is_private)
             row.session.address = NULL;
         SINK_PUT(sink, &row);
@@ -176,13 +177,13 @@ static void put_miners(const struct report_sources *sources, struct report_call 
     struct miners_page page = {
         .is_private = report_is_private(call),
         .list = view_sessions(sources->view, has_address ? &payout : NULL,
-                              worker->is_given ? worker->text : NULL),
+                              worker->is_given ? worker->text : NULL, report_range(call)),
         .workers = miner_book_count_workers(sources->books->miner_book, NULL, now),
         .bans = {report_is_private(call) ? put_miner_bans : NULL},
     };
     page.page = report_page(call, page.list.count);
     SINK_PUT(sink, &page);
-    free(page.list.items);
+    free(page.list.page);
 }
 
 static const struct api_parameter miners_parameters[] = {

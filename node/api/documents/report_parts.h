@@ -5,6 +5,7 @@
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_PARTS_H
 
 #include "dht/transport/endpoint.h"
+#include "node/base/sorted.h"
 #include "node/base/sink.h"
 #include "node/base/team.h"
 #include "node/base/text/csv.h"
@@ -175,6 +176,8 @@ struct report_page {
     size_t next; // "from" of the next page; 0: this is the last one
 };
 struct report_page report_page(const struct report_call *call, size_t count);
+// The places of that page in a list of any length.
+struct sorted_range report_range(const struct report_call *call);
 
 // The notifications in the status (report_receivers.c).
 extern const struct schema report_delivery_schema;

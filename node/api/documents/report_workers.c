@@ -125,7 +125,8 @@ static void put_workers(const struct report_sources *sources, struct report_call
     struct workers_page page;
     struct worker_choice choice = {.prefix = report_value(call, "prefix")->text,
                                    .text = report_value(call, "search")->text,
-                                   .order = report_value(call, "sort")->text};
+                                   .order = report_value(call, "sort")->text,
+                                   .page = report_range(call)};
     bool has_address = report_value(call, "address")->is_given;
     struct script payout;
     if (!read_states(call, choice.states) ||
@@ -167,8 +168,11 @@ const struct report_document report_workers_document = {
 void report_put_own_workers(struct sink *sink, const struct script *payout, size_t limit)
 {
     const struct report_sources *sources = sink->context;
-    const struct worker_choice choice = {
-        .states = {true, true, true, true, true}, .prefix = "", .text = "", .order = "state"};
+    const struct worker_choice choice = {.states = {true, true, true, true, true},
+                                         .prefix = "",
+                                         .text = "",
+                                         .order = "state",
+                                         .page.end = limit};
     struct view_workers list;
     view_workers_init(&list, sources->view, payout, &choice);
     for (size_t i = 0; i < list.picks_count && i < limit; i++) {

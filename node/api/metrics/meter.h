@@ -10,6 +10,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include "node/books/miners/miner_book.h"
 #include "node/base/bytes.h"
 #include "node/event.h"
 #include "node/io/http/http_server.h"
@@ -18,10 +19,10 @@ struct meter;
 struct log_output;
 struct report_sources;
 
-#define METER_CONTENT_TYPE "text/plain; version=0.0.4; charset=utf-8"
-#define METER_SIZE_MAX     (256u << 10)
-// All workers that the book of miners can hold, with the longest names.
-#define METER_WORKERS_SIZE_MAX (32u << 20)
+#define METER_CONTENT_TYPE     "text/plain; version=0.0.4; charset=utf-8"
+#define METER_SIZE_MAX         (256u << 10)
+#define METER_WORKERS_AT_ONCE  8192       // workers in one part, counted again for each metric
+#define METER_WORKERS_SIZE_MAX (8u << 20) // of one part, with the longest names
 
 struct meter *meter_new(const struct report_sources *sources, const struct log_output *log_output);
 void meter_free(struct meter *meter);
@@ -29,8 +30,15 @@ void meter_apply(struct meter *meter, const struct event *event);
 // Appends the text (METER_CONTENT_TYPE, less than METER_SIZE_MAX). Needs all sources.
 void meter_write(const struct meter *meter, const struct http_server_counts *http,
                  struct buffer *out);
-// Appends the series of each worker, labelled with its address and name (less than
-// METER_WORKERS_SIZE_MAX).
-void meter_write_workers(const struct report_sources *sources, struct buffer *out);
+
+// The end of a part of the workers' text. A zeroed struct is the beginning of the text.
+struct meter_place {
+    size_t metric;
+    struct worker_place worker;
+    bool is_done;
+};
+// Appends the next part of the series of each worker, labelled with its address and name.
+void meter_write_workers(const struct report_sources *sources, struct meter_place *place,
+                         struct buffer *out);
 
 #endif

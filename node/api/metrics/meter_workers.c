@@ -15,10 +15,13 @@ static const struct column_metric shares_metric = {
 // One pass over all workers: the format wants all series of a metric together.
 struct series {
     const struct report_sources *sources;
-    struct now now;
+    struct meter_place *place;
+    size_t metrics_count; // so far, also in earlier parts
+    size_t workers_left;  // of this part
     const struct column_metric *metric;
     const struct schema *schema; // of a worker, with only the metric's column; NULL for the shares
-    char prefix[ADDRESS_SIZE_MAX + 128]; // of the lines of one address, up to the worker's name
+    struct script payout;        // of the last worker
+    char address[ADDRESS_SIZE_MAX]; // its text; empty if it has none
     const char *worker;
     struct buffer *out;
 };
@@ -45,7 +48,10 @@ static void write_number(struct buffer *out, double value)
 static void write_line(const struct series *series, const char *label_value, double value)
 {
     struct buffer *out = series->out;
-    write_text(out, series->prefix);
+    write_text(out, series->metric->name);
+    write_text(out, "{address=\"");
+    write_text(out, series->address);
+    write_text(out, "\",worker=\"");
     metrics_write_label(out, series->worker);
     if (series->metric->label != NULL) {
         write_text(out, "\",");
@@ -82,6 +88,12 @@ static void write_worker(void *context, const struct view_worker *worker)
 {
     static const struct sink_format format = {.cell = write_cell};
     struct series *series = context;
+    if (!script_equal(&series->payout, worker->payout) &&
+        !address_encode(series->sources->pool->chain, worker->payout, series->address))
+        series->address[0] = '\0';
+    series->payout = *worker->payout;
+    if (series->address[0] == '\0')
+        return;
     series->worker = worker->book.name;
     if (series->schema == NULL) {
         write_shares(series, worker->book.figures.shares);
@@ -91,25 +103,22 @@ static void write_worker(void *context, const struct view_worker *worker)
     SINK_PUT(&sink, worker);
 }
 
-static void write_miner(void *context, const struct miner_view *miner)
-{
-    struct series *series = context;
-    char address[ADDRESS_SIZE_MAX];
-    if (!address_encode(series->sources->pool->chain, &miner->payout, address))
-        return;
-    snprintf(series->prefix, sizeof(series->prefix), "%s{address=\"%s\",worker=\"",
-             series->metric->name, address);
-    view_each_worker(series->sources->view, &miner->payout, series->now, write_worker, series);
-}
-
 static void write_metric(struct series *series, const struct column_metric *metric,
                          const struct schema *schema)
 {
+    struct meter_place *place = series->place;
+    if (series->metrics_count++ != place->metric || series->workers_left == 0)
+        return;
     series->metric = metric;
     series->schema = schema;
-    metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
-                  metric->label);
-    miner_book_each(series->sources->books->miner_book, series->now, write_miner, series);
+    if (place->worker.payout.size == 0)
+        metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
+                      metric->label);
+    const struct view *view = series->sources->view;
+    const struct view_step step = {&place->worker, series->workers_left, view_now(view)};
+    series->workers_left -= view_next_workers(view, &step, write_worker, series);
+    if (series->workers_left > 0)
+        *place = (struct meter_place){.metric = place->metric + 1};
 }
 
 // Writes the metrics of the columns of `schema`. Each pass uses a copy of the worker's schema that
@@ -133,10 +142,13 @@ static void write_columns(struct series *series, const struct schema *schema, st
     narrow->columns = NULL;
 }
 
-void meter_write_workers(const struct report_sources *sources, struct buffer *out)
+void meter_write_workers(const struct report_sources *sources, struct meter_place *place,
+                         struct buffer *out)
 {
-    struct series series = {.sources = sources, .now = view_now(sources->view), .out = out};
-    struct schema narrow;
+    struct series series = {
+        .sources = sources, .place = place, .workers_left = METER_WORKERS_AT_ONCE, .out = out};
+    struct schema narrow = {.columns = NULL};
     write_columns(&series, &report_worker_schema, &narrow, &narrow);
     write_metric(&series, &shares_metric, NULL);
+    place->is_done = place->metric == series.metrics_count;
 }

@@ -16,12 +16,11 @@
 #include "node/api/server/web_public_pool.h"
 #include "node/api/server/web_restore.h"
 #include "node/api/server/web_routes.h"
+#include "node/api/server/web_workers.h"
 #include "node/api/metrics/meter.h"
 #include "node/api/documents/report_parts.h"
 #include "stratum/stratum.h"
 #include "node/view/view_stratum.h"
-
-#define WORKERS_LIFE_MS 1000
 
 struct web_server {
     struct node_dashboard *dashboard;
@@ -34,8 +33,7 @@ struct web_server {
     struct web_backup backup;
     struct web_restore *restore;
     struct api_router *public_pool;
-    struct http_body *workers; // the last answer of /metrics/workers; NULL before the first
-    struct mono_time workers_until;
+    struct web_workers workers;
     struct http_body *openapi; // NULL before the first request
 };
 
@@ -175,22 +173,6 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
     json_end_object(&writer);
 }
 
-// All clients share this text for a second: with thousands of workers it takes long to write.
-static struct http_body *workers_metrics(struct web_server *web)
-{
-    struct mono_time now = net_loop_now(web->dashboard->loop).mono;
-    if (web->workers != NULL && now.ms < web->workers_until.ms)
-        return http_body_ref(web->workers);
-    struct buffer text;
-    http_body_unref(web->workers);
-    buffer_init(&text, METER_WORKERS_SIZE_MAX);
-    meter_write_workers(web->dashboard->sources, &text);
-    web->workers = text.failed ? NULL : http_body_new(text.data, text.size);
-    web->workers_until = mono_after(now, WORKERS_LIFE_MS);
-    buffer_clear(&text);
-    return web->workers == NULL ? NULL : http_body_ref(web->workers);
-}
-
 static void write_metrics(const struct web_server *web, struct buffer *out)
 {
     struct http_server_counts counts;
@@ -211,9 +193,8 @@ static void answer_metrics(struct web_server *web, const struct http_request *re
         write_metrics(web, reply->text);
         return;
     }
-    reply->body = workers_metrics(web);
-    if (reply->body == NULL)
-        http_reply_fail(reply, 503, NULL, "The metrics of workers are larger than 32 MB.");
+    if (http_request_is_reading(request)) // else on_request refuses it
+        web_workers_answer(&web->workers, request->ticket, reply);
 }
 
 static void answer_page(struct web_server *web, const struct http_request *request,
@@ -287,6 +268,7 @@ static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
 {
     struct web_server *web = context;
     web_backup_part_sent(&web->backup, ticket, wants_more);
+    web_workers_part_sent(&web->workers, web->http, ticket, wants_more);
 }
 
 // The style sheet belongs to the page that reports an unknown host name.
@@ -363,6 +345,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
 {
     struct web_server *web = memory_new(1, sizeof(*web));
     web->dashboard = dashboard;
+    web->workers.sources = dashboard->sources;
     web->router = api_router_new(API_PREFIX);
     web->rate = api_rate_new(dashboard->env);
     web->files = web_files_new();
@@ -400,7 +383,7 @@ void web_server_free(struct web_server *web)
     api_rate_free(web->rate);
     web_files_free(web->files);
     api_router_free(web->public_pool);
-    http_body_unref(web->workers);
+    web_workers_clear(&web->workers);
     http_body_unref(web->openapi);
     free(web);
 }

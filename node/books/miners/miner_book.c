@@ -36,20 +36,68 @@ void histories_clear(struct history histories[2])
         free(histories[i].buckets);
 }
 
-void history_open(struct history *history)
+struct small_bucket {
+    float hashes;
+    uint16_t accepted, rejected;
+};
+
+static void history_open(struct history *history)
 {
     if (history->buckets == NULL)
-        history->buckets = memory_new((size_t)history->count, sizeof(*history->buckets));
+        history->buckets = memory_new((size_t)history->count, sizeof(struct small_bucket));
+}
+
+struct bucket history_get(const struct history *history, int64_t number)
+{
+    const struct bucket *large = history->buckets;
+    const struct small_bucket *small = history->buckets;
+    int64_t i = number % history->count;
+    if (history->buckets == NULL)
+        return (struct bucket){0};
+    return history->has_large_counts
+               ? large[i]
+               : (struct bucket){small[i].hashes, small[i].accepted, small[i].rejected};
+}
+
+static void enlarge_counts(struct history *history)
+{
+    struct bucket *large = memory_new((size_t)history->count, sizeof(*large));
+    for (int64_t i = 0; i < history->count; i++)
+        large[i] = history_get(history, i);
+    free(history->buckets);
+    history->buckets = large;
+    history->has_large_counts = true;
+}
+
+void history_set(struct history *history, int64_t number, struct bucket bucket)
+{
+    history_open(history);
+    if (!history->has_large_counts &&
+        (bucket.accepted > UINT16_MAX || bucket.rejected > UINT16_MAX))
+        enlarge_counts(history);
+    struct bucket *large = history->buckets;
+    struct small_bucket *small = history->buckets;
+    if (history->has_large_counts)
+        large[number % history->count] = bucket;
+    else
+        small[number % history->count] = (struct small_bucket){
+            bucket.hashes, (uint16_t)bucket.accepted, (uint16_t)bucket.rejected};
+}
+
+void history_add_bucket(struct history *history, int64_t number, struct bucket more)
+{
+    struct bucket sum = history_get(history, number);
+    sum.hashes += more.hashes;
+    sum.accepted += more.accepted;
+    sum.rejected += more.rejected;
+    history_set(history, number, sum);
 }
 
 void history_settle(struct history *history)
 {
     if (history->buckets == NULL)
         return;
-    struct bucket *newest = &history->buckets[history->number % history->count];
-    newest->hashes += history->latest.hashes;
-    newest->accepted += history->latest.accepted;
-    newest->rejected += history->latest.rejected;
+    history_add_bucket(history, history->number, history->latest);
     history->latest = (struct bucket){0};
 }
 
@@ -88,7 +136,7 @@ static void history_move(const struct miner_book *book, struct history *history,
         skipped = history->count;
     history_settle(history);
     for (int64_t i = 0; i < skipped; i++)
-        history->buckets[(number + history->count - i) % history->count] = (struct bucket){0};
+        history_set(history, number + history->count - i, (struct bucket){0});
     if (skipped > 0)
         history->number = number;
 }
@@ -142,7 +190,7 @@ static void group_free(struct payout_group *group)
 {
     free(group->hour.buckets);
     histories_clear(group->histories);
-    free(group->workers.items);
+    worker_order_clear(&group->workers);
     free(group);
 }
 
@@ -476,11 +524,23 @@ static void keep_groups(struct miner_book *book, size_t visits, struct now now)
     }
 }
 
+// The walk goes on where the round has stopped, and from the end at the beginning.
+static struct worker *round_next(struct round *round, struct worker_walk *walk)
+{
+    struct worker *worker = worker_order_next(walk);
+    if (worker == NULL) {
+        *walk = worker_order_walk(walk->order, round->next = 0);
+        worker = worker_order_next(walk);
+    }
+    round->next++;
+    return worker;
+}
+
 static void keep_workers(struct miner_book *book, size_t visits, struct now now)
 {
+    struct worker_walk walk = worker_order_walk(&book->workers, book->workers_round.next);
     for (; visits > 0; visits--) {
-        struct worker *worker =
-            book->workers.items[book->workers_round.next++ % book->workers.count];
+        struct worker *worker = round_next(&book->workers_round, &walk);
         if (correct_times(book, &worker->seen_at, &worker->tally, now) || worker->is_changed)
             miner_book_keep_worker(book, worker, now);
     }
@@ -489,9 +549,9 @@ static void keep_workers(struct miner_book *book, size_t visits, struct now now)
 // Saves histories that were last saved in another hour.
 static void keep_histories(struct miner_book *book, int64_t hour, size_t visits, struct now now)
 {
+    struct worker_walk walk = worker_order_walk(&book->workers, book->histories_round.next);
     for (; visits > 0; visits--) {
-        struct worker *worker =
-            book->workers.items[book->histories_round.next++ % book->workers.count];
+        struct worker *worker = round_next(&book->histories_round, &walk);
         if (worker->has_new_history && worker->history_hour != hour)
             miner_book_keep_history(book, worker, now);
     }

@@ -20,6 +20,7 @@
 
 #define MINER_NAME_SIZE (LIMIT_WORKER_NAME + 1)
 #define MINER_KIND_SIZE 48
+#define WORKERS_AHEAD   12 // a walk over all workers loads the one so many places ahead
 
 struct miner_book;
 
@@ -161,6 +162,8 @@ struct worker_line {
     const struct worker *worker; // for miner_book_view_worker; valid until the book changes
     const struct script *payout;
     const char *name, *device;
+    const struct rate *rate;
+    const struct wall_time *share_at;
     enum worker_state state;
     struct wall_time since;
 };
@@ -170,6 +173,16 @@ size_t miner_book_list_workers(const struct miner_book *book, const struct scrip
                                struct now now, struct worker_line *lines, size_t capacity);
 void miner_book_view_worker(const struct miner_book *book, const struct worker *worker,
                             struct now now, struct worker_view *view);
+// The last worker of a walk that takes several turns. A zeroed struct is its beginning.
+struct worker_place {
+    struct script payout;
+    char name[MINER_NAME_SIZE];
+};
+typedef void worker_found(void *context, const struct script *payout, const struct worker *worker);
+// Visits the next workers of all addresses, and moves the place. Returns their number, which is
+// below `most` only at the end. A walk finds each worker that stays in the book exactly once.
+size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
+                               size_t most, worker_found *found, void *context);
 // Numbers of workers by state. payout: NULL for all addresses.
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now);

@@ -31,35 +31,32 @@ static void derive_hour(struct payout_group *group, struct now now)
         int64_t to = clamp(at + hour->length_s, begin, end) - begin;
         if (from == to || number < 0 || !has_bucket(day, wide))
             continue;
-        const struct bucket *whole = &day->buckets[wide % day->count];
+        const struct bucket whole = history_get(day, wide);
         int64_t length = end - begin;
-        history_open(hour);
-        hour->buckets[number % hour->count] = (struct bucket){
-            .hashes = whole->hashes * (float)(to - from) / (float)length,
-            .accepted = (uint32_t)(whole->accepted * to / length - whole->accepted * from / length),
-            .rejected = (uint32_t)(whole->rejected * to / length - whole->rejected * from / length),
-        };
+        history_set(hour, number,
+                    (struct bucket){
+                        .hashes = whole.hashes * (float)(to - from) / (float)length,
+                        .accepted = (uint32_t)(whole.accepted * to / length -
+                                               whole.accepted * from / length),
+                        .rejected = (uint32_t)(whole.rejected * to / length -
+                                               whole.rejected * from / length),
+                    });
     }
 }
 
 static void add_history(struct history *sum, const struct history *part)
 {
     for (int64_t number = sum->number - sum->count + 1; number <= sum->number; number++) {
-        if (!has_bucket(part, number))
-            continue;
-        history_open(sum);
-        struct bucket *bucket = &sum->buckets[number % sum->count];
-        bucket->hashes += part->buckets[number % part->count].hashes;
-        bucket->accepted += part->buckets[number % part->count].accepted;
-        bucket->rejected += part->buckets[number % part->count].rejected;
+        if (has_bucket(part, number))
+            history_add_bucket(sum, number, history_get(part, number));
     }
 }
 
 static void derive_best(struct payout_group *group)
 {
     struct best_share share = {group->tally.best_difficulty, group->tally.best_at, ""};
-    for (size_t i = 0; i < group->workers.count; i++) {
-        const struct worker *worker = group->workers.items[i];
+    struct worker_walk walk = worker_order_walk(&group->workers, 0);
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         if (worker->tally.best_difficulty >= share.difficulty)
             snprintf(share.worker, sizeof(share.worker), "%s", worker->name);
     }

@@ -6,6 +6,7 @@
 #include "node/base/map.h"
 #include "node/base/team.h"
 #include "node/books/miners/miner_book.h"
+#include "node/books/miners/worker_order.h"
 
 // A worker is silent after this time at the earliest.
 #define SILENT_MS_MIN (INT64_C(5) * 60 * 1000)
@@ -25,11 +26,14 @@ struct bucket {
 
 // A ring of buckets. The newest is at number % count; skipped numbers have empty buckets.
 struct history {
-    int64_t number;         // number of the newest bucket: seconds since 1970 / length
-    struct bucket *buckets; // NULL: all are empty, as for a miner that never finds a share
+    int64_t number; // number of the newest bucket: seconds since 1970 / length
+    // NULL: all are empty, as for a miner that never finds a share. The counts have 16 bits until
+    // one needs more; that saves a large site 1 KB for each worker.
+    void *buckets;
     // Shares not yet added to the newest bucket. With thousands of workers, the buckets are in no
     // cache, so a share does not touch them.
     struct bucket latest;
+    bool has_large_counts; // `buckets` has struct bucket
     int64_t count;
     int64_t length_s;
 };
@@ -41,12 +45,6 @@ struct worker_list {
 
 struct worker_siblings {
     struct worker *before, *after;
-};
-
-// Workers in the order of their names, and of their addresses for equal names.
-struct worker_order {
-    struct worker **items;
-    size_t count, capacity;
 };
 
 // The workers of an address that connected from the same IP address, the latest change first.
@@ -152,8 +150,10 @@ void histories_clear(struct history histories[2]);
 void histories_settle(struct history histories[2]);
 // The same for one history.
 void history_settle(struct history *history);
-// Makes room for the buckets.
-void history_open(struct history *history);
+// The bucket in the place of this number, whatever its age.
+struct bucket history_get(const struct history *history, int64_t number);
+void history_set(struct history *history, int64_t number, struct bucket bucket);
+void history_add_bucket(struct history *history, int64_t number, struct bucket more);
 
 // miner_book_workers.c
 // NULL at the limit if all workers are connected.

@@ -114,11 +114,11 @@ static void history_fields(struct codec *codec, struct history *history, bool is
     if (!codec_is_ok(codec))
         return;
     history->number = number;
-    if (codec_is_reading(codec))
-        history_open(history);
     for (int64_t i = 0; i < history->count; i++) {
-        struct bucket empty = {.hashes = 0};
-        bucket_fields(codec, history->buckets == NULL ? &empty : &history->buckets[i], is_wide);
+        struct bucket bucket = history_get(history, i);
+        bucket_fields(codec, &bucket, is_wide);
+        if (codec_is_reading(codec))
+            history_set(history, i, bucket);
     }
 }
 
@@ -356,8 +356,10 @@ bool miner_book_load(struct miner_book *book, struct now now)
         !load_kind(&load, RECORD_WORKER_HISTORY, load_history))
         return false;
     // Workers first: if the node ends meanwhile, the old record still contains all of them.
-    for (size_t i = 0; load.has_old_records && i < book->workers.count; i++)
-        miner_book_keep_worker(book, book->workers.items[i], now);
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    for (struct worker *worker;
+         load.has_old_records && (worker = worker_order_next(&walk)) != NULL;)
+        miner_book_keep_worker(book, worker, now);
     for (size_t i = 0; load.has_old_records && i < book->groups_count; i++)
         miner_book_keep_group(book, book->groups[i], now);
     miner_book_settle(book, now);

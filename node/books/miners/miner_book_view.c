@@ -86,8 +86,8 @@ static struct wall_time to_wall(struct mono_time time, struct now now)
 // Sets the state and its beginning. The one definition for pages, commands and notifications.
 static void view_state(const struct worker *worker, struct now now, struct worker_view *view)
 {
-    struct wall_time share_at = worker->tally.share_at;
     if (view->connections == 0) {
+        struct wall_time share_at = worker->tally.share_at;
         bool is_away = now.wall.ms - share_at.ms < WORKER_INACTIVE_MS;
         view->state = is_away ? WORKER_AWAY : WORKER_INACTIVE;
         view->since = worker->seen_at.ms > share_at.ms ? worker->seen_at : share_at;
@@ -126,12 +126,13 @@ bool miner_book_find_worker(const struct miner_book *book, const struct script *
 }
 
 // The workers of an address in the order of their names, or with NULL those of all.
-static struct worker_order workers_of(const struct miner_book *book, const struct script *payout)
+static struct worker_walk walk_of(const struct miner_book *book, const struct script *payout)
 {
+    static const struct worker_order none = {.count = 0};
     const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
     if (payout == NULL)
-        return book->workers;
-    return group == NULL ? (struct worker_order){0} : group->workers;
+        return worker_order_walk(&book->workers, 0);
+    return worker_order_walk(group == NULL ? &none : &group->workers, 0);
 }
 
 void miner_book_each_worker(const struct miner_book *book, const struct script *payout,
@@ -139,22 +140,41 @@ void miner_book_each_worker(const struct miner_book *book, const struct script *
                             void (*visit)(void *context, const struct worker_view *view),
                             void *context)
 {
-    struct worker_order workers = workers_of(book, payout);
-    for (size_t i = 0; i < workers.count; i++) {
+    struct worker_walk walk = walk_of(book, payout);
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         struct worker_view view;
-        miner_book_view_worker(book, workers.items[i], now, &view);
+        miner_book_view_worker(book, worker, now, &view);
         visit(context, &view);
     }
+}
+
+size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
+                               size_t most, worker_found *found, void *context)
+{
+    struct worker_walk walk =
+        place->payout.size == 0
+            ? worker_order_walk(&book->workers, 0)
+            : worker_order_walk_after(&book->workers, &place->payout, place->name);
+    const struct worker *worker, *last = NULL;
+    size_t count = 0;
+    for (; count < most && (worker = worker_order_next(&walk)) != NULL; count++) {
+        found(context, &worker->group->payout, worker);
+        last = worker;
+    }
+    if (last != NULL) {
+        place->payout = last->group->payout;
+        memcpy(place->name, last->name, sizeof(place->name));
+    }
+    return count;
 }
 
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
                                     struct now now)
 {
-    struct worker_order workers = workers_of(book, payout);
+    struct worker_walk walk = walk_of(book, payout);
     struct miner_parts sums = {.pool = 0};
     double all = 0;
-    for (size_t i = 0; i < workers.count; i++) {
-        const struct worker *worker = workers.items[i];
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         double hashrate = rate_get(&worker->tally.rate, RATE_1H, now.mono);
         double solo = worker->facts.solo_percent / 100.0,
                split = worker->facts.split_percent / 100.0;
@@ -173,28 +193,29 @@ struct miner_parts miner_book_parts(const struct miner_book *book, const struct 
 size_t miner_book_list_workers(const struct miner_book *book, const struct script *payout,
                                struct now now, struct worker_line *lines, size_t capacity)
 {
-    struct worker_order workers = workers_of(book, payout);
-    for (size_t i = 0; i < workers.count && i < capacity; i++) {
-        const struct worker *worker = workers.items[i];
+    struct worker_walk walk = walk_of(book, payout);
+    for (size_t i = 0; i < walk.order->count && i < capacity; i++) {
+        const struct worker *worker = worker_order_next(&walk);
         struct worker_view view = {.connections = worker_connections(book, worker, now)};
         view_state(worker, now, &view);
         lines[i] = (struct worker_line){.worker = worker,
                                         .payout = &worker->group->payout,
                                         .name = worker->name,
                                         .device = worker->facts.device,
+                                        .rate = &worker->tally.rate,
+                                        .share_at = &worker->tally.share_at,
                                         .state = view.state,
                                         .since = view.since};
     }
-    return workers.count;
+    return walk.order->count;
 }
 
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now)
 {
     struct worker_counts counts = {{0}};
-    struct worker_order workers = workers_of(book, payout);
-    for (size_t i = 0; i < workers.count; i++) {
-        const struct worker *worker = workers.items[i];
+    struct worker_walk walk = walk_of(book, payout);
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         struct worker_view view = {.connections = worker_connections(book, worker, now)};
         view_state(worker, now, &view);
         counts.of[view.state]++;
@@ -243,7 +264,7 @@ void miner_book_each_stretch(const struct miner_book *book, const struct script 
         bool is_kept = history->buckets != NULL && number <= history->number &&
                        number > history->number - history->count;
         struct bucket bucket =
-            is_kept ? history->buckets[number % history->count] : (struct bucket){.hashes = 0};
+            is_kept ? history_get(history, number) : (struct bucket){.hashes = 0};
         struct miner_stretch stretch = {
             .begins_at = number * history->length_s + jumped_s,
             .length_s = history->length_s,

@@ -5,50 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
 #include "node/coin/script.h"
 #include "node/books/miners/miner_book_parts.h"
 
-// Each removal moves the lists of all workers, and all may be due after a long stop.
+// All workers may be due after a long stop.
 #define FORGOTTEN_AT_ONCE 256
-
-// Numbers in names are compared as numbers: "s19-9" comes before "s19-10".
-static int compare_workers(const struct worker *a, const struct worker *b)
-{
-    int order = strverscmp(a->name, b->name);
-    return order != 0 ? order : script_compare(&a->group->payout, &b->group->payout);
-}
-
-static bool is_before(const void *item, const void *worker)
-{
-    return compare_workers(*(struct worker *const *)item, worker) < 0;
-}
-
-// The index of the first worker that does not come before this one.
-static size_t order_find(const struct worker_order *order, const struct worker *worker)
-{
-    return sorted_index(worker, order->items, order->count, sizeof(struct worker *), is_before);
-}
-
-// Moves pointers only: 20,000 of them take a few microseconds, once for each new name.
-static void order_add(struct worker_order *order, struct worker *worker)
-{
-    order->items =
-        memory_grow(order->items, order->count, &order->capacity, sizeof(struct worker *));
-    size_t index = order_find(order, worker);
-    struct worker **at = order->items + index;
-    memmove(at + 1, at, (order->count - index) * sizeof(struct worker *));
-    *at = worker;
-    order->count++;
-}
-
-static void order_remove(struct worker_order *order, const struct worker *worker)
-{
-    size_t index = order_find(order, worker);
-    struct worker **at = order->items + index;
-    order->count--;
-    memmove(at, at + 1, (order->count - index) * sizeof(struct worker *));
-}
 
 static void idle_add(struct worker *worker)
 {
@@ -144,8 +105,8 @@ void worker_forget(struct miner_book *book, struct worker *worker)
     struct hash256 key = worker_key(&worker->group->payout, worker->name);
     miner_book_drop_worker(book, worker);
     map_remove(book->by_name, &key);
-    order_remove(&worker->group->workers, worker);
-    order_remove(&book->workers, worker);
+    worker_order_remove(&worker->group->workers, worker);
+    worker_order_remove(&book->workers, worker);
     if (worker->connections == 0)
         idle_remove(worker);
     neighbor_remove(worker);
@@ -181,8 +142,8 @@ struct worker *group_load_worker(struct miner_book *book, struct payout_group *g
     histories_init(worker->histories);
     struct hash256 key = worker_key(&group->payout, worker->name);
     map_set(book->by_name, &key, worker);
-    order_add(&group->workers, worker);
-    order_add(&book->workers, worker);
+    worker_order_add(&group->workers, worker);
+    worker_order_add(&book->workers, worker);
     idle_add(worker);
     return worker;
 }
@@ -281,7 +242,10 @@ static int compare_seen(const void *a, const void *b)
 void miner_book_settle(struct miner_book *book, struct now now)
 {
     size_t count = book->workers.count;
-    struct worker **sorted = memory_copy(book->workers.items, count * sizeof(struct worker *));
+    struct worker **sorted = memory_new(count, sizeof(struct worker *));
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    for (size_t i = 0; i < count; i++)
+        sorted[i] = worker_order_next(&walk);
     qsort(sorted, count, sizeof(struct worker *), compare_seen);
     for (size_t i = 0; i < count; i++) {
         idle_remove(sorted[i]);
@@ -299,7 +263,8 @@ void miner_book_clear_workers(struct miner_book *book)
     void *host;
     while (map_next(book->hosts, &cursor, &key, &host))
         free(host);
-    for (size_t i = 0; i < book->workers.count; i++)
-        worker_free(book->workers.items[i]);
-    free(book->workers.items);
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+        worker_free(worker);
+    worker_order_clear(&book->workers);
 }

@@ -95,8 +95,10 @@ static void log_start(struct program *program)
                   "limit of open files is too low for stratum-connections",
                   LOG_U64("open_files", files_max),
                   LOG_U64("stratum_connections", config->stratum_connections),
-                  LOG_TEXT("what_to_do", "raise the limit (ulimit -n, LimitNOFILE of systemd) or "
-                                         "lower stratum-connections"));
+                  LOG_TEXT("what_to_do",
+                           "raise the limit (ulimit -n, LimitNOFILE of systemd) or "
+                           "lower stratum-connections; further channels of Stratum V2 "
+                           "need no files"));
     size_t backlog_max = net_backlog_max();
     if (backlog_max < config->stratum_connections)
         log_event(program->log, LOG_WARN, "config",

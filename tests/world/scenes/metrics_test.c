@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/metrics/meter.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 
@@ -110,4 +111,38 @@ WORLD_TEST(lost_daemon_is_down_and_its_failures_are_counted)
     assert_metric(client, "shoal_daemons{state=\"down\"}", 1);
     assert_metric(client, "shoal_daemon_ready{daemon=\"1\"}", 0);
     assert_true(client_metric(client, "shoal_daemon_failures_total{daemon=\"1\"}") > 0);
+}
+
+WORLD_TEST(text_of_many_workers_is_whole_although_it_comes_in_parts)
+{
+    enum { WORKERS = METER_WORKERS_AT_ONCE / 4 + 1 }; // with four metrics each
+    static const char *const hosts[] = {"hall-a", "hall-b", "hall-c"};
+    static char names[WORKERS][16];
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "prometheus");
+    for (size_t i = 0; i < WORKERS; i++) {
+        snprintf(names[i], sizeof(names[i]), "ben.w%zu", i);
+        const struct rig_options options = {.name = names[i], .host = hosts[i % 3]};
+        assert_true(rig_connect(rig_new(scene.node, &options)));
+    }
+    // More scrapes than can be under way at once.
+    for (int i = 0; i < 5; i++) {
+        const char *text = client_get(client, "/metrics/workers").text;
+        assert_contains(text, "worker=\"w0\",state=");
+        assert_contains(text, "worker=\"w2048\",result=\"rejected\"} 0\n");
+    }
+}
+
+WORLD_TEST(miner_above_the_limit_is_counted_and_the_log_names_the_key)
+{
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "prometheus");
+    shoal_configure(scene.node, "stratum-connections = 1");
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, SECOND);
+    assert_true(rig_is_connected(scene.rig) || rig_connect(scene.rig));
+    assert_false(rig_connect(rig_new(scene.node, &(struct rig_options){.name = "ben"})));
+    assert_true(client_metric(client, "shoal_connections_refused_total{reason=\"full\"}") >= 1);
+    assert_true(shoal_logged(scene.node, "limit=stratum-connections") > 0);
 }

@@ -24,10 +24,33 @@ static void each_address_gets_its_facts_together_and_the_oldest_event_comes_firs
     assert_null(backlog.first);
 }
 
+static void large_event_is_taken_over_and_grouped_in_steps(void **state)
+{
+    (void)state;
+    static struct farm farm;
+    struct notify_backlog backlog = {NULL};
+    const size_t count = 3 * BACKLOG_FACTS_AT_ONCE;
+    struct notify_fact *facts = calloc(count, sizeof(*facts));
+    for (uint32_t i = 0; i < count; i++)
+        facts[i].payout = maker_script(1 + i % 3);
+    backlog_add(&backlog, &(struct notify_event){
+                              .kind = "away", .facts = facts, .count = count, .array = &facts});
+    assert_null(facts);
+    for (int i = 0; i < 3; i++)
+        backlog_take(&backlog, 9, farm_happened, &farm);
+    assert_int_equal(farm.events_count, 0);
+    for (int i = 0; i < 3; i++) {
+        backlog_take(&backlog, 9, farm_happened, &farm);
+        farm_expect(&farm, "away", BACKLOG_FACTS_AT_ONCE);
+    }
+    assert_null(backlog.first);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_address_gets_its_facts_together_and_the_oldest_event_comes_first),
+        cmocka_unit_test(large_event_is_taken_over_and_grouped_in_steps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -27,11 +27,14 @@ static void mine(struct farm_worker *worker, struct now now)
     worker->share_at = now.wall;
 }
 
-void view_each_worker(const struct view *view, const struct script *payout, struct now now,
-                      view_worker_visit *visit, void *context)
+// The place holds the index of the next worker.
+size_t view_next_workers(const struct view *view, const struct view_step *step,
+                         view_worker_visit *visit, void *context)
 {
-    assert_null(payout);
-    for (size_t i = 0; i < view->farm->count; i++) {
+    const struct now now = step->now;
+    size_t first, i;
+    memcpy(&first, step->place->name, sizeof(first));
+    for (i = first; i < view->farm->count && i - first < step->most; i++) {
         struct farm_worker *worker = &view->farm->workers[i];
         if (worker->is_mining && !worker->sends_no_share)
             mine(worker, now);
@@ -53,6 +56,8 @@ void view_each_worker(const struct view *view, const struct script *payout, stru
         view->farm->visited = i;
         visit(context, &seen);
     }
+    memcpy(step->place->name, &i, sizeof(i));
+    return i - first;
 }
 
 struct view_device view_device(const struct view *view, const struct view_worker *worker,

@@ -16,7 +16,7 @@
 #include "node/view/view_problems.h"
 #include "tests/support/share_maker.h"
 
-#define FARM_MAX    600
+#define FARM_MAX    4200 // more than one turn visits
 #define MINUTE_MS   (INT64_C(60) * 1000)
 #define HOUR_MS     (60 * MINUTE_MS)
 #define AWAY_MS     (10 * MINUTE_MS)

@@ -32,7 +32,8 @@ static void pass(struct fixture *fixture, int64_t ms)
     for (int64_t passed = 0; passed < ms; passed += MINUTE_MS / 2) {
         farm_pass(&fixture->farm, MINUTE_MS / 2);
         const struct look look = farm_look(&fixture->farm);
-        watch_workers_look(fixture->watch, &look);
+        while (!watch_workers_look(fixture->watch, &look))
+            continue;
     }
 }
 
@@ -560,6 +561,33 @@ static void beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_
 
 #define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **state)
+{
+    struct fixture *fixture = *state;
+    struct farm *farm = &fixture->farm;
+    maker_env_clear(&farm->env);
+    farm_open(farm, FARM_MAX);
+    const struct look look = farm_look(farm);
+    assert_false(watch_workers_look(fixture->watch, &look));
+    assert_int_equal(farm->visited, WATCH_WORKERS_AT_ONCE - 1);
+    assert_true(watch_workers_look(fixture->watch, &look));
+    pass(fixture, MINUTE_MS);
+    for (size_t i = 0; i < FARM_MAX; i++)
+        farm_stop(farm, i);
+    pass(fixture, AWAY_MS + MINUTE_MS);
+    farm_expect(farm, "worker_away", FARM_MAX);
+    // Each of the passes over the watched workers takes a turn or more.
+    const struct look later = farm_look(farm);
+    size_t turns = 1;
+    while (!watch_workers_look(fixture->watch, &later))
+        turns++;
+    assert_true(turns > 10);
+    for (size_t i = 0; i < FARM_MAX; i++)
+        farm->workers[i].is_mining = true;
+    pass(fixture, 3 * MINUTE_MS);
+    farm_expect(farm, "worker_back", FARM_MAX);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -587,6 +615,8 @@ int main(void)
         FARM_TEST(trouble_of_a_later_version_is_ignored),
         FARM_TEST(no_more_than_20000_workers_are_saved),
         FARM_TEST(beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_service),
+        cmocka_unit_test_setup_teardown(look_at_a_large_site_takes_several_turns_and_is_one_event,
+                                        set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

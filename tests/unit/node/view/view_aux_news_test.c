@@ -15,7 +15,7 @@
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(ledger_complete_height) __wrap_ledger_complete_height;
-__typeof__(stratum_each_session) __wrap_stratum_each_session;
+__typeof__(stratum_each_line) __wrap_stratum_each_line;
 
 // The fixture has no auxiliary chain to scan.
 int64_t __wrap_ledger_complete_height(const struct ledger *ledger, enum coin coin)
@@ -24,12 +24,12 @@ int64_t __wrap_ledger_complete_height(const struct ledger *ledger, enum coin coi
 }
 
 // The only session is not authorized yet.
-void __wrap_stratum_each_session(const struct stratum *stratum, struct now now,
-                                 stratum_session_visitor *visit, void *context)
+void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
+                              stratum_line_visitor *visit, void *context)
 {
     (void)stratum;
     (void)now;
-    visit(context, &(struct stratum_session_view){.session = 1});
+    visit(context, &(struct stratum_session_line){.session = 1});
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 

@@ -15,7 +15,7 @@
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(devices_find) __wrap_devices_find;
-__typeof__(stratum_each_session) __wrap_stratum_each_session;
+__typeof__(stratum_each_line) __wrap_stratum_each_line;
 
 // The device of the worker "metered" reports its power, and all others only their temperature.
 bool __wrap_devices_find(const struct devices *devices, const struct script *payout,
@@ -27,14 +27,14 @@ bool __wrap_devices_find(const struct devices *devices, const struct script *pay
 }
 
 // One connection has not logged in. The others have one limit more than the view lists, twice each.
-void __wrap_stratum_each_session(const struct stratum *stratum, struct now now,
-                                 stratum_session_visitor *visit, void *context)
+void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
+                              stratum_line_visitor *visit, void *context)
 {
     const struct script payout = maker_script(1);
-    struct stratum_session_view session = {.kind = "bitaxe", .worker = "", .payout = &payout};
+    struct stratum_session_line session = {.kind = "bitaxe", .worker = ""};
     (void)stratum, (void)now;
     visit(context, &session);
-    session.is_authorized = true;
+    session.payout = &payout;
     for (uint32_t i = 0; i < 2 * (VIEW_DEVICE_LIMITS_MAX + 1); i++) {
         session.coinbase_max = 1000 + i % (VIEW_DEVICE_LIMITS_MAX + 1);
         visit(context, &session);

@@ -34,7 +34,7 @@ static void mine(struct idle_node *node, uint32_t miner, const char *name, doubl
 
 static void assert_order(const struct idle_node *node, const char *order, const char *names)
 {
-    struct worker_choice choice = {.prefix = "", .text = "", .order = order};
+    struct worker_choice choice = {.prefix = "", .text = "", .order = order, .page.end = SIZE_MAX};
     struct view_workers list;
     memset(choice.states, true, sizeof(choice.states));
     view_workers_init(&list, node->view, NULL, &choice);

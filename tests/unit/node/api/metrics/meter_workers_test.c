@@ -8,6 +8,7 @@
 #include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/api/metrics/meter.h"
+#include "node/api/server/web_workers.h"
 #include "tests/unit/node/node_fixture.h"
 
 // A worker with one accepted and one rejected share; it leaves if is_away.
@@ -47,7 +48,7 @@ static void workers_have_series_of_their_own(void **state)
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "a\"b\\", false);
     buffer_init(&text, METER_WORKERS_SIZE_MAX);
-    meter_write_workers(idle_node_sources(node), &text);
+    meter_write_workers(idle_node_sources(node), &(struct meter_place){.metric = 0}, &text);
     assert_false(text.failed);
     assert_line(&text, node, "shoal_worker_state{worker=\"attic\",state=\"away\"} 1\n");
     assert_line(&text, node, "shoal_worker_state{worker=\"a\\\"b\\\\\",state=\"mining\"} 1\n");
@@ -76,12 +77,58 @@ static void metrics_of_the_node_count_workers_by_state(void **state)
     buffer_clear(&text);
 }
 
+static size_t count_in(const struct buffer *text, const char *word)
+{
+    size_t count = 0, size = strlen(word);
+    const uint8_t *end = text->data + text->size;
+    for (const uint8_t *at = text->data; (at = memchr(at, word[0], (size_t)(end - at))) != NULL;
+         at++)
+        count += (size_t)(end - at) >= size && memcmp(at, word, size) == 0 ? 1 : 0;
+    return count;
+}
+
+// The first part ends exactly with its second metric.
+static void text_of_many_workers_comes_in_bounded_parts(void **state)
+{
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    const size_t workers = METER_WORKERS_AT_ONCE / 2;
+    struct web_workers web = {.sources = idle_node_sources(node)};
+    struct buffer text;
+    for (size_t i = 1; i <= workers; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "rig%zu", i);
+        add_worker(node, i, name, false);
+    }
+    buffer_init(&text, SIZE_MAX);
+    for (struct meter_place place = {.metric = 0}; !place.is_done;) {
+        size_t before = count_in(&text, "{address=");
+        meter_write_workers(web.sources, &place, &text);
+        // The metric of shares has two lines for each worker.
+        assert_in_range(count_in(&text, "{address=") - before, 0, 3 * workers);
+    }
+    assert_int_equal(count_in(&text, "# TYPE"), 4);
+    assert_int_equal(count_in(&text, "{address="), 5 * workers);
+    for (uint64_t ticket = 1; ticket <= WEB_WORKERS_SCRAPES_MAX + 2; ticket++) {
+        struct http_reply reply;
+        http_reply_init(&reply, &text);
+        web_workers_answer(&web, ticket, &reply);
+        assert_int_equal(reply.has_parts, ticket != WEB_WORKERS_SCRAPES_MAX + 1);
+        http_body_unref(reply.body);
+        if (!reply.has_parts)
+            web_workers_part_sent(&web, NULL, 1, false); // that client has left
+    }
+    web_workers_clear(&web);
+    buffer_clear(&text);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(workers_have_series_of_their_own, node_fixture_set_up,
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(metrics_of_the_node_count_workers_by_state,
+                                        node_fixture_set_up, node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(text_of_many_workers_comes_in_bounded_parts,
                                         node_fixture_set_up, node_fixture_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -201,7 +201,8 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
     struct miner_book *book = miner_book_new(&options, now);
     assert_int_equal(book->groups_count, 4);
     assert_int_equal(book->workers.count, 5);
-    const struct worker *hall = book->workers.items[1];
+    struct worker_walk walk = worker_order_walk(&book->workers, 1);
+    const struct worker *hall = worker_order_next(&walk);
     assert_string_equal(hall->name, "hall-1");
     assert_int_equal(hall->tally.shares[STRATUM_ACCEPTED], 55);
     assert_near(hall->tally.best_difficulty, 0.04314045423022837);
@@ -211,13 +212,35 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
     book->options.store = fixture->store;
     for (size_t i = 0; i < book->groups_count; i++)
         miner_book_keep_group(book, book->groups[i], now);
-    for (size_t i = 0; i < book->workers.count; i++) {
-        miner_book_keep_worker(book, book->workers.items[i], now);
-        miner_book_keep_history(book, book->workers.items[i], now);
+    walk = worker_order_walk(&book->workers, 0);
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+        miner_book_keep_worker(book, worker, now);
+        miner_book_keep_history(book, worker, now);
     }
     raw_each(records, STORE_WORKERS, NULL, 0, assert_saved_again, fixture->store);
     miner_book_free(book, now);
     store_close(records);
+}
+
+static void counts_of_a_history_are_small_until_one_needs_more_bits(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    const int64_t hour = BEGIN_S / 3600;
+    connect_as(fixture, 1, 1, "hall");
+    judge(fixture, 1, STRATUM_STALE, 2);
+    pass_s(fixture, 3600);
+    for (uint32_t count = UINT16_MAX; count <= UINT16_MAX + 1; count++) {
+        connect_as(fixture, 1, 1, "hall");
+        for (uint32_t i = count == UINT16_MAX ? 0 : UINT16_MAX; i < count; i++)
+            judge(fixture, 1, STRATUM_ACCEPTED, 2);
+        restart(fixture, 0);
+        const struct worker *worker = miner_book_worker(fixture->book, &payout, "hall");
+        const struct history *week = &worker->histories[MINER_WEEK];
+        assert_int_equal(week->has_large_counts, count > UINT16_MAX);
+        assert_int_equal(history_get(week, hour + 1).accepted, count);
+        assert_int_equal(history_get(week, hour).rejected, 1);
+    }
 }
 
 int main(void)
@@ -226,6 +249,8 @@ int main(void)
         BOOK_TEST(old_record_of_a_large_farm_opens_whole),
         BOOK_TEST(worker_saved_with_other_verdicts_and_spans_is_kept),
         BOOK_TEST(records_of_a_release_are_read_and_written_alike),
+        cmocka_unit_test_setup_teardown(counts_of_a_history_are_small_until_one_needs_more_bits,
+                                        set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,75 @@
+// The order of many workers, and walks through it that take several turns.
+#include "node/books/miners/miner_book_parts.h"
+#include "tests/unit/node/books/miners/miner_book_fixture.h"
+
+#define WORKERS (3 * WORKER_BLOCK_MAX + 1)
+
+// Session n + 100 has the worker "w<n>". They connect in no order.
+static void connect_all(struct fixture *fixture)
+{
+    fixture->workers_max = WORKERS;
+    restart(fixture, 0);
+    for (size_t i = 0; i < WORKERS; i++) {
+        char name[16];
+        size_t number = i * 1009 % WORKERS;
+        snprintf(name, sizeof(name), "w%zu", number);
+        connect_as(fixture, number + 100, 1 + number % 2, name);
+    }
+}
+
+static size_t number_of(const struct worker *worker)
+{
+    return strtoul(worker->name + 1, NULL, 10);
+}
+
+static void new_name_moves_the_pointers_of_one_small_block(void **state)
+{
+    struct fixture *fixture = *state;
+    connect_all(fixture);
+    const struct worker_order *order = &fixture->book->workers;
+    for (size_t i = 0; i < order->blocks_count; i++)
+        assert_in_range(order->blocks[i].count, 1, WORKER_BLOCK_MAX - 1);
+    for (size_t i = 0; i < WORKERS; i++) {
+        struct worker_walk walk = worker_order_walk(order, i);
+        assert_int_equal(number_of(worker_order_next(&walk)), i);
+    }
+    // Names without work are forgotten when they leave.
+    for (size_t i = 0; i < WORKERS - 1; i++)
+        miner_book_gone(fixture->book, i + 100, fixture->now);
+    assert_int_equal(order->blocks_count, 1);
+    assert_in_range(order->blocks[0].capacity, 1, 16);
+    assert_int_equal(number_of(order->blocks[0].items[0]), WORKERS - 1);
+}
+
+static void expect_next(void *context, const struct script *payout, const struct worker *worker)
+{
+    size_t *expected = context;
+    const struct script own = maker_script(1 + *expected % 2);
+    assert_true(script_equal(payout, &own));
+    assert_int_equal(number_of(worker), (*expected)++);
+}
+
+static void walk_in_steps_finds_each_worker_once_while_others_leave(void **state)
+{
+    struct fixture *fixture = *state;
+    struct worker_place place = {.name = ""};
+    size_t expected = 0;
+    connect_all(fixture);
+    for (size_t step = 0;
+         miner_book_next_workers(fixture->book, &place, 7, expect_next, &expected) == 7; step++) {
+        assert_int_equal(expected, 7 * (step + 1));
+        miner_book_gone(fixture->book, expected - 1 - step % 2 + 100, fixture->now);
+    }
+    assert_int_equal(expected, WORKERS);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(new_name_moves_the_pointers_of_one_small_block, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(walk_in_steps_finds_each_worker_once_while_others_leave,
+                                        set_up, tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
