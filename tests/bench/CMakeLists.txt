@@ -52,6 +52,11 @@ shoal_bench(v2_node_bench
     node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
   LINKS shoal_io miner_core)
 add_dependencies(v2_node_bench shoal devchain miner)
+shoal_bench(site_bench
+  SOURCES site_bench.c site_load.c site_watchers.c web_bench_load.c node_bench_echo.c
+    node_bench_load.c node_bench_process.c node_bench_scene.c node_bench_work.c supervise.c
+  LINKS shoal_io shoal_web miner_core)
+add_dependencies(site_bench shoal devchain)
 include(network_bench.cmake)
 shoal_bench(sim_bench
   SOURCES sim_bench.c ../sim/datagrams.c ../sim/events.c ../sim/geography.c ../sim/pipe.c

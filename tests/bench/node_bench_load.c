@@ -88,7 +88,7 @@ static void keep_jobs(struct load_connection *connection, struct json_value para
         keep_job(&connection->first_job, params);
 }
 
-static void keep_extranonce(struct load_connection *connection, struct json_value result)
+void load_read_extranonce(struct json_value result, struct extranonce *extranonce)
 {
     struct json_value first = json_next(json_first(result));
     uint64_t second_size;
@@ -97,10 +97,10 @@ static void keep_extranonce(struct load_connection *connection, struct json_valu
     if (!json_is_text(first) || !json_to_u64(json_next(first), &second_size))
         process_fail("an answer to mining.subscribe without an extranonce");
     json_raw(first, &text, &text_size);
-    connection->extranonce.first_size = text_size / 2;
-    connection->extranonce.second_size = (size_t)second_size;
+    extranonce->first_size = text_size / 2;
+    extranonce->second_size = (size_t)second_size;
     if (text_size > 2 * JOB_EXTRANONCE1_MAX || second_size > JOB_EXTRANONCE2_MAX ||
-        !json_to_hex(first, connection->extranonce.first, text_size / 2))
+        !json_to_hex(first, extranonce->first, text_size / 2))
         process_fail("an extranonce that cannot be used");
 }
 
@@ -113,7 +113,7 @@ static void read_document(struct load_connection *connection, const char *line, 
     if (json_text_equals(json_get(root, "method"), "mining.notify"))
         keep_jobs(connection, json_get(root, "params"));
     else if (json_is_array(json_get(root, "result")))
-        keep_extranonce(connection, json_get(root, "result"));
+        load_read_extranonce(json_get(root, "result"), &connection->extranonce);
     json_free(json);
 }
 

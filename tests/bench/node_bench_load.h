@@ -64,6 +64,9 @@ double load_return(struct load *load, size_t count, int wait_ms);
 // Closes the newest ones until there are `count`.
 void load_close(struct load *load, size_t count);
 
+// Reads the result of mining.subscribe.
+void load_read_extranonce(struct json_value result, struct extranonce *extranonce);
+
 // Starts to count anew.
 void load_mark(struct load *load);
 // Takes what comes within `ms`, once. False if nothing came.

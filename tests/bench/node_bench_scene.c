@@ -20,6 +20,7 @@
 #define OUTPUTS         48 // of the pool file, and more payees than these
 #define BRANCHES        12 // of 2049 transactions or more
 #define BLOCKS_LATE     7  // credits enter payouts six blocks late
+#define ARGUMENTS_MAX   40 // of the node
 #define LINK_MS         300
 
 #define FILL_MS     4000 // the daemon has as many transactions as it wants
@@ -119,32 +120,37 @@ void scene_start_node(struct scene *scene)
         snprintf(http, sizeof http, "127.0.0.1:%u", scene->http_port);
     if (scene->peer_port != 0)
         snprintf(peer, sizeof peer, "127.0.0.1:%u", scene->peer_port);
-    const char *argv[] = {program,
-                          "node",
-                          "--pool",
-                          pool,
-                          "--data",
-                          scene->data,
-                          "--daemon",
-                          daemon,
-                          "--daemon-poll",
-                          "1",
-                          "--stratum-listen",
-                          listen,
-                          "--http-listen",
-                          http,
-                          "--stratum-connections",
-                          "12000",
-                          "--stratum-difficulty-min",
-                          "1e-9",
-                          "--first-node",
-                          "--upnp",
-                          "0",
-                          "--log-level",
-                          scene->log == NULL ? "info" : "debug",
-                          "--peer-listen",
-                          peer,
-                          NULL};
+    const char *argv[ARGUMENTS_MAX] = {program,
+                                       "node",
+                                       "--pool",
+                                       pool,
+                                       "--data",
+                                       scene->data,
+                                       "--daemon",
+                                       daemon,
+                                       "--daemon-poll",
+                                       "1",
+                                       "--stratum-listen",
+                                       listen,
+                                       "--http-listen",
+                                       http,
+                                       "--stratum-connections",
+                                       scene->connections != NULL ? scene->connections : "12000",
+                                       "--stratum-difficulty-min",
+                                       "1e-9",
+                                       "--first-node",
+                                       "--upnp",
+                                       "0",
+                                       "--log-level",
+                                       scene->log == NULL ? "info" : "debug",
+                                       "--peer-listen",
+                                       peer,
+                                       NULL};
+    size_t count = 0;
+    while (argv[count] != NULL)
+        count++;
+    for (size_t i = 0; scene->flags != NULL && scene->flags[i] != NULL; i++)
+        argv[count++] = scene->flags[i];
     load_init(&scene->node, port, false);
     scene->nonce = 0;
     scene->node_pid =
@@ -236,6 +242,11 @@ void scene_fill_window(struct scene *scene)
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines)
 {
     load_idle(&scene->node, FILL_MS);
+    scene_search_first_job(scene, lines);
+}
+
+void scene_search_first_job(struct scene *scene, struct work_lines *lines)
+{
     struct work_search search = search_of(scene, 0, &scene->node.connections[0].first_job);
     work_find(&search, &scene->block_band, 1, lines);
     scene->nonce = search.nonce;

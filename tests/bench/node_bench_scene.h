@@ -21,6 +21,8 @@ struct scene {
     uint16_t http_port; // of the node's dashboard; 0: none
     uint16_t peer_port; // of the node; 0: none
     int *log;           // gets all that the node logs, to be read from there; NULL: a file does
+    const char *connections;  // the value of stratum-connections; NULL: 12,000
+    const char *const *flags; // further ones of the node, closed by NULL; may be NULL
     size_t nodes_started;
     char data[PROCESS_PATH_SIZE]; // of the node
     struct load node;
@@ -59,6 +61,8 @@ void scene_fill_window(struct scene *scene);
 // Waits until the coin daemon has 4,000 transactions, and finds a block without any of them, so
 // that the next one has all. It is not sent yet.
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines);
+// The same without the wait.
+void scene_search_first_job(struct scene *scene, struct work_lines *lines);
 // Whether the first connection has a job with thousands of transactions.
 bool scene_has_full_job(const struct scene *scene);
 // Waits and mines until the jobs have the branches of a full block.

@@ -86,15 +86,22 @@ static void answer_init(struct answer *answer)
         process_fail("out of memory");
 }
 
+int web_load_ask(uint16_t port, const char *path)
+{
+    char text[384];
+    int fd = dial(port);
+    snprintf(text, sizeof text, "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
+             path);
+    send_text(fd, text);
+    return fd;
+}
+
 char *web_load_get(uint16_t port, const char *path)
 {
     struct answer answer;
     size_t size;
-    char text[256];
-    int fd = dial(port);
+    int fd = web_load_ask(port, path);
     answer_init(&answer);
-    snprintf(text, sizeof text, "GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n", path);
-    send_text(fd, text);
     while (!take(fd, &answer, &size)) {
     }
     close(fd);

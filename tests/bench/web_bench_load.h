@@ -15,6 +15,8 @@ _Noreturn void web_load_run(uint16_t port);
 
 // Asks for a path on a connection of its own; the body, closed by a zero, is to be freed.
 char *web_load_get(uint16_t port, const char *path);
+// The same without reading: returns the connection, which the server closes after its answer.
+int web_load_ask(uint16_t port, const char *path);
 // A number of /metrics.
 double web_load_metric(uint16_t port, const char *name);
 
