@@ -78,9 +78,10 @@ async function judgeJoined(scene, node) {
 }
 
 async function joinByFlags(scene) {
-    const node = await scene.makeOwn('by-flags', { proxy: PROXY, seed: HOSTS.seed.name });
+    const node = await scene.makeOwn('by-flags', {
+        proxy: PROXY, pool: await scene.invitation(HOSTS.seed.name) });
     await node.start();
-    check('another node joins by flags, with a seed that has only a name', true);
+    check('another node joins by the invitation as a flag', true);
     return node;
 }
 
@@ -126,8 +127,9 @@ async function judgeOutage(scene, node) {
     check('and the metrics', /^shoal_proxy_up 0$/m.test(metrics));
     const urls = `stratum+tcp://${HOSTS.pool.address}:3333`;
     const failures = async (command, values) =>
-        node.ask(command, { mode: 'test', ...values }).then(() => 0, () => 1);
-    checkEqual('trials of a seed and a fall-back pool, and a notification fail meanwhile',
+        node.ask(command, { mode: 'test', ...values }).then(() => 0, ({ message }) =>
+            (/proxy/i.test(message) ? 1 : 0));
+    checkEqual('trials of a seed and a fall-back pool, and a notification fail for the proxy',
                await failures('settings/seeds', { seeds: HOSTS.member.name }) +
                await failures('settings/fall-back', { urls }) +
                (await shoal('notify-test', '--data', node.data)).code, 3);

@@ -1,5 +1,7 @@
 // A node in a home whose only way out is Tor, a private network of it. It joins by an invitation
 // with an onion address, and reaches the other member, a fall-back pool and a receiver by exits.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { check, checkEqual, checkReached, part, script, skip } from '../lib/checks.mjs';
 import { EXIT, HOSTS, HiddenScene, PEER_PORT, PROXY, PROXY_PORT, RECEIVER, peersOf }
     from '../lib/hidden.mjs';
@@ -21,8 +23,11 @@ await script('tor', async () => {
     const [onion] = await Promise.all([
         tor.startOnion(PEER_PORT, `${HOSTS.seed.address}:${PEER_PORT}`),
         tor.startClient('client', [`SocksPort ${INTERNET}:${PROXY_PORT}`])]);
-    const node = await scene.makeOwn('hidden', {
-        pool: await scene.invitation(onion), proxy: PROXY, notify: RECEIVER });
+    const node = await scene.makeOwn('hidden', { proxy: PROXY, notify: RECEIVER });
+    // As a flag, the invitation would lock the seeds in Settings.
+    delete node.flags.pool;
+    writeFileSync(join(node.data, 'setup.conf'), `pool = ${await scene.invitation(onion)}\n`,
+                  { mode: 0o600 });
     await scene.openPort(node.port);
     await node.start(JOIN_S);
     check('the node joins by an invitation with an onion address', true);
