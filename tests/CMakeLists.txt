@@ -1,10 +1,11 @@
 # Programs that tests run; those in bin/ are for users.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-# mold links the 300 test programs several times faster than GNU ld.
+# mold links the hundreds of test programs several times faster than GNU ld. The build keeps all
+# cores busy, so more threads would only wait for each other.
 include(CheckLinkerFlag)
 check_linker_flag(C -fuse-ld=mold HAS_MOLD)
 if(HAS_MOLD)
-  add_link_options(-fuse-ld=mold)
+  add_link_options(-fuse-ld=mold -Wl,--no-threads)
 endif()
 shoal_library(scaffolding SOURCES support/test_folder.c support/test_log.c LINKS shoal_base)
 shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)

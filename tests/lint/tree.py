@@ -4,6 +4,7 @@ A rule is a function of a tree that yields findings. It carries samples: trees t
 and trees that it must accept, so that a rule which catches nothing fails by itself.
 """
 
+import functools
 import os
 import pathlib
 import re
@@ -36,11 +37,12 @@ LITERALS = re.compile(
     r"//[^\n]*|/\*.*?\*/|\"(?:\\.|[^\"\\\n])*\"|'(?:\\.|[^'\\\n])*'", re.DOTALL
 )
 DIRECTIVE = re.compile(r"^[ \t]*#(?:[^\n\\]|\\.)*(?:\\\n(?:[^\n\\]|\\.)*)*", re.MULTILINE)
+BRACKET_OR_END = re.compile(r"[][(){};]")
 SKIPPED_FOLDERS = {".git", "build", "node_modules", "__pycache__"}
 
 
 def blank(text: str) -> str:
-    return re.sub(r"[^\n]", " ", text)
+    return "\n".join(" " * len(line) for line in text.split("\n"))
 
 
 class Tree:
@@ -58,6 +60,7 @@ class Tree:
             yield path, code_of(self.texts[path])
 
 
+@functools.cache  # most rules read the code of every file
 def code_of(text: str) -> str:
     def keep_quotes(match: re.Match[str]) -> str:
         literal = match.group(0)
@@ -76,7 +79,8 @@ def top_level_items(code: str) -> Iterator[tuple[int, int, int | None]]:
     """Yields (start, end, start of the body) for each declaration of a file; no body: None."""
     start, depth = 0, 0
     body: int | None = None
-    for index, char in enumerate(code):
+    for found in BRACKET_OR_END.finditer(code):
+        index, char = found.start(), found.group()
         if char in "([{":
             if char == "{" and depth == 0 and code[start:index].rstrip().endswith(")"):
                 body = index
