@@ -35,6 +35,10 @@ if(SHOAL_SANITIZE)
     -fno-omit-frame-pointer)
   # As shared libraries, gcc's two sanitizers do not both write to the file that log_path names.
   add_link_options(-fsanitize=address,undefined -static-libasan -static-libubsan)
+  # Each check of a sanitizer has data with pointers. At a fixed address, these need no relocation
+  # at each of the thousands of starts in a test run.
+  add_compile_options(-fno-pie)
+  add_link_options(-no-pie)
 endif()
 # The inner loops of hashes and curves must be unrolled and stay in registers, in every build. The
 # sanitizer's marks for the scope of variables would keep these in memory.

@@ -60,7 +60,8 @@ def build_more(preset: str, *targets: str) -> list[list[str]]:
 
 def ctest(preset: str, name: str, *chosen: str) -> list[list[str]]:
     folder = BUILD if preset == "dev" else BUILD / preset
-    command = ["ctest", "--test-dir", str(folder), "-j", str(os.cpu_count()), *chosen]
+    jobs = (os.cpu_count() or 1) + 1  # some tests mostly wait for sockets or the disk
+    command = ["ctest", "--test-dir", str(folder), "-j", str(jobs), *chosen]
     size = ["--test-output-size-passed", "1000000", "--test-output-size-failed", "1000000"]
     return [command + size + ["--output-on-failure", "--output-junit", str(LOGS / f"{name}.xml")]]
 
