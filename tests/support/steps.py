@@ -201,7 +201,7 @@ STEPS = [
         "all",
         ["tools-build"],
         count_totals,
-        [*install("e2e", "browser", "proxy"), [E2E, "--build", "build", "--slow"]],
+        [*install("e2e", "browser", "proxy", "tor"), [E2E, "--build", "build", "--slow"]],
     ),
     Step(
         "package",
