@@ -62,6 +62,8 @@ const REMEDIES = [
     ['upstream-user', 'the user name for these pools', '#/settings/upstream-user'],
     ['run "shoal certificate install"', 'install it at the node', '#/manual/authority-key'],
     ['run "shoal certificate request"', 'request a certificate', '#/manual/authority-key'],
+    ['delete authority.key in the data directory', 'delete the file authority.key at the node',
+     '#/manual/authority-key'],
     ['Run "shoal reload"', 'Reload the configuration', '#/settings/deeds'],
 
     // Accounts and notifications
