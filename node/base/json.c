@@ -124,12 +124,20 @@ void json_name(struct json_value member, const char **text, size_t *size)
     json_raw(name_of(member), text, size);
 }
 
+// A name without escapes can only match if it has the right size, so most texts are not read.
 struct json_value json_get(struct json_value object, const char *name)
 {
-    struct json_value member = json_is_object(object) ? json_first(object) : absent;
-    while (json_exists(member) && !json_text_equals(name_of(member), name))
-        member = json_next(member);
-    return member;
+    if (!json_is_object(object) || json_size(object) == 0)
+        return absent;
+    const struct json_token *tokens = object.document->tokens;
+    size_t quoted_size = strlen(name) + 2;
+    for (uint32_t at = json_first(object).token; at != 0; at = tokens[at].next) {
+        const struct json_token *key = &tokens[at - 1];
+        if ((key->size == quoted_size || key->has_escapes) &&
+            json_text_equals((struct json_value){object.document, at - 1}, name))
+            return (struct json_value){object.document, at};
+    }
+    return absent;
 }
 
 // Digits only: no sign, fraction or exponent.
@@ -198,6 +206,11 @@ bool json_to_text(struct json_value value, char *out, size_t capacity)
     if (!json_is_text(value) || capacity == 0)
         return false;
     json_raw(value, &raw, &raw_size);
+    if (!token_of(value)->has_escapes && raw_size < capacity) {
+        memcpy(out, raw, raw_size);
+        out[raw_size] = '\0';
+        return true;
+    }
     for (size_t at = 0; at < raw_size;) {
         struct json_piece piece = json_scan_piece(raw + at, raw_size - at);
         if (!piece.is_valid || piece.size >= capacity - size)
