@@ -1,6 +1,7 @@
 #include "sharechain/store/sorted_map.h"
 
 #include <assert.h>
+#include <endian.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,11 +51,23 @@ void sorted_map_free(struct sorted_map *map)
     free(map);
 }
 
+// Keys are short, so that a call of memcmp would cost more than the comparison.
 int sorted_map_compare(const void *a, size_t a_size, const void *b, size_t b_size)
 {
-    size_t shared = a_size < b_size ? a_size : b_size;
-    int order = shared > 0 ? memcmp(a, b, shared) : 0;
-    return order != 0 ? order : (a_size > b_size) - (a_size < b_size);
+    const uint8_t *x = a, *y = b;
+    size_t shared = a_size < b_size ? a_size : b_size, at = 0;
+    for (; shared - at >= sizeof(uint64_t); at += sizeof(uint64_t)) {
+        uint64_t x_word, y_word;
+        memcpy(&x_word, x + at, sizeof x_word);
+        memcpy(&y_word, y + at, sizeof y_word);
+        if (x_word != y_word)
+            return be64toh(x_word) < be64toh(y_word) ? -1 : 1;
+    }
+    for (; at < shared; at++) {
+        if (x[at] != y[at])
+            return x[at] < y[at] ? -1 : 1;
+    }
+    return (a_size > b_size) - (a_size < b_size);
 }
 
 // The last node before this key on the lowest level. before[] (may be NULL) receives that of each
