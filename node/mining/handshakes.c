@@ -41,6 +41,7 @@ struct handshakes {
     // Hellos wait here, not in the lane: the loop takes a few per turn, and skips the sessions that
     // have closed meanwhile.
     struct hello *waiting;
+    size_t capacity; // of `waiting`, which grows
     struct ring ring;
     struct wall_time now; // of the latest hello
     struct run run;
@@ -110,7 +111,7 @@ static void fill_run(struct handshakes *handshakes, struct run *run)
     run->now = handshakes->now;
     while (handshakes->ring.count > 0 && run->count < HANDSHAKES_TURN_MAX) {
         const struct hello *hello =
-            &handshakes->waiting[ring_pop(&handshakes->ring, HANDSHAKES_WAITING_MAX)];
+            &handshakes->waiting[ring_pop(&handshakes->ring, handshakes->capacity)];
         if (options->is_open(options->context, hello->session))
             run->hellos[run->count++] = *hello;
     }
@@ -139,8 +140,11 @@ bool handshakes_add(struct handshakes *handshakes, uint64_t session,
 {
     if (handshakes->ring.count == HANDSHAKES_WAITING_MAX)
         return false;
+    if (handshakes->ring.count == handshakes->capacity)
+        handshakes->waiting = ring_grow(&handshakes->ring, handshakes->waiting,
+                                        &handshakes->capacity, sizeof(*handshakes->waiting));
     struct hello *waiting =
-        &handshakes->waiting[ring_push(&handshakes->ring, HANDSHAKES_WAITING_MAX)];
+        &handshakes->waiting[ring_push(&handshakes->ring, handshakes->capacity)];
     waiting->session = session;
     memcpy(waiting->bytes, hello, V2_NOISE_HELLO_SIZE);
     handshakes->now = now.wall;
@@ -177,7 +181,6 @@ struct handshakes *handshakes_new(const struct handshakes_options *options)
 {
     struct handshakes *handshakes = memory_new(1, sizeof(*handshakes));
     handshakes->options = *options;
-    handshakes->waiting = memory_new(HANDSHAKES_WAITING_MAX, sizeof(*handshakes->waiting));
     handshakes->lane = net_lane_new(
         &(struct net_lane_options){.loop = options->loop, .load_max = 1, .is_low_priority = true});
     handshakes->run.env = *options->env;
