@@ -19,7 +19,8 @@ foreach(scene IN LISTS scenes)
   get_filename_component(name ${scene} NAME)
   string(REPLACE _test.c "" name ${name})
   add_test(NAME world_${name} COMMAND world_test ${name})
-  set_tests_properties(world_${name} PROPERTIES TIMEOUT 300 LABELS unit)
+  # Scenes are the longest tests. With a cost, ctest starts them before the short ones.
+  set_tests_properties(world_${name} PROPERTIES TIMEOUT 300 LABELS unit COST 100)
 endforeach()
 
 add_test(NAME world_repeats COMMAND sh -c [[
