@@ -11,6 +11,7 @@ shoal_library(scaffolding SOURCES support/test_folder.c support/test_log.c LINKS
 shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)
 shoal_library(mainline_model SOURCES support/mainline_model.c LINKS shoal_mainline)
 shoal_library(flights SOURCES support/flights.c LINKS shoal_transport)
+shoal_library(dht_toynet SOURCES support/dht_toynet.c LINKS flights shoal_kademlia)
 shoal_library(network_toynet SOURCES support/network_attacker.c support/network_look.c
   support/network_toynet.c support/plain_chain.c support/toy_loans.c LINKS flights shoal_dht)
 pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)

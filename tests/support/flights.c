@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 #include "tests/support/seeded.h"
 
 static bool is_before(const struct flight *a, const struct flight *b)
@@ -95,10 +96,16 @@ int64_t simulated_latency_ms(size_t a, size_t b, int64_t least_ms, int64_t end_m
     return least_ms + (int64_t)seeded_below(&seeded, (uint64_t)(end_ms - least_ms));
 }
 
-// FNV-1a.
+// Takes eight bytes at a time.
 void simulated_trace(uint64_t *trace, const void *data, size_t size)
 {
     const uint8_t *bytes = data;
+    uint64_t hash = *trace;
+    for (uint64_t word; size >= sizeof word; bytes += sizeof word, size -= sizeof word) {
+        memcpy(&word, bytes, sizeof word);
+        hash = (hash ^ hash >> 32 ^ word) * UINT64_C(0x100000001b3);
+    }
     for (size_t i = 0; i < size; i++)
-        *trace = (*trace ^ bytes[i]) * UINT64_C(0x100000001b3);
+        hash = (hash ^ bytes[i]) * UINT64_C(0x100000001b3);
+    *trace = hash;
 }

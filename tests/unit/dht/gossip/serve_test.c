@@ -21,8 +21,11 @@ struct library {
 
 static bool append_object(const struct hash256 *id, size_t unit, struct buffer *out)
 {
-    for (size_t i = 0; id->bytes[1] == 1 && i < id->bytes[0] * unit; i++)
-        write_u8(out, id->bytes[2]);
+    size_t size = id->bytes[1] == 1 ? id->bytes[0] * unit : 0;
+    if (size > 0 && buffer_reserve(out, size)) {
+        memset(out->data + out->size, id->bytes[2], size);
+        out->size += size;
+    }
     return id->bytes[1] == 1;
 }
 

@@ -564,8 +564,10 @@ static void hostile_texts_are_refused_in_linear_time(void **state)
     char *text = malloc(size);
     assert_non_null(text);
     for (size_t i = 0; i < COUNT_OF(patterns); i++) {
-        for (size_t j = 0; j < size; j++)
-            text[j] = patterns[i][j % strlen(patterns[i])];
+        size_t filled = strlen(patterns[i]);
+        memcpy(text, patterns[i], filled);
+        for (; filled < size; filled *= 2)
+            memcpy(text + filled, text, filled < size - filled ? filled : size - filled);
         assert_null(json_parse(text, size, size));
     }
     free(text);

@@ -19,8 +19,9 @@ static inline struct json *json_parse_quoted(const char *text, struct buffer *qu
     buffer_init(quoted, 64u << 20);
     write_text(quoted, text);
     assert_false(quoted->failed);
-    for (size_t i = 0; i < quoted->size; i++)
-        quoted->data[i] = quoted->data[i] == '\'' ? '"' : quoted->data[i];
+    uint8_t *end = quoted->data + quoted->size;
+    for (uint8_t *at = quoted->data; (at = memchr(at, '\'', (size_t)(end - at))) != NULL;)
+        *at = '"';
     struct json *json = json_parse((const char *)quoted->data, quoted->size, 2000000);
     assert_non_null(json);
     return json;

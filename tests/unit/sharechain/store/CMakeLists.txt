@@ -14,6 +14,8 @@ shoal_test(store_fetched_test SOURCES fetched_test.c LINKS shoal_store)
 shoal_test(store_successor_test SOURCES successor_test.c LINKS shoal_store)
 shoal_test(store_view_test SOURCES view_test.c LINKS shoal_store)
 shoal_test(store_copy_test SOURCES copy_test.c LINKS shoal_store)
+# These two draw many megabytes of random bytes.
+set_source_files_properties(view_test.c copy_test.c PROPERTIES COMPILE_OPTIONS -O1)
 shoal_test(store_record_test SOURCES record_test.c LINKS shoal_store)
 shoal_test(store_library_test SOURCES library_test.c LINKS shoal_store PkgConfig::LMDB)
 target_link_options(store_library_test PRIVATE -Wl,--wrap=mdb_txn_begin)

@@ -233,9 +233,8 @@ void sample_write_file(const struct sample *sample, const uint8_t *bytes, size_t
 size_t sample_find(const struct buffer *file, uint32_t n)
 {
     struct record record;
-    size_t offset = 0;
     make_record(n, &record);
-    while (memcmp(file->data + offset, record.value, UNIQUE_SIZE) != 0)
-        assert_true(++offset + UNIQUE_SIZE <= file->size);
-    return offset;
+    const uint8_t *found = memmem(file->data, file->size, record.value, UNIQUE_SIZE);
+    assert_non_null(found);
+    return (size_t)(found - file->data);
 }

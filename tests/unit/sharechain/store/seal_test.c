@@ -43,10 +43,12 @@ static struct buffer make_file(struct sample *sample, uint32_t first, uint32_t e
 // The newest copy: the pages of a second commit follow those of the first.
 static size_t find_key(const struct buffer *file, const char *key)
 {
-    size_t offset = file->size - strlen(key);
-    while (memcmp(file->data + offset, key, strlen(key)) != 0)
-        assert_true(offset-- > 0);
-    return offset;
+    const uint8_t *last = NULL, *end = file->data + file->size;
+    for (const uint8_t *at = file->data;
+         (at = memmem(at, (size_t)(end - at), key, strlen(key))) != NULL; at++)
+        last = at;
+    assert_non_null(last);
+    return (size_t)(last - file->data);
 }
 
 static void flip(const struct buffer *file, size_t bit)
