@@ -244,6 +244,15 @@ static bool read_files(struct settings_change *change)
                            "The configuration has an error; correct it first: %s", error.text);
 }
 
+// A change is tested with the proxy of the files, but the running node would apply it with its own.
+static bool check_proxy(struct settings_change *change)
+{
+    return change->is_first_start || strcmp(change->before.proxy, change->running.proxy) == 0 ||
+           settings_refuse(change, 409, NULL,
+                           "Nothing was changed: proxy has another value in the configuration than "
+                           "in the running node. Restart the node first.");
+}
+
 static void note_difference(void *context, const char *key)
 {
     *(const char **)context = key;
@@ -287,7 +296,7 @@ static bool read_again(struct settings_change *change)
 bool settings_change_edit(struct settings_change *change)
 {
     snprintf(change->path, sizeof(change->path), "%s/" CONFIG_SETUP_FILE, change->running.data);
-    if (!read_files(change))
+    if (!read_files(change) || !check_proxy(change))
         return false;
     for (size_t i = 0; i < change->cards_count; i++) {
         change->card = change->cards[i];

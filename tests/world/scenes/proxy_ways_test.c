@@ -138,6 +138,22 @@ WORLD_TEST(a_reload_with_a_new_proxy_changes_nothing)
     assert_string_equal(host_contacts(shoal_host(scene.node)), "daemon");
 }
 
+WORLD_TEST(settings_wait_for_the_restart_that_a_new_proxy_needs)
+{
+    struct scene scene = scene_prepare(world);
+    foreign_pool_new(world, "other");
+    scene_use_setup(&scene);
+    scene_start(&scene);
+    struct client *admin = client_with_role(scene.node, "admin");
+    add_proxy(&scene);
+    shoal_reload(scene.node);
+    const char *answer =
+        client_post(admin, "settings/fall-back", "{'urls':'other:3333','share':'50'}").text;
+    world_advance(world, 10 * MINUTE);
+    assert_string_equal(host_contacts(shoal_host(scene.node)), "daemon");
+    assert_contains(answer, "Restart the node first");
+}
+
 WORLD_TEST(an_upgrade_with_a_new_proxy_keeps_the_miners_and_no_direct_connection)
 {
     struct scene scene = scene_prepare(world);
