@@ -399,8 +399,10 @@ bool config_row_is_secret_value(const struct config_row *row, struct text_span v
 {
     struct invitation invitation;
     struct error ignored;
-    if (row->kind == CONFIG_URLS || row->kind == CONFIG_PROXY)
+    if (row->kind == CONFIG_URLS)
         return memchr(value.at, '@', value.size) != NULL;
+    if (row->kind == CONFIG_PROXY)
+        return proxy_url_may_have_password(value);
     if (row->kind == CONFIG_COLLECTOR) // some services take a token in the query
         return memchr(value.at, '@', value.size) != NULL ||
                memchr(value.at, '?', value.size) != NULL;

@@ -96,6 +96,18 @@ bool proxy_url_read(char text[CONFIG_TEXT_SIZE], struct error *wrong)
     return true;
 }
 
+bool proxy_url_may_have_password(struct text_span text)
+{
+    char copy[CONFIG_TEXT_SIZE];
+    struct error ignored;
+    if (text.size >= sizeof(copy) || memchr(text.at, '@', text.size) != NULL)
+        return true;
+    snprintf(copy, sizeof(copy), "%.*s", (int)text.size, text.at);
+    bool is_wrong = text.size > 0 && !proxy_url_read(copy, &ignored);
+    explicit_bzero(copy, sizeof(copy));
+    return is_wrong;
+}
+
 void proxy_url_name(const struct proxy_url *proxy, char name[PROXY_URL_NAME_SIZE])
 {
     snprintf(name, PROXY_URL_NAME_SIZE, strchr(proxy->host, ':') != NULL ? "[%s]:%u" : "%s:%u",

@@ -38,6 +38,8 @@ static void refusal_names_the_cause_and_no_password(void **state)
         {"socks5://abc.onion:9050", "is an onion address"},
         {"socks5://hidden@127.0.0.1:9050", "needs both a user and a password"},
         {"socks5://ana:hidden%00@127.0.0.1:9050", "control character"},
+        {"203.0.113.7:1080:ana:hidden", "has no valid port"},
+        {"socks5://203.0.113.7:1080/?user=ana&pass=hidden", "has a path"},
     };
     struct fixture *fixture = *state;
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
