@@ -12,7 +12,8 @@ const [CREATE, LOAD, FEED, READ, ...untested] =
     [...PAGE.matchAll(/```sh\n(.*?)```/gs)].map(([, commands]) => commands);
 // Worker names as miners send them, and as the node lists them.
 const NAMES = new Map([['', ''], ['=1-2', '=1-2'], ['007', '007'], ['\\.', '-.'],
-                       ['Zürich', 'Zürich'], ['a\'b"c,$(id)`id`\\n', 'a-b-c---id--id--n']]);
+                       ['\'x', '-x'], ['Zürich', 'Zürich'],
+                       ['a\'b"c,$(id)`id`\\n', 'a-b-c---id--id--n']]);
 const FLOOD = 25; // shares at once
 const MATURITY = 100;
 

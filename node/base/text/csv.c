@@ -30,13 +30,18 @@ static void begin_cell(struct csv *csv)
     csv->has_cell = true;
 }
 
+static bool is_formula(const char *text)
+{
+    return text[0] != '\0' && strchr("=+-@\t\r", text[0]) != NULL;
+}
+
 // Whether a spreadsheet would show something else: the result of a formula, 7 for "007", or a date
 // for "1-2".
 static bool is_converted(const char *text)
 {
     size_t size = strlen(text), digits = strspn(text, "0123456789");
     if (digits == 0)
-        return size > 0 && strchr("=+-@\t\r", text[0]) != NULL;
+        return is_formula(text);
     bool is_whole_number = digits == size && size <= DIGITS_MAX && (text[0] != '0' || size == 1);
     return !is_whole_number && strspn(text, "0123456789.,:/+-eE ") == size;
 }
@@ -51,7 +56,7 @@ static void add_text(struct csv *csv, const char *text)
     begin_cell(csv);
     if (is_quoted)
         write_u8(csv->out, '"');
-    if (!is_plain && is_converted(text))
+    if (is_plain ? is_formula(text) : is_converted(text))
         write_u8(csv->out, '\'');
     for (const char *quote; (quote = strchr(text, '"')) != NULL; text = quote + 1) {
         write_bytes(csv->out, text, (size_t)(quote - text));

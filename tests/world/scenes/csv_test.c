@@ -290,7 +290,7 @@ WORLD_TEST(file_of_work_has_each_day_and_defuses_names_for_spreadsheets)
                                    address, address));
     const char *file = shoal_run(scene.node, "work --format plain --to 2027-01-02");
     assert_contains(file,
-                    world_text(world, "day,address,worker,shares\n2027-01-01,%s,-1,", address));
+                    world_text(world, "day,address,worker,shares\n2027-01-01,%s,'-1,", address));
     assert_int_equal(count_of(file, "\n"), 1 + 1);
     assert_true(strtod(strrchr(file, ',') + 1, NULL) > 0);
     assert_string_equal(shoal_run(scene.node, "work --format plain --from 2027-01-04"),

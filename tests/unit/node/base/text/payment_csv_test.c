@@ -61,7 +61,7 @@ static void text_stays_text_in_a_spreadsheet(void **state)
     }
 }
 
-static void plain_text_is_unchanged_and_differs_from_null_and_from_the_end_of_a_file(void **state)
+static void plain_text_is_neither_a_formula_nor_null_nor_the_end_of_a_file(void **state)
 {
     static const char *const names[] = {"=1+1", "007", "", "\\.", "a,\"b\"\nc"};
     struct csv csv = {.form = CSV_PLAIN};
@@ -71,7 +71,7 @@ static void plain_text_is_unchanged_and_differs_from_null_and_from_the_end_of_a_
     csv_begin(&csv, &name_schema, &out);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
         CSV_ADD(&csv, &(struct name_row){names[i]});
-    assert_written(&out, "name\n=1+1\n007\n\"\"\n\"\\.\"\n\"a,\"\"b\"\"\nc\"\n");
+    assert_written(&out, "name\n'=1+1\n007\n\"\"\n\"\\.\"\n\"a,\"\"b\"\"\nc\"\n");
 }
 
 struct portion {
@@ -232,7 +232,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_stays_text_in_a_spreadsheet),
-        cmocka_unit_test(plain_text_is_unchanged_and_differs_from_null_and_from_the_end_of_a_file),
+        cmocka_unit_test(plain_text_is_neither_a_formula_nor_null_nor_the_end_of_a_file),
         cmocka_unit_test(plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller),
         cmocka_unit_test(row_and_its_json_give_the_same_line),
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
