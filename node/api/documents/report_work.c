@@ -7,7 +7,6 @@
 #include "node/api/documents/report_parts.h"
 #include "node/base/hex.h"
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
 #include "node/base/text/calendar.h"
 
 #define ROWS_MAX  5000
@@ -74,50 +73,43 @@ struct work_page {
     char next[CURSOR_TEXT_SIZE]; // "" on the last page
 };
 
-static bool is_passed(const void *work, const void *worker)
+// Adds the workers of the key after this name, as far as the page has room. False if the read is
+// late.
+static MUST_USE bool add_rows(const struct report_sources *sources, const struct work_key *key,
+                              const char *after, struct work_list *list, struct work_page *page)
 {
-    return strcmp(((const struct worker_work *)work)->name, worker) <= 0;
-}
-
-// Adds the workers of the list from this index on, as far as the page has room.
-static void add_rows(const struct report_sources *sources, const struct work_key *key,
-                     const struct work_list *list, size_t first, struct work_page *page)
-{
+    const struct work_part part = {after, ROWS_MAX - page->count};
     struct work_row row = {.address = ""};
+    if (work_days_read_part(sources->books->work_days, &key->payout, key->day, part, list) ==
+        FOUND_LATER)
+        return false;
     calendar_write_day(key->day, CALENDAR_DAY, row.day);
     address_encode(sources->pool->chain, &key->payout, row.address);
     page->cursor.key = *key;
-    for (size_t i = first; i < list->count && page->count < ROWS_MAX; i++) {
+    for (size_t i = 0; i < list->count; i++) {
         row.work = list->items[i];
         page->rows = memory_grow(page->rows, page->count, &page->capacity, sizeof(row));
         page->rows[page->count++] = row;
         memcpy(page->cursor.worker, row.work.name, sizeof(page->cursor.worker));
     }
+    return true;
 }
 
 // FOUND_YES: the page is full. FOUND_NO: it is the last one.
 static MUST_USE enum found read_rows(const struct report_sources *sources, struct work_list *list,
                                      struct work_page *page)
 {
-    struct work_days *days = sources->books->work_days;
     struct work_key key = page->cursor.key;
-    if (key.payout.size > 0) {
-        if (work_days_read(days, &key.payout, key.day, list) == FOUND_LATER)
-            return FOUND_LATER;
-        add_rows(sources, &key, list,
-                 sorted_index(page->cursor.worker, list->items, list->count, sizeof(*list->items),
-                              is_passed),
-                 page);
-    }
+    if (key.payout.size > 0 && !add_rows(sources, &key, page->cursor.worker, list, page))
+        return FOUND_LATER;
     for (size_t i = 0; i < LISTS_MAX && page->count < ROWS_MAX; i++) {
-        enum found found = work_days_next(days, &key);
+        enum found found = work_days_next(sources->books->work_days, &key);
         if (found != FOUND_YES)
             return found;
         if (key.day >= page->end_day)
             return FOUND_NO;
-        if (work_days_read(days, &key.payout, key.day, list) == FOUND_LATER)
+        if (!add_rows(sources, &key, NULL, list, page))
             return FOUND_LATER;
-        add_rows(sources, &key, list, 0, page);
     }
     return FOUND_YES;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/base/token_bucket.h"
 
 #define DAY_S 86400
@@ -62,14 +63,22 @@ static int compare_unsaved(const void *a, const void *b)
     return strcmp(left->work.name, right->work.name);
 }
 
+static bool is_skipped(const void *worker, const void *part)
+{
+    return work_part_skips(*(const struct work_part *)part,
+                           &(*(struct unsaved *const *)worker)->work);
+}
+
 // The work of the day since the last save. Clear the list afterwards.
-static struct work_list list_unsaved(struct work_day *day)
+static struct work_list list_unsaved(struct work_day *day, struct work_part part)
 {
     struct work_list list = {0};
     if (!day->is_sorted && day->count > 0)
         qsort(day->workers, day->count, sizeof(struct unsaved *), compare_unsaved);
     day->is_sorted = true;
-    for (size_t i = 0; i < day->count; i++) {
+    size_t first =
+        sorted_index(&part, day->workers, day->count, sizeof(struct unsaved *), is_skipped);
+    for (size_t i = first; i < day->count && list.count < part.count_max; i++) {
         if (day->workers[i]->work.shares > 0)
             work_list_append(&list, &day->workers[i]->work);
     }
@@ -81,7 +90,7 @@ static size_t save(struct work_days *days, struct work_day *day)
 {
     if (days->records == NULL || !day->has_unsaved)
         return 0;
-    struct work_list list = list_unsaved(day);
+    struct work_list list = list_unsaved(day, WORK_WHOLE);
     size_t size = work_records_add(days->records, &day->payout, day->day, &list);
     work_list_clear(&list);
     for (size_t i = 0; i < day->count; i++)
@@ -241,15 +250,23 @@ void work_days_charge(struct work_days *days, size_t days_count, size_t workers_
 enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,
                           struct work_list *list)
 {
+    return work_days_read_part(days, payout, day, WORK_WHOLE, list);
+}
+
+enum found work_days_read_part(struct work_days *days, const struct script *payout, int64_t day,
+                               struct work_part part, struct work_list *list)
+{
     struct hash256 key = worker_key(payout, "");
     struct work_day *newest = map_find(days->by_payout, &key);
     list->count = 0;
-    enum found found =
-        days->records == NULL ? FOUND_NO : work_records_read(days->records, payout, day, list);
+    enum found found = days->records == NULL
+                           ? FOUND_NO
+                           : work_records_read(days->records, payout, day, part, list);
     if (found == FOUND_LATER || newest == NULL || newest->day != day || !newest->has_unsaved)
         return found;
-    struct work_list unsaved = list_unsaved(newest);
+    struct work_list unsaved = list_unsaved(newest, part);
     work_list_add(list, &unsaved);
+    work_list_cut(list, part);
     work_list_clear(&unsaved);
     return FOUND_YES;
 }

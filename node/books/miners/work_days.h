@@ -35,6 +35,8 @@ void work_days_tick(struct work_days *days, struct now now);
 // Fills the list with the work of an address on a day.
 MUST_USE enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,
                                    struct work_list *list);
+MUST_USE enum found work_days_read_part(struct work_days *days, const struct script *payout,
+                                        int64_t day, struct work_part part, struct work_list *list);
 // Moves the key to the next day and address with work. FOUND_NO: there is none.
 MUST_USE enum found work_days_next(const struct work_days *days, struct work_key *key);
 

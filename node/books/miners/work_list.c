@@ -14,6 +14,11 @@ static void reserve(struct work_list *list, size_t count)
     list->items = memory_resize(list->items, list->capacity, sizeof(*list->items));
 }
 
+bool work_part_skips(struct work_part part, const struct worker_work *work)
+{
+    return part.after != NULL && strcmp(work->name, part.after) <= 0;
+}
+
 void work_list_clear(struct work_list *list)
 {
     free(list->items);
@@ -49,6 +54,16 @@ void work_list_add(struct work_list *list, const struct work_list *more)
     memmove(items, items + begin, list->count * sizeof(*items));
 }
 
+void work_list_cut(struct work_list *list, struct work_part part)
+{
+    size_t first = 0;
+    while (first < list->count && work_part_skips(part, &list->items[first]))
+        first++;
+    list->count = list->count - first < part.count_max ? list->count - first : part.count_max;
+    if (first > 0)
+        memmove(list->items, list->items + first, list->count * sizeof(*list->items));
+}
+
 static void worker_work_fields(struct codec *codec, struct worker_work *work)
 {
     codec_text(codec, "name", work->name, sizeof(work->name));
@@ -65,12 +80,18 @@ void work_list_encode(const struct work_list *list, struct buffer *out)
 
 void work_list_decode(struct work_list *list, struct bytes_view value)
 {
+    work_list_decode_part(list, value, WORK_WHOLE);
+}
+
+void work_list_decode_part(struct work_list *list, struct bytes_view value, struct work_part part)
+{
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     list->count = 0;
     codec_version(&codec, VERSION);
-    while (codec_has_more(&codec)) {
+    while (list->count < part.count_max && codec_has_more(&codec)) {
         reserve(list, list->count + 1);
         worker_work_fields(&codec, &list->items[list->count]);
-        list->count += codec_is_ok(&codec) ? 1 : 0;
+        if (codec_is_ok(&codec) && !work_part_skips(part, &list->items[list->count]))
+            list->count++;
     }
 }

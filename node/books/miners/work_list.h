@@ -17,14 +17,25 @@ struct work_list {
     size_t count, capacity;
 };
 
+// The first workers of a list after a name. A page of a large site needs only a few of them.
+struct work_part {
+    const char *after; // NULL: from the beginning
+    size_t count_max;
+};
+#define WORK_WHOLE ((struct work_part){NULL, SIZE_MAX})
+bool work_part_skips(struct work_part part, const struct worker_work *work);
+
 void work_list_clear(struct work_list *list);
 // The name must come after all names of the list.
 void work_list_append(struct work_list *list, const struct worker_work *work);
 // Adds the work of each worker of `more` to that of the same name.
 void work_list_add(struct work_list *list, const struct work_list *more);
+// Keeps only this part.
+void work_list_cut(struct work_list *list, struct work_part part);
 
 void work_list_encode(const struct work_list *list, struct buffer *out);
 // Replaces the list by the readable part of the value.
 void work_list_decode(struct work_list *list, struct bytes_view value);
+void work_list_decode_part(struct work_list *list, struct bytes_view value, struct work_part part);
 
 #endif

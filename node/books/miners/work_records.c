@@ -110,14 +110,14 @@ void work_records_free(struct work_records *records)
 
 // The record of the day plus its rest.
 static MUST_USE enum found read_day(const struct work_records *records, const struct day_key *key,
-                                    struct work_list *list)
+                                    struct work_part part, struct work_list *list)
 {
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
     enum found found = record_get(records->store, RECORD_WORK_DAY, view_of(key), &value);
     list->count = 0;
     if (found == FOUND_YES)
-        work_list_decode(list, (struct bytes_view){value.data, value.size});
+        work_list_decode_part(list, (struct bytes_view){value.data, value.size}, part);
     buffer_clear(&value);
     if (found == FOUND_LATER || map_count(records->rests) == 0)
         return found;
@@ -126,14 +126,15 @@ static MUST_USE enum found read_day(const struct work_records *records, const st
     if (rest == NULL)
         return found;
     work_list_add(list, &rest->work);
+    work_list_cut(list, part);
     return FOUND_YES;
 }
 
 enum found work_records_read(const struct work_records *records, const struct script *payout,
-                             int64_t day, struct work_list *list)
+                             int64_t day, struct work_part part, struct work_list *list)
 {
     struct day_key key = key_of(payout, day);
-    return read_day(records, &key, list);
+    return read_day(records, &key, part, list);
 }
 
 static size_t put(const struct work_records *records, enum record_kind kind,
@@ -168,7 +169,7 @@ size_t work_records_add(struct work_records *records, const struct script *payou
 {
     struct day_key key = key_of(payout, day);
     struct work_list whole = {0};
-    if (read_day(records, &key, &whole) == FOUND_LATER) {
+    if (read_day(records, &key, WORK_WHOLE, &whole) == FOUND_LATER) {
         struct work_rest *rest = get_rest(records, &key);
         work_list_add(&rest->work, work);
         return put(records, RECORD_WORK_REST, &key, &rest->work);
@@ -187,7 +188,7 @@ void work_records_settle(struct work_records *records)
     void *rest;
     for (int i = 0; i < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &rest); i++) {
         struct day_key key = ((const struct work_rest *)rest)->key;
-        if (read_day(records, &key, &whole) != FOUND_LATER)
+        if (read_day(records, &key, WORK_WHOLE, &whole) != FOUND_LATER)
             put_day(records, &key, &whole);
     }
     work_list_clear(&whole);

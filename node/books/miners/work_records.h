@@ -29,10 +29,10 @@ void work_records_free(struct work_records *records);
 // Puts the work into the store, also if reads are late. Returns the size of the record.
 size_t work_records_add(struct work_records *records, const struct script *payout, int64_t day,
                         const struct work_list *work);
-// Replaces the list by the work of the day.
+// Replaces the list by this part of the work of the day.
 MUST_USE enum found work_records_read(const struct work_records *records,
                                       const struct script *payout, int64_t day,
-                                      struct work_list *list);
+                                      struct work_part part, struct work_list *list);
 // Calls work_key_narrow with the first stored key above *after, and with those of the rests. False
 // if the read is late.
 bool work_records_narrow(const struct work_records *records, const struct work_key *after,

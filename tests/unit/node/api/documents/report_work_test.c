@@ -75,6 +75,36 @@ static void new_workers_between_pages_make_no_row_repeat(void **state)
     assert_int_equal(reading.rows, 6000 + 1);
 }
 
+// Each worker has one share in the store, in a rest and in memory, or in some of them.
+static void pages_of_one_address_add_up_the_work_from_all_places(void **state)
+{
+    enum { WORKERS = 12000 };
+    struct node_fixture *fixture = *state;
+    struct reading reading = {.after = ""};
+    struct hanging_store hanging;
+    char name[16];
+    int shares = 0;
+    for (int place = 1; place <= 4; place *= 2) {
+        for (int i = 0; i < WORKERS; i++) {
+            snprintf(name, sizeof(name), "%06d", i);
+            if (((1 + i % 7) & place) == 0)
+                continue;
+            add(fixture, DAY, 1, name);
+            shares++;
+        }
+        if (place == 2)
+            hanging_store_hang(&hanging, fixture->node.store);
+        if (place < 4)
+            work_days_save(fixture->node.books.work_days);
+        if (place == 2)
+            hanging_store_respond(&hanging, fixture->node.store);
+    }
+    read_rest(fixture, &reading);
+    assert_int_equal(reading.pages, 3);
+    assert_int_equal(reading.rows, WORKERS);
+    assert_int_equal((int)reading.shares, shares);
+}
+
 // Of the second day, a third each is stored, in memory, and a rest that waits for a late read.
 static void add_two_days(struct node_fixture *fixture, uint32_t addresses)
 {
@@ -143,6 +173,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         NODE_TEST(new_workers_between_pages_make_no_row_repeat),
+        NODE_TEST(pages_of_one_address_add_up_the_work_from_all_places),
         NODE_TEST(pages_have_saved_and_unsaved_work_of_all_addresses),
         NODE_TEST(late_reads_end_pages_early_and_lose_no_row),
         NODE_TEST(invented_cursor_is_refused),
