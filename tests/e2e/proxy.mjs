@@ -146,8 +146,9 @@ async function judgeWithoutUdp(scene) {
     check('an ordinary node whose UDP is dropped joins, and finds the other member', true);
     await shoal('notify-test', '--data', node.data);
     const leaks = scene.capture.leaksOf(await scene.capture.take()).join('\n');
-    for (const [what, pattern] of [['datagrams', /\.8400: UDP/], ['connections', /\.8400: tcp/],
-                                   ['look-ups', /\.53: UDP/]])
+    for (const [what, pattern] of [['datagrams', /^UDP .*:8400$/m],
+                                   ['connections', /^TCP .*:8400$/m],
+                                   ['look-ups', /^UDP .*:53$/m]])
         check(`the capture notices its ${what}`, pattern.test(leaks), leaks.slice(0, 500));
 }
 

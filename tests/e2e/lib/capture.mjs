@@ -4,15 +4,17 @@
 // packets. The capture has them, and the router drops them.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { WAIT_S, waitFor } from './checks.mjs';
 import { Process, folder } from './processes.mjs';
 import { Home, INTERNET, ip, run } from './routers.mjs';
 
 const RESOLVER = '198.18.0.53';
 const MARK_PORT = 9;
-// The kernel sends these by itself, to the local link only.
-const OF_THE_KERNEL =
-    / ARP, | > ff02::[0-9a-f:]+: (HBH )?ICMP6, (router sol|neighbor sol|multicast listener)/;
+// The kernel sends these by itself, to the local link only: ARP, and ICMPv6 (58), which has a hop
+// option (0) before its reports of multicast groups.
+const OF_THE_KERNEL = /^(ARP|IP-(0|58) \S+ > ff02::\S+)$/;
+const PROGRAM = fileURLToPath(new URL('capture.py', import.meta.url));
 
 /** Writes a file that takes the place of one in /etc. Returns the command that mounts it. */
 export function replacing(name, text, owner = 'script') {
@@ -46,37 +48,36 @@ export async function makeConfinedHome(name, proxyPort) {
 export class Capture {
     static async start(home) {
         const capture = new Capture();
-        const [command, ...args] = [...home.through, 'tcpdump', '-Z', 'root', '-i', 'any', '-nqtl',
-                                    '--immediate-mode', '-s', '128', '-B', '16384'];
+        const [command, ...args] = [...home.through, 'python3', PROGRAM];
         capture.home = home;
         capture.allowed = new Set();
         capture.process = new Process(`${home.name}-capture`, command, args);
-        capture.linesRead = 0;
-        await waitFor('the capture', WAIT_S, () => capture.process.log().includes('listening on'));
+        capture.linesRead = 1;
+        await waitFor('the capture', WAIT_S, () => capture.process.log().startsWith('ready'));
         return capture;
     }
 
     /** @param {...string} servers - ADDRESS:PORT of those that the home may use, by TCP. */
     allow(...servers) {
-        servers.forEach((server) => this.allowed.add(server.replace(':', '.')));
+        servers.forEach((server) => this.allowed.add(server));
     }
 
-    /** The packets since the last call, as lines of tcpdump. A marker follows the last one. */
+    /** The packets since the last call, as lines of capture.py. A marker follows the last one. */
     async take() {
         await run(this.home.through, ['bash', '-c', `echo >/dev/udp/${INTERNET}/${MARK_PORT}`]);
         const packets = await waitFor('the marker in the capture', WAIT_S, () => {
             const lines = this.process.log().split('\n').slice(this.linesRead);
-            const end = lines.findIndex((line) => line.includes(`${INTERNET}.${MARK_PORT}: UDP`));
+            const end = lines.findIndex((line) => line.endsWith(` > ${INTERNET}:${MARK_PORT}`));
             return end >= 0 && lines.slice(0, end);
         });
         this.linesRead += packets.length + 1;
-        return packets.filter((line) => !/^(tcpdump:|listening on) /.test(line));
+        return packets;
     }
 
     /** Those of the packets that are neither the kernel's nor of an allowed connection. */
     leaksOf(packets) {
         return packets.filter((line) => {
-            const [, from, to] = / IP (\S+) > (\S+): tcp /.exec(line) ?? [];
+            const [, from, to] = /^TCP (\S+) > (\S+)$/.exec(line) ?? [];
             return !this.allowed.has(from) && !this.allowed.has(to) && !OF_THE_KERNEL.test(line);
         });
     }
@@ -84,6 +85,6 @@ export class Capture {
     /** Ends the capture. Returns the number of packets that it has missed. */
     async stop() {
         await this.process.stop();
-        return Number(/(\d+) packets? dropped by kernel/.exec(this.process.log())[1]);
+        return Number(/^missed (\d+)/m.exec(this.process.log())[1]);
     }
 }

@@ -101,7 +101,7 @@ export class HiddenScene extends Scene {
 
     async judgeCapture(when) {
         const packets = await this.capture.take();
-        const proxied = packets.filter((line) => line.includes(`> ${INTERNET}.${PROXY_PORT}:`));
+        const proxied = packets.filter((line) => line.endsWith(`> ${INTERNET}:${PROXY_PORT}`));
         const leaks = this.capture.leaksOf(packets);
         check(`${when}: ${proxied.length} packets to the proxy, no other one and no look-up`,
               proxied.length > 0 && leaks.length === 0, leaks.slice(0, 10).join('\n'));
