@@ -91,11 +91,17 @@ static void keep_page(struct fitting *fitting)
     }
 }
 
+// An earlier backup may have left the key with an empty value.
+static bool has_chosen_proxy(const struct config *own)
+{
+    return layer_of(own, "proxy") == CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
+}
+
 // A restore must not reveal the address of a machine whose owner has chosen a proxy.
 static void keep_proxy(struct fitting *fitting)
 {
     const struct config *own = &fitting->machine->config;
-    if (layer_of(own, "proxy") == CONFIG_LAYER_SETUP)
+    if (has_chosen_proxy(own))
         config_copy_key(&fitting->setup, own, "proxy");
     else if (fitting->setup.proxy[0] != '\0' && !is_locked(fitting, "proxy"))
         error_append(fitting->note, " The node connects only through the proxy of the backup. If "
@@ -312,7 +318,7 @@ void backup_settings_check(const struct config *own, const struct config *restor
     const struct inspection inspection = {own, restored, net_loop_new(), warn};
     struct certificate_files files = {.identity = NULL};
     struct error fault;
-    if (layer_of(own, "proxy") == CONFIG_LAYER_SETUP && restored->proxy[0] == '\0') {
+    if (has_chosen_proxy(own) && restored->proxy[0] == '\0') {
         error_set(&fault,
                   "proxy: the backup has none, so peers will see the IP address of this machine");
         warn_of(&inspection, &fault);

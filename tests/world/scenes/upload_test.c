@@ -67,6 +67,8 @@ WORLD_TEST(restore_keeps_the_proxy_that_the_owner_has_chosen)
 {
     struct scene scene = scene_begin(world);
     struct answer file = client_get(client_with_role(scene.node, "admin"), "backup.tar");
+    const char *saved = world_text(world, "%s/saved", world_folder(world));
+    shoal_run(scene.node, "backup %s", saved);
     socks_proxy_new(world, "tor");
     assert_contains(
         client_post(client_with_role(scene.node, "admin"), "restore?bytes=1&proxy=tor", NULL).text,
@@ -79,6 +81,30 @@ WORLD_TEST(restore_keeps_the_proxy_that_the_owner_has_chosen)
         world_advance(world, 5 * SECOND);
         assert_true(truth_at(shoal_ask(scene.node, "status"), "proxy.is_up"));
     }
+    // The command starts no node, so it can leave the correction to the owner.
+    shoal_stop(scene.node);
+    assert_contains(shoal_try(scene.node, "restore %s --replace", saved).error,
+                    "proxy: the backup has none");
+}
+
+// A template for containers may set the key to an empty value, and a backup then has that, too.
+WORLD_TEST(empty_proxy_of_an_earlier_backup_does_not_replace_that_of_the_next)
+{
+    struct scene scene = scene_prepare(world);
+    struct shoal *hidden = scene_add_node(&scene, "hidden"), *node = scene_add_node(&scene, "new");
+    shoal_configure(scene.node, "proxy = \"\"");
+    shoal_configure(hidden, "proxy = %s", socks_proxy_url(socks_proxy_new(world, "tor")));
+    scene_start(&scene);
+    shoal_start(hidden);
+    shoal_start(node);
+    struct shoal *const sources[] = {scene.node, hidden};
+    for (size_t i = 0; i < 2; i++) {
+        struct answer file = client_get(client_with_role(sources[i], "admin"), "backup.tar");
+        struct upload upload = begin_upload(node, file, "new");
+        assert_string_equal(text_at(send_all(&upload).json, "state"), "restarting");
+        world_advance(world, 5 * SECOND);
+    }
+    assert_true(truth_at(shoal_ask(node, "status"), "proxy.is_up"));
 }
 
 WORLD_TEST(uploaded_backup_replaces_the_running_node)
