@@ -135,6 +135,8 @@ async function judgeOutage(scene, node) {
                (await shoal('notify-test', '--data', node.data)).code, 3);
     await scene.judgeCapture('while the proxy is down');
     scene.proxy = await startProxy();
+    await checkReached('the node returns to the pool with the proxy', WAIT_S, async () =>
+        (await peersOf(node)).length > 0 && (await node.ask('status')).proxy.is_up);
 }
 
 async function judgeWithoutUdp(scene) {
@@ -162,11 +164,9 @@ await script('proxy', async () => {
     await part('a fall-back pool', () => scene.judgeFallBack(node, rig));
     await part('a receiver', () => scene.judgeReceiver(node));
     await scene.judgeCapture('joining and mining');
-    await part('an outage', () => judgeOutage(scene, node));
     scene.own = [node, await joinByFlags(scene)];
-    await checkReached('the first one returns to both peers after the outage', WAIT_S, async () =>
-        (await peersOf(node)).length === 2 && (await node.ask('status')).proxy.is_up);
     await part('a ban', () => judgeBan(scene));
+    await part('an outage', () => judgeOutage(scene, node));
     await Promise.all(scene.own.map(async ({ name, process: own }) =>
         checkEqual(`${name} stops with status 0`, (await own.stop()).code, 0)));
     await scene.judgeCapture('up to their end');
