@@ -8,6 +8,7 @@
 #define SHOAL_NODE_BASE_BYTES_H
 
 #include <assert.h>
+#include <endian.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -73,29 +74,25 @@ static inline uint8_t read_u8(struct reader *reader)
     return value;
 }
 
-// Each number is assembled in one expression, which compilers turn into a single load.
-
 static inline uint16_t read_u16(struct reader *reader)
 {
-    uint8_t at[2];
-    read_bytes(reader, at, sizeof at);
-    return (uint16_t)(at[0] | at[1] << 8);
+    uint16_t value;
+    read_bytes(reader, &value, sizeof value);
+    return le16toh(value);
 }
 
 static inline uint32_t read_u32(struct reader *reader)
 {
-    uint8_t at[4];
-    read_bytes(reader, at, sizeof at);
-    return at[0] | (uint32_t)at[1] << 8 | (uint32_t)at[2] << 16 | (uint32_t)at[3] << 24;
+    uint32_t value;
+    read_bytes(reader, &value, sizeof value);
+    return le32toh(value);
 }
 
 static inline uint64_t read_u64(struct reader *reader)
 {
-    uint8_t at[8];
-    read_bytes(reader, at, sizeof at);
-    return at[0] | (uint64_t)at[1] << 8 | (uint64_t)at[2] << 16 | (uint64_t)at[3] << 24 |
-           (uint64_t)at[4] << 32 | (uint64_t)at[5] << 40 | (uint64_t)at[6] << 48 |
-           (uint64_t)at[7] << 56;
+    uint64_t value;
+    read_bytes(reader, &value, sizeof value);
+    return le64toh(value);
 }
 
 static inline uint32_t read_u32_be(struct reader *reader)
@@ -161,38 +158,32 @@ static inline void write_u8(struct buffer *buffer, uint8_t value)
 
 static inline void write_u16(struct buffer *buffer, uint16_t value)
 {
-    const uint8_t bytes[] = {(uint8_t)value, (uint8_t)(value >> 8)};
-    write_bytes(buffer, bytes, sizeof bytes);
+    const uint16_t stored = htole16(value);
+    write_bytes(buffer, &stored, sizeof stored);
 }
 
 static inline void write_u32(struct buffer *buffer, uint32_t value)
 {
-    const uint8_t bytes[] = {(uint8_t)value, (uint8_t)(value >> 8), (uint8_t)(value >> 16),
-                             (uint8_t)(value >> 24)};
-    write_bytes(buffer, bytes, sizeof bytes);
+    const uint32_t stored = htole32(value);
+    write_bytes(buffer, &stored, sizeof stored);
 }
 
 static inline void write_u64(struct buffer *buffer, uint64_t value)
 {
-    const uint8_t bytes[] = {(uint8_t)value,         (uint8_t)(value >> 8),  (uint8_t)(value >> 16),
-                             (uint8_t)(value >> 24), (uint8_t)(value >> 32), (uint8_t)(value >> 40),
-                             (uint8_t)(value >> 48), (uint8_t)(value >> 56)};
-    write_bytes(buffer, bytes, sizeof bytes);
+    const uint64_t stored = htole64(value);
+    write_bytes(buffer, &stored, sizeof stored);
 }
 
 static inline void write_u32_be(struct buffer *buffer, uint32_t value)
 {
-    const uint8_t bytes[] = {(uint8_t)(value >> 24), (uint8_t)(value >> 16), (uint8_t)(value >> 8),
-                             (uint8_t)value};
-    write_bytes(buffer, bytes, sizeof bytes);
+    const uint32_t stored = htobe32(value);
+    write_bytes(buffer, &stored, sizeof stored);
 }
 
 static inline void write_u64_be(struct buffer *buffer, uint64_t value)
 {
-    const uint8_t bytes[] = {(uint8_t)(value >> 56), (uint8_t)(value >> 48), (uint8_t)(value >> 40),
-                             (uint8_t)(value >> 32), (uint8_t)(value >> 24), (uint8_t)(value >> 16),
-                             (uint8_t)(value >> 8),  (uint8_t)value};
-    write_bytes(buffer, bytes, sizeof bytes);
+    const uint64_t stored = htobe64(value);
+    write_bytes(buffer, &stored, sizeof stored);
 }
 
 void write_varint(struct buffer *buffer, uint64_t value);
