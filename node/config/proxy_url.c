@@ -98,14 +98,17 @@ bool proxy_url_read(char text[CONFIG_TEXT_SIZE], struct error *wrong)
 
 bool proxy_url_may_have_password(struct text_span text)
 {
-    char copy[CONFIG_TEXT_SIZE];
-    struct error ignored;
-    if (text.size >= sizeof(copy) || memchr(text.at, '@', text.size) != NULL)
-        return true;
-    snprintf(copy, sizeof(copy), "%.*s", (int)text.size, text.at);
-    bool is_wrong = text.size > 0 && !proxy_url_read(copy, &ignored);
-    explicit_bzero(copy, sizeof(copy));
-    return is_wrong;
+    const char *end = text.at + text.size, *scheme_end = memmem(text.at, text.size, "://", 3);
+    const char *at = scheme_end == NULL ? text.at : scheme_end + 3;
+    const char *bracket = at < end && *at == '[' ? memchr(at, ']', (size_t)(end - at)) : NULL;
+    at = bracket == NULL ? at : bracket;
+    while (at < end && *at != ':' && *at != '/')
+        at++;
+    at += at < end && *at == ':' ? 1 : 0;
+    while (at < end && *at >= '0' && *at <= '9')
+        at++;
+    at += at < end && *at == '/' ? 1 : 0;
+    return at < end || memchr(text.at, '@', text.size) != NULL;
 }
 
 void proxy_url_name(const struct proxy_url *proxy, char name[PROXY_URL_NAME_SIZE])

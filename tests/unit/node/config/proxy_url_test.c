@@ -40,6 +40,7 @@ static void refusal_names_the_cause_and_no_password(void **state)
         {"socks5://ana:hidden%00@127.0.0.1:9050", "control character"},
         {"203.0.113.7:1080:ana:hidden", "has no valid port"},
         {"socks5://203.0.113.7:1080/?user=ana&pass=hidden", "has a path"},
+        {"http://[::1]:8118/", "\"http://[::1]:8118/\""},
     };
     struct fixture *fixture = *state;
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
