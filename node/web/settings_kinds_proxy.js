@@ -17,7 +17,7 @@ function stateOf(stored, typed) {
         values: { use: stored === '' ? '0' : '1', ...(isUsed ? { proxy: stored || TOR } : {}) },
         hints: { use: isUsed ? 'Your coin daemon needs a proxy setting of its own.' : '',
                  proxy: `HOST:PORT. Tor on the node’s machine usually has ${TOR}.`,
-                 seeds: 'Optional while the node has peers that it can call again.' } };
+                 seeds: 'The node finds its peers anew. Empty keeps the stored seeds.' } };
 }
 
 /** @type {import('./settings_kinds.js').CardKind} */
@@ -34,9 +34,9 @@ export const proxy = {
     state({ config }, typed) {
         const stored = valueOf(config, 'proxy');
         const state = stateOf(stored, typed);
-        const lacksSeed = stored === '' && 'proxy' in state.values && valueOf(config, 'seed') === '';
+        const isNew = stored === '' && 'proxy' in state.values;
         return { ...state, note: stored === '' ? 'off' : 'on',
-                 values: { ...state.values, ...(lacksSeed ? { seeds: '' } : {}) },
+                 values: { ...state.values, ...(isNew ? { seeds: '' } : {}) },
                  lead: `${LEAD} A change restarts the node.${stored === '' ?
                      ' Nodes that it has met already know its address.' : ''}` };
     },

@@ -52,14 +52,10 @@ static struct settings_change *make_change(const struct operation *operation)
     const struct node_operate *operate = operation->operate;
     const struct http_request *request = operation->request;
     struct swarm_view swarm;
-    struct network_stats stats = {.outbound = 0};
     struct settings_change *change =
         settings_change_new(&operation->action->card, 1, operation->body);
     swarm_view(operate->mining->swarm, &swarm);
     change->has_had_peers = swarm.has_had_peers;
-    if (swarm.network != NULL)
-        network_stats(swarm.network, &stats);
-    change->has_outbound_peers = stats.outbound > 0;
     change->is_test = strcmp(operation->values[0].text, "test") == 0;
     change->argc = operate->argc;
     change->argv = operate->argv;
@@ -265,7 +261,7 @@ static const struct api_parameter public_parameters[] = {
     MODE, SWITCH("public", "Value of stratum-public.")};
 static const struct api_parameter proxy_parameters[] = {
     MODE, SWITCH("use", "0 removes the proxy."), TEXT("proxy", "Value of proxy; not empty."),
-    TEXT("seeds", "As in settings/seeds, for a node that has none.")};
+    TEXT("seeds", "As in settings/seeds. A new proxy needs one that answers.")};
 static const struct api_parameter fall_back_parameters[] = {
     MODE, TEXT("urls", "Values of upstream-url, separated by blanks or commas."),
     TEXT("user", "Value of upstream-user."), TEXT("share", "Value of upstream-share."),

@@ -47,8 +47,7 @@ struct settings_change {
     // No node runs yet. The request has an object for each card, under the card's name. A locked
     // key keeps its value without a problem, and `pool` is zero unless one is configured.
     bool is_first_start;
-    bool has_had_peers;      // the running node knows other nodes of its pool
-    bool has_outbound_peers; // it can dial these again after a restart
+    bool has_had_peers; // the running node knows other nodes of its pool
     struct buffer request_text;
     struct json *request;
     // How the request has reached the node; zeros on the control socket.

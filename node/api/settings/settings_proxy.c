@@ -76,8 +76,7 @@ static bool edit(struct settings_change *change)
     return is_set;
 }
 
-// A node without a way to its pool may fail to start, and then returns to the settings without the
-// proxy.
+// Behind a new proxy, the node knows no peer, so it needs a seed that answers there.
 static bool test(struct settings_change *change)
 {
     const struct config *fresh = &change->fresh;
@@ -89,9 +88,9 @@ static bool test(struct settings_change *change)
     if (!settings_proxy_try(change, fresh->proxy))
         return false;
     bool has_new_seeds = change->before.seed.count == 0 && fresh->seed.count > 0;
-    bool has_way = change->has_outbound_peers || settings_has_way_in(fresh, &change->pool);
-    return change->is_first_start || (has_way && !has_new_seeds) ||
-           settings_seeds_test(change, true);
+    bool keeps_peers = change->running.proxy[0] != '\0';
+    return change->is_first_start || (keeps_peers && !has_new_seeds) ||
+           settings_seeds_test(change, !fresh->is_first_node);
 }
 
 const struct settings_card settings_proxy = {"proxy", edit, test};

@@ -10,10 +10,19 @@
 #define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
 #define SWITCH_AHEAD_S   (2 * 365 * 86400) // longest notice of a change of rules
 
+// Each identity has its own known peers. A stranger can give its address to one node alone, and
+// would recognise that node by the call of its other identity.
+static struct bytes_view saved_key(const struct swarm *swarm)
+{
+    static const uint8_t proxied[] = "-proxy";
+    return swarm->is_proxied ? (struct bytes_view){proxied, sizeof(proxied) - 1} : RECORD_NO_KEY;
+}
+
 static void on_save(void *context, const uint8_t *data, size_t size)
 {
     struct swarm *swarm = context;
-    record_put(swarm->core->store, RECORD_NETWORK, RECORD_NO_KEY, (struct bytes_view){data, size});
+    record_put(swarm->core->store, RECORD_NETWORK, saved_key(swarm),
+               (struct bytes_view){data, size});
 }
 
 // Loads the known peers and the bans of the last run.
@@ -22,7 +31,7 @@ static bool load_saved(struct swarm *swarm, struct error *error)
     struct store *store = swarm->core->store;
     buffer_init(&swarm->saved,
                 DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
-    enum found found = record_get(store, RECORD_NETWORK, RECORD_NO_KEY, &swarm->saved);
+    enum found found = record_get(store, RECORD_NETWORK, saved_key(swarm), &swarm->saved);
     swarm->has_saved = found == FOUND_YES;
     if (found != FOUND_LATER && bans_load(store, BANS_NODES, &swarm->bans))
         return true;

@@ -151,6 +151,10 @@ WORLD_TEST(settings_try_the_proxy_and_remove_it_only_on_request)
     assert_refused(post(node, "proxy", "{'proxy':'tor:9050'}"), "proxy", "not a SOCKS5 proxy");
     *tor = (struct socks_settings){.login = "ana:secret"};
     assert_refused(post(node, "proxy", "{'proxy':'tor:9050'}"), "proxy", "refuses the login");
+    shoal_stop(hideout.scene.node);
+    assert_refused(post(node, "proxy", "{'proxy':'ana:secret@tor:9050'}"), "seeds",
+                   "does not answer through the proxy");
+    shoal_start(hideout.scene.node);
     assert_false(has_proxy(node));
 
     assert_contains(post(node, "proxy", "{'use':'1','proxy':' ana:secret@tor:9050 '}").text,

@@ -194,6 +194,37 @@ WORLD_TEST(node_has_another_identity_behind_the_proxy_and_keeps_both)
     assert_string_equal(id_at_peer(scene.node, node), open);
 }
 
+// The peer may have told its address to one of the two identities only, and waits for the other.
+static void assert_calls_no_peer_of_its_other_identity(struct world *world, bool begins_hidden)
+{
+    struct scene scene = scene_begin(world);
+    struct socks_proxy *tor = socks_proxy_new(world, "tor");
+    struct shoal *node = add_hidden(&scene, tor, "node");
+    const char *const proxies[] = {"", socks_proxy_url(tor)};
+    shoal_configure(scene.node, "peer-public = %s", host_ip(shoal_host(scene.node)));
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    shoal_configure(node, "proxy = %s", proxies[begins_hidden]);
+    const char *id = id_at_peer(scene.node, node);
+    shoal_configure(node, "seed = daemon\nproxy = %s", proxies[!begins_hidden]);
+    shoal_start(node);
+    world_advance(world, MINUTE);
+    assert_int_equal(node_peers(scene.node), 0);
+    shoal_stop(node);
+    shoal_configure(node, "proxy = %s", proxies[begins_hidden]);
+    assert_string_equal(id_at_peer(scene.node, node), id);
+}
+
+WORLD_TEST(node_behind_a_new_proxy_calls_no_peer_that_knew_its_address)
+{
+    assert_calls_no_peer_of_its_other_identity(world, false);
+}
+
+WORLD_TEST(node_without_its_proxy_calls_no_peer_that_it_met_behind_it)
+{
+    assert_calls_no_peer_of_its_other_identity(world, true);
+}
+
 WORLD_TEST(status_tells_why_the_seed_brings_no_peer)
 {
     struct scene scene = scene_begin(world);
