@@ -147,13 +147,6 @@ void network_set_topic_block(struct network *network, const struct hash256 *bloc
         network->publish_at.ms += (int64_t)env_random_below(&network->env, REPUBLISH_MS);
 }
 
-bool network_has_dht(const struct network *network)
-{
-    struct contact contact;
-    size_t cursor = 0;
-    return dht_next_contact(network->dht, &cursor, &contact);
-}
-
 int64_t network_discovery_ms(const struct network *network)
 {
     size_t outbound_max = network->config.outbound_max;

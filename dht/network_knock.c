@@ -16,12 +16,15 @@
 
 _Static_assert(STREAM_KNOCK_SIZE == TRANSPORT_HANDSHAKE_1, "either can begin a stream");
 
-size_t network_find_door(const struct network *network, const struct endpoint *endpoint)
+size_t network_find_door(const struct network *network, const struct network_seed *seed)
 {
-    size_t i = 0;
-    while (i < network->doors_count && !endpoint_equal(&network->doors[i].seed.endpoint, endpoint))
-        i++;
-    return i;
+    for (size_t i = 0; i < network->doors_count; i++) {
+        const struct network_seed *known = &network->doors[i].seed;
+        if (endpoint_equal(&known->endpoint, &seed->endpoint) &&
+            dht_key_equal(&known->key, &seed->key))
+            return i;
+    }
+    return network->doors_count;
 }
 
 static struct mono_time after_udp(const struct network *network, int64_t ms, struct now now)
@@ -29,12 +32,13 @@ static struct mono_time after_udp(const struct network *network, int64_t ms, str
     return mono_after(now.mono, network->config.has_ipv4 || network->config.has_ipv6 ? ms : 0);
 }
 
-// As in the DHT, a full list gives up another address of the same seed.
+// One address may have several keys, as from an old and a new invitation. A new key takes the door
+// that lets any node answer there. As in the DHT, a full list gives up another address of the seed.
 void network_add_door(struct network *network, const struct network_seed *seed, struct now now)
 {
-    size_t index = network_find_door(network, &seed->endpoint);
-    if (index < network->doors_count && dht_key_equal(&network->doors[index].seed.key, &seed->key))
+    if (network_find_door(network, seed) < network->doors_count)
         return;
+    size_t index = network_find_door(network, &(struct network_seed){.endpoint = seed->endpoint});
     for (size_t i = 0; i < network->doors_count && index == DHT_SEEDS_MAX; i++) {
         if (dht_key_equal(&network->doors[i].seed.key, &seed->key))
             index = i;
@@ -67,7 +71,7 @@ static bool is_due(const struct network *network, const struct seed_door *door, 
 static bool is_wanted(const struct network *network, const struct seed_door *door, struct now now)
 {
     const struct endpoint *endpoint = &door->seed.endpoint;
-    if (network_has_peer(network) && network_has_dht(network) && !door->is_tcp_only)
+    if (network_has_peer(network) && dht_has_live_node(network->dht) && !door->is_tcp_only)
         return false;
     return !door->is_own && network_stream(network, door->stream) == NULL &&
            !network_seed_has_udp(network, endpoint, now) &&
@@ -87,7 +91,7 @@ static void dial(struct network *network, struct seed_door *door, struct now now
 
 void network_knock_tick(struct network *network, struct now now)
 {
-    bool has_dht = network_has_dht(network);
+    bool has_dht = dht_has_live_node(network->dht);
     if (network->ending_count > 0) // a knock that has just ended lacks its result
         return;
     peers_keep_reached(network->peers, !has_dht);
@@ -105,9 +109,11 @@ void network_knock_tick(struct network *network, struct now now)
 static struct seed_door *door_of(const struct stream *stream)
 {
     struct network *network = stream->network;
-    size_t index = network_find_door(network, &stream->endpoint);
-    bool is_there = index < network->doors_count && network->doors[index].stream == stream->number;
-    return is_there ? &network->doors[index] : NULL;
+    for (size_t i = 0; i < network->doors_count; i++) {
+        if (network->doors[i].stream == stream->number)
+            return &network->doors[i];
+    }
+    return NULL;
 }
 
 void network_knock_connected(struct stream *stream, struct now now)
@@ -172,6 +178,8 @@ static bool use_answer(struct stream *stream, const struct stream_knock_answer *
                                                 network->config.membership, now.wall, &record);
     dht_note_seed_time(network->dht, &stream->endpoint, verdict, &record, now);
     door->is_own = dht_key_equal(&record.dht_key, &network->config.identity->dht_key);
+    if (door->is_own)
+        door->state = NETWORK_SEED_SILENT; // as over UDP, where a node ignores its own knock
     if (verdict != RECORD_VALID || door->is_own)
         return false;
     door->state = NETWORK_SEED_ANSWERS;

@@ -14,11 +14,13 @@ void network_seed_key_reported(void *context, const struct endpoint *seed,
             slot = answer;
     }
     *slot = (struct seed_answer){*seed, *key, mono_after(now.mono, ANSWER_MS)};
-    struct seed_door *door = network->doors + network_find_door(network, seed);
-    if (door == network->doors + network->doors_count)
-        return;
-    door->is_tcp_only = false;
-    door->state = NETWORK_SEED_SILENT; // once this answer is old
+    for (size_t i = 0; i < network->doors_count; i++) {
+        struct seed_door *door = &network->doors[i];
+        if (!endpoint_equal(&door->seed.endpoint, seed))
+            continue;
+        door->is_tcp_only = false;
+        door->state = NETWORK_SEED_SILENT; // once this answer is old
+    }
 }
 
 static const struct seed_answer *find_answer(const struct network *network,
@@ -43,7 +45,7 @@ enum network_seed_state network_seed_state(const struct network *network,
 {
     static const struct dht_key unknown;
     const struct seed_answer *answer = find_answer(network, &seed->endpoint, now);
-    size_t door = network_find_door(network, &seed->endpoint);
+    size_t door = network_find_door(network, seed);
     if (answer == NULL)
         return door < network->doors_count ? network->doors[door].state : NETWORK_SEED_SILENT;
     bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);

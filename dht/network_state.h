@@ -425,8 +425,6 @@ void network_make_dht(struct network *network, struct now now);
 void network_discover_soon(struct network *network, struct now now);
 // The time between two searches for nodes, once the first rounds are over.
 int64_t network_discovery_ms(const struct network *network);
-// False while the DHT has no node, as without UDP.
-bool network_has_dht(const struct network *network);
 void network_dht_tick(struct network *network, struct now now);
 struct mono_time network_dht_deadline(const struct network *network);
 
@@ -443,8 +441,8 @@ bool network_seed_has_udp(const struct network *network, const struct endpoint *
 
 // network_knock.c.
 void network_add_door(struct network *network, const struct network_seed *seed, struct now now);
-// The index of the door at this address; doors_count if there is none.
-size_t network_find_door(const struct network *network, const struct endpoint *endpoint);
+// The index of the door with this address and key; doors_count if there is none.
+size_t network_find_door(const struct network *network, const struct network_seed *seed);
 // The node has lost its last peer.
 void network_knock_soon(struct network *network, struct now now);
 // Call at knock_at.

@@ -72,7 +72,7 @@ static void add_streams(const struct network *network, struct network_stats *sta
 size_t network_population(const struct network *network)
 {
     size_t population = dht_population(network->dht), known = peers_book_count(network->peers);
-    return network_has_dht(network) || population > known ? population : known;
+    return dht_has_live_node(network->dht) || population > known ? population : known;
 }
 
 void network_stats(const struct network *network, struct network_stats *stats)

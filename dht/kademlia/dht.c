@@ -402,6 +402,15 @@ size_t dht_population(const struct dht *dht)
     return most;
 }
 
+bool dht_has_live_node(const struct dht *dht)
+{
+    for (unsigned i = 0; i < TABLES_COUNT; i++) {
+        if (dht->tables[i] != NULL && routing_table_oldest(dht->tables[i]) != NULL)
+            return true;
+    }
+    return false;
+}
+
 bool dht_next_contact(const struct dht *dht, size_t *cursor, struct contact *contact)
 {
     size_t before = 0;

@@ -185,6 +185,8 @@ struct dht_stats {
     uint64_t knocks_answered; // by nodes that then proved their keys
 };
 void dht_stats(const struct dht *dht, struct dht_stats *stats);
+// False if no node of the tables has answered its last query, as without UDP.
+bool dht_has_live_node(const struct dht *dht);
 // Iterates over the nodes of both tables. Start with *cursor = 0.
 bool dht_next_contact(const struct dht *dht, size_t *cursor, struct contact *contact);
 // Number of nodes, of both families, whose ids share exactly this many leading bits with ours,

@@ -196,6 +196,58 @@ static void node_learns_of_later_nodes_from_its_peers(void **state)
     network_toynet_free(toynet);
 }
 
+// Its routing table keeps the nodes that no longer answer.
+static void node_that_loses_its_udp_later_asks_its_peers_too(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = pool_of(2);
+    struct net_node *node = net_add(toynet);
+    node->is_closed_in = true;
+    net_start(node);
+    net_run(toynet, MINUTE_MS);
+    node->blocks_udp = true;
+    net_run(toynet, 5 * MINUTE_MS);
+    add_reachable(toynet);
+    net_run(toynet, 3 * MINUTE_MS);
+    assert_int_equal(node->peers, 3);
+    network_toynet_free(toynet);
+}
+
+// A new invitation adds its seed to that of the old one.
+static void seed_that_is_also_listed_with_its_former_key_is_reached(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = pool_of(1);
+    struct net_node *seed = &toynet->nodes[0], *node = add_proxied(toynet);
+    const struct network_seed seeds[] = {{seed->endpoint, seed->identity.dht_key},
+                                         {seed->endpoint, {{9}}}};
+    node->connect_ms = 20000;
+    start_with_seed(node, &seeds[0]);
+    for (size_t i = 1; i < 6; i++) { // the node's caller repeats its list
+        network_add_seed(node->network, &seeds[i % 2], toynet->now);
+        net_run(toynet, 5000);
+    }
+    assert_int_equal(node->peers, 1);
+    assert_int_equal(state_of(node, &seeds[0]), NETWORK_SEED_ANSWERS);
+    assert_int_equal(state_of(node, &seeds[1]), NETWORK_SEED_OTHER_KEY);
+    network_toynet_free(toynet);
+}
+
+static void key_that_is_added_to_a_seed_keeps_other_nodes_at_its_address_out(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = pool_of(1);
+    struct net_node *node = add_proxied(toynet);
+    const struct network_seed keyless = {.endpoint = toynet->nodes[0].endpoint};
+    node->connect_ms = 2000;
+    start_with_seed(node, &keyless);
+    net_run(toynet, 1000);
+    network_add_seed(node->network, &(struct network_seed){keyless.endpoint, {{9}}}, toynet->now);
+    net_run(toynet, MINUTE_MS);
+    assert_int_equal(node->opened, 0);
+    network_toynet_free(toynet);
+}
+
 // The seed is gone for good, and the outage lasts longer than any record.
 static struct net_node *lose_proxy_and_seed(struct network_toynet *toynet, int64_t connected_ms)
 {
@@ -359,6 +411,9 @@ int main(void)
         cmocka_unit_test(wrong_clock_is_found_in_the_answer_and_the_node_joins_once_it_is_set),
         cmocka_unit_test(slow_proxy_has_time_to_connect_and_its_node_passes_on_no_record),
         cmocka_unit_test(node_learns_of_later_nodes_from_its_peers),
+        cmocka_unit_test(node_that_loses_its_udp_later_asks_its_peers_too),
+        cmocka_unit_test(seed_that_is_also_listed_with_its_former_key_is_reached),
+        cmocka_unit_test(key_that_is_added_to_a_seed_keeps_other_nodes_at_its_address_out),
         cmocka_unit_test(dead_proxy_costs_no_known_peer),
         cmocka_unit_test(peers_outlast_two_days_in_which_the_proxy_reaches_none),
         cmocka_unit_test(connections_that_the_proxy_cut_short_are_no_failures),

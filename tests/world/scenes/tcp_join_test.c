@@ -58,6 +58,16 @@ WORLD_TEST(first_node_that_is_its_own_seed_knocks_once)
     assert_int_equal(shoal_logged(scene.node, "connections refused"), 0);
 }
 
+WORLD_TEST(node_does_not_take_itself_for_a_seed_of_an_older_release)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "first-node =\nseed = node");
+    shoal_start(scene.node);
+    world_advance(world, MINUTE);
+    assert_true(banner_says(scene.node, "The seed does not answer"));
+    assert_null(strstr(advice_of(scene.node), "ignores this node"));
+}
+
 WORLD_TEST(settings_test_a_seed_without_udp)
 {
     struct scene scene = scene_begin(world);
