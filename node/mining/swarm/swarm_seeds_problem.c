@@ -10,7 +10,8 @@
     "addresses and onion services."
 #define REFUSAL_ADVICE                                                                             \
     "The seed accepts connections, but ignores this node. A seed of an older release does not "    \
-    "answer over TCP: ask its operator to update it."
+    "answer over TCP: ask its operator to update it. It may also have banned this node, or "       \
+    "its Tor exit."
 #define HIDDEN_ADVICE                                                                              \
     " A seed that was set up anew has another key and is silent, too: ask its operator for a new " \
     "invitation."
