@@ -4,9 +4,12 @@
 #include <string.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
+#include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/swarm/identity_file.h"
+#include "sharechain/pool_built_in.h"
+#include "tests/world/actors/socks_proxy.h"
 #include "tests/world/scenes/cluster.h"
 
 #define VICTIM         1
@@ -141,8 +144,8 @@ static struct intruder *intruder_new(struct shoal *victim, const char *host)
     return intruder;
 }
 
-// Tries the handshake with a new identity and its membership, and says hello.
-static void greet(struct intruder *intruder, struct shoal *victim)
+// Tries the handshake with its identity and membership, and says hello.
+static void shake_hands(struct intruder *intruder, struct shoal *victim)
 {
     static const struct transport_events events = {on_opened, on_message, on_announced,
                                                    on_transport_closed};
@@ -155,8 +158,6 @@ static void greet(struct intruder *intruder, struct shoal *victim)
     assert_int_equal(
         identity_file_read(shoal_data(victim), NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
         IDENTITY_FILE_READ);
-    identity_begin(&intruder->identity, env);
-    assert_true(identity_search(&intruder->identity, IDENTITY_PUZZLE_BITS_TEST, 1 << 20));
     record_init(&record, &intruder->identity, &intruder->membership, 1, now.wall);
     record_sign(&record, &intruder->identity);
     buffer_init(&encoded, RECORD_SIZE_MAX);
@@ -174,6 +175,14 @@ static void greet(struct intruder *intruder, struct shoal *victim)
     say(intruder, &(struct peer_message){.type = PEER_HELLO, .version = PEER_VERSION});
     flush(intruder);
     world_advance(intruder->world, SECOND);
+}
+
+// The same with a new identity.
+static void greet(struct intruder *intruder, struct shoal *victim)
+{
+    identity_begin(&intruder->identity, world_env(intruder->world));
+    assert_true(identity_search(&intruder->identity, IDENTITY_PUZZLE_BITS_TEST, 1 << 20));
+    shake_hands(intruder, victim);
 }
 
 static struct intruder *member_new(struct cluster *cluster)
@@ -306,4 +315,74 @@ WORLD_TEST(member_that_forges_shares_is_banned)
         world_advance(world, SECOND);
     }
     assert_banned(&cluster, intruder, "sent an invalid share");
+}
+
+// An identity for a main chain takes seconds of work, so these were made beforehand.
+static struct identity solved_identity(size_t index)
+{
+    static const char *const files[] = {
+        "73686f616c6b65790175ab768a7721b1ad980bdd2621caa56ad4bef4ea24cc50ea75f6634db8bc22e0"
+        "55c371273924dd10ffb1e838ef3991832e33c6359f9980f68e0ebd89c979b82a6c9a233d6788429c57"
+        "ea42a290795131212346823bff7233fc491b6b8e284eec1dc8d412d2536de1f1ade53b8cfa18f3",
+        "73686f616c6b6579014030213908463b8c3b090510421b5bb49b7984f6a944c80792da6a1632482ccd"
+        "6fc52acc15016c5a7eb9fa7f3306cc832e4a38d80ab54b16ba542d83f67539bc11290d83bcebca28ca"
+        "0cc2708f4071668fb2b05d541c176e5af383ebc733202061fbb32da7b968f93e55f32c2c722990",
+        "73686f616c6b657901d77bd6c9d5db0af9690195492c051bd686accefcc7564d0503c6d70240dcbf37"
+        "b4000d4322845788d699d7ff1b2d3bcd06c5025fb57b0cb1f542edbb08726f22a5d922493c7a52eb75"
+        "9a31fb07479fbc4b62a94b73d87b3a2ada9bae25b1d36190b17cd4ede3a2680c840a5a31bfc597"};
+    uint8_t bytes[IDENTITY_KEY_FILE_SIZE];
+    struct identity identity;
+    assert_true(hex_decode(files[index], 2 * sizeof(bytes), bytes, sizeof(bytes)));
+    assert_int_equal(identity_decode(bytes, sizeof(bytes), IDENTITY_PUZZLE_BITS, &identity),
+                     IDENTITY_OK);
+    return identity;
+}
+
+static struct shoal *add_public_node(struct world *world, const char *name)
+{
+    struct pool pool;
+    assert_true(pool_built_in_find("litecoin", &pool));
+    struct shoal *node = shoal_new(world, name, &pool);
+    shoal_configure(node, "first-node =\npool = litecoin\nrendezvous = 0\nseed = victim\n"
+                          "daemon = http://127.0.0.1:9332");
+    shoal_give_identity(node);
+    return node;
+}
+
+static struct intruder *come_from_exit(struct shoal *victim, size_t identity)
+{
+    struct intruder *intruder = intruder_new(victim, "tor");
+    intruder->membership.puzzle_bits = IDENTITY_PUZZLE_BITS;
+    intruder->identity = solved_identity(identity);
+    shake_hands(intruder, victim);
+    return intruder;
+}
+
+// Only pools of main chains ban addresses.
+WORLD_TEST(ban_of_an_exit_address_leaves_the_node_that_was_connected_from_it)
+{
+    struct error error;
+    struct shoal *victim = add_public_node(world, "victim");
+    struct shoal *honest = add_public_node(world, "honest");
+    const struct identity hidden = solved_identity(0);
+    assert_true(identity_file_write_proxied(shoal_data(honest), &hidden, &error));
+    shoal_configure(honest, "proxy = %s", socks_proxy_url(socks_proxy_new(world, "tor")));
+    shoal_start(victim);
+    shoal_start(honest);
+    world_until(world, node_peers(victim) == 1, MINUTE);
+
+    struct intruder *intruder = come_from_exit(victim, 1);
+    assert_int_equal(node_peers(victim), 2);
+    transport_send(intruder->transport, TRANSPORT_LANE_URGENT, PEER_HELLO, "x", 1);
+    flush(intruder);
+    world_advance(world, MINUTE);
+    assert_true(intruder->was_told_banned);
+    assert_null(come_from_exit(victim, 2)->connection);
+    assert_int_equal(node_peers(victim), 1);
+    assert_int_equal(shoal_logged(honest, "peer disconnected"), 0);
+
+    shoal_stop(honest);
+    world_until(world, node_peers(victim) == 0, MINUTE);
+    shoal_start(honest);
+    world_until(world, node_peers(victim) == 1, MINUTE);
 }
