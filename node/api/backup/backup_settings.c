@@ -108,12 +108,12 @@ static void keep_proxy(struct fitting *fitting)
                                     "this machine has another one, change it in Settings.");
 }
 
-static bool write_setup(const struct fitting *fitting, struct error *error)
+static bool write_setup(const char *folder, const struct config *setup, struct error *error)
 {
     struct buffer text;
     buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
-    config_setup_write(&fitting->setup, fitting->folder, &text);
-    bool is_written = backup_write(fitting->folder, CONFIG_SETUP_FILE, &text, error);
+    config_setup_write(setup, folder, &text);
+    bool is_written = backup_write(folder, CONFIG_SETUP_FILE, &text, error);
     secret_clear(&text);
     return is_written;
 }
@@ -124,8 +124,8 @@ static bool read_fresh(struct fitting *fitting, struct error *error)
     char path[BACKUP_PATH_SIZE];
     const struct backup_machine *machine = fitting->machine;
     backup_path(fitting->folder, BACKUP_POOL, path);
-    bool is_written =
-        config_setup_set(&fitting->setup, "pool", path, error) && write_setup(fitting, error);
+    bool is_written = config_setup_set(&fitting->setup, "pool", path, error) &&
+                      write_setup(fitting->folder, &fitting->setup, error);
     config_setup_remove(&fitting->setup, "pool");
     backup_path(fitting->folder, CONFIG_SETUP_FILE, path);
     return is_written &&
@@ -262,7 +262,7 @@ static bool fit(struct fitting *fitting, struct error *error)
     for (size_t i = 0; i < LISTENERS_COUNT; i++)
         fit_addresses(fitting, listeners[i].key, listeners[i].clients);
     fit_daemon(fitting);
-    return write_setup(fitting, error);
+    return write_setup(fitting->folder, &fitting->setup, error);
 }
 
 bool backup_settings_fit(const char *folder, const struct pool *pool,
@@ -312,6 +312,24 @@ static void inspect_address(const struct inspection *inspection, const char *key
     warn_of(inspection, &fault);
 }
 
+void backup_settings_keep_proxy(const struct config *own, const char *data)
+{
+    char path[BACKUP_PATH_SIZE];
+    struct error ignored;
+    if (!has_chosen_proxy(own))
+        return;
+    struct config *setup = memory_new(1, sizeof(*setup));
+    backup_path(data, CONFIG_SETUP_FILE, path);
+    backup_use_rights_of(data);
+    bool is_read = config_setup_read(path, setup, &ignored);
+    backup_use_own_rights();
+    config_copy_key(setup, own, "proxy");
+    if (is_read)
+        (void)write_setup(data, setup, &ignored);
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+}
+
 void backup_settings_check(const struct config *own, const struct config *restored,
                            void (*warn)(const char *text))
 {
@@ -319,8 +337,8 @@ void backup_settings_check(const struct config *own, const struct config *restor
     struct certificate_files files = {.identity = NULL};
     struct error fault;
     if (has_chosen_proxy(own) && restored->proxy[0] == '\0') {
-        error_set(&fault,
-                  "proxy: the backup has none, so peers will see the IP address of this machine");
+        error_set(&fault, "proxy: it could not be kept, so peers will see the IP address of this "
+                          "machine; set it again before the start");
         warn_of(&inspection, &fault);
     }
     if (inspection.loop == NULL)

@@ -161,8 +161,10 @@ int command_restore(struct command_line *line)
         backup_check(restore.from, &restore.document, &restore.error) &&
         open_data(&restore, command_line_has(line, "replace")) &&
         backup_restore(restore.from, &restore.document, restore.data, &restore.error);
-    if (is_restored)
+    if (is_restored) {
+        backup_settings_keep_proxy(restore.config, restore.data);
         backup_upload_discard(restore.data); // the next start would restore it over this one
+    }
     int status = is_restored ? print_result(line, &restore)
                              : command_fail(EXIT_FAILED, "not restored: %s", restore.error.text);
     backup_files_clear(&restore.document.files);

@@ -81,10 +81,12 @@ WORLD_TEST(restore_keeps_the_proxy_that_the_owner_has_chosen)
         world_advance(world, 5 * SECOND);
         assert_true(truth_at(shoal_ask(scene.node, "status"), "proxy.is_up"));
     }
-    // The command starts no node, so it can leave the correction to the owner.
     shoal_stop(scene.node);
-    assert_contains(shoal_try(scene.node, "restore %s --replace", saved).error,
-                    "proxy: the backup has none");
+    struct command_output restored = shoal_try(scene.node, "restore %s --replace", saved);
+    assert_contains(restored.out, "restored to");
+    assert_null(strstr(restored.error, "proxy"));
+    shoal_start(scene.node);
+    assert_true(truth_at(shoal_ask(scene.node, "status"), "proxy.is_up"));
 }
 
 // A template for containers may set the key to an empty value, and a backup then has that, too.
