@@ -89,8 +89,12 @@ static bool test(struct settings_change *change)
         return false;
     bool has_new_seeds = change->before.seed.count == 0 && fresh->seed.count > 0;
     bool keeps_peers = change->running.proxy[0] != '\0';
-    return change->is_first_start || (keeps_peers && !has_new_seeds) ||
-           settings_seeds_test(change, !fresh->is_first_node);
+    if (change->is_first_start || (keeps_peers && !has_new_seeds))
+        return true;
+    // The first node of a pool that has members would go on with a chain of its own.
+    if (change->has_had_peers && fresh->seed.count == 0)
+        return settings_seeds_fail_behind_proxy(change);
+    return settings_seeds_test(change, change->has_had_peers || !fresh->is_first_node);
 }
 
 const struct settings_card settings_proxy = {"proxy", edit, test};

@@ -161,6 +161,11 @@ static void on_sync_changed(void *context, enum sync_phase phase, struct now now
     swarm->events.changed(swarm->events.context);
 }
 
+bool swarm_has_failing_proxy(const struct swarm *swarm)
+{
+    return swarm->is_proxied && net_loop_proxy(swarm->core->loop)->view.state != NET_PROXY_UP;
+}
+
 static void on_alone(void *context, struct now now)
 {
     struct swarm *swarm = context;
@@ -168,7 +173,8 @@ static void on_alone(void *context, struct now now)
     swarm->is_alone = true;
     swarm->events.changed(swarm->events.context);
     struct swarm_problem problem = swarm_problem(swarm);
-    if (problem.text != NULL)
+    // A proxy that fails has a line of its own, and advice about seeds would mislead.
+    if (problem.text != NULL && !swarm_has_failing_proxy(swarm))
         log_event(swarm->core->log, LOG_ERROR, "network", problem.text,
                   LOG_U64("seconds", NETWORK_ALONE_MS / 1000),
                   LOG_TEXT("what_to_do", problem.advice));

@@ -241,5 +241,6 @@ void swarm_chain_turn(struct swarm *swarm, struct now now);
 bool swarm_has_peers(const struct swarm *swarm);
 // Starts the engine as soon as identity and seeds are ready.
 void swarm_begin_if_ready(struct swarm *swarm);
+bool swarm_has_failing_proxy(const struct swarm *swarm);
 
 #endif

@@ -119,12 +119,6 @@ static void on_drained(void *context, struct net_connection *connection)
         network_drained(swarm->network, stream->number, net_loop_now(swarm->core->loop));
 }
 
-static bool has_proxy_failed(const struct swarm_stream *stream)
-{
-    return stream->swarm->is_proxied && !stream->is_connected &&
-           net_loop_proxy(stream->swarm->core->loop)->view.state != NET_PROXY_UP;
-}
-
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
 {
     struct swarm_stream *stream = context;
@@ -135,7 +129,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
         struct swarm *swarm = stream->swarm;
         struct now now = net_loop_now(swarm->core->loop);
         forget(stream);
-        if (has_proxy_failed(stream))
+        if (!stream->is_connected && swarm_has_failing_proxy(swarm))
             network_postponed(swarm->network, number, now);
         else
             network_closed(swarm->network, number, now);

@@ -90,6 +90,7 @@ WORLD_TEST(proxy_that_is_down_is_reported_everywhere)
     assert_contains(status.out, "The proxy is down");
     assert_contains(status.out, "Start Tor");
     assert_null(strstr(status.out, "seed"));
+    assert_null(strstr(shoal_log(node), "that the seeds run"));
     assert_true(client_metric(visitor, "shoal_proxy_up") == 0);
     struct answer shown = client_get(visitor, "status");
     assert_string_equal(text_at(shown.json, "network.problem"), "the proxy is down");
@@ -167,6 +168,22 @@ WORLD_TEST(settings_try_the_proxy_and_remove_it_only_on_request)
     assert_true(has_proxy(node));
     assert_contains(post(node, "proxy", "{'use':'0'}").text, "\"restarts\":true");
     assert_false(has_proxy(node));
+}
+
+WORLD_TEST(first_node_with_members_needs_a_seed_for_its_proxy)
+{
+    struct hideout hideout = prepare(scene_begin(world));
+    struct shoal *first = hideout.scene.node;
+    assert_contains(post(first, "proxy", "{'mode':'test','proxy':'tor:9050'}").text,
+                    "The proxy at tor:9050 answers");
+    shoal_seed(hideout.node, first);
+    shoal_start(hideout.node);
+    world_until(world, node_peers(first) == 1, MINUTE);
+    assert_refused(post(first, "proxy", "{'proxy':'tor:9050'}"), "seeds", "Enter a seed");
+    assert_contains(post(first, "proxy", "{'proxy':'tor:9050','seeds':'hidden'}").text,
+                    "\"restarts\":true");
+    assert_true(has_proxy(first));
+    world_until(world, node_peers(first) == 1, MINUTE);
 }
 
 WORLD_TEST(public_pool_gets_its_seed_together_with_the_proxy)
