@@ -178,7 +178,7 @@ static void read_url(struct exporter *exporter)
     explicit_bzero(&exporter->url, sizeof(exporter->url));
     drop_all(exporter);
     error_set(&problem,
-              "otlp-url is malformed, or has over %d characters in its user or password, or over "
+              "otlp-url: is malformed, or has over %d characters in its user or password, or over "
               "%d in the rest",
               HTTP_SECRET_SIZE - 1, HTTP_URL_SIZE - 1);
     if (exporter->configured[0] != '\0')

@@ -12,7 +12,7 @@ enum span_kind { SPAN_INTERNAL = 1, SPAN_CLIENT = 3 };
 #define ANSWER_TOKENS_MAX 256
 #define MESSAGE_SIZE      400
 
-struct request {
+struct otlp_writer {
     struct json_writer json;
     const struct otlp_origin *origin;
     uint8_t trace_id[16];
@@ -20,7 +20,7 @@ struct request {
     uint8_t spans_count;
 };
 
-struct span {
+struct otlp_span {
     const char *name;
     enum span_kind kind;
     uint64_t began_ns, ended_ns;
@@ -39,35 +39,34 @@ static void write_attribute(struct json_writer *json, const char *key, const cha
     json_end_object(json);
 }
 
-static void add_text(struct request *request, const char *key, const char *text)
+static void add_text(struct otlp_writer *writer, const char *key, const char *text)
 {
-    write_attribute(&request->json, key, "stringValue", text);
+    write_attribute(&writer->json, key, "stringValue", text);
 }
 
-static void add_number(struct request *request, const char *key, int64_t number)
+static void add_number(struct otlp_writer *writer, const char *key, int64_t number)
 {
     char digits[24];
     snprintf(digits, sizeof(digits), "%" PRId64, number);
-    write_attribute(&request->json, key, "intValue", digits);
+    write_attribute(&writer->json, key, "intValue", digits);
 }
 
 // The first span is the root, and the parent of all others. Attributes follow, then end_span.
-static void begin_span(struct request *request, const struct span *span)
+static void begin_span(struct otlp_writer *writer, const struct otlp_span *span)
 {
-    struct json_writer *json = &request->json;
+    struct json_writer *json = &writer->json;
     uint8_t id[SPAN_ID_SIZE];
-    memcpy(id, request->root_id, sizeof(id));
-    id[SPAN_ID_SIZE - 1] += request->spans_count;
+    memcpy(id, writer->root_id, sizeof(id));
+    id[SPAN_ID_SIZE - 1] += writer->spans_count;
     json_begin_object(json, NULL);
-    json_write_hex(json, "traceId", request->trace_id, sizeof(request->trace_id));
+    json_write_hex(json, "traceId", writer->trace_id, sizeof(writer->trace_id));
     json_write_hex(json, "spanId", id, sizeof(id));
-    if (request->spans_count++ > 0)
-        json_write_hex(json, "parentSpanId", request->root_id, sizeof(request->root_id));
+    if (writer->spans_count++ > 0)
+        json_write_hex(json, "parentSpanId", writer->root_id, sizeof(writer->root_id));
     json_write_text(json, "name", span->name);
     json_write_u64(json, "kind", span->kind);
-    json_write_u64_text(json, "startTimeUnixNano",
-                        span->began_ns + request->origin->unix_offset_ns);
-    json_write_u64_text(json, "endTimeUnixNano", span->ended_ns + request->origin->unix_offset_ns);
+    json_write_u64_text(json, "startTimeUnixNano", span->began_ns + writer->origin->unix_offset_ns);
+    json_write_u64_text(json, "endTimeUnixNano", span->ended_ns + writer->origin->unix_offset_ns);
     if (span->error != NULL) {
         json_begin_object(json, "status");
         json_write_text(json, "message", span->error);
@@ -77,23 +76,23 @@ static void begin_span(struct request *request, const struct span *span)
     json_begin_array(json, "attributes");
 }
 
-static void end_span(struct request *request)
+static void end_span(struct otlp_writer *writer)
 {
-    json_end_array(&request->json);
-    json_end_object(&request->json);
+    json_end_array(&writer->json);
+    json_end_object(&writer->json);
 }
 
 // A stage that was not reached has no span.
-static void write_stage(struct request *request, const char *name, uint64_t began_ns,
+static void write_stage(struct otlp_writer *writer, const char *name, uint64_t began_ns,
                         uint64_t ended_ns)
 {
     if (ended_ns == 0)
         return;
-    begin_span(request, &(struct span){name, SPAN_INTERNAL, began_ns, ended_ns, NULL});
-    end_span(request);
+    begin_span(writer, &(struct otlp_span){name, SPAN_INTERNAL, began_ns, ended_ns, NULL});
+    end_span(writer);
 }
 
-static void begin_root(struct request *request, const struct trace *trace, const char *name,
+static void begin_root(struct otlp_writer *writer, const struct trace *trace, const char *name,
                        const char *error)
 {
     static const char *const sources[] = {[TRACE_DAEMON] = "daemon",
@@ -101,85 +100,86 @@ static void begin_root(struct request *request, const struct trace *trace, const
                                           [TRACE_PROVISIONAL] = "provisional"};
     char hash[65];
     hash_to_display(&trace->block.id, hash);
-    begin_span(request,
-               &(struct span){name, SPAN_INTERNAL, trace->began_ns, trace->ended_ns, error});
-    add_text(request, "shoal.chain", request->origin->chain);
-    add_number(request, "shoal.block.height", trace->block.height);
-    add_text(request, "shoal.block.hash", hash);
-    add_text(request, "shoal.template", sources[trace->block.source]);
+    begin_span(writer,
+               &(struct otlp_span){name, SPAN_INTERNAL, trace->began_ns, trace->ended_ns, error});
+    add_text(writer, "shoal.chain", writer->origin->chain);
+    add_number(writer, "shoal.block.height", trace->block.height);
+    add_text(writer, "shoal.block.hash", hash);
+    add_text(writer, "shoal.template", sources[trace->block.source]);
 }
 
-static void write_new_block(struct request *request, const struct trace *trace)
+static void write_new_block(struct otlp_writer *writer, const struct trace *trace)
 {
     const char *outcome = trace->last_ns != 0 ? "notified" : "no miners";
-    begin_root(request, trace, "new block", NULL);
-    add_text(request, "shoal.outcome", trace->is_overtaken ? "overtaken" : outcome);
-    end_span(request);
-    write_stage(request, "make work", trace->began_ns, trace->work_made_ns);
-    write_stage(request, "notify first miner", trace->work_made_ns, trace->first_ns);
-    write_stage(request, "notify other miners", trace->first_ns, trace->last_ns);
+    begin_root(writer, trace, "new block", NULL);
+    add_text(writer, "shoal.outcome", trace->is_overtaken ? "overtaken" : outcome);
+    end_span(writer);
+    write_stage(writer, "make work", trace->began_ns, trace->work_made_ns);
+    write_stage(writer, "notify first miner", trace->work_made_ns, trace->first_ns);
+    write_stage(writer, "notify other miners", trace->first_ns, trace->last_ns);
 }
 
-static void write_answer(struct request *request, const struct trace *trace, size_t i)
+static void write_answer(struct otlp_writer *writer, const struct trace *trace, size_t i)
 {
     const struct trace_answer *answer = &trace->answers[i];
     bool is_lender = trace->block.source == TRACE_LENDER, is_missing = answer->at_ns == 0;
     const char *fate = is_missing ? "no answer" : answer->fate;
     const char *error = answer->reason[0] != '\0' ? answer->reason : fate;
-    begin_span(request, &(struct span){.name = is_lender ? "hand over to lender" : "submit block",
-                                       .kind = SPAN_CLIENT,
-                                       .began_ns = trace->began_ns,
-                                       .ended_ns = is_missing ? trace->ended_ns : answer->at_ns,
-                                       .error = answer->is_taken ? NULL : error});
+    begin_span(writer,
+               &(struct otlp_span){.name = is_lender ? "hand over to lender" : "submit block",
+                                   .kind = SPAN_CLIENT,
+                                   .began_ns = trace->began_ns,
+                                   .ended_ns = is_missing ? trace->ended_ns : answer->at_ns,
+                                   .error = answer->is_taken ? NULL : error});
     if (!is_lender)
-        add_number(request, "shoal.daemon", (int64_t)i + 1);
-    add_text(request, "shoal.fate", fate);
-    end_span(request);
+        add_number(writer, "shoal.daemon", (int64_t)i + 1);
+    add_text(writer, "shoal.fate", fate);
+    end_span(writer);
 }
 
-static void write_found_block(struct request *request, const struct trace *trace)
+static void write_found_block(struct otlp_writer *writer, const struct trace *trace)
 {
     bool is_taken = false;
     for (size_t i = 0; i < trace->answers_count; i++)
         is_taken = is_taken || trace->answers[i].is_taken;
-    begin_root(request, trace, "found block", is_taken ? NULL : "not accepted");
-    add_number(request, "shoal.peers", trace->peers_count);
-    end_span(request);
+    begin_root(writer, trace, "found block", is_taken ? NULL : "not accepted");
+    add_number(writer, "shoal.peers", trace->peers_count);
+    end_span(writer);
     for (size_t i = 0; i < trace->answers_count; i++)
-        write_answer(request, trace, i);
-    write_stage(request, "send to first peer", trace->began_ns, trace->first_ns);
-    write_stage(request, "send to other peers", trace->first_ns, trace->last_ns);
+        write_answer(writer, trace, i);
+    write_stage(writer, "send to first peer", trace->began_ns, trace->first_ns);
+    write_stage(writer, "send to other peers", trace->first_ns, trace->last_ns);
 }
 
-static void write_resource(struct request *request)
+static void write_resource(struct otlp_writer *writer)
 {
-    const struct otlp_origin *origin = request->origin;
-    json_begin_object(&request->json, "resource");
-    json_begin_array(&request->json, "attributes");
-    add_text(request, "service.name", "shoal");
-    add_text(request, "service.version", SHOAL_VERSION);
+    const struct otlp_origin *origin = writer->origin;
+    json_begin_object(&writer->json, "resource");
+    json_begin_array(&writer->json, "attributes");
+    add_text(writer, "service.name", "shoal");
+    add_text(writer, "service.version", SHOAL_VERSION);
     if (origin->node_id != NULL) {
         char id[65];
         hash_to_hex(origin->node_id, id);
-        add_text(request, "service.instance.id", id);
+        add_text(writer, "service.instance.id", id);
     }
-    add_text(request, "shoal.pool", origin->pool);
-    json_end_array(&request->json);
-    json_end_object(&request->json);
+    add_text(writer, "shoal.pool", origin->pool);
+    json_end_array(&writer->json);
+    json_end_object(&writer->json);
 }
 
 void otlp_write_request(const struct trace *trace, const struct otlp_origin *origin,
                         struct buffer *out)
 {
-    struct request request = {.origin = origin};
-    struct json_writer *json = &request.json;
-    env_random_bytes(origin->env, request.trace_id, sizeof(request.trace_id));
-    env_random_bytes(origin->env, request.root_id, sizeof(request.root_id));
+    struct otlp_writer writer = {.origin = origin};
+    struct json_writer *json = &writer.json;
+    env_random_bytes(origin->env, writer.trace_id, sizeof(writer.trace_id));
+    env_random_bytes(origin->env, writer.root_id, sizeof(writer.root_id));
     json_writer_init(json, out);
     json_begin_object(json, NULL);
     json_begin_array(json, "resourceSpans");
     json_begin_object(json, NULL);
-    write_resource(&request);
+    write_resource(&writer);
     json_begin_array(json, "scopeSpans");
     json_begin_object(json, NULL);
     json_begin_object(json, "scope");
@@ -187,9 +187,9 @@ void otlp_write_request(const struct trace *trace, const struct otlp_origin *ori
     json_end_object(json);
     json_begin_array(json, "spans");
     if (trace->kind == TRACE_NEW_BLOCK)
-        write_new_block(&request, trace);
+        write_new_block(&writer, trace);
     else
-        write_found_block(&request, trace);
+        write_found_block(&writer, trace);
     for (int level = 0; level < 3; level++) { // spans, scopeSpans, resourceSpans
         json_end_array(json);
         json_end_object(json);
