@@ -14,6 +14,8 @@
 #include "node/base/text/typed_price.h"
 #include "node/base/text/text.h"
 
+_Static_assert(PROXY_URL_SIZE == CONFIG_TEXT_SIZE, "proxy_url_read rewrites a value in place");
+
 #define FIELD(field) offsetof(struct config, field), sizeof(((struct config *)NULL)->field)
 #define NO_RANGE     .min = 0, .max = 0
 

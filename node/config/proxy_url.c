@@ -75,7 +75,7 @@ bool proxy_url_parse(const char *text, struct proxy_url *proxy, struct error *wr
            read_host((struct text_span){host, size}, proxy, wrong);
 }
 
-bool proxy_url_read(char text[CONFIG_TEXT_SIZE], struct error *wrong)
+bool proxy_url_read(char text[PROXY_URL_SIZE], struct error *wrong)
 {
     struct text_span plain = plain_text_trim_item(text_span_of(text));
     memmove(text, plain.at, plain.size);
@@ -87,12 +87,12 @@ bool proxy_url_read(char text[CONFIG_TEXT_SIZE], struct error *wrong)
         return false;
     const char *rest = skip_scheme(text, wrong);
     size_t scheme_size = sizeof(SCHEME) - 1, size = scheme_size + strlen(rest);
-    if (size >= CONFIG_TEXT_SIZE)
+    if (size >= PROXY_URL_SIZE)
         return error_set(wrong, "is too long");
     memmove(text + scheme_size, rest, size - scheme_size);
     memcpy(text, SCHEME, scheme_size);
     size -= text[size - 1] == '/' ? 1 : 0;
-    memset(text + size, 0, CONFIG_TEXT_SIZE - size);
+    memset(text + size, 0, PROXY_URL_SIZE - size);
     return true;
 }
 

@@ -3,9 +3,9 @@
 #ifndef SHOAL_NODE_CONFIG_PROXY_URL_H
 #define SHOAL_NODE_CONFIG_PROXY_URL_H
 
-#include "node/config/config.h"
 #include "node/config/host_port.h"
 
+#define PROXY_URL_SIZE      1024
 #define PROXY_URL_PART_SIZE 256 // RFC 1929 has one byte for each size
 #define PROXY_URL_NAME_SIZE (CONFIG_HOST_SIZE + 8)
 #define PROXY_URL_RANGE     "socks5://HOST:PORT, such as socks5://127.0.0.1:9050 for Tor, or empty"
@@ -24,7 +24,7 @@ struct proxy_url {
 // not repeat the text: "has no valid port (1 to 65535)". The caller wipes the password.
 bool proxy_url_parse(const char *text, struct proxy_url *proxy, struct error *wrong);
 // Checks a typed value, and rewrites its scheme as socks5://.
-bool proxy_url_read(char text[CONFIG_TEXT_SIZE], struct error *wrong);
+bool proxy_url_read(char text[PROXY_URL_SIZE], struct error *wrong);
 // True for a text with more than scheme, host and port. It may be a wrong value: sellers of proxies
 // list them as HOST:PORT:USER:PASSWORD.
 bool proxy_url_may_have_password(struct text_span text);
