@@ -6,15 +6,17 @@
 #include "dht/transport/transport.h"
 #include "node/base/hex.h"
 #include "node/base/memory.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/pool_built_in.h"
 #include "tests/world/actors/socks_proxy.h"
 #include "tests/world/scenes/cluster.h"
 
-#define VICTIM         1
-#define SHARE_NONCE_AT 77 // after the version, at the end of the header
-#define PIECE_SIZE     65536
+#define VICTIM     1
+#define NONCE_AT   76 // in a header
+#define PIECE_SIZE 65536
 
 struct intruder {
     struct world *world;
@@ -57,7 +59,12 @@ static void forge(struct intruder *intruder, const struct peer_message *heard)
     if (heard->type != PEER_SHARE && heard->type != PEER_LINK)
         return;
     uint8_t *share = memory_copy(heard->share.data, heard->share.size);
-    share[SHARE_NONCE_AT + 3] ^= 0x80;
+    uint8_t *header = share + (share[0] > 1 ? 2 : 1); // after the version, and its flags
+    struct hash256 hash;
+    do { // links are cheap here, so some nonces would make one
+        header[NONCE_AT]++;
+        sha256d(header, HEADER_SIZE, &hash);
+    } while (hash.bytes[sizeof(hash.bytes) - 1] < 0x80);
     say(intruder, &(struct peer_message){.type = PEER_SHARE, .share = {share, heard->share.size}});
     free(share);
 }
