@@ -238,7 +238,6 @@ static void drain(const struct site *site)
     char program[PROCESS_PATH_SIZE], text[4096];
     process_path("shoal", program);
     const char *argv[] = {program, "drain", "--data", site->scene->data, NULL};
-    load_close(&site->scene->node, 0);
     site_load_expect_close(site->load);
     process_output(argv, text, sizeof text);
     await_all(site, &site->counts->closed, "were sent away");

@@ -549,7 +549,8 @@ void site_load_step(struct site_load *load)
         dial(load, load->dialed++);
     if (load->is_mining)
         submit_due(load);
-    load_poll(&load->scene->node, 0);
+    if (load->state != SITE_CLOSING)
+        load_poll(&load->scene->node, 0);
     int count = epoll_wait(load->epoll, events, EVENTS_MAX, 1);
     for (int i = 0; i < count; i++)
         serve(load, events[i].data.ptr);
