@@ -566,7 +566,7 @@ struct site_load *site_load_new(struct scene *scene, size_t miners, size_t devic
                                .miners_count = miners,
                                .connections_count = proxies + devices,
                                .proxies_count = proxies,
-                               .waiting_max = net_backlog_max()};
+                               .waiting_max = net_backlog_max() / 2};
     load->connections = memory_new(load->connections_count, sizeof *load->connections);
     if (load->epoll < 0 || !net_env_init(&load->env, NULL))
         process_fail("the miners cannot start");

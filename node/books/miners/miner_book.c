@@ -460,7 +460,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->by_name = map_new(options->env);
     book->hosts = map_new(options->env);
     book->sessions = map_new(options->env);
-    book->left_out_until = book->loaded.mono = now.mono;
+    book->counts_until = book->left_out_until = book->loaded.mono = now.mono;
     book->turn_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
@@ -563,6 +563,11 @@ void miner_book_tick(struct miner_book *book, struct now now)
         return;
     book->turn_at = mono_after(now.mono, TURN_MS);
     miner_book_forget_inactive(book, now);
+    book->counts_until = now.mono;
+    if (book->workers.count >= WORKERS_COUNTED_AHEAD) {
+        book->counts = miner_book_count_workers(book, NULL, now);
+        book->counts_until = mono_after(now.mono, 2 * TURN_MS);
+    }
     // A float cannot add up millions of single shares. Saving settles the other histories.
     histories_settle(book->whole->histories);
     if (book->options.store == NULL)

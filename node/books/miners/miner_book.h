@@ -183,7 +183,9 @@ typedef void worker_found(void *context, const struct script *payout, const stru
 // below `most` only at the end. A walk finds each worker that stays in the book exactly once.
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
                                size_t most, worker_found *found, void *context);
-// Numbers of workers by state. payout: NULL for all addresses.
+// Numbers of workers by state. payout: NULL for all addresses. Several documents of a page have
+// those, so from WORKERS_COUNTED_AHEAD on they are the numbers of the last miner_book_tick.
+#define WORKERS_COUNTED_AHEAD 16384
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now);
 

@@ -117,6 +117,9 @@ struct miner_book {
     // The beginning of the newest loaded bucket (without one, the start), and when it was loaded.
     struct now loaded;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start
+    // The workers of a large book by state, as the last step of the rounds has counted them.
+    struct worker_counts counts;
+    struct mono_time counts_until;
     struct round groups_round, workers_round, histories_round;
 };
 

@@ -214,6 +214,8 @@ struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now)
 {
     struct worker_counts counts = {{0}};
+    if (payout == NULL && !mono_is_due(book->counts_until, now))
+        return book->counts;
     struct worker_walk walk = walk_of(book, payout);
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         struct worker_view view = {.connections = worker_connections(book, worker, now)};

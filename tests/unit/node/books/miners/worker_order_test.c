@@ -63,6 +63,30 @@ static void walk_in_steps_finds_each_worker_once_while_others_leave(void **state
     assert_int_equal(expected, WORKERS);
 }
 
+static size_t count_mining(const struct fixture *fixture)
+{
+    return miner_book_count_workers(fixture->book, NULL, fixture->now).of[WORKER_MINING];
+}
+
+static void large_book_counts_its_workers_once_a_second(void **state)
+{
+    struct fixture *fixture = *state;
+    fixture->workers_max = WORKERS_COUNTED_AHEAD;
+    restart(fixture, 0);
+    for (size_t i = 0; i < WORKERS_COUNTED_AHEAD; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "w%zu", i);
+        connect_as(fixture, i + 100, 1, name);
+    }
+    for (size_t gone = 0; gone < 2; gone++) {
+        pass_s(fixture, 1);
+        miner_book_tick(fixture->book, fixture->now);
+        miner_book_gone(fixture->book, gone + 100, fixture->now);
+        // With one worker less, the book is small enough to count at each question.
+        assert_int_equal(count_mining(fixture), WORKERS_COUNTED_AHEAD - 2 * gone);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -70,6 +94,8 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(walk_in_steps_finds_each_worker_once_while_others_leave,
                                         set_up, tear_down),
+        cmocka_unit_test_setup_teardown(large_book_counts_its_workers_once_a_second, set_up,
+                                        tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
