@@ -273,7 +273,7 @@ void watch_money_look(struct watch_money *watch, const struct look *look, int64_
         look_for_blocks(&check, coin);
         look_for_payments(&check, coin);
     }
-    view_each_miner(look->view, look->now, see_best, &check);
+    view_each_address(look->view, look->now, see_best, &check);
     double difficulty = view_network_difficulty(look->view);
     for (size_t i = 0; i < check.facts.count; i++)
         check.facts.items[i].usual = difficulty;

@@ -46,6 +46,19 @@ void view_each_miner(const struct view *view, struct now now, view_miner_visit *
     miner_book_each(view->books->miner_book, now, see_miner, &walk);
 }
 
+static void see_address(void *context, const struct miner_view *book)
+{
+    const struct book_walk *walk = context;
+    walk->visit_miner(walk->context, &(struct view_miner){.book = *book, .is_known = true});
+}
+
+void view_each_address(const struct view *view, struct now now, view_miner_visit *visit,
+                       void *context)
+{
+    struct book_walk walk = {view, now, .visit_miner = visit, .context = context};
+    miner_book_each(view->books->miner_book, now, see_address, &walk);
+}
+
 static void add_miner(void *context, const struct miner_view *miner)
 {
     struct view_miners *list = context;
@@ -209,7 +222,8 @@ void view_workers_init(struct view_workers *list, const struct view *view,
     const struct miner_book *book = view->books->miner_book;
     size_t count = miner_book_list_workers(book, payout, view_now(view), NULL, 0);
     size_t prefix_size = strlen(choice->prefix);
-    *list = (struct view_workers){.view = view, .lines = memory_new(count, sizeof(*list->lines))};
+    *list = (struct view_workers){.view = view,
+                                  .lines = memory_resize(NULL, count + 1, sizeof(*list->lines))};
     miner_book_list_workers(book, payout, view_now(view), list->lines, count);
     for (size_t i = 0; i < count; i++) {
         if (prefix_size > 0 && strncmp(list->lines[i].name, choice->prefix, prefix_size) != 0)
@@ -235,20 +249,30 @@ struct view_worker view_workers_get(const struct view_workers *list, size_t inde
     return make_worker(line->payout, &book);
 }
 
+// The names are in no cache, and the groups read them in order.
+static const char *name_at(const struct view_workers *list, size_t index)
+{
+    if (index + WORKERS_AHEAD < list->count)
+        memory_prefetch(list->lines[index + WORKERS_AHEAD].name, 1);
+    return list->lines[index].name;
+}
+
 void view_workers_each_group(const struct view_workers *list, view_group_visit *visit,
                              void *context)
 {
     size_t common = SIZE_MAX, groups = 0;
     for (size_t i = 0; i < list->count && common > 0; i++)
-        common = worker_group_common(list->lines[0].name, list->lines[i].name, common);
+        common = worker_group_common(list->lines[0].name, name_at(list, i), common);
     for (size_t i = 0; i < list->count && groups < GROUPS_MAX;) {
-        if (i + WORKERS_AHEAD < list->count)
-            memory_prefetch(list->lines[i + WORKERS_AHEAD].name, 1);
+        if (!list->lines[i].has_separator) {
+            i++;
+            continue;
+        }
         // The size includes the separator. A name without one matches only itself, and is no group.
         const char *name = list->lines[i].name;
         size_t size = worker_group_size(name, common) + 1;
         struct view_group group = {.count = 0};
-        for (; i < list->count && strncmp(name, list->lines[i].name, size) == 0; i++) {
+        for (; i < list->count && strncmp(name, name_at(list, i), size) == 0; i++) {
             group.workers.of[list->lines[i].state]++;
             group.count++;
         }

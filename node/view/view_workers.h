@@ -18,6 +18,9 @@ struct view_miner view_miner(const struct view *view, const struct script *payou
 typedef void view_miner_visit(void *context, const struct view_miner *miner);
 void view_each_miner(const struct view *view, struct now now, view_miner_visit *visit,
                      void *context);
+// The same without the numbers of workers, which cost a walk over all of them.
+void view_each_address(const struct view *view, struct now now, view_miner_visit *visit,
+                       void *context);
 
 // All addresses, the highest hashrate first. The caller frees the items.
 struct view_miners {

@@ -33,7 +33,7 @@
 
 #define MINERS         100000
 #define MINERS_FEW     10000
-#define FILES_RESERVED 300 // by the node for other things, and for the proxies
+#define FILES_RESERVED 350 // by the node for other things, and for the proxies
 #define ROUND_MS       30000
 #define IDLE_MS        5000
 #define BLOCKS         3

@@ -165,6 +165,7 @@ struct worker_line {
     const struct rate *rate;
     const struct wall_time *share_at;
     enum worker_state state;
+    bool has_separator; // in its name, so that it can be in a group (worker_group.h)
     struct wall_time since;
 };
 // Fills in the lines in the order of names; numbers in names are compared as numbers. Returns the

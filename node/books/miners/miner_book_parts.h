@@ -64,6 +64,7 @@ struct worker {
     uint32_t connections;
     bool is_changed;      // since it was last saved
     bool has_new_history; // the same
+    bool has_separator;   // in its name
     char name[MINER_NAME_SIZE];
     struct tally tally;
     struct worker_pace pace; // not saved

@@ -205,6 +205,7 @@ size_t miner_book_list_workers(const struct miner_book *book, const struct scrip
                                         .rate = &worker->tally.rate,
                                         .share_at = &worker->tally.share_at,
                                         .state = view.state,
+                                        .has_separator = worker->has_separator,
                                         .since = view.since};
     }
     return walk.order->count;

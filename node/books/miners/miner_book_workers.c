@@ -7,6 +7,7 @@
 #include "node/base/memory.h"
 #include "node/coin/script.h"
 #include "node/books/miners/miner_book_parts.h"
+#include "node/books/miners/worker_group.h"
 
 // All workers may be due after a long stop.
 #define FORGOTTEN_AT_ONCE 256
@@ -134,6 +135,7 @@ struct worker *group_load_worker(struct miner_book *book, struct payout_group *g
 {
     struct worker *worker = memory_new(1, sizeof(*worker));
     snprintf(worker->name, sizeof(worker->name), "%s", name);
+    worker->has_separator = worker->name[worker_group_size(worker->name, 0)] != '\0';
     worker->group = group;
     worker->seen_at = now.wall;
     worker->silent_since = now.mono;

@@ -57,7 +57,7 @@ struct worker *worker_order_next(struct worker_walk *walk)
     const struct worker_block *block = &order->blocks[walk->block];
     if (walk->at + WORKERS_AHEAD < block->count) {
         const struct worker *ahead = block->items[walk->at + WORKERS_AHEAD];
-        memory_prefetch(ahead, offsetof(struct worker, name) + 1);
+        memory_prefetch(ahead, offsetof(struct worker, name));
         memory_prefetch(&ahead->pace.is_low, 1);
     }
     return block->items[walk->at++];

@@ -120,6 +120,12 @@ void view_each_miner(const struct view *view, struct now now, view_miner_visit *
                                .workers_mining = farm->count});
 }
 
+void view_each_address(const struct view *view, struct now now, view_miner_visit *visit,
+                       void *context)
+{
+    view_each_miner(view, now, visit, context);
+}
+
 static int64_t each_site_payment(uint32_t addresses, int64_t above, view_news_visit *visit,
                                  void *context)
 {
