@@ -1,5 +1,7 @@
 #include "node/base/sorted.h"
+#include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define SORTED_WHOLE_MAX 32 // items; fewer are not worth dividing
 #define DIVISIONS_MAX    48 // strangers can choose values that divide badly
@@ -18,10 +20,12 @@ static int compare_at(const struct sorting *sorting, size_t a, size_t b)
 static void swap(const struct sorting *sorting, size_t a, size_t b)
 {
     uint8_t *left = sorting->items + a * sorting->size, *right = sorting->items + b * sorting->size;
-    for (size_t i = 0; i < sorting->size; i++) {
-        uint8_t byte = left[i];
-        left[i] = right[i];
-        right[i] = byte;
+    for (size_t i = 0; i < sorting->size; i += sizeof(uint32_t)) {
+        uint32_t words[2];
+        memcpy(&words[0], left + i, sizeof(words[0]));
+        memcpy(&words[1], right + i, sizeof(words[1]));
+        memcpy(left + i, &words[1], sizeof(words[1]));
+        memcpy(right + i, &words[0], sizeof(words[0]));
     }
 }
 
@@ -68,5 +72,6 @@ static void sort(const struct sorting *sorting, struct sorted_range all, struct 
 void sorted_part(void *array, size_t count, size_t size,
                  int (*compare)(const void *a, const void *b), struct sorted_range wanted)
 {
+    assert(size % sizeof(uint32_t) == 0);
     sort(&(struct sorting){array, size, compare}, (struct sorted_range){0, count}, wanted, 0);
 }
