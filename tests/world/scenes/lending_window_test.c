@@ -109,8 +109,11 @@ WORLD_TEST(borrower_has_its_part_of_a_large_window_and_the_same_pages)
     mine(&cluster, WINDOW_MS);
     assert_true(rig_is_connected(rig));
     assert_int_equal(rig_stats(rig)->accepted, rig_stats(rig)->submitted);
-    // One block is certain, and the next ones bring all credits into the window.
+    // One block is certain, and the next ones bring all credits into the window. The job of that
+    // block may be older than the last grains, so a link on the next job credits those.
     assert_true(loans_find_block(&cluster.scene, rig));
+    rig_submit(rig, SHARE_LINK);
+    world_advance(world, SECOND);
     coin_daemon_mine(cluster.scene.daemon, 7);
     world_advance(world, 70 * SECOND);
     cluster_await_agreement(&cluster, SECOND);
