@@ -435,7 +435,7 @@ void network_seed_answered(void *context, const struct endpoint *seed,
 void network_seed_key_reported(void *context, const struct endpoint *seed,
                                const struct dht_key *key, struct now now);
 
-// Whether the seed's address has answered a datagram lately, with any key.
+// True if the seed's address has answered a datagram lately, with any key.
 bool network_seed_has_udp(const struct network *network, const struct endpoint *seed,
                           struct now now);
 

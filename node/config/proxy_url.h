@@ -9,7 +9,7 @@
 #define PROXY_URL_PART_SIZE 256 // RFC 1929 has one byte for each size
 #define PROXY_URL_NAME_SIZE (CONFIG_HOST_SIZE + 8)
 #define PROXY_URL_RANGE     "socks5://HOST:PORT, such as socks5://127.0.0.1:9050 for Tor, or empty"
-// What an operator is told before or when a node with a proxy joins a pool.
+// The notice for an operator before or when a node with a proxy joins a pool.
 #define PROXY_PUBLIC                                                                               \
     "Peers see the address of the proxy instead of yours. They still see the payout addresses "    \
     "and the hashrate of your miners."

@@ -75,7 +75,7 @@ struct view_payments {
 // FOUND_YES, also without any payment, or FOUND_LATER. Clear it after any result.
 MUST_USE enum found view_payments_read(const struct view *view, struct view_payments *payments);
 void view_payments_clear(struct view_payments *payments);
-// Where the block of a recorded payment stands.
+// The state of the block of a recorded payment.
 struct view_maturity view_recorded_maturity(const struct view *view, enum coin coin,
                                             const struct payment *payment);
 // The payment at this index of the list, with the state of its block.

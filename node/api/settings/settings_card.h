@@ -70,7 +70,7 @@ bool settings_new_pool_make(struct settings_change *change, const struct chain_p
                             struct pool *pool);
 
 // settings_proxy.c
-// Whether the node has a proxy after the edits so far.
+// True if the node has a proxy after the edits so far.
 bool settings_proxy_is_set(const struct settings_change *change);
 // Greets the proxy with this value of the key, and sets change->result. Contacts nothing else.
 bool settings_proxy_try(struct settings_change *change, const char *url);

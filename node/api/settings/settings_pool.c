@@ -215,7 +215,7 @@ static bool stay_in_pool(struct settings_change *change, struct pool_wish *wish)
            set_joining(change, wish);
 }
 
-// Whether the node could join this pool before the first start's answers. A proxy among them ends
+// True if the node could join this pool before the first start's answers. A proxy among them ends
 // the rendezvous.
 static bool had_way_in(const struct settings_change *change, const struct pool *pool)
 {

@@ -1,4 +1,4 @@
-// What the owner of a node with a proxy sees and sets (docs/tor.md).
+// The status and settings of a node with a proxy (docs/tor.md).
 #include <string.h>
 #include "sharechain/pool_built_in.h"
 #include "tests/world/actors/inbox.h"

@@ -1,4 +1,4 @@
-// Which connections of a node use its proxy, and what a change of the key does.
+// The connections of a node that use its proxy, and the effect of a change of the key.
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
