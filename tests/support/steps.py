@@ -71,7 +71,8 @@ def install(*lists: str) -> list[list[str]]:
 
 
 def sim(*options: str) -> list[list[str]]:
-    return [[str(BUILD / "tests/sim"), *options]]
+    # Thousands of nodes touch memory at random, and huge pages save a tenth of the time.
+    return [["env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", str(BUILD / "tests/sim"), *options]]
 
 
 def vectors(folder: pathlib.Path) -> list[list[str]]:
