@@ -270,6 +270,10 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum)
 
 static void close_all(struct stratum *stratum, enum stratum_close reason)
 {
+    // A drained node pauses again at each new link or template. The miners that a drain has not
+    // reached yet must still get client.reconnect.
+    if (stratum->closing.id_end != 0 && stratum->closing.reason == STRATUM_CLOSE_DRAINED)
+        reason = STRATUM_CLOSE_DRAINED;
     stratum->closing =
         (struct closing){.id_end = stratum->next_serial << SESSION_SLOT_BITS, .reason = reason};
     close_some(stratum);

@@ -134,6 +134,26 @@ static void miners_are_sent_away_in_several_ticks_and_later_ones_stay(void **sta
     rig_free(rig);
 }
 
+static void pause_during_a_drain_leaves_no_miner_without_its_request_to_reconnect(void **state)
+{
+    (void)state;
+    uint64_t sessions[MINERS];
+    struct rig *rig = site_new("regtest", sessions);
+    stratum_send_away(rig->stratum, "drained", rig->now);
+    stratum_pause(rig->stratum, "drained", rig->now);
+    while (is_due(rig))
+        rig_pass_ms(rig, 0);
+    for (size_t i = 0; i < MINERS; i++) {
+        assert_int_equal(rig_count(rig_take(rig, sessions[i]), "client.reconnect"), 1);
+        rig_assert_closed(rig, sessions[i], STRATUM_CLOSE_DRAINED);
+    }
+    rig_work(rig, 0x22, true);
+    uint64_t later = rig_miner_open(rig, "test/1").session;
+    stratum_pause(rig->stratum, "no daemon", rig->now);
+    rig_assert_closed(rig, later, STRATUM_CLOSE_PAUSED);
+    rig_free(rig);
+}
+
 static double wanted_rates(const struct rig *rig, const uint64_t sessions[MINERS])
 {
     double sum = 0;
@@ -232,6 +252,7 @@ int main(void)
         cmocka_unit_test(jobs_that_are_due_together_take_several_ticks),
         cmocka_unit_test(silent_connections_close_in_several_ticks),
         cmocka_unit_test(miners_are_sent_away_in_several_ticks_and_later_ones_stay),
+        cmocka_unit_test(pause_during_a_drain_leaves_no_miner_without_its_request_to_reconnect),
         cmocka_unit_test(limit_of_shares_grows_with_the_limit_of_miners),
         cmocka_unit_test(limit_of_slow_hashes_stays),
         cmocka_unit_test(totals_and_resuming_read_no_other_session),
