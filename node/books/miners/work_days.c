@@ -10,7 +10,8 @@
 // Each address has room for this number, also if others have invented names.
 #define WORKERS_SURE  2048
 #define SAVE_MS       60000
-#define SAVED_AT_ONCE 64
+#define SAVED_AT_ONCE 64   // addresses
+#define UNSORTED_MAX  1024 // workers of an address; 100,000 would take a long turn to sort
 // A day takes about 30 us to read, and as long again for so many workers.
 #define WORKERS_PER_READ 64
 #define READS_PER_MS     2
@@ -39,7 +40,7 @@ struct work_day {
     int64_t day;
     struct unsaved **workers; // all of the day, also those without work since the last save
     size_t count, capacity;
-    bool is_sorted; // by name
+    size_t sorted_count; // the first workers are in the order of their names
     bool has_unsaved;
 };
 
@@ -63,6 +64,30 @@ static int compare_unsaved(const void *a, const void *b)
     return strcmp(left->work.name, right->work.name);
 }
 
+static bool is_before(const void *worker, const void *other)
+{
+    return compare_unsaved(worker, other) < 0;
+}
+
+// Sorts the new workers, and merges them into the others from the end.
+static void sort_workers(struct work_day *day)
+{
+    const size_t size = sizeof(struct unsaved *);
+    size_t left = day->sorted_count, count = day->count - left;
+    if (count == 0)
+        return;
+    struct unsaved **added = memory_copy(day->workers + left, count * size);
+    qsort(added, count, size, compare_unsaved);
+    for (; count > 0; count--) {
+        size_t at = sorted_index(&added[count - 1], day->workers, left, size, is_before);
+        memmove(day->workers + at + count, day->workers + at, (left - at) * size);
+        day->workers[at + count - 1] = added[count - 1];
+        left = at;
+    }
+    free(added);
+    day->sorted_count = day->count;
+}
+
 static bool is_skipped(const void *worker, const void *part)
 {
     return work_part_skips(*(const struct work_part *)part,
@@ -73,9 +98,7 @@ static bool is_skipped(const void *worker, const void *part)
 static struct work_list list_unsaved(struct work_day *day, struct work_part part)
 {
     struct work_list list = {0};
-    if (!day->is_sorted && day->count > 0)
-        qsort(day->workers, day->count, sizeof(struct unsaved *), compare_unsaved);
-    day->is_sorted = true;
+    sort_workers(day);
     size_t first =
         sorted_index(&part, day->workers, day->count, sizeof(struct unsaved *), is_skipped);
     for (size_t i = first; i < day->count && list.count < part.count_max; i++) {
@@ -115,7 +138,7 @@ static void forget_workers(struct work_days *days, struct work_day *day)
 {
     for (size_t i = 0; i < day->count; i++)
         free(map_remove(days->by_name, &day->workers[i]->key));
-    day->count = 0;
+    day->count = day->sorted_count = 0;
 }
 
 // Saves an address and forgets it. Its next share adds it again.
@@ -174,7 +197,8 @@ static struct unsaved *get_worker(struct work_days *days, const struct script *p
     *worker = (struct unsaved){.key = key, .number = day->day, .day = day};
     memcpy(worker->work.name, name, strnlen(name, LIMIT_WORKER_NAME));
     day->workers[day->count++] = worker;
-    day->is_sorted = false;
+    if (day->count - day->sorted_count == UNSORTED_MAX)
+        sort_workers(day);
     map_set(days->by_name, &key, worker);
     return worker;
 }
@@ -230,8 +254,12 @@ void work_days_tick(struct work_days *days, struct now now)
     }
     if (days->unsaved > days->count)
         days->unsaved = days->count;
-    for (int i = 0; i < SAVED_AT_ONCE && days->unsaved > 0; i++)
-        save(days, days->items[--days->unsaved]);
+    for (size_t i = 0, workers = 0;
+         i < SAVED_AT_ONCE && workers < WORK_SAVED_AT_ONCE && days->unsaved > 0; i++) {
+        struct work_day *day = days->items[--days->unsaved];
+        workers += day->count;
+        save(days, day);
+    }
 }
 
 bool work_days_may_read(struct work_days *days, struct now now)

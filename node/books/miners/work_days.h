@@ -16,6 +16,7 @@
 #define WORK_DAYS_KEPT     1100
 #define WORK_WORKERS_MAX   131072 // on one day, as many as the node lists
 #define WORK_ADDRESSES_MAX 4096   // in memory; the others are on disk
+#define WORK_SAVED_AT_ONCE 4096   // workers, after which a tick saves no further address
 
 struct work_days;
 

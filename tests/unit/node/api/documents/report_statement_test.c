@@ -91,6 +91,59 @@ static void invented_names_share_one_row(void **state)
     work_days_free(days);
 }
 
+static void add_site(struct work_days *days, uint32_t script, int workers, struct now now)
+{
+    for (int i = 0; i < workers; i++) {
+        char name[16];
+        int number = i * 37 % workers;
+        snprintf(name, sizeof(name), "rig%d", number);
+        add(days, script, name, 1 + number, now);
+    }
+}
+
+static void workers_that_begin_in_any_order_have_one_row_each(void **state)
+{
+    enum { WORKERS = 3000 };
+    struct node_fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
+    struct work_list list = {0};
+    struct script payout = maker_script(1);
+    for (int64_t day = 20000; day < 20002; day++) {
+        add_site(days, 1, WORKERS / 2, time_of(day, 0));
+        work_days_save(days);
+        add_site(days, 1, WORKERS, time_of(day, 1));
+        assert_int_equal(work_days_read(days, &payout, day, &list), FOUND_YES);
+        assert_int_equal(list.count, WORKERS);
+        for (size_t i = 0; i < list.count; i++) {
+            long number = strtol(list.items[i].name + strlen("rig"), NULL, 10);
+            assert_shares(list.items[i].shares,
+                          (double)((1 + number) * (number < WORKERS / 2 ? 2 : 1)));
+            assert_true(i == 0 || strcmp(list.items[i - 1].name, list.items[i].name) < 0);
+        }
+    }
+    work_list_clear(&list);
+    work_days_free(days);
+}
+
+static void large_addresses_are_saved_in_a_tick_each(void **state)
+{
+    enum { ADDRESSES = 3 };
+    struct node_fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
+    struct work_days *stored = work_days_new(&fixture->node.env, fixture->node.store);
+    for (uint32_t script = 1; script <= ADDRESSES; script++)
+        add_site(days, script, WORK_SAVED_AT_ONCE, time_of(20000, 0));
+    for (int ticks = 1; ticks <= ADDRESSES; ticks++) {
+        double saved = 0;
+        work_days_tick(days, time_of(20000, 0));
+        for (uint32_t script = 1; script <= ADDRESSES; script++)
+            saved += read_shares(stored, script, 20000, "rig0");
+        assert_shares(saved, ticks);
+    }
+    work_days_free(stored);
+    work_days_free(days);
+}
+
 static void work_at_midnight_survives_a_disk_that_hangs(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -466,6 +519,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         NODE_TEST(work_counts_for_its_day_also_after_a_restart),
         NODE_TEST(invented_names_share_one_row),
+        NODE_TEST(workers_that_begin_in_any_order_have_one_row_each),
+        NODE_TEST(large_addresses_are_saved_in_a_tick_each),
         NODE_TEST(work_at_midnight_survives_a_disk_that_hangs),
         NODE_TEST(work_is_saved_at_a_stop_while_reads_are_late),
         NODE_TEST(commits_of_a_farm_save_work_in_turns_within_their_budget),
