@@ -57,12 +57,15 @@ static bool is_before(const void *item, const void *payout)
     return script_compare(&owner->payout, payout) < 0;
 }
 
-static void chain_next(struct backlog_event *event)
+static void chain_next(struct backlog_event *event, const struct backlog_readers *readers)
 {
     size_t fact = event->chained_count++;
     const struct script *payout = &event->facts[fact].payout;
     if (payout->size == 0)
         return;
+    const struct notify_event alone = {
+        .kind = event->kind, .at = event->at, .facts = &event->facts[fact], .count = 1};
+    readers->fact(readers->context, &alone);
     size_t at =
         sorted_index(payout, event->owners, event->owners_count, sizeof(*event->owners), is_before);
     if (at < event->owners_count && script_equal(&event->owners[at].payout, payout)) {
@@ -80,7 +83,7 @@ static void chain_next(struct backlog_event *event)
 }
 
 // Returns the number of its facts.
-static size_t take_owner(struct backlog_event *event, notify_happened *happened, void *context)
+static size_t take_owner(struct backlog_event *event, const struct backlog_readers *readers)
 {
     const struct owner_facts *owner = &event->owners[event->owners_taken++];
     struct notify_event part = {
@@ -93,23 +96,23 @@ static size_t take_owner(struct backlog_event *event, notify_happened *happened,
         fact = event->successors[fact];
         part.facts = facts;
     }
-    happened(context, &part);
+    readers->address(readers->context, &part);
     free(facts);
     return part.count;
 }
 
-void backlog_take(struct notify_backlog *backlog, size_t addresses_max, notify_happened *happened,
-                  void *context)
+void backlog_take(struct notify_backlog *backlog, size_t addresses_max,
+                  const struct backlog_readers *readers)
 {
     for (size_t addresses = 0, facts = 0;
          addresses < addresses_max && facts < BACKLOG_FACTS_AT_ONCE && backlog->first != NULL;) {
         struct backlog_event *first = backlog->first;
         if (first->chained_count < first->count) {
-            chain_next(first);
+            chain_next(first, readers);
             facts++;
             continue;
         }
-        facts += take_owner(first, happened, context);
+        facts += take_owner(first, readers);
         addresses++;
         if (first->owners_taken < first->owners_count)
             continue;

@@ -20,11 +20,16 @@ struct notify_backlog {
 
 // Keeps the kind, the time and the facts, if any of them has a payout address.
 void backlog_add(struct notify_backlog *backlog, const struct notify_event *event);
-// Removes the facts of up to this many addresses, those of the oldest event first. Each call of
-// `happened` gets all facts that one event has about one address. It returns early once it has
-// grouped or removed BACKLOG_FACTS_AT_ONCE facts.
+
+struct backlog_readers {
+    notify_happened *fact;    // gets each fact alone, when it is grouped
+    notify_happened *address; // gets all facts that one event has about one address
+    void *context;
+};
+// Removes the facts of up to this many addresses, those of the oldest event first. It returns early
+// once it has grouped or removed BACKLOG_FACTS_AT_ONCE facts.
 #define BACKLOG_FACTS_AT_ONCE 1024
-void backlog_take(struct notify_backlog *backlog, size_t addresses_max, notify_happened *happened,
-                  void *context);
+void backlog_take(struct notify_backlog *backlog, size_t addresses_max,
+                  const struct backlog_readers *readers);
 
 #endif

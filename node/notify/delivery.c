@@ -8,6 +8,7 @@
 #include "node/notify/format.h"
 #include "node/base/hex.h"
 #include "node/base/ip.h"
+#include "node/base/log_limit.h"
 #include "node/base/memory.h"
 #include "node/coin/address.h"
 #include "node/coin/address_typed.h"
@@ -192,7 +193,9 @@ void delivery_add(struct notify_delivery *to, const char *topic,
     if (to->sender == NULL)
         return;
     outbox_add(to->means->outbox, &to->queue, topic, message);
-    if (to->queue.dropped == dropped)
+    // One outage of a site can drop a message for each of its workers.
+    if (to->queue.dropped == dropped ||
+        !log_take_turn(&to->full_log_again_at, net_loop_now(to->means->options->loop)))
         return;
     delivery_describe(to, name);
     log_event(to->means->options->env->log, LOG_WARN, "notify",

@@ -47,6 +47,7 @@ struct notify_delivery {
     struct roster_member member;
     struct sender *sender; // NULL if the text is invalid; queue.answer then has the reason
     int64_t answers;
+    struct mono_time full_log_again_at;
 };
 
 void delivery_id_of(const char *text, char id[NOTIFY_ID_SIZE]);

@@ -108,6 +108,16 @@ static bool is_of_workers(const struct notify_event *event)
     return notify_kind_find(event->kind)->subject == NOTIFY_OF_WORKERS;
 }
 
+// The event has one fact.
+static void add_for_worker(void *context, const struct notify_event *event)
+{
+    const struct notify *notify = context;
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (notify->to[i]->receiver.kind == RECEIVER_PROGRAM && is_of_workers(event))
+            compose_for_program(event, notify->options.pool, add_for_program, notify->to[i]);
+    }
+}
+
 // The event has the facts about one address.
 static void add_for_owner(void *context, const struct notify_event *event)
 {
@@ -122,8 +132,6 @@ static void add_for_owner(void *context, const struct notify_event *event)
     for (size_t i = 0; i < notify->to_count; i++) {
         if (delivery_is_for_owners(notify->to[i]))
             delivery_add(notify->to[i], topic, &message);
-        else if (notify->to[i]->receiver.kind == RECEIVER_PROGRAM && is_of_workers(event))
-            compose_for_program(event, notify->options.pool, add_for_program, notify->to[i]);
     }
 }
 
@@ -276,7 +284,8 @@ static bool is_busy(const struct notify *notify)
 // Writes the messages of some addresses, and saves the look after the last one.
 static void finish_look(struct notify *notify, struct now now)
 {
-    backlog_take(&notify->backlog, STEP_ADDRESSES, add_for_owner, notify);
+    backlog_take(&notify->backlog, STEP_ADDRESSES,
+                 &(struct backlog_readers){add_for_worker, add_for_owner, notify});
     if (is_busy(notify))
         return;
     save_state(notify);

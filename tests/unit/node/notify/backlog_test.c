@@ -2,10 +2,34 @@
 #include "node/notify/backlog.h"
 #include "tests/unit/node/notify/small_farm.h"
 
+struct reading {
+    struct farm farm;
+    size_t facts; // that came alone
+};
+
+static void count_fact(void *context, const struct notify_event *event)
+{
+    struct reading *reading = context;
+    assert_int_equal(event->count, 1);
+    reading->facts++;
+}
+
+static void note_address(void *context, const struct notify_event *event)
+{
+    struct reading *reading = context;
+    farm_happened(&reading->farm, event);
+}
+
+static void take(struct notify_backlog *backlog, size_t addresses_max, struct reading *reading)
+{
+    backlog_take(backlog, addresses_max,
+                 &(struct backlog_readers){count_fact, note_address, reading});
+}
+
 static void each_address_gets_its_facts_together_and_the_oldest_event_comes_first(void **state)
 {
     (void)state;
-    static struct farm farm;
+    static struct reading reading;
     struct notify_backlog backlog = {NULL};
     const struct notify_fact facts[] = {{.payout = maker_script(1)},
                                         {.payout = maker_script(2)},
@@ -15,19 +39,20 @@ static void each_address_gets_its_facts_together_and_the_oldest_event_comes_firs
     assert_null(backlog.first);
     backlog_add(&backlog, &(struct notify_event){.kind = "first", .facts = facts, .count = 4});
     backlog_add(&backlog, &(struct notify_event){.kind = "second", .facts = facts, .count = 1});
-    backlog_take(&backlog, 1, farm_happened, &farm);
-    farm_expect(&farm, "first", 2);
-    backlog_take(&backlog, 1, farm_happened, &farm);
-    farm_expect(&farm, "first", 1);
-    backlog_take(&backlog, 9, farm_happened, &farm);
-    farm_expect(&farm, "second", 1);
+    take(&backlog, 1, &reading);
+    farm_expect(&reading.farm, "first", 2);
+    take(&backlog, 1, &reading);
+    farm_expect(&reading.farm, "first", 1);
+    take(&backlog, 9, &reading);
+    farm_expect(&reading.farm, "second", 1);
+    assert_int_equal(reading.facts, 4);
     assert_null(backlog.first);
 }
 
 static void large_event_is_taken_over_and_grouped_in_steps(void **state)
 {
     (void)state;
-    static struct farm farm;
+    static struct reading reading;
     struct notify_backlog backlog = {NULL};
     const size_t count = 3 * BACKLOG_FACTS_AT_ONCE;
     struct notify_fact *facts = calloc(count, sizeof(*facts));
@@ -36,12 +61,14 @@ static void large_event_is_taken_over_and_grouped_in_steps(void **state)
     backlog_add(&backlog, &(struct notify_event){
                               .kind = "away", .facts = facts, .count = count, .array = &facts});
     assert_null(facts);
-    for (int i = 0; i < 3; i++)
-        backlog_take(&backlog, 9, farm_happened, &farm);
-    assert_int_equal(farm.events_count, 0);
+    for (size_t i = 1; i <= 3; i++) {
+        take(&backlog, 9, &reading);
+        assert_int_equal(reading.facts, i * BACKLOG_FACTS_AT_ONCE);
+    }
+    assert_int_equal(reading.farm.events_count, 0);
     for (int i = 0; i < 3; i++) {
-        backlog_take(&backlog, 9, farm_happened, &farm);
-        farm_expect(&farm, "away", BACKLOG_FACTS_AT_ONCE);
+        take(&backlog, 9, &reading);
+        farm_expect(&reading.farm, "away", BACKLOG_FACTS_AT_ONCE);
     }
     assert_null(backlog.first);
 }

@@ -136,11 +136,18 @@ static void owner_gets_only_the_own_workers(void **state)
     assert_false(make("worker_away", facts, 2, &stranger, &message));
 }
 
+static void skip_fact(void *context, const struct notify_event *event)
+{
+    (void)context;
+    (void)event;
+}
+
 static void backlog_gives_each_owner_one_event_in_parts(void **state)
 {
     (void)state;
     static struct farm farm;
     struct notify_backlog backlog = {.first = NULL};
+    const struct backlog_readers readers = {skip_fact, farm_happened, &farm};
     struct notify_fact facts[] = {worker_fact("d", 1),
                                   worker_fact("b", 2),
                                   worker_fact("a", 1),
@@ -151,9 +158,9 @@ static void backlog_gives_each_owner_one_event_in_parts(void **state)
     backlog_add(&backlog,
                 &(struct notify_event){.kind = "worker_away", .facts = facts, .count = 4});
     backlog_add(&backlog, &(struct notify_event){.kind = "payment", .facts = facts, .count = 1});
-    backlog_take(&backlog, 1, farm_happened, &farm);
+    backlog_take(&backlog, 1, &readers);
     assert_int_equal(farm.events_count, 1);
-    backlog_take(&backlog, 5, farm_happened, &farm);
+    backlog_take(&backlog, 5, &readers);
     assert_null(backlog.first);
     assert_int_equal(farm.events_count, 3);
     for (size_t i = 0; i < 2; i++) {

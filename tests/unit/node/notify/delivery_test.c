@@ -173,11 +173,11 @@ static void test_goes_before_a_waiting_message(void **state)
     assert_int_equal(test->to->sender->starts, 1);
 }
 
-static void full_queue_is_logged_and_that_of_owners_is_longer(void **state)
+static void full_queue_is_logged_once_and_that_of_owners_is_longer(void **state)
 {
     struct one_receiver *test = *state;
     for (int round = 0; round < 2; round++) {
-        for (int i = 0; i <= OUTBOX_QUEUE_MAX; i++)
+        for (int i = 0; i < OUTBOX_QUEUE_MAX + 3; i++)
             add(test, "");
         assert_int_equal(test_log_count(&test->lines, "too many notifications"), 1);
         replace(test, "owners ntfy://127.0.0.1");
@@ -276,7 +276,7 @@ int main(void)
         TEST(log_has_the_first_failure_and_each_dropped_message_and_the_advice_fits),
         TEST(sender_that_cannot_start_counts_as_a_failure),
         TEST(test_goes_before_a_waiting_message),
-        TEST(full_queue_is_logged_and_that_of_owners_is_longer),
+        TEST(full_queue_is_logged_once_and_that_of_owners_is_longer),
         TEST(invalid_receiver_gets_nothing_and_answers_a_test_with_its_fault),
         TEST(text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refused),
         TEST(link_leads_to_a_dashboard_that_the_operators_phone_can_reach),
