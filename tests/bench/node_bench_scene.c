@@ -242,11 +242,6 @@ void scene_fill_window(struct scene *scene)
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines)
 {
     load_idle(&scene->node, FILL_MS);
-    scene_search_first_job(scene, lines);
-}
-
-void scene_search_first_job(struct scene *scene, struct work_lines *lines)
-{
     struct work_search search = search_of(scene, 0, &scene->node.connections[0].first_job);
     work_find(&search, &scene->block_band, 1, lines);
     scene->nonce = search.nonce;

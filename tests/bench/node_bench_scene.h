@@ -61,8 +61,6 @@ void scene_fill_window(struct scene *scene);
 // Waits until the coin daemon has 4,000 transactions, and finds a block without any of them, so
 // that the next one has all. It is not sent yet.
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines);
-// The same without the wait.
-void scene_search_first_job(struct scene *scene, struct work_lines *lines);
 // Whether the first connection has a job with thousands of transactions.
 bool scene_has_full_job(const struct scene *scene);
 // Waits and mines until the jobs have the branches of a full block.

@@ -1,4 +1,4 @@
-// Measures one node process with 100,000 miners, and before it one with 10,000 as the baseline.
+// Measures one node process with 100,000 miners, and after it one with 10,000 as the baseline.
 // Both have the same mix: the limit on open files decides how many of the 100,000 have a connection
 // of their own, and the others are channels of proxies (site_load.h). A dashboard is open,
 // Prometheus scrapes, and each address has a topic for notifications (site_watchers.h).
@@ -150,7 +150,7 @@ static void send_link(const struct site *site)
 static double time_block(const struct site *site)
 {
     struct work_lines lines = {.count = 0};
-    scene_search_first_job(site->scene, &lines);
+    scene_search(site->scene, 0, &site->scene->block_band, &lines);
     run_for(site, BLOCK_MS); // the shares that the search has delayed
     site_load_mark(site->load);
     double begin = bench_now_ns();
@@ -311,8 +311,8 @@ static int measure_all(struct bench *bench, const char *folder)
     struct site few = {&scene, .miners = MINERS_FEW, .devices = devices * MINERS_FEW / MINERS};
     struct site many = {&scene, .miners = MINERS, .devices = devices};
     scene_open(&scene, folder);
-    measure_site(&few, bench->rounds);
     measure_site(&many, bench->rounds);
+    measure_site(&few, bench->rounds);
     scene_close(&scene);
     print_results(bench, &many, &few);
     return bench_finish(bench);
