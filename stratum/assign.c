@@ -395,7 +395,7 @@ static void lower_rates(const struct stratum *stratum, struct channel *const *ch
         part /= RATE_STEP;
         sum /= RATE_STEP;
     }
-    struct ranking ranking = rank_channels(stratum, choose_mining, NULL);
+    struct channel_ranking ranking = rank_channels(stratum, choose_mining, NULL);
     for (size_t i = 0; i < ranking.count; i++) {
         if (i + CHANNELS_AHEAD < ranking.count)
             memory_prefetch(&channels[ranking.items[i + CHANNELS_AHEAD].index]->vardiff.rate_wanted,

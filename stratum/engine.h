@@ -235,7 +235,7 @@ struct answer_queue {
 };
 
 // Channels of the class RANK_FIRST, then the others; within a class the highest hashrate first.
-struct ranking {
+struct channel_ranking {
     struct ranked {
         uint64_t channel; // its id
         uint32_t key;
@@ -247,7 +247,7 @@ struct ranking {
 
 // The channels that lack the newest work of their feed. The first class needs a clean job.
 struct offers {
-    struct ranking queue;
+    struct channel_ranking queue;
     size_t next;
 };
 
@@ -360,7 +360,8 @@ void engine_release_job(struct stratum *stratum, struct job *job); // job.c; acc
 struct channel **rank_list_channels(const struct stratum *stratum, size_t *count);
 enum rank_class { RANK_NONE, RANK_FIRST, RANK_LATER };
 typedef enum rank_class rank_choose(void *context, struct channel *channel);
-struct ranking rank_channels(const struct stratum *stratum, rank_choose *choose, void *context);
+struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose *choose,
+                                     void *context);
 
 // session.c
 struct session *session_open(struct stratum *stratum, const struct stratum_peer *peer);

@@ -44,7 +44,7 @@ void offer_restore(struct stratum *stratum)
 void offer_continue(struct stratum *stratum)
 {
     struct offers *offers = &stratum->offers;
-    const struct ranking *queue = &offers->queue;
+    const struct channel_ranking *queue = &offers->queue;
     for (size_t sent = 0, seen = 0; sent < STRATUM_JOBS_PER_TURN &&
                                     seen < STRATUM_MINERS_PER_TURN && offers->next < queue->count;
          seen++) {

@@ -48,11 +48,13 @@ static void sort_by_digit(const struct ranked *from, struct ranked *to, size_t c
         to[places[(from[i].key >> shift) % DIGITS]++] = from[i];
 }
 
-struct ranking rank_channels(const struct stratum *stratum, rank_choose *choose, void *context)
+struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose *choose,
+                                     void *context)
 {
     size_t count;
     struct channel **channels = rank_list_channels(stratum, &count);
-    struct ranking ranking = {.items = memory_resize(NULL, count + 1, sizeof(*ranking.items))};
+    struct channel_ranking ranking = {.items =
+                                          memory_resize(NULL, count + 1, sizeof(*ranking.items))};
     for (size_t i = 0; i < count; i++) {
         if (i + CHANNELS_AHEAD < count) {
             memory_prefetch(channels[i + CHANNELS_AHEAD], offsetof(struct channel, answers_held));

@@ -53,10 +53,10 @@ struct watched {
 //   DROPPING   removes workers from `watched`
 //
 // No other pass changes `watched`, so its cursor stays valid between turns.
-enum pass { NOT_LOOKING, LISTED, FORGOTTEN, WAITING, GATHERING, DROPPING };
+enum look_pass { NOT_LOOKING, LISTED, FORGOTTEN, WAITING, GATHERING, DROPPING };
 
-struct progress {
-    enum pass pass;
+struct look_progress {
+    enum look_pass pass;
     struct worker_place place; // of LISTED
     size_t cursor;             // of the other passes
     size_t group;              // twice the index of its trouble, plus one for ENDED
@@ -72,7 +72,7 @@ struct watch_workers {
     struct map *watched; // only workers with a trouble or a device
     struct market_average market;
     uint64_t look;
-    struct progress progress;
+    struct look_progress progress;
     struct wall_time began_at; // what happened before is no news
     struct mono_time serving_since;
     bool is_serving;
@@ -313,12 +313,12 @@ static void end_troubles_of_absent(const struct watch_workers *watch, struct wat
     }
 }
 
-static enum stage stage_of(const struct progress *progress)
+static enum stage stage_of(const struct look_progress *progress)
 {
     return progress->group % 2 == 0 ? FOUND : ENDED;
 }
 
-static void begin_pass(struct progress *progress, enum pass pass)
+static void begin_pass(struct look_progress *progress, enum look_pass pass)
 {
     progress->pass = pass;
     progress->cursor = 0;
@@ -326,7 +326,7 @@ static void begin_pass(struct progress *progress, enum pass pass)
 
 static void check_waiting(const struct workers_check *look, const struct watched *watched)
 {
-    struct progress *progress = &look->watch->progress;
+    struct look_progress *progress = &look->watch->progress;
     const struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
     int64_t wait_ms = look->away_ms / (stage_of(progress) == FOUND ? 2 : 5);
     if (trouble->stage != stage_of(progress) || trouble->since.ms > look->now.mono.ms - wait_ms)
@@ -339,7 +339,7 @@ static void check_waiting(const struct workers_check *look, const struct watched
 static void gather(const struct workers_check *look, struct watched *watched)
 {
     struct watch_workers *watch = look->watch;
-    struct progress *progress = &watch->progress;
+    struct look_progress *progress = &watch->progress;
     struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
     if (trouble->stage != stage_of(progress))
         return;
@@ -354,7 +354,7 @@ static void gather(const struct workers_check *look, struct watched *watched)
 
 static void report_group(struct watch_workers *watch, struct wall_time now)
 {
-    struct progress *progress = &watch->progress;
+    struct look_progress *progress = &watch->progress;
     const struct notify_kind *kind = watch->kinds[progress->group / 2];
     const struct notify_event event = {.kind = stage_of(progress) == FOUND ? kind->name : kind->end,
                                        .at = now,
@@ -380,9 +380,9 @@ static void drop_quiet(struct watch_workers *watch, const struct watched *watche
 
 static void end_pass(const struct workers_check *look)
 {
-    struct progress *progress = &look->watch->progress;
+    struct look_progress *progress = &look->watch->progress;
     if (progress->pass == DROPPING) {
-        *progress = (struct progress){.pass = NOT_LOOKING};
+        *progress = (struct look_progress){.pass = NOT_LOOKING};
         return;
     }
     if (progress->pass == GATHERING)
@@ -394,7 +394,7 @@ static void end_pass(const struct workers_check *look)
 // One step of a pass over the watched workers.
 static void visit_watched(const struct workers_check *look)
 {
-    struct progress *progress = &look->watch->progress;
+    struct look_progress *progress = &look->watch->progress;
     struct hash256 key;
     void *watched;
     if (!map_next(look->watch->watched, &progress->cursor, &key, &watched))
@@ -433,7 +433,7 @@ static bool begin_look(struct watch_workers *watch, const struct look *look)
 bool watch_workers_look(struct watch_workers *watch, const struct look *look)
 {
     struct workers_check check = {watch, look->view, look->clock, look->away_ms, look->now};
-    struct progress *progress = &watch->progress;
+    struct look_progress *progress = &watch->progress;
     size_t left = WATCH_WORKERS_AT_ONCE;
     if (progress->pass == NOT_LOOKING && !begin_look(watch, look))
         return true;

@@ -48,8 +48,7 @@ void process_path(const char *name, char out[PROCESS_PATH_SIZE])
         process_fail("%s cannot be run: build it first", out);
 }
 
-// A child, which is killed when its parent ends however that happens.
-static pid_t fork_bound(void)
+pid_t process_fork_bound(void)
 {
     fflush(NULL);
     pid_t parent = getpid();
@@ -74,7 +73,7 @@ _Noreturn static void run_program(const char *const *argv)
 
 pid_t process_start(const char *const *argv, const char *log)
 {
-    pid_t pid = fork_bound();
+    pid_t pid = process_fork_bound();
     if (pid > 0)
         return pid;
     int file = open(log, O_WRONLY | O_CREAT | O_APPEND, 0600);
@@ -85,7 +84,7 @@ pid_t process_start(const char *const *argv, const char *log)
 
 pid_t process_fork(void (*run)(uint16_t port), uint16_t port)
 {
-    pid_t pid = fork_bound();
+    pid_t pid = process_fork_bound();
     if (pid > 0)
         return pid;
     run(port);
@@ -97,7 +96,7 @@ pid_t process_start_heard(const char *const *argv, int *heard)
     int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0)
         process_fail("pipe: %s", strerror(errno));
-    pid_t pid = fork_bound();
+    pid_t pid = process_fork_bound();
     if (pid == 0) {
         if (dup2(ends[1], STDOUT_FILENO) < 0 || dup2(ends[1], STDERR_FILENO) < 0)
             _exit(126);
@@ -113,7 +112,7 @@ bool process_ask(const char *const *argv, char *out, size_t capacity)
     int ends[2];
     if (pipe(ends) != 0)
         process_fail("pipe: %s", strerror(errno));
-    pid_t pid = fork_bound();
+    pid_t pid = process_fork_bound();
     if (pid == 0) {
         int nowhere = open("/dev/null", O_WRONLY);
         dup2(ends[1], STDOUT_FILENO);

@@ -21,6 +21,8 @@ void process_path(const char *name, char out[PROCESS_PATH_SIZE]);
 pid_t process_start(const char *const *argv, const char *log);
 // The same, and what it says is to be read from *heard, which has to be emptied while it runs.
 pid_t process_start_heard(const char *const *argv, int *heard);
+// Like fork. The child is killed when its parent ends, however that happens.
+pid_t process_fork_bound(void);
 // Starts a function that never returns as a process of its own.
 pid_t process_fork(void (*run)(uint16_t port), uint16_t port);
 // Runs a program to its end and keeps the beginning of what it wrote to standard output, closed by

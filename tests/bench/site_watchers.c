@@ -78,11 +78,8 @@ _Noreturn void site_watch_metrics(uint16_t port)
     }
 }
 
-// A function that process_fork runs has no context.
-static volatile uint64_t *absent_count;
-
 // False at the end of the connection.
-static bool answer_message(int fd)
+static bool answer_message(int fd, volatile uint64_t *absent_count)
 {
     static const char answer[] = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
     char text[READ_SIZE];
@@ -101,7 +98,7 @@ static bool answer_message(int fd)
     return send(fd, answer, sizeof answer - 1, MSG_NOSIGNAL) > 0;
 }
 
-static void serve_ntfy(uint16_t port)
+_Noreturn static void serve_ntfy(uint16_t port, volatile uint64_t *absent_count)
 {
     struct sockaddr_in address = {AF_INET, htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     int listener = socket(AF_INET, SOCK_STREAM, 0), fd;
@@ -109,19 +106,21 @@ static void serve_ntfy(uint16_t port)
         listen(listener, 16) != 0)
         process_fail("the ntfy server cannot listen: %s", strerror(errno));
     while ((fd = accept(listener, NULL, NULL)) >= 0) {
-        while (answer_message(fd))
+        while (answer_message(fd, absent_count))
             continue;
         close(fd);
     }
+    process_fail("the ntfy server cannot accept: %s", strerror(errno));
 }
 
 const volatile uint64_t *site_start_ntfy(uint16_t port, int *pid)
 {
     void *shared =
-        mmap(NULL, sizeof *absent_count, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mmap(NULL, sizeof(uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED)
         process_fail("mmap: %s", strerror(errno));
-    absent_count = shared;
-    *pid = process_fork(serve_ntfy, port);
-    return absent_count;
+    *pid = process_fork_bound();
+    if (*pid == 0)
+        serve_ntfy(port, shared);
+    return shared;
 }
