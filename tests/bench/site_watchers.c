@@ -82,7 +82,8 @@ _Noreturn void site_watch_metrics(uint16_t port)
 static bool answer_message(int fd, volatile uint64_t *absent_count)
 {
     static const char answer[] = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
-    char text[READ_SIZE];
+    char text[READ_SIZE], title[64];
+    snprintf(title, sizeof title, "%d workers have stopped mining", SITE_MINERS_PER_ADDRESS);
     size_t size = 0, whole = SIZE_MAX;
     while (size < whole) {
         ssize_t count = recv(fd, text + size, sizeof text - 1 - size, 0);
@@ -94,7 +95,7 @@ static bool answer_message(int fd, volatile uint64_t *absent_count)
         if (body != NULL && length != NULL)
             whole = (size_t)(body + 4 - text) + strtoul(length + 15, NULL, 10);
     }
-    *absent_count += strstr(text, "stopped mining") != NULL;
+    *absent_count += strstr(text, title) != NULL;
     return send(fd, answer, sizeof answer - 1, MSG_NOSIGNAL) > 0;
 }
 

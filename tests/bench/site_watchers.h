@@ -11,7 +11,8 @@ _Noreturn void site_watch_dashboard(uint16_t port);
 // Scrapes /metrics and /metrics/workers every 15 seconds.
 _Noreturn void site_watch_metrics(uint16_t port);
 
-// Starts a server that accepts each message. Returns the count of those about absent workers.
+// Starts a server that accepts each message. Returns the count of those which report all workers of
+// an owner as absent. The miners that have filled the window leave too, and must not count.
 const volatile uint64_t *site_start_ntfy(uint16_t port, int *pid);
 
 #endif
