@@ -14,8 +14,9 @@
 // After an outage of the node, miners return from their backup pools one by one: they have this
 // multiple of the limit.
 #define RETURN_FACTOR 3
-#define SAVED_MAX     20000
 #define TROUBLES_MAX  16
+// The state is one record, which one turn writes. A restart forgets further workers.
+#define SAVED_MAX 20000
 // A machine that is paused for the summer still gets the end of its trouble.
 #define ABSENT_MS_MAX (INT64_C(400) * 86400 * 1000)
 // A smaller change of the efficiency is not worth a write to the store.
