@@ -40,14 +40,35 @@ void offer_restore(struct stratum *stratum)
     make_queue(stratum, (struct offered_work){.feed = NULL});
 }
 
+static int compare_indexes(const void *a, const void *b)
+{
+    const struct ranked *left = a, *right = b;
+    return (left->index > right->index) - (left->index < right->index);
+}
+
+// Returns the number of jobs for this turn. The shares of a large site fill most of each turn, so
+// its jobs get a larger part. They are ordered by connection, so that a proxy gets one write.
+static size_t prepare_turn(struct offers *offers)
+{
+    const struct channel_ranking *queue = &offers->queue;
+    size_t part = queue->count / STRATUM_OFFER_TURNS;
+    if (part <= STRATUM_JOBS_PER_TURN)
+        return STRATUM_JOBS_PER_TURN;
+    size_t class_end = offers->next < queue->first_count ? queue->first_count : queue->count;
+    size_t left = class_end - offers->next;
+    qsort(queue->items + offers->next, part < left ? part : left, sizeof(*queue->items),
+          compare_indexes);
+    return part;
+}
+
 // An event handler may set newer work, which replaces the queue.
 void offer_continue(struct stratum *stratum)
 {
     struct offers *offers = &stratum->offers;
     const struct channel_ranking *queue = &offers->queue;
-    for (size_t sent = 0, seen = 0; sent < STRATUM_JOBS_PER_TURN &&
-                                    seen < STRATUM_MINERS_PER_TURN && offers->next < queue->count;
-         seen++) {
+    size_t sent_max = prepare_turn(offers), seen_max = sent_max + STRATUM_MINERS_PER_TURN;
+    for (size_t sent = 0, seen = 0;
+         sent < sent_max && seen < seen_max && offers->next < queue->count; seen++) {
         struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
         if (offers->next < queue->count)
             engine_prefetch(stratum, queue->items[offers->next].channel);

@@ -133,6 +133,20 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
     free(channels);
 }
 
+void stratum_each_rate(const struct stratum *stratum, stratum_rate_visitor *visitor, void *context)
+{
+    size_t count;
+    struct channel **channels = rank_list_channels(stratum, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (i + CHANNELS_AHEAD < count) {
+            memory_prefetch(&channels[i + CHANNELS_AHEAD]->id, sizeof(uint64_t));
+            memory_prefetch(&channels[i + CHANNELS_AHEAD]->rate, sizeof(struct rate));
+        }
+        visitor(context, channels[i]->id, &channels[i]->rate);
+    }
+    free(channels);
+}
+
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context)
 {

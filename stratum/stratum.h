@@ -345,8 +345,10 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum);
 
 // Sends new work to the miners of its feed: first those on an old block, highest hashrate first.
 // This call and each stratum_tick, which is then due at once, send STRATUM_JOBS_PER_TURN jobs, each
-// of the newest work. Work of the node's own ends a pause.
+// of the newest work; more if that would take over STRATUM_OFFER_TURNS ticks. Work of the node's
+// own ends a pause.
 #define STRATUM_JOBS_PER_TURN 16
+#define STRATUM_OFFER_TURNS   256
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now);
 // Stops these ticks for the moment in which better work is being prepared, or resumes them.
 void stratum_defer_jobs(struct stratum *stratum, bool is_deferred);
@@ -520,6 +522,9 @@ typedef void stratum_line_visitor(void *context, const struct stratum_session_li
 // The same as stratum_each_session at a fraction of its cost.
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context);
+typedef void stratum_rate_visitor(void *context, uint64_t session, const struct rate *rate);
+// The same at half of that cost, which is one of reads from memory.
+void stratum_each_rate(const struct stratum *stratum, stratum_rate_visitor *visitor, void *context);
 
 typedef void stratum_refused_visitor(void *context, const struct stratum_refused_device *device);
 // The most recently refused miners, at most 32 different ones, newest first.

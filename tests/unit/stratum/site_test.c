@@ -9,6 +9,7 @@
 #include <cmocka.h>
 #include "stratum/engine.h"
 #include "tests/unit/stratum/rig_feed.h"
+#include "tests/unit/stratum/rig_v2.h"
 
 #define MINERS (2 * STRATUM_MINERS_PER_TURN + 50)
 
@@ -81,6 +82,35 @@ static void new_block_orders_all_miners_without_comparing_them(void **state)
     for (size_t i = 1; i < MINERS; i++)
         assert_true(hashrates[i] <= hashrates[i - 1]);
     assert_true(hashrates[0] > 1e6 * hashrates[MINERS - 1]);
+    rig_free(rig);
+}
+
+static void new_block_at_a_large_site_takes_no_more_turns_and_few_writes(void **state)
+{
+    (void)state;
+    enum { PROXIES = 8, CHANNELS = 2 * STRATUM_JOBS_PER_TURN * STRATUM_OFFER_TURNS };
+    struct rig_v2 *proxies[PROXIES];
+    struct rig *rig = rig_new("regtest");
+    rig->grain_target = rig_target(rig, 1e12);
+    rig->config.sessions_max = rig->config.sessions_per_address_max = CHANNELS + PROXIES;
+    rig->is_work_left = true;
+    rig_start(rig);
+    rig_work(rig, 0x11, true);
+    for (size_t i = 0; i < PROXIES; i++)
+        proxies[i] = rig_v2_open(rig, "proxy", 0);
+    for (size_t i = 0; i < CHANNELS; i++) { // neighbours by hashrate are at different proxies
+        rig->worker_rate = 1e9 * (double)(i + 1);
+        rig_v2_channel(proxies[i % PROXIES], V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    }
+    size_t turns = 1, sends = rig->sends;
+    uint64_t jobs = rig_totals(rig).jobs_sent;
+    for (rig_work(rig, 0x22, true); stratum_owes_clean_jobs(rig->stratum); turns++)
+        rig_pass_ms(rig, 0);
+    assert_int_equal(rig_totals(rig).jobs_sent - jobs, CHANNELS);
+    assert_int_equal(turns, STRATUM_OFFER_TURNS);
+    assert_int_equal(rig->sends - sends, STRATUM_OFFER_TURNS * PROXIES);
+    for (size_t i = 0; i < PROXIES; i++)
+        rig_v2_free(proxies[i]);
     rig_free(rig);
 }
 
@@ -266,6 +296,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_block_orders_all_miners_without_comparing_them),
+        cmocka_unit_test(new_block_at_a_large_site_takes_no_more_turns_and_few_writes),
         cmocka_unit_test(jobs_that_are_due_together_take_several_ticks),
         cmocka_unit_test(silent_connections_close_in_several_ticks),
         cmocka_unit_test(miners_are_sent_away_in_several_ticks_and_later_ones_stay),
