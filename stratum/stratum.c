@@ -207,7 +207,7 @@ static struct schedule_node *next_due(const struct schedule *schedule, struct mo
 static void close_some(struct stratum *stratum)
 {
     struct closing *closing = &stratum->closing;
-    for (size_t closed = 0; closed < STRATUM_MINERS_PER_TURN && closing->id_end != 0;) {
+    for (size_t closed = 0; closed < STRATUM_CLOSES_PER_TURN && closing->id_end != 0;) {
         if (closing->slot == stratum->slots_count) {
             closing->id_end = 0;
             return;

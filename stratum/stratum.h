@@ -336,9 +336,10 @@ void stratum_receive(struct stratum *stratum, uint64_t id, const void *bytes, si
 void stratum_drained(struct stratum *stratum, uint64_t id, struct now now);
 // The connection ended or failed.
 void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now);
-// A tick handles the deadlines of so many miners, and is then due again at once. The same holds for
-// the closing of all sessions, which the functions below only begin.
+// A tick handles the deadlines of so many miners, and is then due again at once.
 #define STRATUM_MINERS_PER_TURN 256
+// The same for the closing of all sessions, which the functions below only begin.
+#define STRATUM_CLOSES_PER_TURN 64
 void stratum_tick(struct stratum *stratum, struct now now);
 // The time of the next stratum_tick; MONO_NEVER if none is needed.
 struct mono_time stratum_next_deadline(const struct stratum *stratum);

@@ -149,7 +149,7 @@ static void miners_are_sent_away_in_several_ticks_and_later_ones_stay(void **sta
     uint64_t sessions[MINERS];
     struct rig *rig = site_new("regtest", sessions);
     stratum_send_away(rig->stratum, "drained", rig->now);
-    assert_int_equal(rig_totals(rig).sessions_authorized, MINERS - STRATUM_MINERS_PER_TURN);
+    assert_int_equal(rig_totals(rig).sessions_authorized, MINERS - STRATUM_CLOSES_PER_TURN);
     rig->is_work_left = true;
     rig_work(rig, 0x22, true);
     uint64_t later = rig_miner_open(rig, "test/1").session;
