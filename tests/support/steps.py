@@ -186,7 +186,7 @@ STEPS = [
         "default",
         [],
         count_one,
-        build("asan", *PROGRAMS, "unit_tests", "vectors", "fuzzers"),
+        build("asan", *PROGRAMS, "unit_tests", "vectors", "fuzzers", "bad_peer"),
     ),
     Step("e2e", "default", ["asan-build"], count_totals, [*install("e2e", "browser"), [E2E]]),
     Step("asan-vectors", "default", ["asan-build"], count_totals, vectors(BUILD / "asan"), True),

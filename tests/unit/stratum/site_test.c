@@ -14,6 +14,7 @@
 #define MINERS (2 * STRATUM_MINERS_PER_TURN + 50)
 
 typedef int comparison(const void *a, const void *b);
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 double __real_vardiff_estimate(const struct vardiff *vardiff, struct mono_time now);
 double __wrap_vardiff_estimate(const struct vardiff *vardiff, struct mono_time now);
 void __real_qsort(void *items, size_t count, size_t size, comparison *compare);
@@ -38,6 +39,7 @@ void __wrap_qsort(void *items, size_t count, size_t size, comparison *compare)
     work_done()->sorted += count;
     __real_qsort(items, count, size, compare);
 }
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 // The hashrates are spread over many powers of two, in another order than the sessions.
 static double hashrate_of(size_t i)

@@ -95,11 +95,12 @@ static void codes_of_problems_stay(void **state)
     write_u8(&codes, 0);
     assert_string_equal((const char *)codes.data,
                         "stopping disk clock daemon aux_daemon no_lender aux_no_lender "
-                        "work_refused aux_work_refused headers daemon_slow drained identity "
+                        "work_refused aux_work_refused headers daemon_slow drained proxy identity "
                         "network upstream_rejects upstream split solo paused block_rejected "
                         "aux_block_rejected daemon_refuses aux_daemon_refuses share_refused "
-                        "aux_share_refused rule_change daemon_version template_size "
-                        "daemon_warning workers borrowing aux_borrowing notify ");
+                        "aux_share_refused certificate certificate_files authority_key "
+                        "rule_change daemon_version template_size daemon_warning workers "
+                        "borrowing aux_borrowing notify ");
     buffer_clear(&codes);
 }
 

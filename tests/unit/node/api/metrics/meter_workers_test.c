@@ -80,10 +80,8 @@ static void metrics_of_the_node_count_workers_by_state(void **state)
 static size_t count_in(const struct buffer *text, const char *word)
 {
     size_t count = 0, size = strlen(word);
-    const uint8_t *end = text->data + text->size;
-    for (const uint8_t *at = text->data; (at = memchr(at, word[0], (size_t)(end - at))) != NULL;
-         at++)
-        count += (size_t)(end - at) >= size && memcmp(at, word, size) == 0 ? 1 : 0;
+    for (size_t i = 0; i + size <= text->size; i++)
+        count += text->data[i] == word[0] && memcmp(text->data + i, word, size) == 0 ? 1 : 0;
     return count;
 }
 
