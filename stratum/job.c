@@ -388,7 +388,7 @@ void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRAN
     memcpy(out + parts.fixed + parts.rolled, number, rest);
 }
 
-#define LIST_STEP      4 // entries by which a list grows
+#define LIST_STEP      2 // entries by which a list grows
 #define LIST_MAX       16
 #define CAPACITY_FIRST 32
 #define CAPACITY_MAX   8192 // DUPLICATES_MAX is three quarters of it

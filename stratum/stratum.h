@@ -349,7 +349,7 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum);
 // of the newest work; more if that would take over STRATUM_OFFER_TURNS ticks. Work of the node's
 // own ends a pause.
 #define STRATUM_JOBS_PER_TURN 16
-#define STRATUM_OFFER_TURNS   256
+#define STRATUM_OFFER_TURNS   160
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now);
 // Stops these ticks for the moment in which better work is being prepared, or resumes them.
 void stratum_defer_jobs(struct stratum *stratum, bool is_deferred);
