@@ -107,9 +107,11 @@ void books_apply(struct books *books, const struct event *event)
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
     book_clock_follow(&books->clock, tips->block_s, now);
-    miner_book_tick(books->miner_book, book_clock_now(&books->clock, now));
-    work_days_tick(books->work_days,
-                   (struct now){now.mono, book_clock_reached(&books->clock, now)});
+    if (!tips->is_busy) {
+        miner_book_tick(books->miner_book, book_clock_now(&books->clock, now));
+        work_days_tick(books->work_days,
+                       (struct now){now.mono, book_clock_reached(&books->clock, now)});
+    }
     struct mono_time next = MONO_NEVER;
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);

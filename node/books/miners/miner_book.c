@@ -8,9 +8,10 @@
 #include "node/books/miners/miner_book_parts.h"
 
 // Records are saved in turns, so that the load on the disk and the event loop stays even.
-#define TURN_MS     INT64_C(1000)
-#define HOUR_STEP_S 10
-#define KEEP_MS     INT64_C(60000)
+#define TURN_MS       INT64_C(1000)
+#define TURN_LARGE_MS INT64_C(100) // between the saves of workers in a large book
+#define HOUR_STEP_S   10
+#define KEEP_MS       INT64_C(60000)
 // A worker is silent after this multiple of its average time between shares.
 #define SILENT_SHARES 10
 // Time for which a worker that was left out counts as a problem.
@@ -461,7 +462,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->hosts = map_new(options->env);
     book->sessions = map_new(options->env);
     book->counts_until = book->left_out_until = book->loaded.mono = now.mono;
-    book->turn_at = mono_after(now.mono, TURN_MS);
+    book->turn_at = book->workers_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
     if (options->store != NULL && !miner_book_load(book, now)) {
@@ -557,10 +558,8 @@ static void keep_histories(struct miner_book *book, int64_t hour, size_t visits,
     }
 }
 
-void miner_book_tick(struct miner_book *book, struct now now)
+static void tick_book(struct miner_book *book, struct now now)
 {
-    if (!mono_is_due(book->turn_at, now))
-        return;
     book->turn_at = mono_after(now.mono, TURN_MS);
     miner_book_forget_inactive(book, now);
     book->counts_until = now.mono;
@@ -570,10 +569,19 @@ void miner_book_tick(struct miner_book *book, struct now now)
     }
     // A float cannot add up millions of single shares. Saving settles the other histories.
     histories_settle(book->whole->histories);
-    if (book->options.store == NULL)
+    if (book->options.store != NULL)
+        keep_groups(book, round_take(&book->groups_round, book->groups_count, KEEP_MS, now), now);
+}
+
+void miner_book_tick(struct miner_book *book, struct now now)
+{
+    if (mono_is_due(book->turn_at, now))
+        tick_book(book, now);
+    if (book->options.store == NULL || !mono_is_due(book->workers_at, now))
         return;
     size_t workers = book->workers.count;
-    keep_groups(book, round_take(&book->groups_round, book->groups_count, KEEP_MS, now), now);
+    book->workers_at =
+        mono_after(now.mono, workers >= WORKERS_COUNTED_AHEAD ? TURN_LARGE_MS : TURN_MS);
     keep_workers(book, round_take(&book->workers_round, workers, KEEP_MS, now), now);
     keep_histories(book, wall_seconds(now.wall) / 3600,
                    round_take(&book->histories_round, workers, HISTORIES_MS, now), now);

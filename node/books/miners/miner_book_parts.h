@@ -114,7 +114,8 @@ struct miner_book {
     struct map *hosts;               // the same of a script and IP address -> struct worker_host
     struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
-    struct mono_time turn_at;        // the next step of the rounds
+    struct mono_time turn_at;        // the next count, and step of the round of groups
+    struct mono_time workers_at;     // the next step of the rounds of workers and histories
     // The beginning of the newest loaded bucket (without one, the start), and when it was loaded.
     struct now loaded;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start

@@ -68,9 +68,8 @@ static size_t count_mining(const struct fixture *fixture)
     return miner_book_count_workers(fixture->book, NULL, fixture->now).of[WORKER_MINING];
 }
 
-static void large_book_counts_its_workers_once_a_second(void **state)
+static void make_large(struct fixture *fixture)
 {
-    struct fixture *fixture = *state;
     fixture->workers_max = WORKERS_COUNTED_AHEAD;
     restart(fixture, 0);
     for (size_t i = 0; i < WORKERS_COUNTED_AHEAD; i++) {
@@ -78,6 +77,12 @@ static void large_book_counts_its_workers_once_a_second(void **state)
         snprintf(name, sizeof(name), "w%zu", i);
         connect_as(fixture, i + 100, 1, name);
     }
+}
+
+static void large_book_counts_its_workers_once_a_second(void **state)
+{
+    struct fixture *fixture = *state;
+    make_large(fixture);
     for (size_t gone = 0; gone < 2; gone++) {
         pass_s(fixture, 1);
         miner_book_tick(fixture->book, fixture->now);
@@ -85,6 +90,19 @@ static void large_book_counts_its_workers_once_a_second(void **state)
         // With one worker less, the book is small enough to count at each question.
         assert_int_equal(count_mining(fixture), WORKERS_COUNTED_AHEAD - 2 * gone);
     }
+}
+
+static void large_book_saves_its_workers_in_small_steps(void **state)
+{
+    struct fixture *fixture = *state;
+    make_large(fixture);
+    pass_s(fixture, 1);
+    miner_book_tick(fixture->book, fixture->now);
+    size_t saved = fixture->book->workers_round.next;
+    pass_ms(fixture, 100);
+    miner_book_tick(fixture->book, fixture->now);
+    // All are saved in a minute.
+    assert_int_equal(fixture->book->workers_round.next - saved, WORKERS_COUNTED_AHEAD / 600 + 1);
 }
 
 int main(void)
@@ -95,6 +113,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(walk_in_steps_finds_each_worker_once_while_others_leave,
                                         set_up, tear_down),
         cmocka_unit_test_setup_teardown(large_book_counts_its_workers_once_a_second, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(large_book_saves_its_workers_in_small_steps, set_up,
                                         tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
