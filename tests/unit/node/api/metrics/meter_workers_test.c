@@ -81,7 +81,7 @@ static size_t count_in(const struct buffer *text, const char *word)
 {
     size_t count = 0, size = strlen(word);
     for (size_t i = 0; i + size <= text->size; i++)
-        count += text->data[i] == word[0] && memcmp(text->data + i, word, size) == 0 ? 1 : 0;
+        count += (char)text->data[i] == word[0] && memcmp(text->data + i, word, size) == 0 ? 1 : 0;
     return count;
 }
 
