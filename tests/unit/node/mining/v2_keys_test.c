@@ -85,11 +85,11 @@ static void key_of_another_pool_is_accepted_as_people_paste_it(void **state)
     struct fixture *fixture = *state;
     static const char *const contents[] = {
         SECRET,
-        SECRET "\n",
-        "\xef\xbb\xbf" SECRET "\r\n",
-        "\"" SECRET "\"\n",
-        "  " SECRET " \n\n",
-        "\r\n" SECRET,
+        (SECRET "\n"),
+        ("\xef\xbb\xbf" SECRET "\r\n"),
+        ("\"" SECRET "\"\n"),
+        ("  " SECRET " \n\n"),
+        ("\r\n" SECRET),
     };
     for (size_t i = 0; i < sizeof(contents) / sizeof(contents[0]); i++) {
         struct curve_x key;
