@@ -115,8 +115,11 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
     struct view_maturity maturity = view_paid_maturity(view, block->coin, block->height);
     // The tip of a daemon that has not answered yet, or is catching up, is too low.
     int64_t needed = ledger_maturity(view->books->ledger, block->coin);
-    if (block->state == BLOCK_MATURE && maturity.confirmations < needed)
-        return mature(needed);
+    if (block->state == BLOCK_MATURE)
+        return maturity.confirmations < needed ? mature(needed) : maturity;
+    // A database keeps a mature payment for good, so its depth is not enough: after an outage, the
+    // ledger has the new tip before it has checked that the block is still in the chain.
+    maturity.state = "in_chain";
     return maturity;
 }
 
