@@ -45,6 +45,9 @@ extern const struct sink_format sink_json;
 // node lacks reads as 0 or "". Texts are copied to `text`.
 struct cell cell_from_json(const struct column *column, struct json_value object, char *text,
                            size_t text_size);
+// The same for a whole row, which must be zeroed. Its columns are flags, 64-bit numbers, ids of
+// blocks and texts in arrays, also those of inline schemas.
+void row_from_json(const struct schema *schema, struct json_value object, void *row);
 // A number or flag as a double; NaN for other cells.
 double cell_number(const struct cell *cell);
 

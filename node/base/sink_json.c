@@ -1,5 +1,7 @@
-// The sink that writes JSON, and the way back from JSON to cells.
+// The sink that writes JSON, and the way back from JSON to cells and rows.
+#include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/sink.h"
 
 static void write_cell(void *writer, const char *name, const struct column *column,
@@ -83,4 +85,37 @@ struct cell cell_from_json(const struct column *column, struct json_value object
         break;
     }
     return cell;
+}
+
+static void member_from_json(const struct column *column, struct json_value object, void *member)
+{
+    char text[65];
+    if (column->type == COLUMN_TEXT) {
+        assert(column->storage == STORED_IN_PLACE);
+        cell_from_json(column, object, member, column->size);
+        return;
+    }
+    struct cell cell = cell_from_json(column, object, text, sizeof(text));
+    if (cell.is == CELL_NULL)
+        return;
+    if (column->type == COLUMN_BLOCK_ID) {
+        hash_from_display(member, text);
+        return;
+    }
+    assert(cell.is != CELL_TEXT && column->size == (cell.is == CELL_BOOL ? 1 : 8));
+    memcpy(member, &cell.u64, column->size); // all members of the union begin there
+}
+
+void row_from_json(const struct schema *schema, struct json_value object, void *row)
+{
+    for (size_t i = 0; i < schema->columns_count; i++) {
+        const struct column *column = &schema->columns[i];
+        void *member = (char *)row + column->offset;
+        assert(column->schema == NULL ||
+               (column->storage == STORED_IN_PLACE && column->name == NULL));
+        if (column->schema != NULL)
+            row_from_json(column->schema, object, member);
+        else
+            member_from_json(column, object, member);
+    }
 }

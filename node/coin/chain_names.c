@@ -42,3 +42,8 @@ const char *chain_title(const struct chain_params *chain)
 {
     return chain->title != NULL ? chain->title : chain->name;
 }
+
+const char *chain_label(const struct chain_params *chain)
+{
+    return chain->coin != NULL ? chain->coin : chain->name;
+}

@@ -21,5 +21,7 @@ struct chain_names chain_names_of(enum chain_choice choice);
 struct chain_params;
 // The name in sentences: "Dogecoin"; that of a test network as in pool files.
 const char *chain_title(const struct chain_params *chain);
+// The name in files of payments and their notes: "DOGE"; that of a test network as in pool files.
+const char *chain_label(const struct chain_params *chain);
 
 #endif

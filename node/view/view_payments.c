@@ -6,18 +6,40 @@
 
 #define RECENT_MAX 100
 
+// Describes the payments of both sources. The ledger's block decides whether one is solo and
+// mature. block NULL: the ledger has dropped a final block, or the coin is of an earlier pool.
+static struct view_payment describe(const struct view *view, enum coin coin,
+                                    const struct script *script, const struct payment *payment,
+                                    const struct ledger_block *block)
+{
+    return (struct view_payment){.script = *script,
+                                 .amount_sats = payment->amount_sats,
+                                 .is_aux = coin == COIN_AUX,
+                                 .id = payment->id,
+                                 .txid = payment->txid,
+                                 .height = payment->height,
+                                 .time_s = payment->time,
+                                 .is_solo = block != NULL && block->is_solo,
+                                 .maturity = block != NULL
+                                                 ? view_maturity(view, block)
+                                                 : view_paid_maturity(view, coin, payment->height)};
+}
+
 static struct view_payment payment_of(const struct view *view, const struct ledger_block *block,
                                       const struct coinbase_output *output)
 {
-    return (struct view_payment){.script = output->script,
-                                 .amount_sats = output->amount,
-                                 .is_aux = block->coin == COIN_AUX,
-                                 .id = block->id,
-                                 .txid = block->txid,
-                                 .height = block->height,
-                                 .time_s = block->time,
-                                 .is_solo = block->is_solo,
-                                 .maturity = view_maturity(view, block)};
+    const struct payment payment = {block->id, block->txid, block->height, block->time,
+                                    output->amount};
+    return describe(view, block->coin, &output->script, &payment, block);
+}
+
+struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
+                                          const struct script *script,
+                                          const struct payment *payment)
+{
+    const struct ledger_block *block =
+        coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
+    return describe(view, coin, script, payment, block);
 }
 
 struct view_payment view_block_payment(const struct view *view, const struct ledger_block *block,
@@ -186,43 +208,6 @@ void view_payments_clear(struct view_payments *payments)
 {
     for (size_t i = 0; i < payments->count; i++)
         free(payments->payees[i].list.items);
-}
-
-static const struct ledger_block *find_block(const struct view *view, enum coin coin,
-                                             const struct payment *payment)
-{
-    return coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
-}
-
-// A database keeps a mature payment for good, so its depth is not enough: after an outage, the
-// ledger has the new tip before it has checked that the block is still in the chain.
-struct view_maturity view_recorded_maturity(const struct view *view, enum coin coin,
-                                            const struct payment *payment)
-{
-    const struct ledger_block *block = find_block(view, coin, payment);
-    struct view_maturity maturity = view_paid_maturity(view, coin, payment->height);
-    if (block != NULL && block->state != BLOCK_MATURE && view_is_mature(maturity)) {
-        maturity.state = "in_chain";
-        maturity.spendable_in_s = 0;
-    }
-    return maturity;
-}
-
-// The records do not say whether a block was solo, but the ledger keeps all that were found here.
-struct view_payment view_recorded_payment(const struct view *view, const struct view_paid *paid,
-                                          size_t i)
-{
-    const struct payment *payment = &paid->list.items[i];
-    enum coin coin = paid->coin;
-    const struct ledger_block *block = find_block(view, coin, payment);
-    return (struct view_payment){.script = paid->script,
-                                 .amount_sats = payment->amount_sats,
-                                 .id = payment->id,
-                                 .txid = payment->txid,
-                                 .height = payment->height,
-                                 .time_s = payment->time,
-                                 .is_solo = block != NULL && block->is_solo,
-                                 .maturity = view_recorded_maturity(view, coin, payment)};
 }
 
 static int compare_scripts(const void *a, const void *b)

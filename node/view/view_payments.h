@@ -5,7 +5,8 @@
 //              payments are only here.
 //   recorded   blocks of any age, but only those in the daemon's chain. A read may be late.
 //
-// Only this file reads either of them for an address, and both give a struct view_payment.
+// The records are a copy of the outputs and have no rules of their own. One function makes a struct
+// view_payment of either, and takes the state from the block in memory whenever there is one.
 #ifndef SHOAL_NODE_VIEW_VIEW_PAYMENTS_H
 #define SHOAL_NODE_VIEW_VIEW_PAYMENTS_H
 
@@ -19,7 +20,7 @@ struct view_payment {
     const struct script *payout; // of its miner; NULL for a recorded payment
     bool is_repeated;            // the previous output again, for another miner that has named it
     // Of its block
-    bool is_aux; // not set for a recorded payment
+    bool is_aux; // of this pool's auxiliary chain
     struct hash256 id;
     struct hash256 txid; // zero: unknown
     int64_t height, time_s;
@@ -75,12 +76,10 @@ struct view_payments {
 // FOUND_YES, also without any payment, or FOUND_LATER. Clear it after any result.
 MUST_USE enum found view_payments_read(const struct view *view, struct view_payments *payments);
 void view_payments_clear(struct view_payments *payments);
-// The state of the block of a recorded payment.
-struct view_maturity view_recorded_maturity(const struct view *view, enum coin coin,
-                                            const struct payment *payment);
-// The payment at this index of the list, with the state of its block.
-struct view_payment view_recorded_payment(const struct view *view, const struct view_paid *paid,
-                                          size_t i);
+// A recorded payment to this script, with the state of its block.
+struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
+                                          const struct script *script,
+                                          const struct payment *payment);
 // Visits the payments of the same addresses and period that no daemon has confirmed, in one coin of
 // this pool, as view_each_recent_payment does. No record has them. Returns their number; visit may
 // be NULL.

@@ -70,8 +70,12 @@ class Site {
     async payments() {
         const rows = [];
         for (const [coin, label] of [['aux', 'devchain-aux'], ['own', 'devchain-scrypt']]) {
-            const { payees } = await this.node.ask('pool_payments', { coin });
-            for (const { address, payments } of payees) {
+            const { payees } = await this.node.ask('payees', { coin });
+            for (const { address, is_known_here: isHere } of payees) {
+                if (address === null || isHere === false)
+                    continue;
+                const { payments } =
+                    await this.node.ask('payments', { address, coin, limit: 2000 });
                 rows.push(...payments.map((paid) => ({
                     coin: label, hash: paid.id, address, txid: paid.txid,
                     is_mature: paid.place === 'mature', sats: paid.amount_sats,

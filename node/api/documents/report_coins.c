@@ -3,7 +3,7 @@
 #include <strings.h>
 #include "node/coin/address_typed.h"
 
-static bool has_coin(const struct report_sources *sources, enum coin coin)
+bool report_coins_has(const struct report_sources *sources, enum coin coin)
 {
     return ledger_earlier(sources->books->ledger)->has_coin[coin];
 }
@@ -20,7 +20,7 @@ bool report_coins_read(const struct report_sources *sources, struct report_call 
     if (!chain->is_given)
         return report_coin(sources, call, coin);
     for (*coin = COIN_OWN; *coin < COINS_RECORDED_MAX; ++*coin) {
-        if (has_coin(sources, *coin) &&
+        if (report_coins_has(sources, *coin) &&
             strcasecmp(chain->text, report_chain_params(sources, *coin)->name) == 0)
             return true;
     }
@@ -74,12 +74,12 @@ bool report_coins_read_address(const struct report_sources *sources, struct repo
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++)
         allowed[each] =
             has_chain ? each == *coin
-                      : has_coin(sources, each) &&
+                      : report_coins_has(sources, each) &&
                             (!role->is_given || report_coins_is_aux(sources, each) == wants_aux);
     if (choose_coin(sources, call, allowed, coin, script))
         return call->status == 200;
     // Also with "own", an address that only the auxiliary chain has stands for that coin.
-    allowed[COIN_AUX] = has_coin(sources, COIN_AUX);
+    allowed[COIN_AUX] = report_coins_has(sources, COIN_AUX);
     if (!has_chain && choose_coin(sources, call, allowed, coin, script))
         return call->status == 200;
     if (has_chain)
@@ -98,12 +98,12 @@ bool report_coins_find_other(const struct report_sources *sources, enum coin coi
 {
     const struct chain_params *chain = report_chain_params(sources, coin);
     *other = coin == COIN_OWN ? COIN_AUX : COIN_OWN;
-    if (coin < COINS_COUNT && has_coin(sources, *other))
+    if (coin < COINS_COUNT && report_coins_has(sources, *other))
         return true;
     for (unsigned i = COINS_RECORDED_MAX; i > 0; i--) {
         *other = (enum coin)(i - 1);
         const struct chain_params *candidate = report_chain_params(sources, *other);
-        if (has_coin(sources, *other) &&
+        if (report_coins_has(sources, *other) &&
             chain_params_is_aux(candidate) != chain_params_is_aux(chain) &&
             candidate->pow == chain->pow && (candidate->coin == NULL) == (chain->coin == NULL))
             return true;

@@ -18,6 +18,8 @@ bool report_coins_read(const struct report_sources *sources, struct report_call 
 // failed.
 bool report_coins_read_address(const struct report_sources *sources, struct report_call *call,
                                enum coin *coin, struct script *script);
+// True if the pool pays the coin, or the records have payments or gaps of it.
+bool report_coins_has(const struct report_sources *sources, enum coin coin);
 bool report_coins_is_aux(const struct report_sources *sources, enum coin coin);
 // Finds the coin that was mined together with this one.
 bool report_coins_find_other(const struct report_sources *sources, enum coin coin,

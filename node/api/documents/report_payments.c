@@ -1,25 +1,17 @@
-// The documents "payments" and "payments_csv": what the pool's blocks have paid to an address, of
-// any age, with sums by day, month or year, and what they have paid to its miner in the other coin.
+// The document "payments": what the pool's blocks have paid to an address, of any age, with sums by
+// day, month or year, and what they have paid to its miner in the other coin.
 #include <stdio.h>
 #include <string.h>
 #include "node/api/documents/report_records.h"
 #include "node/base/text/calendar.h"
-#include "node/base/text/payment_csv.h"
 #include "node/coin/chain_names.h"
-#include "node/view/view_payments.h"
 
-struct payments_call {
-    struct report_period period;
-    struct view_payments paid;
-};
-
-// False if the call has failed. Clear the payments in any case.
-static bool read_call(const struct report_sources *sources, struct report_call *call,
-                      struct payments_call *payments)
+bool report_payments_read(const struct report_sources *sources, struct report_call *call,
+                          struct report_payments *payments)
 {
     struct view_payments *paid = &payments->paid;
     struct view_paid *asked = &paid->payees[0];
-    *payments = (struct payments_call){.paid.count = 0};
+    *payments = (struct report_payments){.paid.count = 0};
     if (!report_coins_read_address(sources, call, &asked->coin, &asked->script) ||
         !report_period_read(call, &payments->period))
         return false;
@@ -31,22 +23,26 @@ static bool read_call(const struct report_sources *sources, struct report_call *
 
 // True for a payout address whose miner can have auxiliary payments. One that came after the pool
 // of the auxiliary coin has no address for it.
-static bool has_aux_side(const struct payments_call *payments)
+static bool has_aux_side(const struct report_payments *payments)
 {
     return payments->paid.has_other && !payments->paid.is_aux &&
            (payments->paid.other == COIN_AUX || payments->paid.count > 1);
 }
 
-struct note_row {
-    char text[REPORT_NOTE_SIZE];
-};
-typedef void note_seen(void *context, const struct note_row *note);
-
-// The notes on payments that the records leave out, or cannot assign to a payout address.
-static void each_note(const struct report_sources *sources, const struct payments_call *payments,
-                      note_seen *seen, void *context)
+void report_payments_each_gap(const struct report_sources *sources,
+                              const struct report_payments *payments, report_gap_seen *seen,
+                              void *context)
 {
-    struct note_row note;
+    report_each_gap(sources, payments->paid.payees[0].coin, &payments->period, seen, context);
+    if (has_aux_side(payments))
+        report_each_gap(sources, payments->paid.other, &payments->period, seen, context);
+}
+
+void report_payments_each_note(const struct report_sources *sources,
+                               const struct report_payments *payments, report_note_seen *seen,
+                               void *context)
+{
+    struct payment_csv_note note;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         if (view_each_unconfirmed_payment(sources->view, &payments->paid, coin, NULL, NULL) == 0)
             continue;
@@ -90,7 +86,7 @@ static void each_note(const struct report_sources *sources, const struct payment
 }
 
 struct payments_page {
-    struct payments_call call;
+    struct report_payments call;
     enum calendar_unit unit; // of the sums
     size_t first, end;       // indices of the payments on the page
 };
@@ -189,7 +185,8 @@ static void put_page_payments(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     const struct view_paid *asked = &page->call.paid.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
-        struct view_payment row = view_recorded_payment(sources->view, asked, i - 1);
+        struct view_payment row = view_recorded_payment(sources->view, asked->coin, &asked->script,
+                                                        &asked->list.items[i - 1]);
         SINK_PUT(sink, &row);
     }
 }
@@ -231,15 +228,10 @@ static void put_related(struct sink *sink, const void *parent)
 static void put_gaps(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    report_put_gaps(sink, page->call.paid.payees[0].coin, &page->call.period);
-    if (has_aux_side(&page->call))
-        report_put_gaps(sink, page->call.paid.other, &page->call.period);
+    report_payments_each_gap(sink->context, &page->call, report_put_gap, sink);
 }
 
-static const struct column note_columns[] = {COLUMN("text", note_row, text, TEXT, NULL)};
-static const struct schema note_schema = SCHEMA(note_row, note_columns);
-
-static void put_note(void *sink, const struct note_row *note)
+static void put_note(void *sink, const struct payment_csv_note *note)
 {
     SINK_PUT(sink, note);
 }
@@ -247,7 +239,7 @@ static void put_note(void *sink, const struct note_row *note)
 static void put_notes(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    each_note(sink->context, &page->call, put_note, sink);
+    report_payments_each_note(sink->context, &page->call, put_note, sink);
 }
 
 static const struct column payments_columns[] = {
@@ -260,7 +252,8 @@ static const struct column payments_columns[] = {
          "Addresses of the other chain that miners have ever named together with this one."),
     LIST("gaps", put_gaps, report_gap_schema,
          "In the requested days; for a payout address those of both coins."),
-    LIST("notes", put_notes, note_schema, "What else a reader must know about these sums."),
+    LIST("notes", put_notes, payment_csv_note_schema,
+         "What else a reader must know about these sums."),
     LIST("payments", put_page_payments, payment_schema,
          "A page of the payments, the newest first."),
     COLUMN_NEXT(payments_page, first),
@@ -283,7 +276,7 @@ static void put_payments(const struct report_sources *sources, struct report_cal
                          struct sink *sink)
 {
     struct payments_page page = {.unit = read_unit(call)};
-    if (read_call(sources, call, &page.call)) {
+    if (report_payments_read(sources, call, &page.call)) {
         uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
         size_t count = page.call.paid.payees[0].list.count;
         // Payments are numbered from 1, the oldest, so that new ones do not move a page.
@@ -293,15 +286,6 @@ static void put_payments(const struct report_sources *sources, struct report_cal
     }
     view_payments_clear(&page.call.paid);
 }
-
-// clang-format off
-#define PARAMETER_PAYEE_OF_BOTH \
-    PARAMETER_ADDRESS("Payout address on a chain of the pool, or of an earlier one.")
-#define PARAMETER_COIN \
-    "coin", API_WORD, .words = "own aux", .has_no_default = true, \
-    .meaning = "Coin of an address that is valid on both chains, on test networks. " \
-               "Default: own, unless only the auxiliary chain has paid it."
-// clang-format on
 
 static const struct api_parameter payments_parameters[] = {
     {PARAMETER_PAYEE_OF_BOTH},
@@ -325,118 +309,4 @@ const struct report_document report_payments_document = {
               .schema = &payments_schema},
     .life_ms = 1000,
     .put = put_payments,
-};
-
-// "price" is for the coin of the address. False if the call has failed.
-static bool read_prices(struct report_call *call, const struct payments_call *payments,
-                        struct prices *prices)
-{
-    enum coin coin = payments->paid.payees[0].coin,
-              aux = payments->paid.is_aux ? coin : payments->paid.other;
-    const struct api_value *price = report_value(call, "price");
-    const struct api_value *aux_price = report_value(call, "aux_price");
-    struct error error;
-    if (aux_price->is_given && !payments->paid.is_aux && !payments->paid.has_other)
-        report_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
-    else if (aux_price->is_given && price->is_given && payments->paid.is_aux)
-        report_fail(call, 400, "price",
-                    "the file of an auxiliary address has one coin: give only one price");
-    else if (price->is_given && !prices_read(&prices[coin], price->text, &error))
-        report_fail(call, 400, "price", "\"price\": %s", error.text);
-    else if (aux_price->is_given && !prices_read(&prices[aux], aux_price->text, &error))
-        report_fail(call, 400, "aux_price", "\"aux_price\": %s", error.text);
-    return call->status == 200;
-}
-
-static void add_rows(const struct report_sources *sources, const struct view_paid *paid,
-                     struct payment_csv *file)
-{
-    struct payment_csv_payee payee = {.coin = paid->coin};
-    address_encode(report_chain_params(sources, paid->coin), &paid->script, payee.address);
-    size_t index = payment_csv_add_payee(file, &payee);
-    for (size_t i = 0; i < paid->list.count; i++) {
-        const struct payment *payment = &paid->list.items[i];
-        struct payment_csv_row row = {.payee = index,
-                                      .time_s = payment->time,
-                                      .height = payment->height,
-                                      .amount_sats = payment->amount_sats};
-        row.is_mature = view_is_mature(view_recorded_maturity(sources->view, paid->coin, payment));
-        hash_to_display(&payment->id, row.hash);
-        if (!hash_is_zero(&payment->txid))
-            hash_to_display(&payment->txid, row.txid);
-        payment_csv_add(file, &row);
-    }
-}
-
-static void add_gap(void *file, const struct report_gap *gap)
-{
-    payment_csv_add_note(file, "%s", gap->text);
-}
-
-static void add_note(void *file, const struct note_row *note)
-{
-    payment_csv_add_note(file, "%s", note->text);
-}
-
-static void add_coin(const struct report_sources *sources, const struct payments_call *payments,
-                     enum coin coin, struct payment_csv *file)
-{
-    for (size_t i = 0; i < payments->paid.count; i++) {
-        if (payments->paid.payees[i].coin == coin)
-            add_rows(sources, &payments->paid.payees[i], file);
-    }
-    report_each_gap(sources, coin, &payments->period, add_gap, file);
-}
-
-static void report_payments_csv(const struct report_sources *sources, struct report_call *call,
-                                struct buffer *out)
-{
-    struct payments_call payments;
-    struct payment_csv file = {.csv = {.form = csv_form(report_value(call, "format")->text),
-                                       .zone = &payments.period.zone}};
-    if (read_call(sources, call, &payments) && read_prices(call, &payments, file.prices)) {
-        enum coin coin = payments.paid.payees[0].coin;
-        file.labels[coin] = report_coin_label(sources, coin);
-        if (payments.paid.has_other)
-            file.labels[payments.paid.other] = report_coin_label(sources, payments.paid.other);
-        add_coin(sources, &payments, coin, &file);
-        if (has_aux_side(&payments))
-            add_coin(sources, &payments, payments.paid.other, &file);
-        each_note(sources, &payments, add_note, &file);
-        payment_csv_write(&file, out);
-    }
-    view_payments_clear(&payments.paid);
-    payment_csv_clear(&file);
-}
-
-static const struct api_parameter payments_csv_parameters[] = {
-    {PARAMETER_PAYEE_OF_BOTH},
-    {PARAMETER_SINCE},
-    {PARAMETER_UNTIL},
-    {PARAMETER_ZONE},
-    {PARAMETER_COIN},
-    {PARAMETER_RECORDED_CHAIN},
-    {PARAMETER_FORMAT},
-    {"price", API_NAME, .min = 1, .max = 255,
-     .meaning =
-         "Price of the coin of the address, or several with the dates from which they apply: "
-         "2026-01 61000 2026-02 58000.50. Adds the columns price and value."},
-    {"aux_price", API_NAME, .min = 1, .max = 255,
-     .meaning = "The same for the coin of the auxiliary chain."},
-};
-
-const struct report_document report_payments_csv_document = {
-    .route = {.name = "payments_csv",
-              .path = "addresses/{address}/payments.csv",
-              .summary = "The same payments as a CSV file, the oldest first.",
-              .doc = "Columns: date, coin, block, hash, amount, address, with prices also price "
-                     "and value, and txid. An unknown price or txid is empty. The file of a payout "
-                     "address also has the payments to its auxiliary addresses. Gaps and notes "
-                     "follow as rows whose only cell begins with `Note:`. The plain format has the "
-                     "columns time, coin, height, hash, amount, address, is_mature and txid, and "
-                     "no such rows: the JSON document has its gaps and notes.",
-              API_PARAMETERS(payments_csv_parameters),
-              .media_type = "text/csv"},
-    .life_ms = 1000,
-    .write_csv = report_payments_csv,
 };

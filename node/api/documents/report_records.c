@@ -6,6 +6,7 @@
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/books/payments/ledger.h"
+#include "node/coin/chain_names.h"
 #include "node/io/zone_file.h"
 
 #define DAY_S 86400
@@ -66,8 +67,7 @@ void report_period_bounds(const struct report_period *period, int64_t *since_s, 
 
 const char *report_coin_label(const struct report_sources *sources, enum coin coin)
 {
-    const struct chain_params *params = report_chain_params(sources, coin);
-    return params->coin == NULL ? params->name : params->coin;
+    return chain_label(report_chain_params(sources, coin));
 }
 
 static const struct column gap_columns[] = {
@@ -115,14 +115,9 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
     }
 }
 
-static void put_gap(void *sink, const struct report_gap *gap)
+void report_put_gap(void *sink, const struct report_gap *gap)
 {
     SINK_PUT(sink, gap);
-}
-
-void report_put_gaps(struct sink *sink, enum coin coin, const struct report_period *period)
-{
-    report_each_gap(sink->context, coin, period, put_gap, sink);
 }
 
 static const struct column payee_columns[] = {
@@ -132,7 +127,7 @@ static const struct column payee_columns[] = {
            "auxiliary address it is.",
            .null = UNLESS(report_paid_payee, has_miner)),
 };
-const struct schema report_paid_payee_schema = SCHEMA(report_paid_payee, payee_columns);
+static const struct schema payee_schema = SCHEMA(report_paid_payee, payee_columns);
 
 struct payees_page {
     enum coin coin;
@@ -218,12 +213,11 @@ static void put_page_payees(struct sink *sink, const void *parent)
 static void put_page_gaps(struct sink *sink, const void *parent)
 {
     const struct payees_page *page = parent;
-    report_put_gaps(sink, page->coin, &page->period);
+    report_each_gap(sink->context, page->coin, &page->period, report_put_gap, sink);
 }
 
 static const struct column payees_columns[] = {
-    LIST("payees", put_page_payees, report_paid_payee_schema,
-         "A hundred at most, ordered by script."),
+    LIST("payees", put_page_payees, payee_schema, "A hundred at most, ordered by script."),
     COLUMN("has_more", payees_page, scripts.has_more, BOOL,
            "True: request the next page with the last address as `after`."),
     LIST("gaps", put_page_gaps, report_gap_schema, "Of this coin, in the requested days."),

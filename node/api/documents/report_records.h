@@ -1,15 +1,22 @@
-// What the documents about the records of payments share: the requested days, and the gaps that the
-// records have in them.
+// What the documents about the records of payments share: the requested days, the gaps that the
+// records have in them, and the payments and notes of an address.
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_RECORDS_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_RECORDS_H
 
 #include "node/api/documents/report_coins.h"
-#include "node/base/text/zone.h"
+#include "node/base/text/payment_csv.h"
+#include "node/view/view_payments.h"
 
 // clang-format off
 #define PARAMETER_ZONE \
     "zone", API_NAME, .min = 1, .max = ZONE_NAME_SIZE - 1, \
     .meaning = "Time zone of the days, such as Europe/London or +01:00. Default: UTC."
+#define PARAMETER_PAYEE_OF_BOTH \
+    PARAMETER_ADDRESS("Payout address on a chain of the pool, or of an earlier one.")
+#define PARAMETER_COIN \
+    "coin", API_WORD, .words = "own aux", .has_no_default = true, \
+    .meaning = "Coin of an address that is valid on both chains, on test networks. " \
+               "Default: own, unless only the auxiliary chain has paid it."
 // clang-format on
 
 struct report_period {
@@ -28,7 +35,6 @@ struct report_paid_payee {
     struct view_payee payee;
     bool has_miner, is_known_here;
 };
-extern const struct schema report_paid_payee_schema;
 // Sets the other members from `payee`. FOUND_NO: the records name no miner for that address.
 MUST_USE enum found report_find_miner(const struct report_sources *sources,
                                       struct report_paid_payee *row);
@@ -53,7 +59,26 @@ typedef void report_gap_seen(void *context, const struct report_gap *gap);
 // Calls `seen` for each gap of a coin that touches the period, the oldest first.
 void report_each_gap(const struct report_sources *sources, enum coin coin,
                      const struct report_period *period, report_gap_seen *seen, void *context);
-// Puts the same gaps.
-void report_put_gaps(struct sink *sink, enum coin coin, const struct report_period *period);
+// A report_gap_seen that puts the gap into a sink.
+void report_put_gap(void *sink, const struct report_gap *gap);
+
+// The payments of a request about one address (report_payments.c).
+struct report_payments {
+    struct report_period period;
+    struct view_payments paid;
+};
+// Reads the address, its coin and the days, and then the payments. False if the call has failed.
+// Clear `paid` in any case.
+bool report_payments_read(const struct report_sources *sources, struct report_call *call,
+                          struct report_payments *payments);
+// For a payout address, the gaps are those of both coins.
+void report_payments_each_gap(const struct report_sources *sources,
+                              const struct report_payments *payments, report_gap_seen *seen,
+                              void *context);
+typedef void report_note_seen(void *context, const struct payment_csv_note *note);
+// The notes on payments that the records leave out, or cannot assign to a payout address.
+void report_payments_each_note(const struct report_sources *sources,
+                               const struct report_payments *payments, report_note_seen *seen,
+                               void *context);
 
 #endif

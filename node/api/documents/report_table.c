@@ -20,7 +20,7 @@ static const struct report_document *const documents[] = {
     &report_dht_document,        &report_public_nodes_document,  &report_chain_document,
     &report_standings_document,  &report_teams_document,         &report_team_document,
     &report_milestones_document, &report_config_document,        &report_notifications_document,
-    &report_payees_document,     &report_pool_payments_document, &report_invitation_document,
+    &report_payees_document,     &report_payment_rows_document,  &report_invitation_document,
     &report_notified_document,   &report_connect_document,       &report_activity_document,
 };
 

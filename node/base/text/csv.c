@@ -156,12 +156,14 @@ void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
         if (!has_column(csv, column))
             continue;
         assert(column->omit.test == WHEN_NEVER && column->type != COLUMN_HEX);
-        if (csv->form == CSV_PLAIN) {
-            add_text(csv, column->name);
-            continue;
-        }
-        snprintf(head, sizeof(head), "%s (%s)", column->csv_head, zone);
-        add_text(csv, column->type == COLUMN_TIME ? head : column->csv_head);
+        snprintf(head, sizeof(head), "%s",
+                 csv->form == CSV_PLAIN ? column->name : column->csv_head);
+        char *unit = column->type == COLUMN_SATS ? strstr(head, "_sats") : NULL;
+        if (unit != NULL)
+            *unit = '\0';
+        if (csv->form != CSV_PLAIN && column->type == COLUMN_TIME)
+            snprintf(head, sizeof(head), "%s (%s)", column->csv_head, zone);
+        add_text(csv, head);
     }
     end_row(csv);
 }

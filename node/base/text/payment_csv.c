@@ -4,50 +4,58 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 
 #define SATS_PER_COIN 1e8
 
-struct payment_line {
-    int64_t time_s, height;
-    uint64_t amount_sats;
-    const char *coin, *hash, *address, *txid;
-    bool is_mature;
+static const struct column first_columns[] = {
+    COLUMN("time", payment_csv_row, time_s, TIME, "Time in the header of the block.",
+           .csv_head = "date"),
+    COLUMN("coin", payment_csv_row, coin, TEXT,
+           "Such as BTC; on test networks the name of the chain.", .csv_head = "coin"),
+    COLUMN("height", payment_csv_row, height, COUNT, "Height of the block.", .csv_head = "block"),
+    COLUMN("hash", payment_csv_row, hash, BLOCK_ID, "Hash of the block.", .csv_head = "hash"),
+    COLUMN("amount_sats", payment_csv_row, amount_sats, SATS, NULL, .csv_head = "amount"),
+    COLUMN("address", payment_csv_row, address, TEXT, "Address that was paid.",
+           .csv_head = "address"),
+    COLUMN("is_mature", payment_csv_row, is_mature, BOOL, "Whether the coins can be spent."),
 };
+static const struct schema first_schema = SCHEMA(payment_csv_row, first_columns);
 
-static const struct column payment_columns[] = {
-    COLUMN("time", payment_line, time_s, TIME, NULL, .csv_head = "date"),
-    COLUMN("coin", payment_line, coin, TEXT, NULL, .csv_head = "coin"),
-    COLUMN("height", payment_line, height, INTEGER, NULL, .csv_head = "block"),
-    COLUMN("hash", payment_line, hash, TEXT, NULL, .csv_head = "hash"),
-    COLUMN("amount", payment_line, amount_sats, SATS, NULL, .csv_head = "amount"),
-    COLUMN("address", payment_line, address, TEXT, NULL, .csv_head = "address"),
-    COLUMN("is_mature", payment_line, is_mature, BOOL, NULL),
+// These follow the prices, so that the columns of earlier releases keep their places. A new column
+// belongs at the end of this table.
+static const struct column last_columns[] = {
+    COLUMN("txid", payment_csv_row, txid, BLOCK_ID,
+           "Id of the transaction, as explorers show it; null: unknown.", .null = IF_ZERO,
+           .csv_head = "txid"),
 };
-static const struct schema payment_schema = SCHEMA(payment_line, payment_columns);
+static const struct schema last_schema = SCHEMA(payment_csv_row, last_columns);
 
-// The txid comes last also with prices, so that the columns of earlier releases keep their places.
-static const struct column unpriced_columns[] = {
-    INLINE_SELF(payment_line, payment_schema),
-    COLUMN("txid", payment_line, txid, TEXT, NULL, .null = IF_ZERO, .csv_head = "txid"),
+static const struct column row_columns[] = {
+    INLINE_SELF(payment_csv_row, first_schema),
+    INLINE_SELF(payment_csv_row, last_schema),
 };
-static const struct schema unpriced_schema = SCHEMA(payment_line, unpriced_columns);
+const struct schema payment_csv_row_schema = SCHEMA(payment_csv_row, row_columns);
 
 struct priced_row {
-    struct payment_line payment;
+    struct payment_csv_row payment;
     const char *price; // of the day; "" if unknown
     double value;
 };
 
 static const struct column priced_columns[] = {
-    INLINE(priced_row, payment, payment_schema),
+    INLINE(priced_row, payment, first_schema),
     COLUMN("price", priced_row, price, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "price"),
     COLUMN("value", priced_row, value, NUMBER, NULL, .null = IF_UNSET, .unit = UNIT_AMOUNT,
            .csv_head = "value"),
-    COLUMN("txid", priced_row, payment.txid, TEXT, NULL, .null = IF_ZERO, .csv_head = "txid"),
+    INLINE(priced_row, payment, last_schema),
 };
 static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
+
+static const struct column note_columns[] = {COLUMN("text", payment_csv_note, text, TEXT, NULL)};
+const struct schema payment_csv_note_schema = SCHEMA(payment_csv_note, note_columns);
 
 static bool has_prices(const struct payment_csv *file)
 {
@@ -56,14 +64,6 @@ static bool has_prices(const struct payment_csv *file)
             return true;
     }
     return false;
-}
-
-size_t payment_csv_add_payee(struct payment_csv *file, const struct payment_csv_payee *payee)
-{
-    file->payees =
-        memory_grow(file->payees, file->payees_count, &file->payees_capacity, sizeof(*payee));
-    file->payees[file->payees_count] = *payee;
-    return file->payees_count++;
 }
 
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row)
@@ -75,22 +75,22 @@ void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
 {
     va_list args;
-    file->notes =
-        memory_grow(file->notes, file->notes_count, &file->notes_capacity, sizeof(*file->notes));
+    const size_t count = file->notes_count;
+    file->notes = memory_grow(file->notes, count, &file->notes_capacity, sizeof(*file->notes));
     va_start(args, format);
-    vsnprintf(file->notes[file->notes_count++], sizeof(*file->notes), format, args);
+    vsnprintf(file->notes[count].text, PAYMENT_CSV_NOTE_SIZE, format, args);
     va_end(args);
+    if (count == 0 || strcmp(file->notes[count].text, file->notes[count - 1].text) != 0)
+        file->notes_count++;
 }
 
-// Times of blocks are not quite in the order of their heights.
+// Compares two pointers into the array of rows.
 static int compare_rows(const void *a, const void *b)
 {
-    const struct payment_csv_row *left = a, *right = b;
+    const struct payment_csv_row *left = *(const void *const *)a, *right = *(const void *const *)b;
     if (left->time_s != right->time_s)
         return left->time_s < right->time_s ? -1 : 1;
-    if (left->payee != right->payee)
-        return left->payee < right->payee ? -1 : 1;
-    return left->height < right->height ? -1 : left->height > right->height;
+    return left < right ? -1 : left > right;
 }
 
 static void count_old(struct old_prices *old, int64_t time_s, int64_t age_days)
@@ -102,43 +102,30 @@ static void count_old(struct old_prices *old, int64_t time_s, int64_t age_days)
         old->age_days_max = age_days;
 }
 
-static void write_row(struct payment_csv *file, const struct payment_csv_row *row)
+static void set_price(struct payment_csv *file, enum coin coin, struct priced_row *row)
 {
-    const struct payment_csv_payee *payee = &file->payees[row->payee];
-    const struct payment_line line = {.time_s = row->time_s,
-                                      .height = row->height,
-                                      .amount_sats = row->amount_sats,
-                                      .coin = file->labels[payee->coin],
-                                      .hash = row->hash,
-                                      .address = payee->address,
-                                      .txid = row->txid,
-                                      .is_mature = row->is_mature};
-    if (!has_prices(file)) {
-        CSV_ADD(&file->csv, &line);
-        return;
-    }
-    int64_t age_days;
-    struct priced_row priced = {
-        line, prices_at(&file->prices[payee->coin], file->csv.zone, row->time_s, &age_days), NAN};
+    int64_t time_s = row->payment.time_s, age_days;
+    row->price = prices_at(&file->prices[coin], file->csv.zone, time_s, &age_days);
     if (age_days > 0)
-        count_old(&file->old[payee->coin], row->time_s, age_days);
-    if (priced.price[0] == '\0')
-        file->unpriced[payee->coin]++;
+        count_old(&file->old[coin], time_s, age_days);
+    if (row->price[0] == '\0')
+        file->unpriced[coin]++;
     else
-        priced.value = (double)row->amount_sats / SATS_PER_COIN * strtod(priced.price, NULL);
-    CSV_ADD(&file->csv, &priced);
+        row->value = (double)row->payment.amount_sats / SATS_PER_COIN * strtod(row->price, NULL);
 }
 
-static void note_unknown_miners(struct payment_csv *file)
+static void write_row(struct payment_csv *file, const struct payment_csv_row *row)
 {
-    for (size_t i = 0; i < file->payees_count; i++) {
-        if (file->payees[i].is_of_unknown_miner)
-            payment_csv_add_note(
-                file,
-                "The records do not tell whose address %s is. Its miner may mine at another "
-                "node.",
-                file->payees[i].address);
+    if (!has_prices(file)) {
+        CSV_ADD(&file->csv, row);
+        return;
     }
+    struct priced_row priced = {*row, "", NAN};
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (file->labels[coin] != NULL && strcmp(file->labels[coin], row->coin) == 0)
+            set_price(file, coin, &priced);
+    }
+    CSV_ADD(&file->csv, &priced);
 }
 
 static void note_old_prices(struct payment_csv *file, enum coin coin)
@@ -185,25 +172,26 @@ static void note_unused_lines(struct payment_csv *file, enum coin coin)
 
 void payment_csv_write(struct payment_csv *file, struct buffer *out)
 {
-    if (file->rows_count > 0)
-        qsort(file->rows, file->rows_count, sizeof(*file->rows), compare_rows);
-    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &unpriced_schema, out);
+    const void **order = memory_new(file->rows_count + 1, sizeof(*order));
     for (size_t i = 0; i < file->rows_count; i++)
-        write_row(file, &file->rows[i]);
-    note_unknown_miners(file);
+        order[i] = &file->rows[i];
+    qsort(order, file->rows_count, sizeof(*order), compare_rows);
+    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &payment_csv_row_schema, out);
+    for (size_t i = 0; i < file->rows_count; i++)
+        write_row(file, order[i]);
+    free(order);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         note_old_prices(file, coin);
         note_unused_lines(file, coin);
     }
     for (size_t i = 0; i < file->notes_count; i++)
-        csv_add_note(&file->csv, file->notes[i]);
+        csv_add_note(&file->csv, file->notes[i].text);
 }
 
 void payment_csv_clear(struct payment_csv *file)
 {
     for (size_t i = 0; i < COINS_RECORDED_MAX; i++)
         prices_clear(&file->prices[i]);
-    free(file->payees);
     free(file->rows);
     free(file->notes);
 }

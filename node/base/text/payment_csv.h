@@ -1,6 +1,7 @@
-// Payments as a CSV file, for tax records. It collects payments and notes in any order, and then
-// writes the file. The API fills it from the records. `shoal payouts --csv` fills it from pages of
-// JSON: its file and its prices may be larger than one request, and its node of an earlier release.
+// Payments as a CSV file, for tax records. It collects rows and notes, and then sorts, prices and
+// writes them. Only node/api/documents/report_payments_file.c decides what they are. `shoal payouts
+// --csv` gets them from there in pages, and adds nothing but its prices: these and the file of a
+// whole pool are too large for one request.
 #ifndef SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
 #define SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
 
@@ -15,50 +16,50 @@ struct old_prices {
     int64_t age_days_max;
 };
 
+#define PAYMENT_CSV_COIN_SIZE    32
 #define PAYMENT_CSV_ADDRESS_SIZE 100
 #define PAYMENT_CSV_NOTE_SIZE    400
 
-struct payment_csv_payee {
-    enum coin coin;
-    char address[PAYMENT_CSV_ADDRESS_SIZE];
-    bool is_of_unknown_miner; // gets a note
-};
-
 struct payment_csv_row {
-    size_t payee; // its index
     int64_t time_s, height;
     uint64_t amount_sats;
-    char hash[65];
-    char txid[65]; // "" if unknown
+    struct hash256 hash;
+    struct hash256 txid;              // zero: unknown
+    char coin[PAYMENT_CSV_COIN_SIZE]; // its label
+    char address[PAYMENT_CSV_ADDRESS_SIZE];
     bool is_mature;
 };
+// The columns of a file without prices, and the members of a row in JSON.
+extern const struct schema payment_csv_row_schema;
+
+struct payment_csv_note {
+    char text[PAYMENT_CSV_NOTE_SIZE];
+};
+extern const struct schema payment_csv_note_schema;
 
 struct payment_csv {
     // Set by the caller
     struct csv csv;                         // its form and time zone
-    const char *labels[COINS_RECORDED_MAX]; // "BTC"; on test networks the name of the chain
+    const char *labels[COINS_RECORDED_MAX]; // of the coins that may have prices, as in the rows
     // Without any, the columns price and value are missing.
     struct prices prices[COINS_RECORDED_MAX];
     // The added rows
-    struct payment_csv_payee *payees;
-    size_t payees_count, payees_capacity;
     struct payment_csv_row *rows;
     size_t rows_count, rows_capacity;
-    char (*notes)[PAYMENT_CSV_NOTE_SIZE];
+    struct payment_csv_note *notes;
     size_t notes_count, notes_capacity;
     // Set by payment_csv_write
     size_t unpriced[COINS_RECORDED_MAX]; // rows in which price and value are empty
     struct old_prices old[COINS_RECORDED_MAX];
 };
 
-// Returns its index. Payments of the same second are written in the order of their payees.
-size_t payment_csv_add_payee(struct payment_csv *file, const struct payment_csv_payee *payee);
+// Payments of the same second are written in the order in which they were added.
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row);
+// A note that repeats the previous one is left out: two pages can have rows of one address.
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-// Writes the payments, the oldest first, and then the notes. To these it adds its own: about
-// unknown miners, old prices, and lines that give no price. A plain file leaves the notes to the
-// caller. Call it once.
+// Writes the payments, the oldest first, and then the notes. To these it adds its own: about old
+// prices, and lines that give no price. A plain file leaves the notes to the caller. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);
 // Frees the prices and the added rows.
 void payment_csv_clear(struct payment_csv *file);

@@ -1,15 +1,8 @@
 #include "node/books/payments/earlier_book.h"
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/books/payments/earlier_gaps.h"
-
-static int compare_scripts(const void *a, const void *b)
-{
-    const struct script *left = a, *right = b;
-    return left->size != right->size ? left->size - right->size
-                                     : memcmp(left->bytes, right->bytes, left->size);
-}
+#include "node/books/payments/payments.h"
 
 static bool load_miner(void *context, struct bytes_view key, struct bytes_view value)
 {
@@ -40,7 +33,7 @@ bool earlier_book_load(struct earlier_book *book, struct store *store, const str
     if (record_each(store, &miners) == FOUND_LATER)
         return false;
     if (book->miners_count > 0)
-        qsort(book->miners, book->miners_count, sizeof(*book->miners), compare_scripts);
+        qsort(book->miners, book->miners_count, sizeof(*book->miners), payments_compare_scripts);
     return true;
 }
 
@@ -52,7 +45,7 @@ void earlier_book_clear(struct earlier_book *book)
 bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout)
 {
     return book->miners_count > 0 && bsearch(payout, book->miners, book->miners_count,
-                                             sizeof(*payout), compare_scripts) != NULL;
+                                             sizeof(*payout), payments_compare_scripts) != NULL;
 }
 
 void earlier_book_add_gaps(const struct earlier_book *book, enum coin coin, int64_t now_s,

@@ -1,4 +1,5 @@
 #include "node/books/payments/payments.h"
+#include <string.h>
 #include "node/base/codec.h"
 #include "node/base/memory.h"
 #include "node/books/payments/coinbases.h"
@@ -16,6 +17,13 @@ static void write_script(struct buffer *key, const struct script *script)
 {
     write_u8(key, script->size);
     write_bytes(key, script->bytes, script->size);
+}
+
+int payments_compare_scripts(const void *a, const void *b)
+{
+    const struct script *left = a, *right = b;
+    return left->size != right->size ? left->size - right->size
+                                     : memcmp(left->bytes, right->bytes, left->size);
 }
 
 static void write_prefix(struct buffer *key, enum coin coin, const struct script *script)

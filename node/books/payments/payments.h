@@ -40,6 +40,8 @@ MUST_USE enum found payments_read(struct store *store, enum coin coin, const str
 
 #define PAYMENTS_KEY_SIZE_MAX (2 + SCRIPT_SIZE_MAX + 4 + 2 + 32)
 
+// For qsort: scripts in the order of the keys, by size and then by bytes.
+int payments_compare_scripts(const void *a, const void *b);
 // Writes the beginning of the keys of a script's payments at this height.
 void payments_write_key(struct buffer *key, enum coin coin, const struct script *script,
                         uint32_t height);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/plain_text.h"
+#include "node/coin/chain_names.h"
 #include "node/config/text_file.h"
 
 #define PRICES_SIZE_MAX (16u << 20) // twelve years of daily rows take 1 MB
@@ -48,11 +49,6 @@ bool command_chains_find(const struct command_chains *chains, struct json_value 
         }
     }
     return false;
-}
-
-const char *command_chains_label(const struct command_chains *chains, enum coin coin)
-{
-    return chains->of[coin]->coin == NULL ? chains->of[coin]->name : chains->of[coin]->coin;
 }
 
 // Letter case and joiners do not matter: "Bitcoin Cash" and "bitcoin-cash" are bitcoincash.
@@ -132,7 +128,7 @@ static bool refuse_other_coin(const struct command_chains *chains, enum coin coi
         error,
         "the prices for %s mention %s: give each coin its own --price COIN=PRICE or --price "
         "COIN=FILE",
-        command_chains_label(chains, coin), other);
+        chain_label(chains->of[coin]), other);
 }
 
 // The unit of a real coin that the name of a file mentions instead of this one; NULL: none.
@@ -163,7 +159,7 @@ static bool is_of_coin(const char *name, const char *text, const struct command_
         if (other != coin && !is_of_one_family(chains->of[other], chains->of[coin]) &&
             (mentions(text, chains->of[other]) ||
              (mentions(name, chains->of[other]) && !mentions(name, chains->of[coin]))))
-            return refuse_other_coin(chains, coin, command_chains_label(chains, other), error);
+            return refuse_other_coin(chains, coin, chain_label(chains->of[other]), error);
     }
     // The node need not have mined that coin: Bitcoin's prices are easily taken for Bitcoin Cash's.
     const char *foreign = find_foreign_unit(name, chains->of[coin]);
@@ -219,7 +215,7 @@ static bool refuse_coin(const struct command_chains *chains, struct text_span na
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (chains->of[coin] != NULL)
             write_format(&out, "%s%s", coin == COIN_OWN ? "" : " or ",
-                         command_chains_label(chains, coin));
+                         chain_label(chains->of[coin]));
     }
     command_fail(EXIT_MISUSED, "--price: \"%.*s\" is not a coin of this pool; use %s",
                  (int)name.size, name.at, labels);
@@ -245,7 +241,7 @@ static bool read_option(const char *given, const struct command_chains *chains, 
     }
     if (prices[coin].count > 0) {
         command_fail(EXIT_MISUSED, "--price: set twice for %s; name the coin, as in COIN=PRICE",
-                     command_chains_label(chains, coin));
+                     chain_label(chains->of[coin]));
         return false;
     }
     char *value = plain_text_value(plain_text_trim(text_span_of(given)));

@@ -17,8 +17,6 @@ bool command_chains_read(struct command_chains *chains, struct json_value status
 // By the name of its chain. False if there is none.
 bool command_chains_find(const struct command_chains *chains, struct json_value name,
                          enum coin *coin);
-// "DOGE"; on test networks the name of the chain.
-const char *command_chains_label(const struct command_chains *chains, enum coin coin);
 
 // Reads every "--price [COIN=]PRICE" and "--price [COIN=]FILE". usual: the coin of one without
 // COIN. Prints the error and returns false; the caller clears the prices in any case.

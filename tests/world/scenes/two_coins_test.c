@@ -179,6 +179,94 @@ WORLD_TEST(price_belongs_to_one_coin)
     }
 }
 
+// Ana has a mature block of both coins, and a new one. Ben has solo blocks of both, and names Ana's
+// auxiliary address.
+static struct rig *pay_in_all_ways(struct paid *paid)
+{
+    const struct scene *scene = &paid->scene;
+    coin_daemon_mine(scene->daemon, 100);
+    coin_daemon_mine(scene->aux_daemon, 100);
+    world_advance(scene->world, 10 * SECOND);
+    find_block(paid);
+    struct rig *ben = rig_new(
+        scene->node, &(struct rig_options){.name = "ben", .aux_name = "ana", .password = "solo"});
+    assert_true(rig_connect(ben));
+    world_until(scene->world, rig_has_job(ben), SECOND);
+    rig_submit(ben, SHARE_BLOCK);
+    mine_both(scene, 2);
+    return ben;
+}
+
+WORLD_TEST(route_and_command_give_the_same_bytes_in_each_format_with_and_without_prices)
+{
+    static const char *const formats[] = {"comma", "semicolon", "decimal-comma", "plain"};
+    static const char *const prices[][2] = {
+        {"", ""},
+        {"&price=2026-12+90.5", " --price 2026-12=90.5"},
+        {"&price=90&aux_price=0.2", " --price 90 --price aux=0.2"},
+    };
+    struct paid paid = begin_paid(world);
+    const struct scene *scene = &paid.scene;
+    pay_in_all_ways(&paid);
+    const char *address = rig_address(scene->rig);
+    for (size_t i = 0; i < 4 * 3; i++) {
+        const char *format = formats[i / 3], *const *price = prices[i % 3];
+        const char *file = download(scene, address,
+                                    world_text(world, "zone=-05:00&format=%s%s", format, price[0]));
+        struct command_output output = shoal_try(
+            scene->node, "payouts --csv %s --zone=-05:00 --format %s%s", address, format, price[1]);
+        assert_string_equal(output.out, file);
+        assert_contains(file, paid.txids[0]);
+        assert_contains(file, paid.txids[1]);
+        assert_contains(output.error, "Count them only once.");
+    }
+    const char *plain = download(scene, address, "format=plain");
+    assert_contains(plain, ",true,");
+    assert_contains(plain, ",false,");
+}
+
+// Each payment of the first list is in the second, with the same value in all members of both.
+static void assert_recorded(struct json_value recent, struct json_value recorded, size_t count)
+{
+    static const char *const members[] = {"height", "amount_sats",   "found_at",      "is_solo",
+                                          "place",  "confirmations", "spendable_in_s"};
+    assert_int_equal(json_size(recent), count);
+    for (struct json_value v = json_first(recent); json_exists(v); v = json_next(v)) {
+        struct json_value same = json_first(recorded);
+        while (json_exists(same) && strcmp(text_at(same, "id"), text_at(v, "id")) != 0)
+            same = json_next(same);
+        assert_true(json_exists(same));
+        for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
+            const char *texts[2];
+            size_t sizes[2];
+            assert_true(json_exists(json_get(v, members[i])));
+            json_raw(json_get(v, members[i]), &texts[0], &sizes[0]);
+            json_raw(json_get(same, members[i]), &texts[1], &sizes[1]);
+            assert_int_equal(sizes[0], sizes[1]);
+            assert_memory_equal(texts[0], texts[1], sizes[0]);
+        }
+    }
+}
+
+WORLD_TEST(page_of_a_miner_and_records_agree_about_confirmed_blocks)
+{
+    struct paid paid = begin_paid(world);
+    const struct rig *rigs[] = {paid.scene.rig, pay_in_all_ways(&paid)};
+    struct client *visitor = client_new(paid.scene.node, "visitor");
+    for (size_t i = 0; i < 2; i++) {
+        const size_t blocks = i == 0 ? 2 : 1;
+        struct json_value page = client_read(visitor, "addresses/%s", rig_address(rigs[i]));
+        struct json_value own = client_read(visitor, "addresses/%s/payments", rig_address(rigs[i]));
+        struct json_value aux =
+            client_read(visitor, "addresses/%s/payments", text_at(own, "related.0.address"));
+        assert_int_equal(integer_at(own, "total"), blocks);
+        assert_int_equal(integer_at(aux, "total"), 3);
+        assert_true(truth_at(own, "payments.0.is_solo") == (i == 1));
+        assert_recorded(json_get(page, "paid"), json_get(own, "payments"), blocks);
+        assert_recorded(json_get(json_get(page, "aux"), "paid"), json_get(aux, "payments"), blocks);
+    }
+}
+
 WORLD_TEST(terminal_and_documents_show_both_coins_for_an_address_of_either)
 {
     struct paid paid = begin_paid(world);

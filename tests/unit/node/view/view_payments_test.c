@@ -120,23 +120,48 @@ static void maturity_follows_from_the_tip_of_the_daemon(void **state)
                     .state);
 }
 
-static void recorded_payment_is_mature_only_after_the_daemon_has_named_its_block(void **state)
+static void assert_both_sources_have(const struct node_fixture *fixture,
+                                     const struct ledger_block *block, const char *state)
+{
+    const struct view *view = fixture->node.view;
+    struct view_payments paid = {.end_s = INT64_MAX,
+                                 .payees = {{.coin = block->coin, .script = block->payout_script}}};
+    const struct view_paid *payee = &paid.payees[0];
+    struct seen seen = {.count = 0};
+    view_each_recent_payment(view, &(struct view_payment_filter){.payout = &payee->script}, see,
+                             &seen);
+    assert_int_equal(view_payments_read(view, &paid), FOUND_YES);
+    assert_true(seen.count == 1 && payee->list.count == 1);
+    struct view_payment recorded =
+        view_recorded_payment(view, payee->coin, &payee->script, &payee->list.items[0]);
+    assert_string_equal(seen.items[0].maturity.state, state);
+    assert_string_equal(recorded.maturity.state, state);
+    assert_int_equal(recorded.maturity.confirmations, seen.items[0].maturity.confirmations);
+    assert_int_equal(recorded.maturity.spendable_in_s, seen.items[0].maturity.spendable_in_s);
+    assert_true(recorded.is_solo && seen.items[0].is_solo);
+    view_payments_clear(&paid);
+}
+
+static void payment_of_either_source_is_mature_from_when_the_daemon_names_its_block(void **state)
 {
     struct node_fixture *fixture = *state;
+    struct ledger *ledger = fixture->node.books.ledger;
     const struct ledger_block facts = {.id = {{1}},
                                        .height = 5,
                                        .value_sats = 5000,
                                        .payout_script = maker_script(1),
                                        .is_solo = true};
-    const struct payment payment = {.id = facts.id, .height = facts.height};
-    struct ledger_block *block = ledger_add_found(fixture->node.books.ledger, &facts);
+    struct ledger_block *block = ledger_add_found(ledger, &facts);
     node_fixture_place(fixture, block, 1);
-    ledger_set_tip(fixture->node.books.ledger, COIN_OWN,
-                   &(struct watch_tip){.id = {{2}}, .height = 1000});
+    assert_both_sources_have(fixture, block, "in_chain");
+    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = {{2}}, .height = 1000});
     assert_true(view_is_mature(view_paid_maturity(fixture->node.view, COIN_OWN, facts.height)));
-    assert_false(view_is_mature(view_recorded_maturity(fixture->node.view, COIN_OWN, &payment)));
+    assert_both_sources_have(fixture, block, "in_chain");
     node_fixture_place(fixture, block, 1000);
-    assert_true(view_is_mature(view_recorded_maturity(fixture->node.view, COIN_OWN, &payment)));
+    assert_both_sources_have(fixture, block, "mature");
+    ledger_set_tip(ledger, COIN_OWN,
+                   &(struct watch_tip){.id = {{3}}, .height = 6}); // it catches up
+    assert_both_sources_have(fixture, block, "mature");
 }
 
 static void count_payment(void *count, const struct view_payment *payment)
@@ -171,7 +196,7 @@ int main(void)
         TEST(solo_block_is_listed_only_for_its_finder_and_while_it_pays),
         TEST(mature_block_stays_mature_while_the_daemon_catches_up),
         TEST(maturity_follows_from_the_tip_of_the_daemon),
-        TEST(recorded_payment_is_mature_only_after_the_daemon_has_named_its_block),
+        TEST(payment_of_either_source_is_mature_from_when_the_daemon_names_its_block),
         TEST(a_hundred_payments_are_recent),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -115,16 +115,22 @@ static void row_and_its_json_give_the_same_line(void **state)
     json_free(json);
 }
 
+// Explorers show the last byte of a hash first.
+#define ZEROS "00000000000000000000000000000000000000000000000000000000000000"
+#define HASH  ZEROS "ab"
+#define TXID  ZEROS "cd"
+
 static const struct payment_csv_row row = {.time_s = 1798759800, // 2026-12-31 23:30:00 UTC
+                                           .coin = "BTC",
                                            .height = 1,
-                                           .hash = "00ab",
+                                           .hash = {{0xab}},
                                            .amount_sats = 6300000,
-                                           .txid = "cd01"};
+                                           .address = "bc1q",
+                                           .txid = {{0xcd}}};
 
 static void write_file(struct payment_csv *file, struct buffer *out)
 {
     file->labels[COIN_OWN] = "BTC";
-    payment_csv_add_payee(file, &(struct payment_csv_payee){.coin = COIN_OWN, .address = "bc1q"});
     payment_csv_add(file, &row);
     payment_csv_write(file, out);
 }
@@ -144,17 +150,17 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
     struct error error;
     struct payment_csv file = {.csv.form = CSV_COMMA};
     assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
-                            "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q,cd01\r\n");
+                            "2026-12-31 23:30:00,BTC,1," HASH ",0.06300000,bc1q," TXID "\r\n");
     struct zone zone;
     zone_init_fixed(&zone, 3600);
     file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .csv.zone = &zone};
     assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address;txid\r\n"
-                            "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q;cd01\r\n");
+                            "2027-01-01 00:30:00;BTC;1;" HASH ";0.06300000;bc1q;" TXID "\r\n");
     file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
     assert_true(prices_read(&file.prices[COIN_OWN], "61000,50", &error));
-    assert_file(&file,
-                MARK "date (UTC);coin;block;hash;amount;address;price;value;txid\r\n"
-                     "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03;cd01\r\n");
+    assert_file(&file, MARK "date (UTC);coin;block;hash;amount;address;price;value;txid\r\n"
+                            "2026-12-31 23:30:00;BTC;1;" HASH
+                            ";0,06300000;bc1q;61000,50;3843,03;" TXID "\r\n");
 }
 
 static void plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller(void **state)
@@ -164,39 +170,41 @@ static void plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller(
     (void)state;
     zone_init_fixed(&zone, 3600);
     payment_csv_add_note(&file, "A gap.");
-    payment_csv_add(&file, &(struct payment_csv_row){
-                               .hash = "ef", .amount_sats = UINT64_MAX, .is_mature = true});
+    payment_csv_add(&file, &(struct payment_csv_row){.coin = "BTC",
+                                                     .hash = {{0xef}},
+                                                     .address = "bc1q",
+                                                     .amount_sats = UINT64_MAX,
+                                                     .is_mature = true});
     assert_file(&file, "time,coin,height,hash,amount,address,is_mature,txid\n"
-                       "1970-01-01T00:00:00Z,BTC,0,ef,184467440737.09551615,bc1q,true,\n"
-                       "2026-12-31T23:30:00Z,BTC,1,00ab,0.06300000,bc1q,false,cd01\n");
+                       "1970-01-01T00:00:00Z,BTC,0," ZEROS "ef,184467440737.09551615,bc1q,true,\n"
+                       "2026-12-31T23:30:00Z,BTC,1," HASH ",0.06300000,bc1q,false," TXID "\n");
 }
 
-static void rows_are_sorted_by_time_then_payee_then_height_and_notes_follow(void **state)
+static void rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once(void **state)
 {
     static const struct payment_csv_row rows[] = {
-        {.payee = 1, .time_s = 2, .height = 1},
-        {.payee = 0, .time_s = 2, .height = 8},
-        {.payee = 0, .time_s = 2, .height = 7},
-        {.payee = 1, .time_s = 1, .height = 9},
+        {.time_s = 2, .coin = "LTC", .height = 7, .hash = {{0xab}}, .address = "L"},
+        {.time_s = 2, .coin = "LTC", .height = 8, .hash = {{0xab}}, .address = "L"},
+        {.time_s = 2, .coin = "DOGE", .height = 1, .hash = {{0xab}}, .address = "D"},
+        {.time_s = 1, .coin = "DOGE", .height = 9, .hash = {{0xab}}, .address = "D"},
     };
-    struct payment_csv file = {.labels = {[COIN_OWN] = "LTC", [COIN_AUX] = "DOGE"}};
+    struct payment_csv file = {.csv.form = CSV_COMMA};
     struct buffer out;
     (void)state;
     buffer_init(&out, 4000);
     payment_csv_add_note(&file, "A gap.");
-    payment_csv_add_payee(&file, &(struct payment_csv_payee){COIN_OWN, "L", false});
-    payment_csv_add_payee(&file, &(struct payment_csv_payee){COIN_AUX, "D", true});
+    payment_csv_add_note(&file, "An address.");
+    payment_csv_add_note(&file, "An address.");
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
         payment_csv_add(&file, &rows[i]);
     payment_csv_write(&file, &out);
     assert_written(&out, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
-                              "1970-01-01 00:00:01,DOGE,9,,0.00000000,D,\r\n"
-                              "1970-01-01 00:00:02,LTC,7,,0.00000000,L,\r\n"
-                              "1970-01-01 00:00:02,LTC,8,,0.00000000,L,\r\n"
-                              "1970-01-01 00:00:02,DOGE,1,,0.00000000,D,\r\n"
+                              "1970-01-01 00:00:01,DOGE,9," HASH ",0.00000000,D,\r\n"
+                              "1970-01-01 00:00:02,LTC,7," HASH ",0.00000000,L,\r\n"
+                              "1970-01-01 00:00:02,LTC,8," HASH ",0.00000000,L,\r\n"
+                              "1970-01-01 00:00:02,DOGE,1," HASH ",0.00000000,D,\r\n"
                               "Note: A gap.,,,,,,\r\n"
-                              "Note: The records do not tell whose address D is. Its miner may "
-                              "mine at another node.,,,,,,\r\n");
+                              "Note: An address.,,,,,,\r\n");
     payment_csv_clear(&file);
 }
 
@@ -236,7 +244,7 @@ int main(void)
         cmocka_unit_test(plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller),
         cmocka_unit_test(row_and_its_json_give_the_same_line),
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
-        cmocka_unit_test(rows_are_sorted_by_time_then_payee_then_height_and_notes_follow),
+        cmocka_unit_test(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once),
         cmocka_unit_test(old_prices_and_unused_lines_are_noted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
