@@ -25,7 +25,6 @@ static void view_link(const struct sharechain *chain, const struct link *link,
     view->credits = u256_subtract(&link->credits_to, &link->parent->credits_to);
     view->is_detached = link->entry->is_detached;
     view->payout_script = chain->scripts[link->entry->script].script;
-    entry_weight(chain, link->entry, &view->weight);
 }
 
 void sharechain_tip(const struct sharechain *chain, struct link_view *view)
@@ -57,6 +56,15 @@ bool sharechain_link_at(const struct sharechain *chain, uint32_t height, struct 
         return false;
     view_link(chain, best_at(chain, height), view);
     return true;
+}
+
+struct u256 sharechain_link_weight(const struct sharechain *chain, const struct hash256 *id)
+{
+    const struct link *link = find_entry_link(chain, id);
+    struct u256 weight = {{0}};
+    if (link != NULL)
+        entry_weight(chain, link->entry, &weight);
+    return weight;
 }
 
 void sharechain_link_credits(const struct sharechain *chain, const struct hash256 *id,

@@ -278,7 +278,8 @@ static void check_link(const struct chain_run *run, struct json_value expect)
     vector_check_u64(run->c, expect, "height", view.height);
     vector_check_bits(run->c, expect, "link_bits", view.link_bits);
     vector_check_u256(run->c, expect, "cum_work", &view.work);
-    vector_check_u256(run->c, expect, "weight", &view.weight);
+    struct u256 weight = sharechain_link_weight(run->chain, &id);
+    vector_check_u256(run->c, expect, "weight", &weight);
     vector_check_bool(run->c, expect, "detached", view.is_detached);
     vector_check_hash(run->c, expect, "tip", &view.tip);
     vector_check_i64(run->c, expect, "tip_height", view.tip_height);

@@ -80,6 +80,7 @@ static void put_share(void *context, const struct share_view *share)
 
 struct credited_link {
     struct link_view view;
+    struct u256 weight;
     struct column_bytes script;
     uint32_t tip_bits;     // b in docs/protocol.md, section 8; 0 without the header
     size_t *credits_count; // of the page
@@ -112,7 +113,7 @@ static const struct column link_columns[] = {
     COLUMN("tip_bits", credited_link, tip_bits, BITS, NULL, .omit = IF_ZERO),
     COLUMN("link_bits", credited_link, view.link_bits, BITS, NULL),
     COLUMN("work", credited_link, view.work, DECIMAL, "Of the chain up to this link."),
-    COLUMN("weight", credited_link, view.weight, DECIMAL, "Of the link's own share."),
+    COLUMN("weight", credited_link, weight, DECIMAL, "Of the link's own share."),
     COLUMN("is_detached", credited_link, view.is_detached, BOOL, NULL),
     COLUMN("script", credited_link, script, HEX, "Payout script of the finder."),
     COLUMN("grains", credited_link, view.grains_count, COUNT, NULL),
@@ -141,6 +142,7 @@ static void put_links(struct sink *sink, const void *parent)
          height++) {
         const struct header_node *tip = header_chain_find(headers, &row.view.tip);
         row.tip_bits = tip != NULL ? header_chain_plain_bits(headers, tip) : 0;
+        row.weight = sharechain_link_weight(sources->sharechain, &row.view.id);
         row.script =
             (struct column_bytes){row.view.payout_script.bytes, row.view.payout_script.size};
         SINK_PUT(sink, &row);

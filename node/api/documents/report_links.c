@@ -4,6 +4,7 @@
 
 struct link_row {
     struct link_view view;
+    struct u256 weight;
     bool is_found_block;
 };
 
@@ -14,7 +15,7 @@ static const struct column link_columns[] = {
     INLINE(link_row, view.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
     COLUMN("grains", link_row, view.grains_count, COUNT,
            "Shares that the link credits besides its own."),
-    COLUMN("weight", link_row, view.weight, DECIMAL, "Weight of the link's own share."),
+    COLUMN("weight", link_row, weight, DECIMAL, "Weight of the link's own share."),
     COLUMN("credits", link_row, view.credits, DECIMAL, "Sum of the credits that the link gives."),
     COLUMN("tip_height", link_row, view.tip_height, INTEGER,
            "Height of the coin block that the link builds on."),
@@ -28,7 +29,8 @@ static const struct schema link_schema = SCHEMA(link_row, link_columns);
 static struct link_row make_link(const struct report_sources *sources, const struct link_view *view)
 {
     const struct ledger_block *block = ledger_find(sources->books->ledger, COIN_OWN, &view->id);
-    return (struct link_row){*view, block != NULL && block_is_found_here(block)};
+    return (struct link_row){*view, sharechain_link_weight(sources->sharechain, &view->id),
+                             block != NULL && block_is_found_here(block)};
 }
 
 struct links_page {
