@@ -22,7 +22,7 @@ struct stream_wish {
 };
 
 struct event_stream {
-    uint64_t ticket; // 0: free entry
+    uint64_t ticket;
     struct api_identity who;
 };
 
@@ -42,6 +42,10 @@ struct web_events {
     struct net_timer *access_timer;
     // The server can refuse a stream after this, so there can be as many as connections.
     struct event_stream streams[HTTP_CONNECTIONS_MAX];
+    size_t streams_count;
+    // A client has selected the kind `status`. This stays true, because the client may return and
+    // ask for the events that it has missed.
+    bool is_status_wanted;
     struct sent_daemons daemons, aux_daemons;
 };
 
@@ -78,7 +82,8 @@ static void on_timer(void *context, struct now now)
     view_daemons(sources->view, COIN_OWN, &daemons);
     send_daemons(events, &daemons.backend, &events->daemons);
     api_events_send_skipped(events->events, now);
-    web_event_send_status(events->events, sources, &daemons.backend);
+    if (events->is_status_wanted)
+        web_event_send_status(events->events, sources, &daemons.backend);
     net_timer_start(events->timer, mono_after(now.mono, STATUS_MS));
 }
 
@@ -111,20 +116,19 @@ static void send_beginning(struct web_events *events)
 
 void web_events_stream_opened(struct web_events *events, uint64_t ticket)
 {
-    size_t i = 0;
     events->opening = ticket;
     send_beginning(events);
-    while (i < HTTP_CONNECTIONS_MAX && events->streams[i].ticket != 0)
-        i++;
-    if (i < HTTP_CONNECTIONS_MAX)
-        events->streams[i] = (struct event_stream){ticket, events->wish.who};
+    if ((events->wish.position.kinds & 1u << API_EVENT_STATUS) != 0)
+        events->is_status_wanted = true;
+    if (events->streams_count < HTTP_CONNECTIONS_MAX)
+        events->streams[events->streams_count++] = (struct event_stream){ticket, events->wish.who};
 }
 
 void web_events_stream_closed(struct web_events *events, uint64_t ticket)
 {
-    for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++) {
+    for (size_t i = events->streams_count; i-- > 0;) {
         if (events->streams[i].ticket == ticket)
-            events->streams[i].ticket = 0;
+            events->streams[i] = events->streams[--events->streams_count];
     }
 }
 
@@ -133,10 +137,8 @@ void web_events_stream_closed(struct web_events *events, uint64_t ticket)
 static void on_access_timer(void *context, struct now now)
 {
     struct web_events *events = context;
-    for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++) {
+    for (size_t i = events->streams_count; i-- > 0;) {
         const struct event_stream *stream = &events->streams[i];
-        if (stream->ticket == 0)
-            continue;
         bool is_anonymous = stream->who.session == 0 && stream->who.token[0] == '\0';
         if (is_anonymous ? !events->dashboard->config->http_public
                          : !access_is_current(events->dashboard->access, &stream->who, now))

@@ -165,6 +165,20 @@ WORLD_TEST(reader_without_any_event_yet_learns_of_a_block_and_of_an_upgrade)
     assert_string_equal(text_at(stream_events(third, NULL), "0.cause"), "restart");
 }
 
+WORLD_TEST(status_events_begin_with_their_first_reader_and_continue_without_it)
+{
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "visitor");
+    client_stream(client, "events?kinds=block");
+    world_advance(world, MINUTE);
+    struct request *first = client_begin_get(client, "events?kinds=status");
+    world_advance(world, SECOND);
+    request_abandon(first);
+    world_advance(world, 19 * SECOND);
+    struct stream *second = client_stream(client, "events?kinds=status&after=0");
+    assert_in_range(json_size(stream_events(second, "status")), 9, 11);
+}
+
 WORLD_TEST(reader_can_count_all_miners_that_leave_at_once)
 {
     struct scene scene = scene_begin(world);
