@@ -179,15 +179,12 @@ static bool load_search(struct store *store, const uint8_t *coin, struct coinbas
     return search->is_loaded;
 }
 
-enum found coinbases_search(struct store *store, enum coin coin, struct coinbase_search *search)
+static enum found continue_search(struct store *store, enum coin coin,
+                                  struct coinbase_search *search)
 {
     const uint8_t prefix = (uint8_t)coin;
     uint8_t bytes[STORE_KEY_SIZE_MAX] = {0};
     struct searching searching = {.store = store, .coin = coin, .search = search};
-    if (!search->is_loaded && !load_search(store, &prefix, search))
-        return FOUND_LATER;
-    if (search->last_size == 1)
-        return FOUND_NO;
     // One more zero byte makes the lowest key above the last one.
     const struct bytes_view from = {bytes, search->last_size == 0 ? 0 : search->last_size + 1};
     memcpy(bytes, search->last, search->last_size);
@@ -207,6 +204,14 @@ enum found coinbases_search(struct store *store, enum coin coin, struct coinbase
         record_put(store, RECORD_COINBASE_SEARCH, (struct bytes_view){&prefix, 1},
                    (struct bytes_view){search->last, search->last_size});
     return has_ended ? FOUND_NO : found;
+}
+
+// Each turn of the loop calls this, mostly after the end of the search.
+enum found coinbases_search(struct store *store, enum coin coin, struct coinbase_search *search)
+{
+    if (!search->is_loaded && !load_search(store, &(uint8_t){(uint8_t)coin}, search))
+        return FOUND_LATER;
+    return search->last_size == 1 ? FOUND_NO : continue_search(store, coin, search);
 }
 
 struct time_walk {

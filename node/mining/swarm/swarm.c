@@ -557,7 +557,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         view->clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
         view->clock_hint_ms = network_clock_hint_ms(swarm->network, now);
     }
-    snprintf(view->mapping, sizeof(view->mapping), "%s", swarm->mapping);
+    memcpy(view->mapping, swarm->mapping, sizeof(view->mapping));
     struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
     const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};
     for (size_t i = 0; i < 2; i++) {
