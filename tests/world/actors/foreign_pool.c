@@ -6,6 +6,7 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/json.h"
+#include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/header.h"
 #include "node/coin/pow/sha256.h"
@@ -15,7 +16,6 @@
 #define PORT       3333
 #define JOB_MS     (30 * SECOND)
 #define JOBS_KEPT  64
-#define SHARES_MAX 16384
 #define LINE_SIZE  1024
 #define USER_SIZE  256
 #define PARAMS_MAX 6
@@ -67,8 +67,7 @@ struct foreign_pool {
     struct hash256 tip;
     uint32_t jobs_count;
     struct foreign_counts counts;
-    struct foreign_share received[SHARES_MAX];
-    size_t received_count;
+    struct map *received; // struct foreign_share, by hash
 };
 
 __attribute__((format(printf, 2, 3))) static void send_line(struct foreign_session *session,
@@ -194,16 +193,6 @@ static struct hash256 hash_share(const struct foreign_session *session,
     return hash;
 }
 
-static const struct foreign_share *find_share(const struct foreign_pool *pool,
-                                              const struct hash256 *hash)
-{
-    for (size_t i = 0; i < pool->received_count; i++) {
-        if (hash_equal(&pool->received[i].hash, hash))
-            return &pool->received[i];
-    }
-    return NULL;
-}
-
 static const char *find_error(const struct foreign_session *session, const struct foreign_job *job,
                               const struct foreign_params *share, const struct hash256 *hash)
 {
@@ -234,7 +223,7 @@ static const char *judge(struct foreign_session *session, const struct foreign_p
     if (strlen(share->texts[SUBMIT_EXTRANONCE2]) != 2 * job->extranonce2_size)
         return "20,\"Invalid extranonce2\"";
     struct foreign_share received = {.hash = hash_share(session, job, share)};
-    if (find_share(pool, &received.hash) != NULL)
+    if (map_find(pool->received, &received.hash) != NULL)
         return "22,\"Duplicate share\"";
     const char *error = find_error(session, job, share, &received.hash);
     if (error == NULL) {
@@ -242,8 +231,7 @@ static const char *judge(struct foreign_session *session, const struct foreign_p
         received.password = world_text(pool->world, "%s", session->password);
         pool->counts.accepted++;
     }
-    assert_true(pool->received_count < SHARES_MAX);
-    pool->received[pool->received_count++] = received;
+    map_set(pool->received, &received.hash, memory_copy(&received, sizeof(received)));
     return error;
 }
 
@@ -468,7 +456,12 @@ void foreign_pool_stop(struct foreign_pool *pool)
 static void end(void *context)
 {
     struct foreign_pool *pool = context;
+    struct hash256 hash;
+    void *share;
     foreign_pool_stop(pool);
+    for (size_t cursor = 0; map_next(pool->received, &cursor, &hash, &share);)
+        free(share);
+    map_free(pool->received);
     net_timer_free(pool->timer);
     free(pool);
 }
@@ -483,6 +476,7 @@ struct foreign_pool *foreign_pool_new(struct world *world, const char *name)
                                                .extranonce2_size = 8,
                                                .version_mask = 0x1fffe000,
                                                .version = 0x20000000};
+    pool->received = map_new(world_env(world));
     pool->timer = net_timer_new(pool->loop, on_timer, pool);
     world_at_end(world, end, pool);
     foreign_pool_send_job(pool, true);
@@ -508,19 +502,23 @@ struct foreign_counts foreign_pool_counts(const struct foreign_pool *pool)
 size_t foreign_pool_credited(const struct foreign_pool *pool, const char *user)
 {
     size_t count = 0;
-    for (size_t i = 0; i < pool->received_count; i++)
-        count += pool->received[i].user != NULL && strcmp(pool->received[i].user, user) == 0;
+    struct hash256 hash;
+    void *value;
+    for (size_t cursor = 0; map_next(pool->received, &cursor, &hash, &value);) {
+        const struct foreign_share *share = value;
+        count += share->user != NULL && strcmp(share->user, user) == 0;
+    }
     return count;
 }
 
 bool foreign_pool_has_received(const struct foreign_pool *pool, const struct hash256 *hash)
 {
-    return find_share(pool, hash) != NULL;
+    return map_find(pool->received, hash) != NULL;
 }
 
 const char *foreign_pool_password_of(const struct foreign_pool *pool, const struct hash256 *hash)
 {
-    const struct foreign_share *share = find_share(pool, hash);
+    const struct foreign_share *share = map_find(pool->received, hash);
     return share != NULL ? share->password : NULL;
 }
 

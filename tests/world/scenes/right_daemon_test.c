@@ -15,6 +15,7 @@ static struct scene begin(struct world *world, const char *pool, enum main_coin 
     scene.daemon = coin_daemon_new_main(world, "daemon", coin, height);
     scene.node = scene_add_node(&scene, "node");
     shoal_configure(scene.node, "first-node =\nrendezvous-node = 127.0.0.1:6881");
+    shoal_give_identity(scene.node);
     shoal_start(scene.node);
     world_advance(world, SECOND);
     return scene;
