@@ -21,11 +21,12 @@ function(content_type file out)
   endif()
 endfunction()
 
-function(array_of file name out)
-  file(READ "${file}" hex HEX)
-  string(REGEX REPLACE "(................................)" "\\1\n" hex "${hex}")
-  string(REGEX REPLACE "([0-9a-f][0-9a-f])" "0x\\1," bytes "${hex}")
-  set(${out} "static const uint8_t ${name}[] = {\n${bytes}};\n" PARENT_SCOPE)
+# Appends the file to `arrays`. The assembler reads it; as a list of numbers in C, the files would
+# take seconds to write and compile.
+function(add_array file name)
+  string(APPEND arrays "extern const uint8_t ${name}[];\n"
+    "__asm__(\".pushsection .rodata; ${name}: .incbin \\\"${file}\\\"; .popsection\");\n")
+  set(arrays "${arrays}" PARENT_SCOPE)
 endfunction()
 
 set(arrays "")
@@ -33,23 +34,23 @@ set(rows "")
 set(count 0)
 foreach(file IN LISTS FILES)
   get_filename_component(name "${file}" NAME)
-  set(packed "${OUT}.gz")
+  set(packed "${OUT}.${count}.gz")
   # MTIME 0 makes builds reproducible.
   file(ARCHIVE_CREATE OUTPUT "${packed}" PATHS "${file}" FORMAT raw COMPRESSION GZip
     COMPRESSION_LEVEL 9 MTIME 0)
-  array_of("${file}" bytes_${count} plain)
-  array_of("${packed}" packed_${count} gzip)
+  add_array("${file}" bytes_${count})
+  add_array("${packed}" packed_${count})
+  file(SIZE "${file}" size)
+  file(SIZE "${packed}" packed_size)
   content_type("${file}" type)
   set(path "/${name}")
   if(name STREQUAL "index.html")
     set(path "/")
   endif()
-  string(APPEND arrays "${plain}${gzip}")
-  string(APPEND rows "    {\"${path}\", \"${type}\", bytes_${count}, sizeof(bytes_${count}), "
-    "packed_${count}, sizeof(packed_${count})},\n")
+  string(APPEND rows "    {\"${path}\", \"${type}\", bytes_${count}, ${size}, "
+    "packed_${count}, ${packed_size}},\n")
   math(EXPR count "${count} + 1")
 endforeach()
-file(REMOVE "${packed}")
 
 file(WRITE "${OUT}.new" "// Made by node/web/embed.cmake.
 #include \"node/web/web.h\"

@@ -9,9 +9,15 @@ function(shoal_bench name)
   add_dependencies(benches ${name})
 endfunction()
 
+# Starts the programs of the same build, and loads them.
+shoal_library(node_load
+  SOURCES flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c node_bench_scene.c
+    node_bench_work.c submit_wait.c supervise.c web_bench_load.c
+  LINKS bench_support scaffolding shoal_io shoal_web miner_core)
+
 shoal_bench(pow_bench SOURCES pow_bench.c LINKS shoal_pow PkgConfig::CRYPTO PkgConfig::SODIUM)
 shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_books share_maker)
-shoal_bench(header_bench SOURCES header_bench.c node_bench_process.c supervise.c LINKS share_maker)
+shoal_bench(header_bench SOURCES header_bench.c LINKS node_load share_maker)
 shoal_bench(report_bench
   SOURCES report_bench.c report_bench_farm.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
   LINKS shoal_node share_maker)
@@ -21,41 +27,19 @@ shoal_bench(stratum_bench
 shoal_bench(transport_bench SOURCES transport_bench.c LINKS shoal_dht PkgConfig::SODIUM)
 shoal_bench(v2_bench SOURCES v2_bench.c LINKS shoal_stratum)
 shoal_bench(handshakes_bench SOURCES handshakes_bench.c LINKS shoal_node)
-# Runs the programs of the same build.
-shoal_bench(node_bench
-  SOURCES node_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c node_bench_scene.c
-    node_bench_work.c supervise.c
-  LINKS shoal_io miner_core)
+shoal_bench(node_bench SOURCES node_bench.c LINKS node_load)
 add_dependencies(node_bench shoal devchain)
-shoal_bench(flood_bench
-  SOURCES flood_bench.c flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c
-    node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_io miner_core)
+shoal_bench(flood_bench SOURCES flood_bench.c LINKS node_load)
 add_dependencies(flood_bench shoal devchain)
-shoal_bench(web_bench
-  SOURCES web_bench.c web_bench_load.c node_bench_echo.c node_bench_load.c node_bench_process.c
-    node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_io shoal_web miner_core)
+shoal_bench(web_bench SOURCES web_bench.c LINKS node_load)
 add_dependencies(web_bench shoal devchain)
-shoal_bench(unread_bench
-  SOURCES unread_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c
-    node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_io miner_core)
+shoal_bench(unread_bench SOURCES unread_bench.c LINKS node_load)
 add_dependencies(unread_bench shoal devchain bad_peer unread_clients)
-shoal_bench(upgrade_bench
-  SOURCES upgrade_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c
-    node_bench_scene.c node_bench_work.c supervise.c
-  LINKS shoal_io miner_core)
+shoal_bench(upgrade_bench SOURCES upgrade_bench.c LINKS node_load)
 add_dependencies(upgrade_bench shoal devchain)
-shoal_bench(v2_node_bench
-  SOURCES v2_node_bench.c flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c
-    node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_io miner_core)
+shoal_bench(v2_node_bench SOURCES v2_node_bench.c LINKS node_load)
 add_dependencies(v2_node_bench shoal devchain miner)
-shoal_bench(site_bench
-  SOURCES site_bench.c site_load.c site_watchers.c web_bench_load.c node_bench_echo.c
-    node_bench_load.c node_bench_process.c node_bench_scene.c node_bench_work.c supervise.c
-  LINKS shoal_io shoal_web miner_core)
+shoal_bench(site_bench SOURCES site_bench.c site_load.c site_watchers.c LINKS node_load)
 add_dependencies(site_bench shoal devchain)
 include(network_bench.cmake)
 shoal_bench(sim_bench

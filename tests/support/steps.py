@@ -4,6 +4,7 @@ import argparse
 import os
 import pathlib
 import re
+import resource
 import signal
 import subprocess
 import sys
@@ -129,16 +130,11 @@ def count_ctest(name: str, _log: str, is_good: bool) -> Result:
     return Result(passed, failed, len(skipped), details)
 
 
+DEV_BUILDS = ["build", "unit-build", "tools-build"]  # the steps that build in build/
 PROGRAMS = ["all", "testnet/all"]
 UNIT = ["-L", "unit"]
+SLOW = "slow"  # the label of SLOW_TESTS in tests/CMakeLists.txt
 WORLD = "^world_"
-# The default run has each unit and world test once: these in the optimised build, because they need
-# the most time under the sanitizers, and all others, such as those of foreign input, under these.
-SLOW_UNIT = (
-    "^(dht|dht_mend|dht_network_mend|dht_gossip_mesh|dht_sync|miner_v2|stratum_(memory|share)"
-    "|sharechain_(base|beside|prune|repair|replace|restart)|standings|standings_bounds"
-    "|store_(chore|copy|fault))_test$|^world_(ledger|lending_(bad_lender|window)|two_coins)$"
-)
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 SECOND = "tests/vectors/second/run"
@@ -153,22 +149,25 @@ VARIABLES = {
 
 
 def ctest_step(name: str, level: str, needed: str, *chosen: str) -> Step:
-    preset = "dev" if needed in ("build", "tools-build") else needed.removesuffix("-build")
+    preset = "dev" if needed in DEV_BUILDS else needed.removesuffix("-build")
     return Step(name, level, [needed], count_ctest, ctest(preset, name, *chosen))
 
 
 # `needs` contains only steps further up. Each of the two lanes begins with the steps that use one
 # core, and ends with those that use all, so that no core is idle at the end.
 STEPS = [
-    Step("build", "quick", [], count_one, build("dev", *PROGRAMS, "unit_tests", "vectors")),
+    Step("build", "quick", [], count_one, build("dev", *PROGRAMS, "vectors")),
     Step("lint", "quick", ["build"], count_totals, [["tests/lint/run"]], True),
     Step("symbols", "quick", ["build"], count_totals, [["tests/lint/symbols"]], True),
     Step("docs", "quick", ["build"], count_totals, [["tests/docs/run"]], True),
     Step("vectors", "quick", ["build"], count_totals, vectors(BUILD), True),
-    ctest_step("unit", "quick", "build", *UNIT, "-E", WORLD),
-    ctest_step("world", "quick", "build", "-R", WORLD),
-    ctest_step("unit-slow", "default", "build", "-R", SLOW_UNIT),
-    Step("tools-build", "default", ["build"], count_one, build_more("dev", "tests/all")),
+    Step("unit-build", "quick", ["build"], count_one, build_more("dev", "unit_tests")),
+    ctest_step("unit", "quick", "unit-build", *UNIT, "-E", WORLD),
+    ctest_step("world", "quick", "unit-build", "-R", WORLD),
+    Step(
+        "tools-build", "default", ["build"], count_one, build_more("dev", "tests/all", "slow_tests")
+    ),
+    ctest_step("unit-slow", "default", "tools-build", "-L", SLOW),
     Step("second", "default", [], count_totals, [[SECOND, "tests/vectors/cases"]], True),
     Step("wire", "default", ["tools-build"], count_totals, [["tests/wire/run"]], True),
     Step("chain-data", "default", ["tools-build"], count_totals, [["tests/chain_data/run"]], True),
@@ -192,11 +191,11 @@ STEPS = [
     Step("asan-vectors", "default", ["asan-build"], count_totals, vectors(BUILD / "asan"), True),
     Step("fuzz", "default", ["asan-build"], count_totals, [[FUZZ]], True),
     Step("tidy", "default", ["build"], count_totals, [[TIDY, "--recent"]], True),
-    ctest_step("asan", "default", "asan-build", *UNIT, "-E", SLOW_UNIT),
+    ctest_step("asan", "default", "asan-build", *UNIT, "-LE", SLOW),
     Step("second-all", "all", ["build"], count_totals, [[SECOND]], True),
     Step("sim-all", "all", ["tools-build"], count_totals, sim("--all"), True),
     Step("tidy-all", "all", ["build"], count_totals, [[TIDY]], True),
-    ctest_step("asan-slow", "all", "asan-build", "-R", SLOW_UNIT),
+    ctest_step("asan-slow", "all", "asan-build", "-L", SLOW),
     Step(
         "e2e-slow",
         "all",
@@ -241,7 +240,7 @@ STEPS = [
     ctest_step("arm64", "all", "arm64-build", *UNIT),
 ]
 LEVELS = ["quick", "default", "all"]
-NOT_IN_DEFAULT = ["unit", "world"]  # "asan" and "unit-slow" run the same tests
+NOT_IN_DEFAULT = ["unit-build", "unit", "world"]  # "asan" and "unit-slow" run the same tests
 # These limits only end a step that hangs. An old processor takes three times as long as a new one,
 # and a patient step also waits for all others.
 SECONDS_MAX = {"quick": 1800, "default": 3600, "all": 10800}
@@ -264,6 +263,7 @@ class Run:
         self.changed = threading.Condition()
         self.processes: set[subprocess.Popen[bytes]] = set()
         self.is_ending = False
+        self.cpu_seconds: dict[str, float] = {}  # by step
 
     def run(self) -> tuple[int, int]:
         """Returns the numbers of passed and failed tests."""
@@ -307,7 +307,7 @@ class Run:
             result = self.run_step(step)
         with self.changed:
             if not self.is_ending:
-                report(step, result, time.monotonic() - start)
+                report(step, result, time.monotonic() - start, self.cpu_seconds.get(step.name, 0))
             self.results[step.name] = result
             self.changed.notify_all()
 
@@ -323,10 +323,12 @@ class Run:
         # With a lower priority than this, the step would starve beside other programs.
         manners = ["nice", "-n", "5"] if step.is_patient else []
         with path.open("w", encoding="utf-8") as log:
-            is_good = all(
-                self.run_command(manners + command, log, max(1, end - time.monotonic()))
-                for command in step.commands
-            )
+            is_good = True
+            for command in step.commands:
+                is_good = self.run_command(manners + command, log, max(1, end - time.monotonic()))
+                self.count_cpu(step.name)
+                if not is_good:
+                    break
         text = path.read_text(encoding="utf-8", errors="replace")
         result = step.count_results(step.name, text, is_good)
         if result.failed and not result.details:
@@ -334,6 +336,13 @@ class Run:
             lines = found.splitlines() or text.splitlines()[-DETAILS_MAX:]
             result = result._replace(details=lines)
         return result
+
+    def count_cpu(self, name: str) -> None:
+        """The kernel adds the time of a command when it ends, so the increase belongs to it."""
+        with self.changed:
+            usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+            others = sum(seconds for step, seconds in self.cpu_seconds.items() if step != name)
+            self.cpu_seconds[name] = usage.ru_utime + usage.ru_stime - others
 
     def run_command(self, command: list[str], log: IO[str], seconds: float) -> bool:
         """True if the command succeeded in time. Its whole process group is killed afterwards."""
@@ -376,12 +385,12 @@ class Run:
         return process
 
 
-def report(step: Step, result: Result, seconds: float) -> None:
+def report(step: Step, result: Result, seconds: float, cpu_seconds: float) -> None:
     parts = [f"{result.passed} passed"]
     parts += [f"{result.failed} failed"] if result.failed else []
     parts += [f"{result.skipped} skipped"] if result.skipped else []
     verdict = "FAILED" if result.failed else "ok"
-    print(f"{step.name:<14}{verdict:<7}{seconds:6.1f} s  {', '.join(parts)}")
+    print(f"{step.name:<14}{verdict:<7}{seconds:6.1f} s {cpu_seconds:5.0f} s CPU  {', '.join(parts)}")
     shown = result.details[:DETAILS_MAX]
     if len(result.details) > len(shown):
         shown.append(f"... and {len(result.details) - len(shown)} more")

@@ -1,8 +1,10 @@
 # Mirrors the tree.
 
-# Tests compile in a third of the time; the code under test stays optimised.
-# Without optimisation gcc knows no ranges of values, and warns of truncations that cannot occur.
-add_compile_options(-O0 $<$<C_COMPILER_ID:GNU>:-Wno-format-truncation>)
+add_compile_options(${TEST_OPTIONS})
+if(SHOAL_SANITIZE)
+  # The default run compiles most unit tests only in this build.
+  add_compile_options(-Werror)
+endif()
 
 # Programs with tests/support/heap.c count what they allocate.
 set(HEAP_LINK_OPTIONS -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)

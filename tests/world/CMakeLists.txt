@@ -13,14 +13,16 @@ target_link_options(world_test PRIVATE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
   -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer)
 set_target_properties(world_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
-add_dependencies(unit_tests world_test)
+# A scene spends its time in the world and the nodes, so its own code needs no optimisation.
+set_source_files_properties(${scenes} PROPERTIES COMPILE_OPTIONS "${TEST_OPTIONS}")
 
 foreach(scene IN LISTS scenes)
   get_filename_component(name ${scene} NAME)
   string(REPLACE _test.c "" name ${name})
   add_test(NAME world_${name} COMMAND world_test ${name})
   # Scenes are the longest tests. With a cost, ctest starts them before the short ones.
-  set_tests_properties(world_${name} PROPERTIES TIMEOUT 300 LABELS unit COST 100)
+  set_tests_properties(world_${name} PROPERTIES TIMEOUT 300 COST 100)
+  shoal_label_test(world_${name} world_test)
 endforeach()
 
 add_test(NAME world_repeats COMMAND sh -c [[
@@ -28,6 +30,7 @@ add_test(NAME world_repeats COMMAND sh -c [[
   first=$(run "$@") && test "$first" = "$(run "$@")" &&
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
-set_tests_properties(world_repeats PROPERTIES TIMEOUT 300 LABELS unit)
+set_tests_properties(world_repeats PROPERTIES TIMEOUT 300)
+shoal_label_test(world_repeats world_test)
 set_source_files_properties(scenes/pool_change_test.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

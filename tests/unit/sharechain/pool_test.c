@@ -182,7 +182,7 @@ static void overlong_keys_and_values_are_refused(void **state)
 static void append_utf16(struct buffer *out, const char *text, bool is_big)
 {
     for (; *text != '\0'; text++)
-        write_u16(out, is_big ? (uint16_t)(*text << 8) : (uint16_t)*text);
+        write_u16(out, (uint16_t)(is_big ? *text << 8 : *text));
 }
 
 static void file_saved_by_any_editor_is_the_same_pool(void **state)
