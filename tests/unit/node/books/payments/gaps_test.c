@@ -48,11 +48,25 @@ static void full_list_joins_the_closest_gaps_and_no_single_block_closes_them(voi
     }
 }
 
+static void many_gaps_are_joined_and_still_cover_all(void **state)
+{
+    (void)state;
+    struct gaps gaps = {.count = 0};
+    for (int64_t i = 1; i <= 200; i++)
+        gaps_add(&gaps, &(struct gap){GAP_NO_SHARES, i * 77 % 201, i * 77 % 201, i});
+    assert_int_equal(gaps.count, GAPS_MAX);
+    for (int64_t time = 1, i = 0; time <= 200; time++) {
+        i += time > gaps.items[i].until_s ? 1 : 0;
+        assert_in_range(time, gaps.items[i].since_s, gaps.items[i].until_s);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(gaps_join_only_if_they_touch_and_have_the_same_cause_and_block),
         cmocka_unit_test(full_list_joins_the_closest_gaps_and_no_single_block_closes_them),
+        cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
