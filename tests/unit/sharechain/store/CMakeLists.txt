@@ -5,6 +5,7 @@ shoal_library(store_sample SOURCES sample.c LINKS shoal_store PkgConfig::LMDB Pk
 foreach(name chore damage format lost_commit page rescue seal trouble)
   shoal_test(store_${name}_test SOURCES ${name}_test.c LINKS store_sample)
 endforeach()
+target_sources(store_trouble_test PRIVATE fake_system.c)
 target_link_options(store_trouble_test PRIVATE -Wl,--wrap=thread_clock_us,--wrap=thread_start
   -Wl,--wrap=pthread_cond_wait,--wrap=pthread_cond_timedwait,--wrap=pthread_mutex_timedlock)
 shoal_test(store_fault_test SOURCES fault_test.c LINKS shoal_store)

@@ -1,6 +1,5 @@
 // The LMDB store in rare trouble: a commit that hangs, a repair that fails, a backup of a bad disk,
-// a system without resources. The linker passes the calls that can fail or wait through this file,
-// so that a test decides their results, and no time limit is waited for.
+// a system without resources. fake_system.h causes it.
 #include "sharechain/store/store.h"
 
 #include <errno.h>
@@ -8,9 +7,7 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
-#include <semaphore.h>
 #include <stdarg.h>
-#include <stdatomic.h>
 #include <setjmp.h>
 #include <cmocka.h>
 #include <stdlib.h>
@@ -19,9 +16,6 @@
 #include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
-#include <sys/syscall.h>
-#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include "sharechain/store/copy.h"
@@ -29,6 +23,7 @@
 #include "sharechain/store/lmdb_lock.h"
 #include "sharechain/store/lmdb_reader.h"
 #include "sharechain/store/lmdb_writer.h"
+#include "tests/unit/sharechain/store/fake_system.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define END       120
@@ -36,209 +31,10 @@
 #define PAGE      ((size_t)sysconf(_SC_PAGESIZE))
 #define SECOND_US UINT64_C(1000000)
 
-struct system {
-    atomic_bool hangs_in_sync, hangs_in_read; // the next such call, until `released`
-    sem_t hanging, released;
-    atomic_int sync_error, rename_error, lock_error, read_error;
-    atomic_int syncs_until_error; // one sync fails; 0: none
-    atomic_int truncate_error, statvfs_error;
-    atomic_int probe_error; // of the writes that test the disk for room; -1: they write nothing
-    atomic_int adopt_error; // of opening store.new for the readers
-    atomic_long reads_until_error; // read_error affects one read: this one, or for 0 the next
-    atomic_bool is_small, has_no_size, has_no_cache;
-    unsigned threads_until_failure; // 0: none fails
-    _Atomic uint64_t skipped_us;
-    atomic_uint directory_syncs, timed_locks;
-    atomic_uint idle_waits;         // of the store's threads
-    struct lmdb_view *read_in_sync; // a view whose shares each sync reads
-};
-
-static struct system *sys(void)
-{
-    static struct system shared;
-    return &shared;
-}
-
-// While true, the time limits of the calling thread end at once.
-static bool *is_impatient(void)
-{
-    static _Thread_local bool value;
-    return &value;
-}
-
-// The same for its next time limit only.
-static bool *skips_one_wait(void)
-{
-    static _Thread_local bool value;
-    return &value;
-}
-
-static int fail_with(int error)
-{
-    errno = error;
-    return -1;
-}
-
-static void hang_if(atomic_bool *flag)
-{
-    if (!atomic_exchange(flag, false))
-        return;
-    sem_post(&sys()->hanging);
-    sem_wait(&sys()->released);
-}
-
-static bool read_shares(struct lmdb_view *view)
-{
-    struct lmdb_range range = {.table = STORE_SHARES};
-    buffer_init(&range.entries, SIZE_MAX);
-    bool is_read = lmdb_view_read(view, &range);
-    buffer_clear(&range.entries);
-    return is_read;
-}
-
-// The parameters' names in the system headers are reserved.
-// NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
-int fdatasync(int fd)
-{
-    (void)fd;
-    hang_if(&sys()->hangs_in_sync);
-    if (sys()->read_in_sync != NULL)
-        (void)read_shares(sys()->read_in_sync);
-    if (sys()->syncs_until_error > 0 && --sys()->syncs_until_error == 0)
-        return fail_with(EIO);
-    return sys()->sync_error != 0 ? fail_with(sys()->sync_error) : 0;
-}
-
-int fsync(int fd)
-{
-    sys()->directory_syncs++;
-    return fd < 0 ? -1 : 0;
-}
-
-ssize_t pread(int fd, void *data, size_t size, off_t offset)
-{
-    hang_if(&sys()->hangs_in_read);
-    int error = sys()->read_error;
-    if (error == 0 || (sys()->reads_until_error > 0 && --sys()->reads_until_error > 0))
-        return syscall(SYS_pread64, fd, data, size, offset);
-    sys()->read_error = 0;
-    return fail_with(error);
-}
-
-ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t offset, int flags)
-{
-    if (sys()->has_no_cache)
-        return fail_with(EAGAIN);
-    return syscall(SYS_preadv2, fd, parts, count, (long)offset, 0L, flags);
-}
-
-int fstatvfs(int fd, struct statvfs *system)
-{
-    (void)fd;
-    *system = (struct statvfs){.f_frsize = 4096,
-                               .f_blocks = sys()->has_no_size ? 0 : 1 << 20,
-                               .f_bavail = sys()->is_small ? 0 : 1 << 20};
-    return sys()->statvfs_error != 0 ? fail_with(sys()->statvfs_error) : 0;
-}
-
-ssize_t pwrite(int fd, const void *data, size_t size, off_t offset)
-{
-    static const uint8_t zeros[64]; // no page of LMDB begins with them
-    int error = sys()->probe_error;
-    if (error == 0 || size < sizeof zeros || memcmp(data, zeros, sizeof zeros) != 0)
-        return syscall(SYS_pwrite64, fd, data, size, offset);
-    return error < 0 ? 0 : fail_with(error);
-}
-
-int ftruncate(int fd, off_t size)
-{
-    if (sys()->truncate_error != 0)
-        return fail_with(sys()->truncate_error);
-    return (int)syscall(SYS_ftruncate, fd, size);
-}
-
-int open(const char *path, int flags, ...)
-{
-    va_list arguments;
-    va_start(arguments, flags);
-    unsigned mode = (flags & O_CREAT) != 0 ? va_arg(arguments, unsigned) : 0;
-    va_end(arguments);
-    if (sys()->adopt_error != 0 && (flags & O_ACCMODE) == O_RDONLY &&
-        strstr(path, "store.new") != NULL)
-        return fail_with(sys()->adopt_error);
-    return (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
-}
-
-int renameat(int from_directory, const char *from, int to_directory, const char *to)
-{
-    if (sys()->rename_error != 0)
-        return fail_with(sys()->rename_error);
-    return (int)syscall(SYS_renameat2, from_directory, from, to_directory, to, 0);
-}
-
-int flock(int fd, int operation)
-{
-    if (sys()->lock_error != 0)
-        return fail_with(sys()->lock_error);
-    return (int)syscall(SYS_flock, fd, operation);
-}
-// NOLINTEND(readability-inconsistent-declaration-parameter-name)
-
-// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-uint64_t __real_thread_clock_us(void);
-uint64_t __wrap_thread_clock_us(void);
-bool __real_thread_start(pthread_t *thread, void *(*run)(void *), void *context);
-bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context);
-int __real_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
-                                  const struct timespec *until);
-int __wrap_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
-                                  const struct timespec *until);
-int __real_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex);
-int __wrap_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex);
-int __real_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until);
-int __wrap_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until);
-// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
-
-uint64_t __wrap_thread_clock_us(void)
-{
-    return __real_thread_clock_us() + sys()->skipped_us;
-}
-
-bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
-{
-    if (sys()->threads_until_failure > 0 && --sys()->threads_until_failure == 0)
-        return false;
-    return __real_thread_start(thread, run, context);
-}
-
-int __wrap_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
-                                  const struct timespec *until)
-{
-    bool is_over = *is_impatient() || *skips_one_wait();
-    *skips_one_wait() = false;
-    return is_over ? ETIMEDOUT : __real_pthread_cond_timedwait(condition, mutex, until);
-}
-
-int __wrap_pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until)
-{
-    sys()->timed_locks++;
-    return *is_impatient() ? pthread_mutex_trylock(mutex)
-                           : __real_pthread_mutex_timedlock(mutex, until);
-}
-
-int __wrap_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex)
-{
-    sys()->idle_waits++;
-    return __real_pthread_cond_wait(condition, mutex);
-}
-
 // The sample is closed, and has the records below END.
 static int set_up(void **state)
 {
-    *sys() = (struct system){.threads_until_failure = 0};
-    sem_init(&sys()->hanging, 0, 0);
-    sem_init(&sys()->released, 0, 0);
-    *is_impatient() = false;
+    fake_system_reset();
     sample_set_up(state);
     struct sample *sample = *state;
     sample_open(sample);
@@ -259,10 +55,10 @@ static void expect_health(const struct store *store, enum store_health health, c
 
 static void begin_hanging_commit(struct sample *sample)
 {
-    sys()->hangs_in_sync = true;
+    fake_system()->hangs_in_sync = true;
     sample_put(sample->store, SHARE, SHARE + 1);
     store_flush(sample->store);
-    sem_wait(&sys()->hanging);
+    sem_wait(&fake_system()->hanging);
 }
 
 // Damages the page number in the header of a leaf. The rescue then still finds all its records.
@@ -302,12 +98,12 @@ static void commit_that_hangs_is_reported_and_finishes_when_the_disk_responds(vo
     struct sample *sample = *state;
     sample_open(sample);
     begin_hanging_commit(sample);
-    sys()->skipped_us += 5 * SECOND_US;
+    fake_system()->skipped_us += 5 * SECOND_US;
     enum store_health health = store_health(sample->store);
     struct error error = {0};
     store_health_text(sample->store, &error);
     bool is_held = store_hold(sample->store, true);
-    sem_post(&sys()->released);
+    sem_post(&fake_system()->released);
     assert_int_equal(health, STORE_DISK_ERROR);
     assert_non_null(strstr(error.text, "does not respond"));
     assert_false(is_held);
@@ -332,7 +128,7 @@ static bool close_during_commit(struct sample *sample)
 {
     sample_open(sample);
     begin_hanging_commit(sample);
-    *is_impatient() = true;
+    *fake_system_is_impatient() = true;
     return !store_close(sample->store) && !sample_try_to_open(sample, 0);
 }
 
@@ -348,10 +144,10 @@ static bool close_during_read_of_a_copy(struct sample *sample)
 {
     pthread_t thread;
     struct lmdb_committer *committer = open_committer(sample, 0);
-    sys()->hangs_in_read = true;
+    fake_system()->hangs_in_read = true;
     pthread_create(&thread, NULL, read_part, store_copy_of_view(lmdb_committer_view(committer), 0));
-    sem_wait(&sys()->hanging);
-    *is_impatient() = true;
+    sem_wait(&fake_system()->hanging);
+    *fake_system_is_impatient() = true;
     lmdb_committer_close(committer);
     return !sample_try_to_open(sample, 0);
 }
@@ -361,13 +157,14 @@ static bool close_during_late_read(struct sample *sample)
 {
     sample_open(sample);
     store_end_start(sample->store);
-    sys()->has_no_cache = sys()->hangs_in_read = true;
+    fake_system()->has_no_cache = fake_system()->hangs_in_read = true;
     if (sample_get(sample->store, SHARE) != FOUND_LATER)
         return false;
-    sem_wait(&sys()->hanging);
-    sys()->timed_locks = 0;
-    *skips_one_wait() = true;
-    return store_close(sample->store) && sys()->timed_locks == 0 && !sample_try_to_open(sample, 0);
+    sem_wait(&fake_system()->hanging);
+    fake_system()->timed_locks = 0;
+    *fake_system_skips_one_wait() = true;
+    return store_close(sample->store) && fake_system()->timed_locks == 0 &&
+           !sample_try_to_open(sample, 0);
 }
 
 static void stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open(void **state)
@@ -383,16 +180,16 @@ static void repair_says_that_it_needs_space_and_then_that_it_runs(void **state)
     struct error error = {0};
     sample_open(sample);
     break_leaf(sample);
-    sys()->is_small = true;
+    fake_system()->is_small = true;
     sample_put(sample->store, SHARE, SHARE + 1);
     store_flush(sample->store);
     expect_health(sample->store, STORE_DISK_FULL, "its repair needs 1 MB");
-    sys()->hangs_in_sync = true;
-    sys()->is_small = false;
-    sem_wait(&sys()->hanging);
-    sys()->skipped_us += 5 * SECOND_US;
+    fake_system()->hangs_in_sync = true;
+    fake_system()->is_small = false;
+    sem_wait(&fake_system()->hanging);
+    fake_system()->skipped_us += 5 * SECOND_US;
     store_health_text(sample->store, &error);
-    sem_post(&sys()->released);
+    sem_post(&fake_system()->released);
     assert_non_null(strstr(error.text, "is being repaired"));
     assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
     assert_int_equal(sample_count(sample->store, 0, END), END);
@@ -414,11 +211,11 @@ static void failed_rename_keeps_the_damaged_file_for_the_next_attempt(void **sta
 {
     struct sample *sample = *state;
     break_leaf(sample);
-    sys()->rename_error = EIO;
+    fake_system()->rename_error = EIO;
     assert_false(sample_try_to_open(sample, 0));
     assert_non_null(strstr(sample->error.text, "check the disk"));
     assert_false(has_new_file(sample));
-    sys()->rename_error = 0;
+    fake_system()->rename_error = 0;
     sample_open(sample);
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
@@ -432,10 +229,10 @@ static void failed_read_at_any_point_of_a_rescue_loses_no_record(void **state)
     long nth = 1;
     for (bool has_failed = true; has_failed; nth++) {
         sample_write_file(sample, file.data, file.size);
-        sys()->reads_until_error = nth;
-        sys()->read_error = EIO;
+        fake_system()->reads_until_error = nth;
+        fake_system()->read_error = EIO;
         bool is_open = sample_try_to_open(sample, 0);
-        has_failed = atomic_exchange(&sys()->read_error, 0) == 0;
+        has_failed = atomic_exchange(&fake_system()->read_error, 0) == 0;
         if (is_open)
             sample_close(sample);
         sample_open(sample);
@@ -448,7 +245,7 @@ static void failed_read_at_any_point_of_a_rescue_loses_no_record(void **state)
 
 static void interrupted_read_is_repeated(void **state)
 {
-    sys()->read_error = EINTR;
+    fake_system()->read_error = EINTR;
     sample_open(*state);
 }
 
@@ -456,12 +253,12 @@ static void failed_chore_is_repeated_after_ten_minutes(void **state)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     break_leaf(*state);
-    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
     assert_true(lmdb_committer_has_chore(committer));
-    sys()->is_small = true;
+    fake_system()->is_small = true;
     lmdb_committer_do_chore(committer);
     assert_false(lmdb_committer_has_chore(committer));
-    sys()->skipped_us += 600 * SECOND_US;
+    fake_system()->skipped_us += 600 * SECOND_US;
     assert_true(lmdb_committer_has_chore(committer));
     lmdb_committer_close(committer);
 }
@@ -470,9 +267,9 @@ static void commit_rescues_first_although_its_own_pages_are_intact(void **state)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     break_leaf(*state);
-    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
     assert_int_equal(commit_one(committer), 0);
-    assert_true(read_shares(lmdb_committer_view(committer)));
+    assert_true(fake_system_read_shares(lmdb_committer_view(committer)));
     lmdb_committer_close(committer);
 }
 
@@ -480,11 +277,11 @@ static void damage_that_is_read_during_its_rescue_causes_no_second_one(void **st
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     break_leaf(*state);
-    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
     assert_true(lmdb_committer_has_chore(committer));
-    sys()->read_in_sync = lmdb_committer_view(committer);
+    fake_system()->read_in_sync = lmdb_committer_view(committer);
     lmdb_committer_do_chore(committer);
-    sys()->read_in_sync = NULL;
+    fake_system()->read_in_sync = NULL;
     assert_false(lmdb_committer_has_chore(committer));
     lmdb_committer_close(committer);
 }
@@ -492,20 +289,20 @@ static void damage_that_is_read_during_its_rescue_causes_no_second_one(void **st
 static void directory_is_synced_once_for_each_file_that_gets_commits(void **state)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
-    sys()->directory_syncs = 0;
+    fake_system()->directory_syncs = 0;
     assert_int_equal(commit_one(committer), 0);
     assert_int_equal(commit_one(committer), 0);
-    assert_int_equal(sys()->directory_syncs, 1);
+    assert_int_equal(fake_system()->directory_syncs, 1);
     break_leaf(*state);
-    assert_false(read_shares(lmdb_committer_view(committer)));
+    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
     assert_int_equal(commit_one(committer), 0);
-    assert_int_equal(sys()->directory_syncs, 2);
+    assert_int_equal(fake_system()->directory_syncs, 2);
     lmdb_committer_close(committer);
 }
 
 static void await_idle_waits(unsigned count)
 {
-    while (sys()->idle_waits < count)
+    while (fake_system()->idle_waits < count)
         sched_yield();
 }
 
@@ -514,7 +311,7 @@ static void held_store_does_not_repair(void **state)
 {
     struct sample *sample = *state;
     struct store_notice notice;
-    sys()->idle_waits = 0;
+    fake_system()->idle_waits = 0;
     sample_open(sample);
     await_idle_waits(2); // the writer and the reader
     assert_true(store_hold(sample->store, true));
@@ -529,7 +326,7 @@ static void held_store_does_not_repair(void **state)
 
 static void file_system_that_reports_no_size_is_not_full(void **state)
 {
-    sys()->is_small = sys()->has_no_size = true;
+    fake_system()->is_small = fake_system()->has_no_size = true;
     break_leaf(*state);
     sample_open(*state);
 }
@@ -537,7 +334,7 @@ static void file_system_that_reports_no_size_is_not_full(void **state)
 static void failed_commit_on_a_full_disk_counts_as_nearly_full(void **state)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
-    sys()->sync_error = EFBIG;
+    fake_system()->sync_error = EFBIG;
     assert_int_equal(commit_one(committer), EFBIG);
     assert_true(lmdb_committer_is_nearly_full(committer));
     lmdb_committer_close(committer);
@@ -570,7 +367,7 @@ static void thread_that_cannot_start_refuses_the_store_and_frees_its_lock(void *
 {
     struct sample *sample = *state;
     for (unsigned nth = 1; nth <= 2; nth++) {
-        sys()->threads_until_failure = nth;
+        fake_system()->threads_until_failure = nth;
         assert_false(sample_try_to_open(sample, 0));
         assert_non_null(strstr(sample->error.text, "cannot start the threads"));
     }
@@ -581,7 +378,7 @@ static void lock_that_cannot_be_taken_is_named(void **state)
 {
     struct sample *sample = *state;
     char path[TEST_PATH_SIZE];
-    sys()->lock_error = ENOLCK;
+    fake_system()->lock_error = ENOLCK;
     assert_false(sample_try_to_open(sample, 0));
     assert_non_null(strstr(sample->error.text, "use a directory on a local disk"));
     unlink(test_folder_file(&sample->folder, "store.lock", path));
@@ -608,9 +405,9 @@ static unsigned count_empty_parts(struct store *store)
 {
     unsigned count;
     struct store_copy *copy = store_copy_begin(store);
-    *is_impatient() = true;
+    *fake_system_is_impatient() = true;
     assert_int_not_equal(next_part(copy, &count), STORE_COPY_FAILED);
-    *is_impatient() = false;
+    *fake_system_is_impatient() = false;
     store_copy_end(copy);
     return count;
 }
@@ -621,11 +418,11 @@ static void copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed(vo
     sample_open(sample);
     begin_hanging_commit(sample);
     unsigned when_hanging = count_empty_parts(sample->store);
-    sys()->sync_error = ENOSPC;
-    sem_post(&sys()->released);
+    fake_system()->sync_error = ENOSPC;
+    sem_post(&fake_system()->released);
     expect_health(sample->store, STORE_DISK_FULL, "is full");
     unsigned when_full = count_empty_parts(sample->store);
-    sys()->sync_error = 0;
+    fake_system()->sync_error = 0;
     assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
     store_hold(sample->store, true);
     sample_put(sample->store, 0, 1);
@@ -640,7 +437,7 @@ static void copy_fails_if_a_read_does_or_the_store_is_closed(void **state)
     unsigned empty_parts;
     sample_open(sample);
     struct store_copy *copy = store_copy_begin(sample->store);
-    sys()->read_error = EIO;
+    fake_system()->read_error = EIO;
     assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_FAILED);
     store_copy_end(copy);
     copy = store_copy_begin(sample->store);
@@ -669,14 +466,14 @@ static void copy_that_misses_commits_between_two_parts_is_given_up(void **state)
 
 static void fail_read(long number)
 {
-    sys()->reads_until_error = number;
-    sys()->read_error = EIO;
+    fake_system()->reads_until_error = number;
+    fake_system()->read_error = EIO;
 }
 
 // Whether that read was made. No later one fails.
 static bool has_read_failed(void)
 {
-    return atomic_exchange(&sys()->read_error, 0) == 0;
+    return atomic_exchange(&fake_system()->read_error, 0) == 0;
 }
 
 static void failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass(void **state)
@@ -716,7 +513,7 @@ static void failed_read_at_any_point_of_a_sweep_does_not_end_it(void **state)
         fail_read(number);
         lmdb_committer_do_chore(committer);
         has_failed = has_read_failed();
-        sys()->skipped_us += 601 * SECOND_US;
+        fake_system()->skipped_us += 601 * SECOND_US;
         if (lmdb_committer_has_chore(committer))
             lmdb_committer_do_chore(committer);
         assert_true(lmdb_committer_next_notice(committer, &notice));
@@ -738,9 +535,9 @@ static void store_of_schema_1_is_migrated_only_after_a_commit_has_succeeded(void
     struct lmdb_committer *committer = open_committer(sample, 0);
     assert_false(lmdb_committer_has_chore(committer));
     assert_int_equal(commit_one(committer), 0);
-    sys()->sync_error = EIO;
+    fake_system()->sync_error = EIO;
     assert_int_not_equal(commit_one(committer), 0);
-    sys()->sync_error = 0;
+    fake_system()->sync_error = 0;
     assert_true(lmdb_committer_has_chore(committer));
     lmdb_committer_do_chore(committer);
     assert_false(lmdb_committer_has_chore(committer));
@@ -771,9 +568,9 @@ static void read_only_store_takes_no_lock_and_a_new_directory_is_made_durable(vo
     char path[TEST_PATH_SIZE];
     struct lmdb_lock lock, second;
     test_folder_file(&sample->folder, "inner", path);
-    sys()->directory_syncs = 0;
+    fake_system()->directory_syncs = 0;
     assert_true(lmdb_lock_open(&lock, path, 0, &sample->error));
-    assert_int_equal(sys()->directory_syncs, 1);
+    assert_int_equal(fake_system()->directory_syncs, 1);
     assert_true(lmdb_lock_open(&second, path, STORE_READ_ONLY, &sample->error));
     lmdb_lock_close(&second);
     assert_int_equal(ftruncate(lock.fd, 0), 0); // as on a disk that had no room for the number
@@ -790,18 +587,18 @@ static bool stop_hanging_threads(struct sample *sample)
     struct lmdb_view *view = lmdb_committer_view(committer);
     struct lmdb_reader *reader = lmdb_reader_start(&(struct lmdb_reader_options){.view = view});
     struct buffer out;
-    sys()->hangs_in_sync = true;
+    fake_system()->hangs_in_sync = true;
     lmdb_writer_add(writer, store_entry_new(STORE_META, "k", 1, NULL, 0));
-    sem_wait(&sys()->hanging);
+    sem_wait(&fake_system()->hanging);
     // A damaged page cannot be read at once, so the thread is asked for it.
     break_leaf(sample);
     lmdb_reader_end_start(reader);
-    sys()->hangs_in_read = true;
+    fake_system()->hangs_in_read = true;
     const uint8_t key[8] = {[7] = SHARE};
     buffer_init(&out, SIZE_MAX);
     bool is_late = lmdb_reader_get(reader, STORE_SHARES, key, sizeof key, &out) == FOUND_LATER;
-    sem_wait(&sys()->hanging);
-    *is_impatient() = true;
+    sem_wait(&fake_system()->hanging);
+    *fake_system_is_impatient() = true;
     return is_late && !lmdb_writer_stop(writer, 1) && !lmdb_reader_stop(reader, 1);
 }
 
@@ -900,7 +697,7 @@ static void file_that_cannot_be_read_is_not_compacted(void **state)
     assert_int_equal(truncate(sample->path, 64 << 20), 0); // nearly all of it is free
     assert_int_equal(commit_one(committer), 0);
     assert_true(lmdb_committer_has_chore(committer));
-    sys()->read_error = EIO;
+    fake_system()->read_error = EIO;
     assert_int_equal(commit_one(committer), EIO);
     assert_false(lmdb_committer_has_chore(committer));
     lmdb_committer_close(committer);
@@ -918,12 +715,12 @@ static void parent_that_cannot_be_opened_is_not_synced(void **state)
     int lowest = open(sample->path, O_RDONLY);
     assert_int_equal(close(lowest), 0);
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
-    sys()->directory_syncs = 0;
+    fake_system()->directory_syncs = 0;
     (void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){(rlim_t)lowest + 1, limit.rlim_max});
     struct lmdb_committer *committer = lmdb_committer_open(&options, &error);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
     assert_null(committer);
-    assert_int_equal(sys()->directory_syncs, 0);
+    assert_int_equal(fake_system()->directory_syncs, 0);
     assert_int_equal(rmdir(path), 0);
 }
 
@@ -948,14 +745,14 @@ static void io_error_counts_as_a_full_disk_only_if_a_write_past_the_end_shows_it
     off_t size = status_of(sample).st_size;
     struct lmdb_committer *committer = open_committer(sample, 0);
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        sys()->sync_error = cases[i].sync;
-        sys()->probe_error = cases[i].probe;
-        sys()->truncate_error = cases[i].truncate;
+        fake_system()->sync_error = cases[i].sync;
+        fake_system()->probe_error = cases[i].probe;
+        fake_system()->truncate_error = cases[i].truncate;
         errno = 0;
         assert_int_equal(commit_one(committer), cases[i].result);
         assert_true(status_of(sample).st_size < size + (1 << 20));
     }
-    sys()->sync_error = 0;
+    fake_system()->sync_error = 0;
     assert_int_equal(commit_one(committer), 0);
     lmdb_committer_close(committer);
     sample_open(sample);
@@ -966,8 +763,8 @@ static void file_system_that_cannot_be_asked_does_not_prevent_a_rescue(void **st
 {
     struct sample *sample = *state;
     break_leaf(sample);
-    sys()->is_small = true;
-    sys()->statvfs_error = ENOSYS;
+    fake_system()->is_small = true;
+    fake_system()->statvfs_error = ENOSYS;
     sample_open(sample);
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
@@ -977,12 +774,12 @@ static void new_file_that_the_readers_cannot_open_does_not_replace_the_old_one(v
     struct sample *sample = *state;
     break_leaf(sample);
     ino_t old = status_of(sample).st_ino;
-    sys()->adopt_error = EMFILE;
+    fake_system()->adopt_error = EMFILE;
     assert_false(sample_try_to_open(sample, 0));
     assert_non_null(strstr(sample->error.text, strerror(EMFILE)));
     assert_int_equal(status_of(sample).st_ino, old);
     assert_false(has_new_file(sample));
-    sys()->adopt_error = 0;
+    fake_system()->adopt_error = 0;
     sample_open(sample);
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
@@ -1007,9 +804,9 @@ static void rescue_of_several_commits_fails_if_any_one_of_them_does(void **state
     break_leaf(sample);
     int nth = 0;
     do {
-        sys()->syncs_until_error = ++nth;
+        fake_system()->syncs_until_error = ++nth;
     } while (!sample_try_to_open(sample, 0));
-    assert_int_not_equal(atomic_exchange(&sys()->syncs_until_error, 0), 0);
+    assert_int_not_equal(atomic_exchange(&fake_system()->syncs_until_error, 0), 0);
     assert_true(nth > 3); // the new file, and two commits to it
 }
 

@@ -1,0 +1,38 @@
+// The system calls of a store that can fail or wait. The linker passes them through fake_system.c,
+// so that a test decides their results, and waits for no time limit.
+#ifndef SHOAL_TESTS_UNIT_SHARECHAIN_STORE_FAKE_SYSTEM_H
+#define SHOAL_TESTS_UNIT_SHARECHAIN_STORE_FAKE_SYSTEM_H
+
+#include <semaphore.h>
+#include <stdatomic.h>
+#include "sharechain/store/lmdb_view.h"
+
+struct fake_system {
+    atomic_bool hangs_in_sync, hangs_in_read; // the next such call, until `released`
+    sem_t hanging, released;
+    atomic_int sync_error, rename_error, lock_error, read_error;
+    atomic_int syncs_until_error; // one sync fails; 0: none
+    atomic_int truncate_error, statvfs_error;
+    atomic_int probe_error; // of the writes that test the disk for room; -1: they write nothing
+    atomic_int adopt_error; // of opening store.new for the readers
+    atomic_long reads_until_error; // read_error affects one read: this one, or for 0 the next
+    atomic_bool is_small, has_no_size, has_no_cache;
+    unsigned threads_until_failure; // 0: none fails
+    _Atomic uint64_t skipped_us;
+    atomic_uint directory_syncs, timed_locks;
+    atomic_uint idle_waits;         // of the store's threads
+    struct lmdb_view *read_in_sync; // a view whose shares each sync reads
+};
+
+// The one instance, for all threads.
+struct fake_system *fake_system(void);
+// Lets all calls succeed again.
+void fake_system_reset(void);
+// While true, the time limits of the calling thread end at once.
+bool *fake_system_is_impatient(void);
+// The same for its next time limit only.
+bool *fake_system_skips_one_wait(void);
+// Reads all shares of a view, as for `read_in_sync`.
+bool fake_system_read_shares(struct lmdb_view *view);
+
+#endif
