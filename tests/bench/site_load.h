@@ -38,7 +38,8 @@ void site_load_expect_close(struct site_load *load);
 // Starts or stops the shares.
 void site_load_mine(struct site_load *load, bool is_mining);
 void site_load_mark(struct site_load *load);
-// Does what is due, also for the connections of the scene. Waits a millisecond at most.
+// One step opens the connections and sends the shares that are due, then reads all sockets, also
+// those of the scene. It waits a millisecond at most, so that shares stay on time.
 void site_load_step(struct site_load *load);
 
 // The payout address of the miners from number * SITE_MINERS_PER_ADDRESS on.

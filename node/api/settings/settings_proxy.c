@@ -20,7 +20,8 @@ static bool is_as_shown(const struct settings_change *change, const char *text)
     return strcmp(shown, text) == 0;
 }
 
-// An empty field must not remove the proxy of an owner who wants one, so only the switch does that.
+// The switch alone removes the proxy. A field that is empty by mistake would otherwise expose the
+// node's address.
 static bool edit_proxy(struct settings_change *change)
 {
     char text[SETTINGS_TEXT_SIZE];

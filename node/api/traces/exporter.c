@@ -193,7 +193,7 @@ void exporter_configure(struct exporter *exporter, const struct config *config)
     http_exchange_cancel(exporter->exchange);
     exporter->exchange = NULL;
     exporter->backoff_ms = 0;
-    // The operator who has changed the URL gets its result in the log.
+    // The log reports a failure of the new URL at once, so that the operator can correct it.
     exporter->is_failure_logged = false;
     exporter->log_again_at = now_of(exporter).mono;
     read_url(exporter);
