@@ -13,6 +13,7 @@
 // They meet in the writer's list of puts, the reader's queue of requests, and the view of the last
 // commit (lmdb_view.c). All reads of the file go through lmdb_format.c, which checks each page, and
 // lmdb_checksum.c, which checks each record. lmdb_damage.c applies both to the whole file.
+// lmdb_snapshot.c finds the last commit.
 //
 // The way of a write: lmdb_add enters the put in the index and appends it to the writer's list. The
 // writer thread commits it and publishes the commit in the view. A later call on the event loop

@@ -41,6 +41,7 @@
 #include "node/base/thread.h"
 #include "sharechain/store/lmdb_damage.h"
 #include "sharechain/store/lmdb_lock.h"
+#include "sharechain/store/lmdb_snapshot.h"
 #include "sharechain/store/sorted_map.h"
 
 #define DATA_NAME "store.mdb"
@@ -283,7 +284,7 @@ static int write_checked(struct lmdb_committer *committer, const struct store_en
 {
     int result = lmdb_snapshot_renew(&committer->snapshot);
     if (result == 0)
-        result = lmdb_snapshot_check_paths(&committer->snapshot, first, last);
+        result = lmdb_tree_check_paths(&committer->snapshot, first, last);
     if (result == 0)
         result = open_env(committer);
     if (result == 0)

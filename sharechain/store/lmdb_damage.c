@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "sharechain/store/lmdb_snapshot.h"
 
 #define RESCUE_BYTES (4u << 20) // of one commit to the new file
 // In a file with hardly any records, this many wrong checksums still count as damage rather than as

@@ -50,7 +50,8 @@ struct lmdb_tree {
     uint64_t pages;
 };
 
-// One commit of a file. It is plain data, which any thread can use until the next commit has ended.
+// One commit of a file, as lmdb_snapshot.h finds it. It is plain data, which any thread can use
+// until the next commit has ended.
 struct lmdb_snapshot {
     struct lmdb_pages pages;
     uint64_t file_size;
@@ -65,19 +66,6 @@ struct lmdb_snapshot {
     bool is_sealed; // see lmdb_checksum.h; it stays true if damage removes the seal
 };
 
-// Finds the last commit in the file snapshot->pages.fd, and reads only the few pages that this
-// needs. Returns 0 or an errno, which is also snapshot->error. Damage is no error: the snapshot
-// then describes the intact part. A file that has lost its seal or a commit since the last call is
-// damaged.
-int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot);
-// Checks the pages that LMDB reads to write the entries from first to last.
-int lmdb_snapshot_check_paths(const struct lmdb_snapshot *snapshot, const struct store_entry *first,
-                              const struct store_entry *last);
-// True, with an error, if an LMDB with another file format has written the file at this path.
-bool lmdb_snapshot_has_other_format(const struct lmdb_snapshot *snapshot, const char *path,
-                                    struct error *error);
-// The part of the file that the trees occupy.
-uint64_t lmdb_snapshot_used_bytes(const struct lmdb_snapshot *snapshot);
 // The name of a table in the file.
 const char *lmdb_table_name(enum store_table table);
 
@@ -102,9 +90,19 @@ struct lmdb_walk {
 
 // Visits records in key order.
 int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk *walk);
+// Checks the pages that LMDB reads to write the entries from first to last.
+int lmdb_tree_check_paths(const struct lmdb_snapshot *snapshot, const struct store_entry *first,
+                          const struct store_entry *last);
+// The same for the highest key of a tree, which it copies. The size is 0 if the tree is empty, or
+// after a failure.
+int lmdb_tree_find_last(const struct lmdb_snapshot *snapshot, unsigned tree,
+                        uint8_t key[STORE_KEY_SIZE_MAX], size_t *size);
 
-// The remaining functions are for the check of a whole file (lmdb_damage.c).
+// The remaining functions are for the meta pages (lmdb_snapshot.c), and for the check of a whole
+// file (lmdb_damage.c).
 //
+// Reads bytes without a check. A file that ends before the last one is damaged.
+int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size);
 // Marks pages. Returns false if one does not exist or was marked before.
 bool lmdb_pages_mark(const struct lmdb_pages *pages, uint8_t *marks, uint64_t first,
                      uint64_t count);

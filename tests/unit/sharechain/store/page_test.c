@@ -261,10 +261,10 @@ static void unknown_tree_and_failed_snapshot_are_neither_read_nor_written(void *
     struct store_entry *entry = store_entry_new(STORE_META, "k", 1, NULL, 0);
     new_leaf(file, ROOT, "a");
     assert_true(is_valid(file, ROOT, 1));
-    assert_int_equal(lmdb_snapshot_check_paths(&file->snapshot, entry, entry), 0);
+    assert_int_equal(lmdb_tree_check_paths(&file->snapshot, entry, entry), 0);
     file->snapshot.trees[STORE_META].is_known = false;
     assert_int_equal(lmdb_tree_walk(&file->snapshot, &walk), LMDB_DAMAGED);
-    assert_int_equal(lmdb_snapshot_check_paths(&file->snapshot, entry, entry), LMDB_DAMAGED);
+    assert_int_equal(lmdb_tree_check_paths(&file->snapshot, entry, entry), LMDB_DAMAGED);
     file->snapshot.error = EIO;
     assert_int_equal(lmdb_tree_walk(&file->snapshot, &walk), EIO);
     free(entry);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include "sharechain/store/lmdb_committer.h"
 #include "sharechain/store/lmdb_damage.h"
+#include "sharechain/store/lmdb_snapshot.h"
 #include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -271,7 +272,7 @@ static int check_put(const struct sample *sample, struct image *image, const uin
     uint8_t *zeros = test_calloc(1, PAGE);
     int fd = image->snapshot.pages.fd = open(sample->path, O_RDWR);
     assert_int_equal(pwrite(fd, zeros, PAGE, page - image->file.data), PAGE);
-    int result = lmdb_snapshot_check_paths(&image->snapshot, entry, entry);
+    int result = lmdb_tree_check_paths(&image->snapshot, entry, entry);
     assert_int_equal(pwrite(fd, page, PAGE, page - image->file.data), PAGE);
     close(fd);
     test_free(zeros);
