@@ -118,7 +118,8 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
         bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
         const struct stratum_session_line line = {
             .session = channel->id,
-            .address = session->peer.text,
+            .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
+            .peer = &session->peer,
             .user_agent = session->user_agent,
             .kind = session->kind->name,
             .worker = channel->user.text + channel->user.worker_at,

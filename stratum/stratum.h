@@ -512,7 +512,9 @@ bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now
 // The members of stratum_session_view by which pages count, choose and sort miners.
 struct stratum_session_line {
     uint64_t session;
-    const char *address, *user_agent, *kind, *worker;
+    const struct stratum_feed *feed;
+    const struct stratum_peer *peer;
+    const char *user_agent, *kind, *worker;
     const struct script *payout, *aux_payout;
     uint32_t coinbase_max;
     uint64_t accepted;

@@ -152,7 +152,7 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         if (session->connected_at.ms < refusal->device.time.ms ||
             strcmp(session->user_agent, refusal->device.user_agent) != 0)
             continue;
-        struct ip ip = ip_of(session->address);
+        struct ip ip = ip_of(session->peer->text);
         refusal->is_solved |= ip_equal(&ip, &refusal->ip);
     }
     if (page->address[0] == '\0' || !script_equal(session->payout, &page->payout) ||

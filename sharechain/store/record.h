@@ -22,7 +22,7 @@ enum record_kind {
     RECORD_WORK_SALT,       // mining/swarm/swarm_identity.c
     RECORD_PEER_BAN,        // mining/swarm/bans.c
     RECORD_MINER_BAN,       // the same
-    RECORD_UPSTREAM_ROOM,   // mining/upstream/upstreams.c
+    RECORD_UPSTREAM_ROOM,   // mining/upstream/pool_logins.c
     RECORD_ADDRESS,         // books/miners/miner_book_store.c
     RECORD_WORKER_HISTORY,  // the same
     RECORD_WORKER_FIGURES,  // the same

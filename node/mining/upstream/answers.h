@@ -1,4 +1,4 @@
-// Judges one fall-back pool by its answers to shares. No I/O; upstreams.c acts on the verdict.
+// Judges one fall-back pool by its answers to shares. No I/O; pool_list.c acts on the verdict.
 //
 // The node checks each share before it forwards it, so a good pool rejects almost none. Three
 // things still cause rejections at a good pool, and the rules allow for each:

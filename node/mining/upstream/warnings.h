@@ -1,5 +1,5 @@
 // Tells the operator about trouble with fall-back pools, in log lines and in texts for the status.
-// upstreams.c reports each incident. This part words it, and keeps repetitions out of the log.
+// The caller reports each incident. This part words it, and keeps repetitions out of the log.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_WARNINGS_H
 #define SHOAL_NODE_MINING_UPSTREAM_WARNINGS_H
 

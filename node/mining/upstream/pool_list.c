@@ -1,0 +1,225 @@
+#include "node/mining/upstream/pool_list.h"
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+#define NODES_TRIED   4 // The own pool has failed only when so many of its nodes have.
+#define FRUITLESS_MAX 2 // A pool has failed when so many connections got no answer to shares.
+// Without a new job, the terms of a pool count as unknown after these times, and it is tried again.
+#define ROOM_KNOWN_MS 120000
+#define MASK_KNOWN_MS 600000
+
+bool pool_list_matches(const struct pool_list *list, const struct config *config)
+{
+    bool is_same = config->upstream_url.count == list->count &&
+                   strcmp(config->upstream_user, list->patterns.user) == 0 &&
+                   strcmp(config->upstream_password, list->patterns.password) == 0;
+    for (size_t i = 0; i < list->count && is_same; i++)
+        is_same = strcmp(config->upstream_url.items[i], list->items[i].text) == 0;
+    return is_same;
+}
+
+void pool_list_clear(struct pool_list *list)
+{
+    for (size_t i = 0; i < list->count; i++)
+        answers_clear(&list->items[i].answers);
+    memset(list->items, 0, sizeof(list->items));
+    list->count = 0;
+    list->has_own_pool = false;
+}
+
+void pool_list_read(struct pool_list *list, const struct config *config, struct now now)
+{
+    pool_list_clear(list);
+    for (size_t i = 0; i < config->upstream_url.count; i++) {
+        struct listed_pool *pool = &list->items[list->count++];
+        struct error wrong;
+        bool is_valid = pool_url_parse(config->upstream_url.items[i], &pool->url, &wrong);
+        assert(is_valid); // The configuration has been checked.
+        snprintf(pool->text, sizeof(pool->text), "%s", config->upstream_url.items[i]);
+        pool->warnings = (struct pool_warnings){.all = &list->warnings, .url = pool->text};
+        list->has_own_pool = list->has_own_pool || pool->url.is_own_pool;
+    }
+    struct credentials *patterns = &list->patterns;
+    snprintf(patterns->user, sizeof(patterns->user), "%s", config->upstream_user);
+    snprintf(patterns->password, sizeof(patterns->password), "%s", config->upstream_password);
+    if (list->count > 0)
+        choice_init(&list->choice, list->count, now);
+}
+
+void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,
+                        bool is_first, struct now now)
+{
+    struct listed_pool *state = &list->items[pool];
+    if (state->version_mask != job->version_mask)
+        error_clear(&state->warnings.mask);
+    state->version_mask = job->version_mask;
+    state->mask_until = mono_after(now.mono, MASK_KNOWN_MS);
+    state->room = job->extranonce2_size;
+    state->room_until = mono_after(now.mono, ROOM_KNOWN_MS);
+    if (!is_first)
+        return;
+    choice_worked(&list->choice, pool, now);
+    error_clear(&state->warnings.failure);
+    state->nodes_failed = 0;
+}
+
+bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
+                            struct now now)
+{
+    struct listed_pool *state = &list->items[failure->pool];
+    // The own pool has other nodes, and the next connection is to one of them.
+    bool may_retry =
+        failure->is_steady || (state->url.is_own_pool && ++state->nodes_failed % NODES_TRIED != 0);
+    // Usually a pool has not failed while it serves other logins. But unanswered shares and useless
+    // redirections hit one login after the other, so that some always have a job.
+    bool is_fruitless = failure->had_job && failure->end == UPSTREAM_SILENT;
+    bool is_useless =
+        (is_fruitless && ++state->fruitless >= FRUITLESS_MAX) || failure->is_vain_redirect;
+    if (failure->end == UPSTREAM_REFUSED && failure->is_test)
+        choice_worked(&list->choice, failure->pool, now); // The pool works for other user names.
+    if (failure->end == UPSTREAM_REFUSED || may_retry)
+        return false;
+    if (state->connections == 0 || is_useless)
+        choice_failed(&list->choice, failure->pool, failure->opened_at, now);
+    return true;
+}
+
+bool pool_list_note_answer(struct pool_list *list, size_t pool,
+                           const struct upstream_answer *answer, bool is_sent, struct now now)
+{
+    struct listed_pool *state = &list->items[pool];
+    bool is_rejected = answer->rejection != NULL;
+    if (is_sent)
+        *(is_rejected ? &state->rejected : &state->accepted) += 1;
+    // A good pool rejects a stale share, too, so that answer says nothing about the pool.
+    if (is_rejected && answer->was_stale)
+        return false;
+    if (!is_rejected)
+        state->fruitless = 0;
+    return answers_count(&state->answers, answer->miner, is_rejected, now);
+}
+
+// A pool that rejects shares still sends jobs, so a test would find that it works: only the
+// suspension keeps the miners away.
+bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_answer *answer,
+                     const struct pool_witnesses *witnesses, struct now now)
+{
+    struct listed_pool *state = &list->items[pool];
+    if (!answers_blame_pool(&state->answers, witnesses->ids, witnesses->count, now)) {
+        if (answers_suspect_miner(&state->answers, answer->miner))
+            warnings_suspect(&state->warnings, witnesses->suspect, answer->rejection, now);
+        return false;
+    }
+    struct error error;
+    error_set(&error, "pool rejects most shares: %s", answer->rejection);
+    warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
+    choice_suspend(&list->choice, pool, now);
+    answers_clear(&state->answers);
+    return true;
+}
+
+// A miner that rolls the version needs some bits, because most devices cannot stop rolling. A mask
+// that is smaller than its own suits it until a share shows that it does not keep to that mask.
+bool pool_list_mask_suits(const struct pool_needs *needs, uint32_t granted)
+{
+    return (needs->version_mask == 0 || (needs->version_mask & granted) != 0) &&
+           (needs->rolled & ~granted) == 0;
+}
+
+// A pool whose mask is unknown is assumed to grant all bits, so that the login tries it.
+static uint32_t granted_by(const struct pool_list *list, const struct pool_needs *needs,
+                           size_t pool, struct now now)
+{
+    const struct listed_pool *state = &list->items[pool];
+    if (needs->present == pool)
+        return needs->granted;
+    return mono_is_due(state->mask_until, now) ? UINT32_MAX : state->version_mask;
+}
+
+uint32_t pool_list_find_unsuitable(const struct pool_list *list, const struct pool_needs *needs,
+                                   struct now now)
+{
+    uint32_t pools = 0;
+    for (size_t i = 0; i < list->count; i++)
+        pools |= pool_list_mask_suits(needs, granted_by(list, needs, i, now)) ? 0 : 1u << i;
+    return pools;
+}
+
+uint32_t pool_list_find_too_short(const struct pool_list *list, const struct pool_needs *needs,
+                                  struct now now)
+{
+    uint32_t pools = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        const struct listed_pool *pool = &list->items[i];
+        if (pool->room < needs->room_min && !mono_is_due(pool->room_until, now))
+            pools |= 1u << i;
+    }
+    return pools;
+}
+
+static int count_bits(uint32_t bits)
+{
+    int count = 0;
+    for (; bits != 0; bits &= bits - 1)
+        count++;
+    return count;
+}
+
+// Of the pools in this bit mask, the usable one that grants the most bits; or CHOICE_NONE. In a tie
+// the login stays where it is, because a change would gain nothing.
+static size_t find_most_bits(const struct pool_list *list, const struct pool_needs *needs,
+                             uint32_t pools, struct now now)
+{
+    size_t best = CHOICE_NONE;
+    int most = -1;
+    for (size_t i = 0; i < list->count; i++) {
+        if ((pools >> i & 1) == 0 || choice_pool_for(&list->choice, ~(1u << i), now) != i)
+            continue;
+        int bits = count_bits(granted_by(list, needs, i, now) & needs->version_mask);
+        if (bits > most || (bits == most && needs->present == i)) {
+            best = i;
+            most = bits;
+        }
+    }
+    return best;
+}
+
+// A pool with too small a version mask is the last resort outside a split, because some of the
+// shares are still valid there.
+size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs, bool is_split,
+                        struct now now)
+{
+    uint32_t unusable = needs->refusing | pool_list_find_too_short(list, needs, now);
+    uint32_t unsuitable = pool_list_find_unsuitable(list, needs, now);
+    uint32_t excluded = unusable | unsuitable;
+    // A login that cannot use the chosen pool stays at its present one. Only pools before the
+    // chosen one are tested, so it would otherwise return to a failed pool after each wait.
+    if ((excluded >> list->choice.current & 1) != 0 && needs->present != CHOICE_NONE)
+        excluded |= (excluded >> needs->present & 1) == 0 ? ~(1u << needs->present) : 0;
+    size_t pool = choice_pool_for(&list->choice, excluded, now);
+    if (pool != CHOICE_NONE || is_split)
+        return pool;
+    return find_most_bits(list, needs, unsuitable & ~unusable, now);
+}
+
+// The earlier time, unless `at` has passed.
+static struct mono_time sooner(struct mono_time next, struct mono_time at, struct now now)
+{
+    return mono_is_due(at, now) ? next : mono_min(next, at);
+}
+
+struct mono_time pool_list_deadline(const struct pool_list *list, const struct pool_needs *needs,
+                                    struct now now)
+{
+    struct mono_time next = MONO_NEVER;
+    for (size_t i = 0; i < list->count; i++) {
+        const struct listed_pool *pool = &list->items[i];
+        // A pool whose wait ends may be better than the login's present one.
+        next = sooner(next, choice_retry_at(&list->choice, needs->refusing | ~(1u << i)), now);
+        // The miners of a split wait for a suitable pool for any time, so its terms must expire.
+        if (needs->present == CHOICE_NONE)
+            next = sooner(sooner(next, pool->room_until, now), pool->mask_until, now);
+    }
+    return next;
+}

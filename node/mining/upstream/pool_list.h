@@ -1,0 +1,111 @@
+// The configured fall-back pools, and the experience with each. No I/O: pool_logins.c reports jobs,
+// answers and failures, and asks which pool a login should use.
+//
+// choice.h has the states of a pool, and chooses the one for all logins. This part decides when a
+// pool has failed, and finds another one for a login that cannot use the chosen pool:
+//
+// - A pool has failed when a connection fails and it has no other one, when it has twice left
+//   shares unanswered, or when its redirection leads to no work.
+// - A pool is suspended when it rejects most shares (answers.h).
+// - A login cannot use a pool that refuses its user name, or whose terms do not suit its miners.
+//   The terms are the version mask and the room for an extranonce in the pool's last job.
+//
+// Invariant: terms expire, and unknown terms suit all miners. So each pool is tried again in time.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LIST_H
+#define SHOAL_NODE_MINING_UPSTREAM_POOL_LIST_H
+
+#include "node/mining/upstream/answers.h"
+#include "node/mining/upstream/choice.h"
+#include "node/mining/upstream/warnings.h"
+
+struct listed_pool {
+    struct pool_url url;
+    char text[CONFIG_TEXT_SIZE]; // the URL as configured
+    size_t connections;          // that serve a login; the caller counts them
+    size_t room;                 // bytes of extranonce2 in its last job
+    uint64_t accepted, rejected; // shares
+    struct pool_warnings warnings;
+
+    // Internal from here on.
+    unsigned nodes_failed; // nodes of the own pool that have failed in a row
+    unsigned fruitless;    // connections with unanswered shares, since it accepted one
+    uint32_t version_mask;
+    struct mono_time mask_until, room_until;
+    struct pool_answers answers;
+};
+
+// The caller sets `warnings.log`; the rest is zero at first.
+struct pool_list {
+    struct listed_pool items[CONFIG_LIST_MAX]; // in the order of the configuration
+    size_t count;
+    bool has_own_pool;           // one of them is the node's own
+    struct credentials patterns; // as configured
+    struct pool_choice choice;   // valid if there are pools
+    struct warnings warnings;
+};
+
+// True if the list has the pools and credentials of this configuration.
+bool pool_list_matches(const struct pool_list *list, const struct config *config);
+// Replaces the pools by those of the configuration, without any experience.
+void pool_list_read(struct pool_list *list, const struct config *config, struct now now);
+// Removes all pools, and frees their memory.
+void pool_list_clear(struct pool_list *list);
+
+// Takes the pool's terms from a job. The first job of a connection proves that the pool works.
+void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,
+                        bool is_first, struct now now);
+
+struct pool_failure {
+    size_t pool;
+    enum upstream_end end;
+    struct mono_time opened_at; // of the connection
+    bool is_test;
+    bool had_job;
+    bool is_steady;        // the pool has closed a connection that had worked for long enough
+    bool is_vain_redirect; // the pool had asked for this connection, and it has hardly worked
+};
+// A connection has failed, and no longer counts in `connections`. Returns true if its login should
+// wait before it connects to this pool again.
+bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
+                            struct now now);
+
+// The answer to a share of this miner. `is_sent` false: the node knows that the pool would reject
+// the share. Returns true if pool_list_judge is due.
+bool pool_list_note_answer(struct pool_list *list, size_t pool,
+                           const struct upstream_answer *answer, bool is_sent, struct now now);
+// The ids of all miners that work for a pool, and the name of the one whose share it has rejected.
+struct pool_witnesses {
+    uint64_t *ids;
+    size_t count;
+    const char *suspect;
+};
+// Decides whether the pool or the miner is to blame for that rejection. Returns true if the pool is
+// now suspended; the caller then ends all its connections.
+bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_answer *answer,
+                     const struct pool_witnesses *witnesses, struct now now);
+
+// The demands of a login on a pool, and its present one.
+struct pool_needs {
+    size_t room_min;       // bytes of extranonce that each of its miners needs
+    uint32_t version_mask; // bits that its miners may roll
+    uint32_t rolled;       // bits that they roll even if a pool forbids it
+    uint32_t refusing;     // bit mask of the pools that refuse its user name
+    size_t present;        // the pool of its connection; CHOICE_NONE: it has none
+    uint32_t granted;      // the version mask of that connection
+};
+// True if the miners can work with this version mask.
+bool pool_list_mask_suits(const struct pool_needs *needs, uint32_t granted);
+// The bit mask of the pools whose version mask is known not to suit the miners.
+uint32_t pool_list_find_unsuitable(const struct pool_list *list, const struct pool_needs *needs,
+                                   struct now now);
+// The bit mask of the pools that are known to leave the miners too short an extranonce.
+uint32_t pool_list_find_too_short(const struct pool_list *list, const struct pool_needs *needs,
+                                  struct now now);
+// The pool that the login should use; CHOICE_NONE if there is none for now.
+size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs, bool is_split,
+                        struct now now);
+// The next time at which that answer may change by itself; MONO_NEVER if there is none.
+struct mono_time pool_list_deadline(const struct pool_list *list, const struct pool_needs *needs,
+                                    struct now now);
+
+#endif

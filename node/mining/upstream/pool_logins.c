@@ -1,0 +1,878 @@
+// A login has up to two connections: `current` provides its work, and `next` is on its way to
+// replace that one. Without `current`, its miners wait with their last job.
+//
+// States of a connection:
+//
+//   CONNECTING -> SERVING  its first job has arrived, and suits the login
+//   CONNECTING -> freed    it has failed, is no longer wanted, or was a test and has had a job
+//   SERVING    -> LEAVING  the pool has asked to connect again; it serves until `next` has a job
+//   SERVING, LEAVING -> RETIRED
+//                          it has failed or been replaced, its pool is suspended, or its login ends
+//   RETIRED    -> freed    no share of its jobs is under way or unanswered
+//
+// A failure affects only as much as it proves:
+//
+// - A connection closes after STEADY_MS, or in a split after QUIET_MS without a share: its login
+//   connects again at once.
+// - The pool refuses a user name, or its extranonce or mask does not fit: that login uses another.
+// - A connection fails in another way: its login waits RETRY_MS.
+// - The pool has failed (pool_list.h): each login changes as soon as another pool has a job for it.
+// - The pool is suspended: all logins leave it at once.
+//
+// One timer does all that is due (on_timer). Events change the state and wake the timer, which
+// opens the connections of logins.
+//
+// Invariants:
+// - A connection has a feed of the engine from SERVING on. So each share that the engine accepts
+//   finds its connection, and is either sent or counted as lost.
+// - A login's miners are on the feed of `current`, or else on `waiting`. A retired feed has none.
+// - `connecting` counts the connections in CONNECTING, and a pool's `connections` those in SERVING
+//   and LEAVING.
+// - A suspended pool has only retired connections.
+#include "node/mining/upstream/pool_logins.h"
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/mining/upstream/foreign_work.h"
+#include "node/mining/upstream/pool_client.h"
+#include "sharechain/store/record.h"
+
+#define CONNECTING_MAX 16 // Each connection needs a thread until it is established.
+
+#define STEADY_MS   60000  // A connection that has lasted so long does not count as a failure.
+#define QUIET_MS    10000  // In a split, neither does one that has had no share for so long.
+#define RETRY_MS    15000  // A login whose connection has failed waits so long for the same pool.
+#define REFUSED_MS  120000 // Refusals expire: a pool without its daemon refuses all names.
+#define SPREAD_MS   30000  // Logins return to a better pool within this time, not all at once.
+#define CHANGE_MS   5000   // Miners wait so long for a new connection, even if own work is back.
+#define IDLE_MAX_MS 60000  // Miners without work for so long are disconnected.
+#define UNUSED_MS   1000   // No event tells when a feed expects no more shares, so a timer looks.
+
+#define REDIRECTS_MAX    5     // More requests to connect again in quick succession are a loop.
+#define REDIRECT_CALM_MS 10000 // After so much work, the next request begins a new count.
+#define REDIRECT_WAIT_MS 30000 // The pool may ask for a longer wait, but miners may have no work.
+
+enum pool_connection_state {
+    CONNECTION_CONNECTING,
+    CONNECTION_SERVING,
+    CONNECTION_LEAVING,
+    CONNECTION_RETIRED,
+};
+
+struct pool_connection {
+    struct pool_logins *logins;
+    enum pool_connection_state state;
+    struct pool_login *login;   // NULL: a test of a better pool, or retired
+    size_t pool;                // CHOICE_NONE: retired, and the configuration has changed since
+    struct pool_client *client; // NULL: retired, and it has failed
+    struct stratum_feed *feed;  // NULL while it is connecting
+    struct pool_url url;
+    struct mono_time opened_at;
+    struct mono_time job_since;
+    struct mono_time quiet_since; // its last share, or else its first job
+    unsigned redirects;           // requests to connect again that led to it, in quick succession
+    uint32_t version_mask;        // of its last job
+    uint64_t unanswered;          // shares
+    struct pool_connection *next_retired;
+};
+
+// The target of a new connection.
+struct pool_route {
+    size_t pool;
+    struct pool_url url; // that of the pool, or the one that the pool asked for
+    unsigned redirects;
+};
+
+// The miners with one user name at the pool.
+struct pool_login {
+    struct login_profile profile;
+    uint32_t rolled; // version bits that its miners roll even if a pool forbids it
+
+    struct pool_connection *current; // its feed has the miners
+    struct stratum_feed *waiting;    // has them while `current` is NULL, and never has work
+    struct mono_time idle_since;     // when it lost `current`
+    struct mono_time served_until;   // without `current`, it expects a new one until then
+    struct pool_connection *next;    // replaces `current` with its first job
+    struct pool_route redirect;      // for the next connection; none if `redirects` is 0
+    uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
+    uint32_t refusing;               // bit mask of the pools that refuse the user name
+    struct mono_time refusing_until; // then they are asked again, unless it has work
+    size_t wait_pool;                // the login connects to it no earlier than wait_until
+    struct mono_time wait_until;
+};
+
+struct pool_logins {
+    const struct upstreams_options *options;
+    struct pool_list *pools;
+    struct upstreams_shares *shares;
+    upstreams_changed *changed;
+    void *context;
+    struct net_timer *timer;
+    bool is_woken; // the timer is set to the next turn
+    enum upstreams_use use;
+
+    struct pool_login *items[POOL_LOGINS_MAX];
+    size_t count;
+    struct pool_connection *tests[CONFIG_LIST_MAX]; // of better pools, by number; NULL: none runs
+    struct pool_connection *retired;
+    uint32_t connections_count; // since the start
+    size_t connecting;
+    uint8_t stored_room; // the value of RECORD_UPSTREAM_ROOM, which has no key; 0: none
+};
+
+static struct now now_of(const struct pool_logins *logins)
+{
+    return net_loop_now(logins->options->loop);
+}
+
+// A retired connection may have no pool any more: see pool_logins_remove_all.
+static struct listed_pool *pool_of(const struct pool_connection *connection)
+{
+    assert(connection->pool < connection->logins->pools->count);
+    return &connection->logins->pools->items[connection->pool];
+}
+
+// The feed that has the login's miners.
+static struct stratum_feed *login_feed(const struct pool_login *login)
+{
+    return login->current != NULL ? login->current->feed : login->waiting;
+}
+
+size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now)
+{
+    if (feed == NULL)
+        return CHOICE_NONE;
+    struct stratum_feed_view view = stratum_feed_view(feed, now);
+    return view.has_work ? ((const struct pool_connection *)view.context)->pool : CHOICE_NONE;
+}
+
+static void schedule_tick(struct pool_logins *logins)
+{
+    logins->is_woken = true;
+    net_timer_start(logins->timer, now_of(logins).mono);
+}
+
+// Lets the timer act on a change in the next turn of the loop, and tells the owner.
+static void wake(struct pool_logins *logins)
+{
+    schedule_tick(logins);
+    logins->changed(logins->context);
+}
+
+static struct pool_needs needs_of(const struct pool_login *login)
+{
+    const struct pool_connection *current = login->current;
+    return (struct pool_needs){.room_min = login->profile.room_min,
+                               .version_mask = login->profile.version_mask,
+                               .rolled = login->rolled,
+                               .refusing = login->refusing,
+                               .present = current != NULL ? current->pool : CHOICE_NONE,
+                               .granted = current != NULL ? current->version_mask : 0};
+}
+
+static bool suits(const struct pool_connection *connection)
+{
+    const struct pool_needs needs = needs_of(connection->login);
+    return pool_list_mask_suits(&needs, connection->version_mask);
+}
+
+static size_t pool_for(const struct pool_logins *logins, const struct pool_login *login)
+{
+    const struct pool_needs needs = needs_of(login);
+    return pool_list_choose(logins->pools, &needs, logins->use == UPSTREAMS_SPLIT, now_of(logins));
+}
+
+// Returns true if the connection's mask does not suit its miners.
+static bool warn_of_mask(const struct pool_connection *connection)
+{
+    const struct pool_login *login = connection->login;
+    if (suits(connection))
+        return false;
+    warnings_mask(&pool_of(connection)->warnings, login->profile.credentials.user,
+                  connection->version_mask,
+                  login->rolled != 0 ? login->rolled : login->profile.version_mask);
+    return true;
+}
+
+static void count_lost(const struct pool_connection *connection, uint64_t count)
+{
+    struct pool_logins *logins = connection->logins;
+    logins->shares->lost += count;
+    if (count > 0)
+        warnings_lost(&logins->pools->warnings, &connection->url, logins->shares->lost,
+                      now_of(logins));
+}
+
+// The unanswered shares of a failed connection are lost, and so are all further ones.
+static void close_client(struct pool_connection *connection)
+{
+    count_lost(connection, connection->unanswered);
+    connection->logins->shares->unanswered -= connection->unanswered;
+    connection->unanswered = 0;
+    pool_client_close(connection->client);
+    connection->client = NULL;
+}
+
+static void retire(struct pool_connection *connection)
+{
+    connection->state = CONNECTION_RETIRED;
+    connection->login = NULL;
+    connection->next_retired = connection->logins->retired;
+    connection->logins->retired = connection;
+}
+
+// Frees the retired connections that have no share under way, or all of them. None stays for long,
+// because a connection fails when a share has no answer in time.
+static void free_retired(struct pool_logins *logins, bool is_all)
+{
+    struct now now = now_of(logins);
+    for (struct pool_connection **at = &logins->retired; *at != NULL;) {
+        struct pool_connection *connection = *at;
+        bool is_used =
+            connection->unanswered > 0 || stratum_feed_view(connection->feed, now).expects_shares;
+        if (is_used && !is_all) {
+            at = &connection->next_retired;
+            continue;
+        }
+        *at = connection->next_retired;
+        stratum_feed_close(logins->options->stratum, connection->feed, now);
+        close_client(connection);
+        free(connection);
+    }
+}
+
+// Removes a connection from its login or from the tests. Its miners, if it has any, wait for the
+// next one.
+static void drop(struct pool_connection *connection)
+{
+    if (connection == NULL)
+        return;
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct now now = now_of(logins);
+    wake(logins);
+    if (connection->state == CONNECTION_CONNECTING) {
+        *(login != NULL ? &login->next : &logins->tests[connection->pool]) = NULL;
+        logins->connecting--;
+        pool_client_close(connection->client);
+        free(connection);
+        return;
+    }
+    assert(login != NULL); // A test ends at its first job.
+    login->current = NULL;
+    login->idle_since = now.mono;
+    login->served_until = mono_after(now.mono, CHANGE_MS);
+    pool_of(connection)->connections--;
+    stratum_feed_move(logins->options->stratum, connection->feed, login->waiting, SIZE_MAX, now);
+    retire(connection);
+}
+
+static void remove_login(struct pool_logins *logins, size_t i)
+{
+    struct pool_login *login = logins->items[i];
+    drop(login->next);
+    drop(login->current);
+    stratum_feed_close(logins->options->stratum, login->waiting, now_of(logins));
+    logins->items[i] = logins->items[--logins->count];
+    free(login);
+}
+
+void pool_logins_remove_all(struct pool_logins *logins)
+{
+    for (size_t i = 0; i < logins->pools->count; i++)
+        drop(logins->tests[i]);
+    while (logins->count > 0)
+        remove_login(logins, logins->count - 1);
+    for (struct pool_connection *each = logins->retired; each != NULL; each = each->next_retired)
+        each->pool = CHOICE_NONE; // Another pool may get its number.
+}
+
+// True if the coinbase contains the miner's script: a solo pool that pays the miner itself.
+static bool pays(const struct upstream_job *job, const struct script *payout)
+{
+    return payout->size > 0 &&
+           (memmem(job->after, job->after_size, payout->bytes, payout->size) != NULL ||
+            memmem(job->before, job->before_size, payout->bytes, payout->size) != NULL);
+}
+
+static void on_miner_left(void *context)
+{
+    const struct pool_connection *connection = context;
+    wake(connection->logins);
+}
+
+static void on_waiting_miner_left(void *context)
+{
+    wake(context);
+}
+
+static uint64_t on_share_found(void *context, const struct stratum_share *share);
+
+static struct stratum_feed *open_feed(struct pool_connection *connection)
+{
+    struct stratum_feed_events events = foreign_work_events();
+    events.context = connection;
+    events.share_found = on_share_found;
+    events.miner_left = on_miner_left;
+    return stratum_feed_open(&events);
+}
+
+// The connection replaces the login's present one.
+static void begin_work(struct pool_connection *connection, const struct upstream_job *job)
+{
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct listed_pool *pool = pool_of(connection);
+    bool is_paid_directly = pays(job, &login->profile.payout);
+    drop(login->current);
+    login->current = connection;
+    login->next = NULL;
+    logins->connecting--;
+    pool->connections++;
+    connection->job_since = connection->quiet_since = now_of(logins).mono;
+    log_event(logins->options->env->log, LOG_INFO, "upstream", "connected to fall-back pool",
+              LOG_TEXT("pool", pool->text), LOG_TEXT("user", login->profile.credentials.user),
+              LOG_NUMBER("difficulty", job->difficulty),
+              LOG_BOOL("pays_miner_directly", is_paid_directly));
+    // A pool is expected to hold the pay if the operator has chosen an account there.
+    if (!is_paid_directly && !pool->url.is_own_pool &&
+        strstr(logins->pools->patterns.user, UPSTREAM_ADDRESS) != NULL)
+        warnings_payment(&pool->warnings, login->profile.credentials.user);
+    if ((login->reduced >> connection->pool & 1) != 0)
+        warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner);
+    connection->state = CONNECTION_SERVING;
+    connection->feed = open_feed(connection);
+    stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
+                      now_of(logins));
+    wake(logins);
+}
+
+// A pool tells its room only after a miner has logged in, and that miner has its extranonce by
+// then. So the store keeps the room of the latest work for the first miners after the next start.
+static void store_room(struct pool_logins *logins, size_t room)
+{
+    if (room == logins->stored_room)
+        return;
+    logins->stored_room = (uint8_t)room;
+    record_put(logins->options->store, RECORD_UPSTREAM_ROOM, RECORD_NO_KEY,
+               (struct bytes_view){&logins->stored_room, 1});
+}
+
+void pool_logins_load(struct pool_logins *logins)
+{
+    struct buffer value;
+    buffer_init_fixed(&value, &logins->stored_room, 1);
+    if (record_get(logins->options->store, RECORD_UPSTREAM_ROOM, RECORD_NO_KEY, &value) ==
+        FOUND_YES)
+        stratum_expect_room(logins->options->stratum, logins->stored_room);
+}
+
+static void on_job(void *context, const struct upstream_job *job)
+{
+    struct pool_connection *connection = context;
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    if (connection->state == CONNECTION_RETIRED)
+        return;
+    bool is_first = connection->state == CONNECTION_CONNECTING;
+    connection->version_mask = job->version_mask;
+    pool_list_note_job(logins->pools, connection->pool, job, is_first, now_of(logins));
+    bool is_unsuitable = login != NULL && warn_of_mask(connection);
+    // A test has done its work. A login that is already here keeps an unsuitable mask until the
+    // timer has found it a better pool.
+    if (login == NULL || job->extranonce2_size < login->profile.room_min ||
+        (is_first && is_unsuitable && pool_for(logins, login) != connection->pool)) {
+        drop(connection);
+        return;
+    }
+    if (is_first)
+        begin_work(connection, job);
+    store_room(logins, job->extranonce2_size);
+    foreign_work_set(logins->options->stratum, connection->feed, job, logins->options->pow,
+                     now_of(logins));
+    schedule_tick(logins);
+}
+
+static void delay(struct pool_login *login, size_t pool, struct mono_time until)
+{
+    login->wait_pool = pool;
+    login->wait_until = until;
+}
+
+static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
+{
+    return connection->state != CONNECTION_CONNECTING &&
+           mono_is_due(mono_after(connection->job_since, ms), now_of(connection->logins));
+}
+
+static bool is_quiet_in_split(const struct pool_connection *connection)
+{
+    const struct pool_logins *logins = connection->logins;
+    return logins->use == UPSTREAMS_SPLIT && connection->state != CONNECTION_CONNECTING &&
+           mono_is_due(mono_after(connection->quiet_since, QUIET_MS), now_of(logins));
+}
+
+static void fail(struct pool_connection *connection, enum upstream_end end, const char *reason)
+{
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct now now = now_of(logins);
+    const struct pool_failure failure = {
+        .pool = connection->pool,
+        .end = end,
+        .opened_at = connection->opened_at,
+        .is_test = login == NULL,
+        .had_job = connection->state != CONNECTION_CONNECTING,
+        .is_steady = end == UPSTREAM_CLOSED &&
+                     (has_worked_for(connection, STEADY_MS) || is_quiet_in_split(connection)),
+        .is_vain_redirect =
+            connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS)};
+    // Pools close idle connections, and a split leaves each one idle for a part of the time.
+    if (!failure.is_steady || logins->use != UPSTREAMS_SPLIT)
+        warnings_failed(&pool_of(connection)->warnings, end, reason);
+    if (login != NULL && login->current == connection)
+        login->wait_until = now.mono;
+    drop(connection);
+    bool must_wait = pool_list_note_failure(logins->pools, &failure, now);
+    if (login != NULL && must_wait)
+        delay(login, failure.pool, mono_after(now.mono, RETRY_MS));
+    if (login != NULL && end == UPSTREAM_REFUSED) {
+        login->refusing |= 1u << failure.pool;
+        login->refusing_until = mono_after(now.mono, REFUSED_MS);
+    }
+}
+
+static void leave_pool(struct pool_logins *logins, size_t pool)
+{
+    drop(logins->tests[pool]);
+    for (size_t i = 0; i < logins->count; i++) {
+        struct pool_login *login = logins->items[i];
+        if (login->next != NULL && login->next->pool == pool)
+            drop(login->next);
+        if (login->current != NULL && login->current->pool == pool)
+            drop(login->current);
+    }
+}
+
+struct witness_search {
+    size_t pool;
+    struct now now;
+    struct pool_witnesses found;
+    size_t capacity;
+};
+
+static void add_witness(void *context, const struct stratum_session_line *miner)
+{
+    struct witness_search *search = context;
+    struct pool_witnesses *found = &search->found;
+    if (pool_logins_pool_of(miner->feed, search->now) != search->pool)
+        return;
+    found->ids = memory_grow(found->ids, found->count, &search->capacity, sizeof(*found->ids));
+    found->ids[found->count++] = miner->session;
+}
+
+// Counts a share for or against the connection's pool.
+static void judge(struct pool_connection *connection, const struct upstream_answer *answer,
+                  bool is_sent)
+{
+    struct pool_logins *logins = connection->logins;
+    const struct stratum *stratum = logins->options->stratum;
+    struct witness_search search = {.pool = connection->pool, .now = now_of(logins)};
+    struct stratum_session_view suspect = {.user = ""};
+    if (!pool_list_note_answer(logins->pools, search.pool, answer, is_sent, search.now))
+        return;
+    stratum_each_line(stratum, search.now, add_witness, &search);
+    stratum_find_session(stratum, answer->miner, search.now, &suspect);
+    search.found.suspect = suspect.user;
+    if (pool_list_judge(logins->pools, search.pool, answer, &search.found, search.now))
+        leave_pool(logins, search.pool);
+    free(search.found.ids);
+}
+
+// A miner has rolled version bits that its job forbids, so its login needs a pool that grants them.
+// If there is none, its work is as wasted as if the pool had rejected the share.
+static void count_forbidden(struct pool_connection *connection, uint64_t miner, uint32_t bits)
+{
+    const char *reason = pool_of(connection)->warnings.mask.text;
+    connection->login->rolled |= bits;
+    wake(connection->logins);
+    if ((bits & ~connection->version_mask) == 0)
+        return; // The pool has granted them since that job.
+    warn_of_mask(connection);
+    warnings_rejected(&connection->logins->pools->warnings, reason, now_of(connection->logins));
+    judge(connection, &(struct upstream_answer){.miner = miner, .rejection = reason}, false);
+}
+
+static uint64_t on_share_found(void *context, const struct stratum_share *share)
+{
+    struct pool_connection *connection = context;
+    if (share->verdict == STRATUM_VERSION_INVALID) {
+        if (connection->state != CONNECTION_RETIRED)
+            count_forbidden(connection, share->session, foreign_work_forbidden_bits(share));
+        return 0;
+    }
+    uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX];
+    const struct upstream_share found = foreign_work_share(share, extranonce2);
+    if (connection->client == NULL || !pool_client_submit(connection->client, &found)) {
+        count_lost(connection, 1);
+        return 0;
+    }
+    connection->quiet_since = now_of(connection->logins).mono;
+    connection->unanswered++;
+    connection->logins->shares->unanswered++;
+    connection->logins->shares->sent++;
+    return 0;
+}
+
+static void on_answered(void *context, const struct upstream_answer *answer)
+{
+    struct pool_connection *connection = context;
+    connection->unanswered--;
+    connection->logins->shares->unanswered--;
+    if (answer->rejection != NULL)
+        warnings_rejected(&connection->logins->pools->warnings, answer->rejection,
+                          now_of(connection->logins));
+    if (connection->pool != CHOICE_NONE)
+        judge(connection, answer, true);
+}
+
+// A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
+// refused login is tried once more with fewer options. It keeps solo, which decides the payee.
+// Returns false if there is no such attempt; the next one then has all options again.
+static bool reduce_options(const struct pool_connection *connection)
+{
+    const struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    if (login == NULL || pool_of(connection)->url.is_own_pool ||
+        logins->pools->patterns.password[0] != '\0' ||
+        strcmp(login->profile.miner.options, login->profile.miner.mode) == 0)
+        return false;
+    login->reduced ^= 1u << connection->pool;
+    return (login->reduced >> connection->pool & 1) != 0;
+}
+
+static void on_ended(void *context, enum upstream_end end, const struct error *error)
+{
+    struct pool_connection *connection = context;
+    enum pool_connection_state state = connection->state;
+    // A pool that has asked for a new connection is expected to close the old one.
+    if (state == CONNECTION_LEAVING || (end == UPSTREAM_REFUSED && reduce_options(connection)))
+        drop(connection);
+    else if (state != CONNECTION_RETIRED)
+        fail(connection, end, error->text);
+    if (state != CONNECTION_CONNECTING) // Otherwise it has been freed.
+        close_client(connection);
+}
+
+static struct pool_connection *open_connection(struct pool_logins *logins,
+                                               const struct pool_route *route,
+                                               const struct pool_login *names);
+
+// A test needs a user name, and borrows that of the first login which the pool has not refused.
+static void test_pool(struct pool_logins *logins, const struct pool_route *route)
+{
+    for (size_t i = 0; i < logins->count && logins->tests[route->pool] == NULL; i++) {
+        const struct pool_login *login = logins->items[i];
+        if ((login->refusing >> route->pool & 1) != 0)
+            continue;
+        logins->tests[route->pool] = open_connection(logins, route, login);
+        return;
+    }
+}
+
+// A connection with a job serves its miners until the new one has a job, too.
+static void on_reconnect(void *context, uint16_t port, int64_t wait_ms)
+{
+    struct pool_connection *connection = context;
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    if (connection->state == CONNECTION_LEAVING || connection->state == CONNECTION_RETIRED)
+        return;
+    const struct listed_pool *pool = pool_of(connection);
+    unsigned before = has_worked_for(connection, REDIRECT_CALM_MS) ? 0 : connection->redirects;
+    struct pool_route route = {connection->pool, connection->url, before + 1};
+    if (before == REDIRECTS_MAX) {
+        fail(connection, UPSTREAM_RECONNECT, "pool asks to connect again in a loop");
+        return;
+    }
+    if (port != 0)
+        route.url.port = port;
+    else if (pool->url.is_own_pool) // That node sends its miners away, so try another.
+        route.url = pool->url;
+    wait_ms = wait_ms < REDIRECT_WAIT_MS ? wait_ms : REDIRECT_WAIT_MS;
+    log_event(logins->options->env->log, login != NULL ? LOG_INFO : LOG_DEBUG, "upstream",
+              "fall-back pool asks to connect again", LOG_TEXT("pool", pool->text),
+              LOG_U64("port", port != 0 ? port : connection->url.port),
+              LOG_U64("wait_s", (uint64_t)wait_ms / 1000));
+    if (connection->state == CONNECTION_CONNECTING)
+        drop(connection);
+    else
+        connection->state = CONNECTION_LEAVING;
+    if (login == NULL) {
+        test_pool(logins, &route);
+        return;
+    }
+    login->redirect = route;
+    delay(login, route.pool, mono_after(now_of(logins).mono, wait_ms));
+    wake(logins);
+}
+
+static const struct pool_client_events client_events = {
+    .job = on_job, .answered = on_answered, .reconnect = on_reconnect, .ended = on_ended};
+
+// Connects with the names of this login. NULL if that is not possible now: the pool has then
+// failed.
+static struct pool_connection *open_connection(struct pool_logins *logins,
+                                               const struct pool_route *route,
+                                               const struct pool_login *names)
+{
+    const struct upstreams_options *whole = logins->options;
+    struct listed_pool *pool = &logins->pools->items[route->pool];
+    struct credentials credentials = names->profile.credentials;
+    struct pool_connection *connection = memory_new(1, sizeof(*connection));
+    *connection = (struct pool_connection){.logins = logins,
+                                           .pool = route->pool,
+                                           .url = route->url,
+                                           .opened_at = now_of(logins).mono,
+                                           .redirects = route->redirects};
+    struct pool_url *url = &connection->url;
+    // For the own pool, this is another node each time. It never gets the configured password.
+    bool has_url =
+        url->host[0] != '\0' ||
+        (whole->find_node != NULL && whole->find_node(whole->find_context, url->host, &url->port));
+    if (url->is_own_pool)
+        credentials_write(NULL, &names->profile.miner, &credentials);
+    bool is_reduced = (names->reduced >> route->pool & 1) != 0;
+    logins->connections_count++;
+    const struct pool_client_options options = {
+        .loop = whole->loop,
+        .log = whole->env->log,
+        .pool = url,
+        .user = credentials.user,
+        .password = is_reduced ? names->profile.miner.mode : credentials.password,
+        .is_password_secret = !url->is_own_pool && logins->pools->patterns.password[0] != '\0',
+        .number = logins->connections_count};
+    connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;
+    if (connection->client != NULL) {
+        logins->connecting++;
+        return connection;
+    }
+    free(connection);
+    warnings_failed(&pool->warnings, UPSTREAM_UNREACHABLE,
+                    has_url ? "the system lacks resources for a connection"
+                            : "no known node of the pool serves miners of others");
+    if (pool->connections == 0)
+        choice_failed(&logins->pools->choice, route->pool, now_of(logins).mono, now_of(logins));
+    return NULL;
+}
+
+static struct pool_route route_to(const struct pool_logins *logins, size_t pool)
+{
+    return (struct pool_route){.pool = pool, .url = logins->pools->items[pool].url};
+}
+
+// Connects the login to the pool that it should use. Returns false if there is none for now.
+static bool connect_login(struct pool_logins *logins, struct pool_login *login, struct now now)
+{
+    if (login->current == NULL && mono_is_due(login->refusing_until, now))
+        login->refusing = 0;
+    size_t pool = pool_for(logins, login);
+    if (login->next != NULL && login->next->pool != pool)
+        drop(login->next);
+    if (login->redirect.pool != pool)
+        login->redirect.redirects = 0;
+    if (pool == CHOICE_NONE)
+        return false;
+    const struct pool_connection *current = login->current;
+    bool is_waiting = login->wait_pool == pool && !mono_is_due(login->wait_until, now);
+    bool is_connected = login->next != NULL || (current != NULL && current->pool == pool &&
+                                                current->state == CONNECTION_SERVING);
+    if (is_connected || is_waiting || logins->connecting >= CONNECTING_MAX)
+        return true;
+    struct pool_route route =
+        login->redirect.redirects > 0 ? login->redirect : route_to(logins, pool);
+    login->redirect.redirects = 0;
+    login->next = open_connection(logins, &route, login);
+    if (login->next != NULL) {
+        login->next->login = login;
+    } else {
+        delay(login, pool, mono_after(now.mono, RETRY_MS));
+        wake(logins); // Another pool may be the chosen one now.
+    }
+    return true;
+}
+
+// Miners that no working pool has room for are refused, without a connection to any pool. In a
+// split they have the node's own work instead, which is also better than a pool with another mask.
+static void serve_login(struct pool_logins *logins, struct pool_login *login, struct now now)
+{
+    bool is_split = logins->use == UPSTREAMS_SPLIT;
+    if (is_split && login->current != NULL && !suits(login->current))
+        drop(login->current);
+    if (connect_login(logins, login, now) || login->current != NULL)
+        return;
+    login->served_until = mono_min(login->served_until, now.mono);
+    const struct pool_needs needs = needs_of(login);
+    uint32_t too_short = is_split ? 0 : pool_list_find_too_short(logins->pools, &needs, now);
+    for (size_t i = 0; i < logins->pools->count; i++) {
+        if ((too_short >> i & 1) != 0)
+            stratum_feed_refuse(logins->options->stratum, login->waiting,
+                                logins->pools->items[i].room, now);
+    }
+}
+
+static struct mono_time login_deadline(const struct pool_logins *logins,
+                                       const struct pool_login *login, struct now now)
+{
+    struct mono_time next = mono_is_due(login->wait_until, now) ? MONO_NEVER : login->wait_until;
+    if (login->next != NULL)
+        return next;
+    const struct pool_needs needs = needs_of(login);
+    next = mono_min(next, pool_list_deadline(logins->pools, &needs, now));
+    return login->current == NULL && login->refusing != 0 ? mono_min(next, login->refusing_until)
+                                                          : next;
+}
+
+// Returns to a better pool, or tests one, if that is due.
+static void tick_choice(struct pool_logins *logins, struct now now)
+{
+    if (choice_tick(&logins->pools->choice, now)) {
+        const struct listed_pool *pool = &logins->pools->items[logins->pools->choice.current];
+        log_event(logins->options->env->log, LOG_INFO, "upstream",
+                  "returning to the preferred pool", LOG_TEXT("pool", pool->text));
+        for (size_t i = 0; i < logins->count && logins->count > 1; i++) {
+            struct pool_login *login = logins->items[i];
+            int64_t wait_ms = (int64_t)env_random_below(logins->options->env, SPREAD_MS);
+            if (login->current != NULL)
+                delay(login, logins->pools->choice.current, mono_after(now.mono, wait_ms));
+        }
+    }
+    for (size_t pool; (pool = choice_probe(&logins->pools->choice, now)) != CHOICE_NONE;) {
+        const struct pool_route route = route_to(logins, pool);
+        test_pool(logins, &route);
+    }
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct pool_logins *logins = context;
+    struct mono_time next = MONO_NEVER, soon = mono_after(now.mono, UNUSED_MS);
+    logins->is_woken = false;
+    if (logins->count > 0) {
+        tick_choice(logins, now);
+        next = choice_next_deadline(&logins->pools->choice);
+    }
+    // A login outlasts its last miner for a moment, so that a miner that reconnects finds it.
+    for (size_t i = logins->count; i-- > 0;) {
+        struct pool_login *login = logins->items[i];
+        struct stratum_feed_view feed = stratum_feed_view(login_feed(login), now);
+        if (feed.miners > 0 || (logins->use == UPSTREAMS_PROBING && i == 0)) {
+            serve_login(logins, login, now);
+            next = mono_min(next, login_deadline(logins, login, now));
+        } else if (!feed.expects_shares) {
+            remove_login(logins, i);
+        }
+        next = feed.miners == 0 ? mono_min(next, soon) : next;
+    }
+    free_retired(logins, false);
+    // An event in this call may have set the timer to the next turn, which must not be delayed.
+    if (!logins->is_woken)
+        net_timer_start(logins->timer, logins->retired != NULL ? mono_min(next, soon) : next);
+}
+
+size_t pool_logins_count(const struct pool_logins *logins)
+{
+    return logins->count;
+}
+
+bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile)
+{
+    if (logins->count == POOL_LOGINS_MAX)
+        return false;
+    struct pool_login *login = memory_new(1, sizeof(*login));
+    login->profile = *profile;
+    login->waiting = stratum_feed_open(
+        &(struct stratum_feed_events){.context = logins, .miner_left = on_waiting_miner_left});
+    login->idle_since = now_of(logins).mono;
+    logins->items[logins->count++] = login;
+    return true;
+}
+
+void pool_logins_join(struct pool_logins *logins, size_t number, uint64_t miner,
+                      uint32_t version_mask)
+{
+    struct pool_login *login = logins->items[number];
+    struct now now = now_of(logins);
+    if (stratum_feed_view(login_feed(login), now).miners == 0)
+        login->idle_since = now.mono;
+    login->profile.version_mask |= version_mask;
+    stratum_feed_assign(logins->options->stratum, miner, login_feed(login), now);
+    wake(logins);
+}
+
+const struct login_profile *pool_logins_profile(const struct pool_logins *logins, size_t number)
+{
+    return &logins->items[number]->profile;
+}
+
+struct login_view pool_logins_view(const struct pool_logins *logins, size_t number)
+{
+    const struct pool_login *login = logins->items[number];
+    struct now now = now_of(logins);
+    struct login_view view = {.feed = login_feed(login), .has_work = login->current != NULL};
+    view.miners = stratum_feed_view(view.feed, now).miners;
+    view.is_served = view.has_work || !mono_is_due(login->served_until, now);
+    view.is_idle = !view.has_work && view.miners > 0 &&
+                   mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);
+    return view;
+}
+
+bool pool_logins_find_waiting(const struct pool_logins *logins, const struct stratum_feed *feed,
+                              struct pool_needs *needs)
+{
+    for (size_t i = 0; i < logins->count; i++) {
+        if (logins->items[i]->waiting == feed) {
+            *needs = needs_of(logins->items[i]);
+            return true;
+        }
+    }
+    return false;
+}
+
+void pool_logins_set_use(struct pool_logins *logins, enum upstreams_use use)
+{
+    if (logins->use != use)
+        wake(logins);
+    logins->use = use;
+    // The remaining login asks on behalf of all miners, so any extranonce must do.
+    if (use == UPSTREAMS_PROBING && logins->count > 0)
+        logins->items[0]->profile.room_min = STRATUM_EXTRANONCE_MIN;
+}
+
+bool pool_logins_is_split(const struct pool_logins *logins)
+{
+    return logins->use == UPSTREAMS_SPLIT;
+}
+
+struct pool_logins *pool_logins_new(const struct upstreams_options *options,
+                                    struct pool_list *pools, struct upstreams_shares *shares,
+                                    upstreams_changed *changed, void *context)
+{
+    struct pool_logins *logins = memory_new(1, sizeof(*logins));
+    logins->options = options;
+    logins->pools = pools;
+    logins->shares = shares;
+    logins->changed = changed;
+    logins->context = context;
+    logins->timer = net_timer_new(options->loop, on_timer, logins);
+    return logins;
+}
+
+void pool_logins_free(struct pool_logins *logins)
+{
+    pool_logins_remove_all(logins);
+    free_retired(logins, true);
+    net_timer_free(logins->timer);
+    free(logins);
+}

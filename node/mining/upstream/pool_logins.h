@@ -1,0 +1,61 @@
+// Keeps each login connected to the fall-back pool that it should use, and forwards the shares of
+// its miners. A login is the miners with one user name at a pool. upstreams.c adds the logins, and
+// decides which miners share one. A login ends by itself, a moment after its last miner has left.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
+#define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
+
+#include "node/mining/upstream/pool_list.h"
+#include "node/mining/upstream/upstreams.h"
+
+#define POOL_LOGINS_MAX 1024
+
+struct pool_logins;
+
+// Borrows the options, the pools and the counts of shares, and changes the last two.
+struct pool_logins *pool_logins_new(const struct upstreams_options *options,
+                                    struct pool_list *pools, struct upstreams_shares *shares,
+                                    upstreams_changed *changed, void *context);
+// Ends all connections at once.
+void pool_logins_free(struct pool_logins *logins);
+// As upstreams_load and upstreams_set_use.
+void pool_logins_load(struct pool_logins *logins);
+void pool_logins_set_use(struct pool_logins *logins, enum upstreams_use use);
+bool pool_logins_is_split(const struct pool_logins *logins);
+// Removes all logins and tests; their miners return to the node's own feed. Call it before the list
+// of pools changes.
+void pool_logins_remove_all(struct pool_logins *logins);
+
+// The names and demands of a miner at a pool. A login has those of its first miner.
+struct login_profile {
+    struct credentials_miner miner;
+    struct script payout;
+    struct credentials credentials; // for all pools but the node's own
+    size_t room_min;                // bytes of extranonce that it needs
+    uint32_t version_mask;          // bits that it may roll; in a login, those of all its miners
+};
+
+// Logins have the numbers below this count, which stay valid until the next turn of the loop.
+size_t pool_logins_count(const struct pool_logins *logins);
+// Adds a login without miners, with the next number. False if there are POOL_LOGINS_MAX already.
+bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile);
+// Moves the miner, which may roll these version bits, to the login.
+void pool_logins_join(struct pool_logins *logins, size_t number, uint64_t miner,
+                      uint32_t version_mask);
+const struct login_profile *pool_logins_profile(const struct pool_logins *logins, size_t number);
+
+struct login_view {
+    struct stratum_feed *feed; // has its miners
+    size_t miners;
+    bool has_work;
+    bool is_served; // it has work, or has had some a moment ago
+    bool is_idle;   // it has miners, and has had no work for a minute
+};
+struct login_view pool_logins_view(const struct pool_logins *logins, size_t number);
+// The demands of the login whose miners wait on this feed. False if it is the feed of no such
+// login.
+bool pool_logins_find_waiting(const struct pool_logins *logins, const struct stratum_feed *feed,
+                              struct pool_needs *needs);
+// The pool whose jobs a miner's assigned feed has; CHOICE_NONE if it has none, or is NULL.
+size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now);
+
+#endif
