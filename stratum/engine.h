@@ -44,8 +44,8 @@ struct difficulty_wishes {
 struct v2_channel {
     uint32_t number;        // its id on the connection
     uint32_t group;         // see find_group in v2_job.c
-    bool is_opening;        // its answer comes with the first job
     uint32_t request;       // to answer
+    bool is_opening;        // its answer comes with the first job
     uint8_t rolled_min;     // bytes of the extranonce that it asked for
     struct u256 max_target; // the easiest that the miner accepts
     struct u256 target;     // sent last
@@ -87,8 +87,8 @@ struct channel {
     struct session *session;
     struct stratum_feed *assigned; // by the owner; holds a reference
     struct stratum_feed *feed; // of its jobs: the assigned one, or in a split also the node's own
-    size_t feed_index;         // in assigned->miners
-    uint64_t id;               // in events; unique like that of a session
+    struct job_payee *paid; // holds a reference; its scripts are empty before the first user name
+    uint64_t id;            // in events; unique like that of a session
     struct mono_time opened;
 
     bool is_closed;
@@ -111,7 +111,6 @@ struct channel {
     bool is_early;                          // jobs of this pool have it in the scriptSig
     bool rolls_seven;      // in jobs of this pool, see extranonce2_size in miner_kind.h
     struct user_name user; // first authorized name; size 0 before
-    struct payee payee;
     struct team team;      // of the first user name
     uint8_t solo_percent;  // part of the time in which it works for itself; of the first user name
     uint8_t split_percent; // part of the time for its assigned feed; 0: no split applies to it
@@ -119,7 +118,8 @@ struct channel {
     char *ignored_options; // of all of them; NULL: none
 
     struct job *jobs[LIMIT_SESSION_JOBS]; // newest first
-    size_t jobs_count;
+    uint32_t jobs_count;
+    uint32_t feed_index; // in assigned->miners
     struct difficulty_wishes wishes;
     double difficulty_min; // wanted, rounded to a value that can be sent; 0: none
     double difficulty_sent;
@@ -397,6 +397,7 @@ void channel_close(struct channel *channel, enum stratum_close reason);
 // Ends work with a miner: closes its channel if the connection has others, else the connection.
 void channel_end(struct channel *channel, enum stratum_close reason);
 void channel_clear(struct channel *channel); // frees its content
+void channel_set_payee(struct channel *channel, const struct payee *payee);
 void channel_set_authorized(struct channel *channel, bool is_authorized);
 double channel_hashrate(const struct channel *channel);
 // As for sessions. Sends a job or another difficulty if that is due.

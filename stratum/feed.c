@@ -42,7 +42,7 @@ void feed_join(struct channel *channel, struct stratum_feed *feed)
         return;
     feed->miners = memory_grow(feed->miners, feed->miners_count, &feed->miners_capacity,
                                sizeof(struct channel *));
-    channel->feed_index = feed->miners_count++;
+    channel->feed_index = (uint32_t)feed->miners_count++;
     feed->miners[channel->feed_index] = channel;
     feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
 }

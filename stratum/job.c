@@ -146,15 +146,18 @@ static void complete(struct job *job, const uint8_t *number)
     compute_root(job, job->complete->extranonce, &job->complete->root);
 }
 
-static struct job_payee *hold_payee(const struct job_options *options)
+struct job_payee *job_payee_hold(struct job_payee *known, const struct payee *payee)
 {
-    struct job_payee *paid = options->previous != NULL ? options->previous->paid : NULL;
-    if (paid == NULL || !payee_equal(&paid->payee, options->payee)) {
-        paid = memory_new(1, sizeof(*paid));
-        paid->payee = *options->payee;
-    }
-    paid->refs++;
-    return paid;
+    if (known == NULL || !payee_equal(&known->payee, payee))
+        return memory_copy(&(struct job_payee){.refs = 1, .payee = *payee}, sizeof(*known));
+    known->refs++;
+    return known;
+}
+
+void job_payee_release(struct job_payee *paid)
+{
+    if (paid != NULL && --paid->refs == 0)
+        free(paid);
 }
 
 struct job *job_new(struct workbase *work, const struct job_options *options, struct mono_time now)
@@ -173,7 +176,7 @@ struct job *job_new(struct workbase *work, const struct job_options *options, st
     job->time =
         work->time + (uint32_t)(now.ms > work->made.ms ? (now.ms - work->made.ms) / 1000 : 0);
     job->commitment = *options->commitment;
-    job->paid = hold_payee(options);
+    job->paid = job_payee_hold(options->known, options->payee);
     job->extranonce = options->extranonce;
     job->is_early = options->is_early;
     if (job->time > job->commitment.time_max)
@@ -207,8 +210,7 @@ struct workbase *job_free(struct job *job)
     duplicates_clear(&job->seen);
     if (job->own_prefix != NULL && --job->own_prefix->refs == 0)
         free(job->own_prefix);
-    if (--job->paid->refs == 0)
-        free(job->paid);
+    job_payee_release(job->paid);
     free(job);
     return work;
 }

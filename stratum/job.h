@@ -126,11 +126,16 @@ struct own_prefix {
     uint8_t bytes[];
 };
 
-// The jobs of a miner share their payee.
+// A channel and its jobs share their payee, which never changes. A miner that resumes with another
+// address gets a new one, and its earlier jobs keep theirs.
 struct job_payee {
     uint32_t refs;
     struct payee payee;
 };
+
+// A reference to `known` if that has this payee, else to a new one. `known` may be NULL.
+struct job_payee *job_payee_hold(struct job_payee *known, const struct payee *payee);
+void job_payee_release(struct job_payee *paid); // accepts NULL
 
 // A job whose extranonce the miner cannot change.
 struct complete_job {
@@ -161,8 +166,8 @@ struct job_options {
     const struct stratum_commitment *commitment;
     const struct buffer *own_prefix; // size 0: the work's prefix
     const struct payee *payee;
-    const struct job *previous; // of the miner; NULL: none
-    const uint8_t *number;      // of the miner, for a complete job
+    struct job_payee *known; // as in job_payee_hold
+    const uint8_t *number;   // of the miner, for a complete job
     struct extranonce_parts extranonce;
     bool is_early;
     bool is_complete;

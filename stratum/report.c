@@ -10,7 +10,7 @@ void report_channel(const struct channel *channel, struct now now,
 {
     const struct session *session = channel->session;
     const struct user_name *user = &channel->user;
-    bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
+    bool has_aux = channel->is_authorized && channel->paid->payee.aux.size > 0;
     *view = (struct stratum_session_view){
         .session = channel->id,
         .feed = channel->assigned != session->engine->own ? channel->assigned : NULL,
@@ -27,9 +27,9 @@ void report_channel(const struct channel *channel, struct now now,
         .worker = user->text + user->worker_at,
         .team = channel->team.name,
         .solo_percent = channel->solo_percent,
-        .payout = channel->is_authorized ? &channel->payee.payout : NULL,
-        .aux_payout = has_aux ? &channel->payee.aux : NULL,
-        .options = {.aux = channel->payee.aux,
+        .payout = channel->is_authorized ? &channel->paid->payee.payout : NULL,
+        .aux_payout = has_aux ? &channel->paid->payee.aux : NULL,
+        .options = {.aux = channel->paid->payee.aux,
                     .solo_percent = channel->solo_percent,
                     .team = channel->team,
                     .fixed = channel->wishes.fixed,
@@ -55,7 +55,7 @@ void report_channel(const struct channel *channel, struct now now,
         .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
         .share_at = channel->share_at,
         .bytes_queued = session->queued,
-        .jobs_count = (uint32_t)channel->jobs_count,
+        .jobs_count = channel->jobs_count,
     };
     for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
         view->shares[i] = channel->shares[i];
@@ -99,7 +99,6 @@ bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now
 static void prefetch_line(const struct channel *channel)
 {
     memory_prefetch(channel, offsetof(struct channel, user.text));
-    memory_prefetch(&channel->payee, sizeof(channel->payee));
     memory_prefetch(&channel->rate, sizeof(channel->rate) + sizeof(channel->shares[0]));
 }
 
@@ -113,9 +112,11 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
         const struct session *session = channel->session;
         if (i + CHANNELS_AHEAD < count)
             prefetch_line(channels[i + CHANNELS_AHEAD]);
-        if (i + CHANNELS_AHEAD / 2 < count)
+        if (i + CHANNELS_AHEAD / 2 < count) {
             memory_prefetch(&channels[i + CHANNELS_AHEAD / 2]->session->kind, 1);
-        bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
+            memory_prefetch(channels[i + CHANNELS_AHEAD / 2]->paid, sizeof(struct job_payee));
+        }
+        bool has_aux = channel->is_authorized && channel->paid->payee.aux.size > 0;
         const struct stratum_session_line line = {
             .session = channel->id,
             .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
@@ -123,8 +124,8 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
             .user_agent = session->user_agent,
             .kind = session->kind->name,
             .worker = channel->user.text + channel->user.worker_at,
-            .payout = channel->is_authorized ? &channel->payee.payout : NULL,
-            .aux_payout = has_aux ? &channel->payee.aux : NULL,
+            .payout = channel->is_authorized ? &channel->paid->payee.payout : NULL,
+            .aux_payout = has_aux ? &channel->paid->payee.aux : NULL,
             .coinbase_max = device_coinbase_max(channel),
             .accepted = channel->shares[STRATUM_ACCEPTED],
             .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},

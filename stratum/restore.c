@@ -92,8 +92,7 @@ static void restore_job(const struct stratum_restore *restoring, struct codec *r
                                         .commitment = &saved.commitment,
                                         .own_prefix = &prefix,
                                         .payee = &saved.paid->payee,
-                                        .previous =
-                                            channel->jobs_count > 0 ? channel->jobs[0] : NULL,
+                                        .known = channel->paid,
                                         .extranonce = saved.extranonce,
                                         .is_early = saved.is_early,
                                         .difficulty = saved.difficulty,

@@ -100,7 +100,7 @@ static void adopt(struct session *session, struct session *lost)
     channel->is_early = old->is_early;
     memcpy(channel->jobs, old->jobs, sizeof(channel->jobs));
     channel->jobs_count = old->jobs_count;
-    channel->payee = old->payee;
+    channel_set_payee(channel, &old->paid->payee);
     channel->vardiff = old->vardiff;
     channel->rate = old->rate;
     memcpy(channel->shares, old->shares, sizeof(channel->shares));

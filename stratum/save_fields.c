@@ -96,6 +96,14 @@ static void payee_fields(struct codec *codec, struct payee *payee)
                   payee->payout.size <= SCRIPT_SIZE_MAX && payee->aux.size <= SCRIPT_SIZE_MAX);
 }
 
+static void channel_payee_fields(struct codec *codec, struct channel *channel)
+{
+    struct payee payee = codec_is_reading(codec) ? (struct payee){0} : channel->paid->payee;
+    payee_fields(codec, &payee);
+    if (codec_is_reading(codec))
+        channel_set_payee(channel, &payee);
+}
+
 static void extranonce_fields(struct codec *codec, struct extranonce_parts *parts)
 {
     codec_u8(codec, "extranonce.fixed", &parts->fixed);
@@ -116,8 +124,8 @@ static void users_field(struct codec *codec, struct names *users, uint64_t seed)
 {
     struct codec list = codec_begin(codec, "users", CODEC_PACKED);
     bool is_reading = codec_is_reading(codec);
-    for (uint32_t i = 0; is_reading ? codec_has_more(&list) : i < users->capacity; i++) {
-        uint32_t hash = is_reading ? 0 : users->slots[i];
+    for (uint32_t i = 0; is_reading ? codec_has_more(&list) : i <= users->capacity; i++) {
+        uint32_t hash = is_reading ? 0 : i == 0 ? users->first : users->slots[i - 1];
         codec_u32(&list, "hash", &hash);
         if (is_reading)
             names_add_hash(users, hash, seed);
@@ -193,7 +201,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_bool(codec, "is_early", &channel->is_early);
     codec_bool(codec, "rolls_seven", &channel->rolls_seven);
     user_fields(codec, &channel->user);
-    payee_fields(codec, &channel->payee);
+    channel_payee_fields(codec, channel);
     codec_text(codec, "team.name", channel->team.name, sizeof(channel->team.name));
     codec_u8(codec, "solo_percent", &channel->solo_percent);
     ignored_options_field(codec, channel);

@@ -28,7 +28,7 @@ static uint32_t find_group(const struct channel *channel)
     for (size_t i = 0; i < session->channels_count; i++) {
         const struct channel *other = session->channels[i];
         if (!other->is_standard && !other->v2->is_opening &&
-            payee_equal(&other->payee, &channel->payee) &&
+            payee_equal(&other->paid->payee, &channel->paid->payee) &&
             strcmp(other->team.name, channel->team.name) == 0 &&
             other->solo_percent == channel->solo_percent &&
             has_same_parts(other->extranonce, channel->extranonce))

@@ -253,7 +253,7 @@ static void totals_and_resuming_read_no_other_session(void **state)
     rig_free(rig);
 }
 
-static void jobs_of_a_miner_share_their_payee_also_after_an_upgrade(void **state)
+static void miner_and_its_jobs_share_their_payee_also_after_an_upgrade(void **state)
 {
     (void)state;
     struct rig *rig = rig_started();
@@ -264,7 +264,7 @@ static void jobs_of_a_miner_share_their_payee_also_after_an_upgrade(void **state
         const struct channel *channel = engine_channel(rig->stratum, session);
         assert_int_equal(channel->jobs_count, 2);
         assert_ptr_equal(channel->jobs[0]->paid, channel->jobs[1]->paid);
-        assert_true(payee_equal(&channel->jobs[0]->paid->payee, &channel->payee));
+        assert_ptr_equal(channel->jobs[0]->paid, channel->paid);
         rig_pass_on(rig, NULL);
     }
     rig_free(rig);
@@ -306,7 +306,7 @@ int main(void)
         cmocka_unit_test(limit_of_shares_grows_with_the_limit_of_miners),
         cmocka_unit_test(limit_of_slow_hashes_stays),
         cmocka_unit_test(totals_and_resuming_read_no_other_session),
-        cmocka_unit_test(jobs_of_a_miner_share_their_payee_also_after_an_upgrade),
+        cmocka_unit_test(miner_and_its_jobs_share_their_payee_also_after_an_upgrade),
         cmocka_unit_test(miner_leaves_a_feed_without_a_search),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
