@@ -84,12 +84,15 @@ struct stratum_feed {
 // What one miner mines on: in Stratum V1 the connection itself, in V2 one of several channels.
 struct channel {
     struct schedule_node node; // must be first: the schedule returns it
+
+    // stratum_each_line reads only the members from here to `user.text`.
+    struct rate rate;
+    struct mono_time opened;
+    struct job_payee *paid; // holds a reference; its scripts are empty before the first user name
+    uint64_t id;            // in events; unique like that of a session
     struct session *session;
     struct stratum_feed *assigned; // by the owner; holds a reference
     struct stratum_feed *feed; // of its jobs: the assigned one, or in a split also the node's own
-    struct job_payee *paid; // holds a reference; its scripts are empty before the first user name
-    uint64_t id;            // in events; unique like that of a session
-    struct mono_time opened;
 
     bool is_closed;
     bool is_authorized;
@@ -131,7 +134,6 @@ struct channel {
     struct mono_time rate_sent_at;
     struct wall_time share_at;
 
-    struct rate rate;
     uint64_t shares[STRATUM_VERDICTS_COUNT];
     uint64_t grains;
     uint64_t blocks;

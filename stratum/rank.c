@@ -57,7 +57,8 @@ struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose 
                                           memory_resize(NULL, count + 1, sizeof(*ranking.items))};
     for (size_t i = 0; i < count; i++) {
         if (i + CHANNELS_AHEAD < count) {
-            memory_prefetch(channels[i + CHANNELS_AHEAD], offsetof(struct channel, answers_held));
+            memory_prefetch(&channels[i + CHANNELS_AHEAD]->id,
+                            offsetof(struct channel, answers_held) - offsetof(struct channel, id));
             memory_prefetch(&channels[i + CHANNELS_AHEAD]->vardiff,
                             offsetof(struct vardiff, silent_since));
         }

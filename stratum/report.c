@@ -70,21 +70,6 @@ void report_worker_rate(struct channel *channel)
                                             channel_hashrate(channel));
 }
 
-void stratum_each_session(const struct stratum *stratum, struct now now,
-                          stratum_session_visitor *visitor, void *context)
-{
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
-    for (size_t i = 0; i < count; i++) {
-        struct stratum_session_view view;
-        if (i + 2 < count)
-            memory_prefetch(channels[i + 2], sizeof(struct channel));
-        report_channel(channels[i], now, &view);
-        visitor(context, &view);
-    }
-    free(channels);
-}
-
 bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now now,
                           struct stratum_session_view *view)
 {
@@ -96,57 +81,36 @@ bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now
     return true;
 }
 
-static void prefetch_line(const struct channel *channel)
-{
-    memory_prefetch(channel, offsetof(struct channel, user.text));
-    memory_prefetch(&channel->rate, sizeof(channel->rate) + sizeof(channel->shares[0]));
-}
-
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context)
 {
+    const size_t size = offsetof(struct channel, user.text) - offsetof(struct channel, rate);
     size_t count;
     struct channel **channels = rank_list_channels(stratum, &count);
     for (size_t i = 0; i < count; i++) {
         const struct channel *channel = channels[i];
-        const struct session *session = channel->session;
         if (i + CHANNELS_AHEAD < count)
-            prefetch_line(channels[i + CHANNELS_AHEAD]);
-        if (i + CHANNELS_AHEAD / 2 < count) {
-            memory_prefetch(&channels[i + CHANNELS_AHEAD / 2]->session->kind, 1);
-            memory_prefetch(channels[i + CHANNELS_AHEAD / 2]->paid, sizeof(struct job_payee));
-        }
-        bool has_aux = channel->is_authorized && channel->paid->payee.aux.size > 0;
+            memory_prefetch(&channels[i + CHANNELS_AHEAD]->rate, size);
         const struct stratum_session_line line = {
             .session = channel->id,
             .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
-            .peer = &session->peer,
-            .user_agent = session->user_agent,
-            .kind = session->kind->name,
+            .peer = &channel->session->peer,
+            .user_agent = channel->session->user_agent,
             .worker = channel->user.text + channel->user.worker_at,
-            .payout = channel->is_authorized ? &channel->paid->payee.payout : NULL,
-            .aux_payout = has_aux ? &channel->paid->payee.aux : NULL,
-            .coinbase_max = device_coinbase_max(channel),
-            .accepted = channel->shares[STRATUM_ACCEPTED],
+            .payee = channel->is_authorized ? &channel->paid->payee : NULL,
+            .shares = channel->shares,
             .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
-            .rate = &channel->rate};
+            .rate = &channel->rate,
+            .channel = channel};
         visitor(context, &line);
     }
     free(channels);
 }
 
-void stratum_each_rate(const struct stratum *stratum, stratum_rate_visitor *visitor, void *context)
+struct stratum_device stratum_line_device(const struct stratum_session_line *line)
 {
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
-    for (size_t i = 0; i < count; i++) {
-        if (i + CHANNELS_AHEAD < count) {
-            memory_prefetch(&channels[i + CHANNELS_AHEAD]->id, sizeof(uint64_t));
-            memory_prefetch(&channels[i + CHANNELS_AHEAD]->rate, sizeof(struct rate));
-        }
-        visitor(context, channels[i]->id, &channels[i]->rate);
-    }
-    free(channels);
+    return (struct stratum_device){line->channel->session->kind->name,
+                                   device_coinbase_max(line->channel)};
 }
 
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,

@@ -29,6 +29,7 @@
 #include "stratum/v2_noise.h"
 
 struct stratum;
+struct channel;
 // A source of jobs, which receives their shares: a connection to another pool. NULL stands for the
 // feed with the node's own work.
 struct stratum_feed;
@@ -500,34 +501,33 @@ struct stratum_session_view {
     uint32_t jobs_count;
 };
 
-typedef void stratum_session_visitor(void *context, const struct stratum_session_view *session);
-// Visits all sessions in no particular order. The visitor must not call the engine.
-void stratum_each_session(const struct stratum *stratum, struct now now,
-                          stratum_session_visitor *visitor, void *context);
-
 // False if the session does not exist.
 bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now now,
                           struct stratum_session_view *view);
 
-// The members of stratum_session_view by which pages count, choose and sort miners.
+// The members of stratum_session_view by which callers count, choose and sort miners. Reads from
+// memory are most of the cost of a walk, so a line only points to data that few callers need.
 struct stratum_session_line {
     uint64_t session;
     const struct stratum_feed *feed;
     const struct stratum_peer *peer;
-    const char *user_agent, *kind, *worker;
-    const struct script *payout, *aux_payout;
-    uint32_t coinbase_max;
-    uint64_t accepted;
+    const char *user_agent, *worker;
+    const struct payee *payee; // NULL before authorization
+    const uint64_t *shares;    // by verdict
     struct wall_time connected_at;
-    const struct rate *rate; // of its accepted work (rate.h)
+    const struct rate *rate;       // of its accepted work (rate.h)
+    const struct channel *channel; // for stratum_line_device
 };
 typedef void stratum_line_visitor(void *context, const struct stratum_session_line *line);
-// The same as stratum_each_session at a fraction of its cost.
+// Visits all miners in no particular order. The visitor must not change the engine.
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context);
-typedef void stratum_rate_visitor(void *context, uint64_t session, const struct rate *rate);
-// The same at half of that cost, which is one of reads from memory.
-void stratum_each_rate(const struct stratum *stratum, stratum_rate_visitor *visitor, void *context);
+struct stratum_device {
+    const char *kind;
+    uint32_t coinbase_max;
+};
+// Those two members of stratum_session_view. Call it only from the visitor.
+struct stratum_device stratum_line_device(const struct stratum_session_line *line);
 
 typedef void stratum_refused_visitor(void *context, const struct stratum_refused_device *device);
 // The most recently refused miners, at most 32 different ones, newest first.

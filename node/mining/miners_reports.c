@@ -91,12 +91,12 @@ static void see(void *context, const struct stratum_session_line *view)
 {
     const struct visit *visit = context;
     const struct net_connection *connection = miners_connection(visit->miners, view->session);
-    if (view->payout == NULL || connection == NULL)
+    if (view->payee == NULL || connection == NULL)
         return;
     struct device_session session = {
         .address = net_connection_peer(connection),
         .is_proxied = net_connection_is_proxied(connection),
-        .payout = view->payout,
+        .payout = &view->payee->payout,
         .worker = view->worker,
     };
     visit->seen(visit->visitor, &session);

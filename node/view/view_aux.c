@@ -181,9 +181,9 @@ struct aux_miners {
 static void count_miner(void *context, const struct stratum_session_line *session)
 {
     struct aux_miners *miners = context;
-    if (session->payout == NULL || !script_equal(session->payout, miners->payout))
+    if (session->payee == NULL || !script_equal(&session->payee->payout, miners->payout))
         return;
-    if (session->aux_payout == NULL)
+    if (session->payee->aux.size == 0)
         miners->unpaid++;
     else
         miners->paid++;

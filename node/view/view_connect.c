@@ -145,7 +145,7 @@ static void add_session(void *context, const struct stratum_session_line *sessio
 {
     struct view_connect *page = context;
     const char *worker = page->question->worker;
-    if (session->payout == NULL)
+    if (session->payee == NULL)
         return;
     for (size_t i = 0; i < page->refusals_count; i++) {
         struct view_refusal *refusal = &page->refusals[i];
@@ -155,11 +155,11 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         struct ip ip = ip_of(session->peer->text);
         refusal->is_solved |= ip_equal(&ip, &refusal->ip);
     }
-    if (page->address[0] == '\0' || !script_equal(session->payout, &page->payout) ||
+    if (page->address[0] == '\0' || !script_equal(&session->payee->payout, &page->payout) ||
         (worker != NULL && strcmp(worker, session->worker) != 0))
         return;
     page->connections++;
-    page->shares += session->accepted;
+    page->shares += session->shares[STRATUM_ACCEPTED];
 }
 
 void view_connect(const struct view *view, const struct connect_question *question,

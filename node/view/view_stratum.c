@@ -56,20 +56,14 @@ struct session_list {
     const char *worker;
 };
 
-static void add_session(void *context, uint64_t session, const struct rate *rate)
-{
-    struct session_list *list = context;
-    list->items[list->count++] =
-        (struct session_pick){rate_get(rate, RATE_10M, list->now), session};
-}
-
 static void add_if_chosen(void *context, const struct stratum_session_line *line)
 {
-    const struct session_list *list = context;
+    struct session_list *list = context;
     if ((list->payout == NULL ||
-         (line->payout != NULL && script_equal(list->payout, line->payout))) &&
+         (line->payee != NULL && script_equal(list->payout, &line->payee->payout))) &&
         (list->worker == NULL || strcmp(list->worker, line->worker) == 0))
-        add_session(context, line->session, line->rate);
+        list->items[list->count++] =
+            (struct session_pick){rate_get(line->rate, RATE_10M, list->now), line->session};
 }
 
 // Largest first. Equal ones: the oldest connection first.
@@ -89,10 +83,7 @@ struct view_sessions view_sessions(const struct view *view, const struct script 
     struct now now = view_now(view);
     struct session_list list = {memory_new(view_stratum_totals(view).sessions, sizeof(*list.items)),
                                 0, now.mono, payout, worker};
-    if (payout == NULL && worker == NULL)
-        stratum_each_rate(stratum, add_session, &list);
-    else
-        stratum_each_line(stratum, now, add_if_chosen, &list);
+    stratum_each_line(stratum, now, add_if_chosen, &list);
     sorted_part(list.items, list.count, sizeof(*list.items), compare_sessions, page);
     size_t end = page.end < list.count ? page.end : list.count;
     size_t count = page.begin < end ? end - page.begin : 0;

@@ -213,16 +213,16 @@ static void add_device(void *context, const struct stratum_session_line *session
 {
     struct view_coinbase *coinbase = context;
     size_t i = 0;
-    if (session->payout == NULL)
+    if (session->payee == NULL)
         return;
-    while (i < coinbase->limits_count &&
-           (strcmp(coinbase->limits[i].kind, session->kind) != 0 ||
-            coinbase->limits[i].coinbase_max != session->coinbase_max))
+    struct stratum_device device = stratum_line_device(session);
+    while (i < coinbase->limits_count && (strcmp(coinbase->limits[i].kind, device.kind) != 0 ||
+                                          coinbase->limits[i].coinbase_max != device.coinbase_max))
         i++;
     if (i == VIEW_DEVICE_LIMITS_MAX)
         return;
     if (i == coinbase->limits_count) {
-        coinbase->limits[i] = (struct view_device_limit){session->kind, session->coinbase_max, 0};
+        coinbase->limits[i] = (struct view_device_limit){device.kind, device.coinbase_max, 0};
         coinbase->limits_count++;
     }
     coinbase->limits[i].connections++;

@@ -225,7 +225,7 @@ struct choice {
     uint64_t session;
 };
 
-static void choose(void *context, const struct stratum_session_view *session)
+static void choose(void *context, const struct stratum_session_line *session)
 {
     struct choice *choice = context;
     if (choice->left-- == 0)
@@ -247,7 +247,7 @@ static void operate(struct fuzzed_server *fuzzed)
         stratum_ban(fuzzed->stratum, &peer.ip, 1000, fuzzed->now);
         break;
     default:
-        stratum_each_session(fuzzed->stratum, fuzzed->now, choose, &choice);
+        stratum_each_line(fuzzed->stratum, fuzzed->now, choose, &choice);
         stratum_disconnect(fuzzed->stratum, choice.session, fuzzed->now);
     }
 }
@@ -424,18 +424,18 @@ static void shake_hands(struct fuzzed_server *fuzzed, size_t i)
     fuzzed->hellos[i] = 0;
 }
 
-static void count_session(void *context, const struct stratum_session_view *session)
+static void count_session(void *context, const struct stratum_session_line *session)
 {
     size_t *counts = context;
     counts[0]++;
-    counts[1] += session->is_authorized ? 1 : 0;
+    counts[1] += session->payee != NULL ? 1 : 0;
 }
 
 static void check_counters(const struct fuzzed_server *fuzzed)
 {
     size_t counts[2] = {0};
     struct stratum_totals totals;
-    stratum_each_session(fuzzed->stratum, fuzzed->now, count_session, counts);
+    stratum_each_line(fuzzed->stratum, fuzzed->now, count_session, counts);
     stratum_totals(fuzzed->stratum, fuzzed->now, &totals);
     assert(totals.sessions == counts[0] && totals.sessions_authorized == counts[1]);
     assert(fuzzed->authorized - fuzzed->authorized_closed == counts[1]);

@@ -173,11 +173,13 @@ static bool restore(struct takeover *takeover, struct node_upgrade *upgrade)
     return is_restored;
 }
 
-static void note_session(void *context, const struct stratum_session_view *session)
+static void note_session(void *context, const struct stratum_session_line *line)
 {
-    struct node_upgrade *upgrade = context;
-    miner_book_connected(upgrade->mining->books->miner_book, session,
-                         net_loop_now(upgrade->mining->core->loop));
+    const struct mining *mining = context;
+    struct now now = net_loop_now(mining->core->loop);
+    struct stratum_session_view session;
+    if (stratum_find_session(mining->miners.stratum, line->session, now, &session))
+        miner_book_connected(mining->books->miner_book, &session, now);
 }
 
 bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error)
@@ -189,8 +191,8 @@ bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade, st
     error_set(error, "the state of the running process is not usable");
     if (!restore(takeover, upgrade))
         return false;
-    stratum_each_session(upgrade->mining->miners.stratum, net_loop_now(core->loop), note_session,
-                         upgrade);
+    stratum_each_line(upgrade->mining->miners.stratum, net_loop_now(core->loop), note_session,
+                      upgrade->mining);
     net_inherited_close();
     error_set(error, "the running process has ended");
     if (!send_text(takeover, UPGRADE_READY) ||

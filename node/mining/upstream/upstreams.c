@@ -177,7 +177,7 @@ static void collect(void *context, const struct stratum_session_line *miner)
 {
     struct misplaced *all = context;
     bool needs_login = !is_exempt(all->is_split, miner->peer->is_guest, miner->user_agent);
-    if (miner->payout == NULL || needs_login == (miner->feed != NULL))
+    if (miner->payee == NULL || needs_login == (miner->feed != NULL))
         return;
     all->has_more = all->count == all->most;
     if (all->has_more)

@@ -477,27 +477,11 @@ void rig_assert_closed(struct rig *rig, uint64_t session, enum stratum_close rea
     assert_string_equal(stratum_close_text(tap->reason), stratum_close_text(reason));
 }
 
-struct wanted_view {
-    uint64_t session;
-    bool is_found;
-    struct stratum_session_view view;
-};
-
-static void pick_view(void *context, const struct stratum_session_view *session)
-{
-    struct wanted_view *wanted = context;
-    if (session->session == wanted->session) {
-        wanted->is_found = true;
-        wanted->view = *session;
-    }
-}
-
 struct stratum_session_view rig_view(struct rig *rig, uint64_t session)
 {
-    struct wanted_view wanted = {.session = session};
-    stratum_each_session(rig->stratum, rig->now, pick_view, &wanted);
-    assert_true(wanted.is_found);
-    return wanted.view;
+    struct stratum_session_view view;
+    assert_true(stratum_find_session(rig->stratum, session, rig->now, &view));
+    return view;
 }
 
 struct stratum_totals rig_totals(struct rig *rig)

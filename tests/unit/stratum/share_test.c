@@ -513,7 +513,7 @@ static void slow_block_of_a_miner_that_left_with_shares_unread_is_told_of(void *
     rig_free(rig);
 }
 
-static void count_if_begun(void *count, const struct stratum_session_view *session)
+static void count_if_begun(void *count, const struct stratum_session_line *session)
 {
     *(size_t *)count += session->shares[STRATUM_ACCEPTED] > 0 ? 1 : 0;
 }
@@ -537,7 +537,7 @@ static void slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn(vo
         slow_answer(rig, 20);
         assert_true(rig->hashes_wanted - rig->hashes_answered <= PLACES);
         size_t begun = 0;
-        stratum_each_session(rig->stratum, rig->now, count_if_begun, &begun);
+        stratum_each_line(rig->stratum, rig->now, count_if_begun, &begun);
         if (begun < MINERS)
             judged_when_last_began = rig->hashes_answered + 1;
     }

@@ -49,7 +49,7 @@ static void send_share(struct scene *scene, struct rig_v2_channel *channel)
 }
 
 // The number of the last session that is reported.
-static void pick_last(void *context, const struct stratum_session_view *session)
+static void pick_last(void *context, const struct stratum_session_line *session)
 {
     uint64_t *last = context;
     *last = session->session;
@@ -58,7 +58,7 @@ static void pick_last(void *context, const struct stratum_session_view *session)
 static uint64_t last_session(const struct rig *rig)
 {
     uint64_t session = 0;
-    stratum_each_session(rig->stratum, rig->now, pick_last, &session);
+    stratum_each_line(rig->stratum, rig->now, pick_last, &session);
     return session;
 }
 

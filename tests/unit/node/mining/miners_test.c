@@ -238,7 +238,7 @@ static void last_lines_of_a_crowd_are_processed(void **state)
     assert_int_equal(totals.lines, CROWD);
 }
 
-static void find_first(void *context, const struct stratum_session_view *session)
+static void find_first(void *context, const struct stratum_session_line *session)
 {
     uint64_t *first = context;
     if (*first == 0 || session->session < *first)
@@ -252,7 +252,7 @@ static void share_is_answered_before_the_logins_of_a_crowd(void **state)
     struct stratum_checked_share share = {.worker = "", .verdict = STRATUM_ACCEPTED};
     connect_crowd(&crowd, *state);
     struct idle_node *node = crowd.node;
-    stratum_each_session(node->stratum, net_loop_now(node->loop), find_first, &share.session);
+    stratum_each_line(node->stratum, net_loop_now(node->loop), find_first, &share.session);
     miners_fill_events(&node->mining.miners, &events);
     events.share_checked(&node->mining.miners, &share); // the first client mines
     for (size_t i = CROWD; i-- > 0;)

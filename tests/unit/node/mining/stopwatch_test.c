@@ -160,6 +160,16 @@ static void oldest_of_too_many_found_blocks_ends_early(void **state)
     assert_int_equal(timed->count, STOPWATCH_FINDS_MAX + 1);
 }
 
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(swarm_turn_ended) __wrap_swarm_turn_ended;
+
+// The node of the fixture has no network.
+void __wrap_swarm_turn_ended(struct swarm *swarm, struct now now)
+{
+    (void)swarm, (void)now;
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
 // Ends a turn of this length, a minute after the last one. Returns true if the book of miners has
 // had its tick.
 static bool end_turn(struct idle_node *node, struct now *now, uint64_t length_ms)

@@ -16,6 +16,7 @@
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(devices_find) __wrap_devices_find;
 __typeof__(stratum_each_line) __wrap_stratum_each_line;
+__typeof__(stratum_line_device) __wrap_stratum_line_device;
 
 // The device of the worker "metered" reports its power, and all others only their temperature.
 bool __wrap_devices_find(const struct devices *devices, const struct script *payout,
@@ -30,15 +31,21 @@ bool __wrap_devices_find(const struct devices *devices, const struct script *pay
 void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
                               stratum_line_visitor *visit, void *context)
 {
-    const struct script payout = maker_script(1);
-    struct stratum_session_line session = {.kind = "bitaxe", .worker = ""};
+    const struct payee payee = {.payout = maker_script(1)};
+    struct stratum_session_line session = {.worker = ""};
     (void)stratum, (void)now;
     visit(context, &session);
-    session.payout = &payout;
+    session.payee = &payee;
     for (uint32_t i = 0; i < 2 * (VIEW_DEVICE_LIMITS_MAX + 1); i++) {
-        session.coinbase_max = 1000 + i % (VIEW_DEVICE_LIMITS_MAX + 1);
+        session.session = 1000 + i % (VIEW_DEVICE_LIMITS_MAX + 1);
         visit(context, &session);
     }
+}
+
+// The id of such a connection is its limit.
+struct stratum_device __wrap_stratum_line_device(const struct stratum_session_line *line)
+{
+    return (struct stratum_device){"bitaxe", (uint32_t)line->session};
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 

@@ -234,11 +234,20 @@ static void assert_saved_again(struct successor *successor)
     buffer_clear(&out);
 }
 
-static void describe_session(void *context, const struct stratum_session_view *session)
+struct description {
+    const struct stratum *stratum;
+    struct now now;
+    struct buffer *out;
+};
+
+static void describe_session(void *context, const struct stratum_session_line *line)
 {
-    if (session->is_authorized)
-        write_format(context, "%s team=%s solo=%u users=%zu aux=%d;", session->user, session->team,
-                     session->solo_percent, session->users_count, session->aux_payout != NULL);
+    const struct description *all = context;
+    struct stratum_session_view session;
+    assert_true(stratum_find_session(all->stratum, line->session, all->now, &session));
+    if (session.is_authorized)
+        write_format(all->out, "%s team=%s solo=%u users=%zu aux=%d;", session.user, session.team,
+                     session.solo_percent, session.users_count, session.aux_payout != NULL);
 }
 
 static void assert_sessions(const struct successor *successor)
@@ -246,7 +255,8 @@ static void assert_sessions(const struct successor *successor)
     char text[512] = "";
     struct buffer out;
     buffer_init_fixed(&out, text, sizeof(text));
-    stratum_each_session(successor->stratum, frozen_at(successor), describe_session, &out);
+    struct description all = {successor->stratum, frozen_at(successor), &out};
+    stratum_each_line(all.stratum, all.now, describe_session, &all);
     assert_non_null(strstr(text, ADDRESS "pool team=reef solo=0 users=1 aux=1;"));
     assert_non_null(strstr(text, ADDRESS "alone team= solo=100 users=1 aux=1;"));
 }
