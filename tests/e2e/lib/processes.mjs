@@ -82,13 +82,23 @@ function refusePublicRendezvous(args, env = {}) {
                         'enterOwnNetwork');
 }
 
+// Two running processes never share a log: each would take the other's lines, such as "ready", for
+// its own.
+function freeLogPath(name) {
+    const taken = new Set([...running].map(({ logPath }) => logPath));
+    let path = join(folder('logs'), `${name}.log`);
+    for (let n = 2; taken.has(path); n++)
+        path = join(folder('logs'), `${name}.${n}.log`);
+    return path;
+}
+
 export class Process {
     // options: env, cwd, isTested (the script ends it with SIGTERM, so that leaks are reported)
     constructor(name, command, args, options = {}) {
         refusePublicRendezvous(args, options.env);
         this.name = name;
         this.isTested = options.isTested ?? false;
-        this.logPath = join(folder('logs'), `${name}.log`);
+        this.logPath = freeLogPath(name);
         appendFileSync(this.logPath, `---- ${command} ${args.join(' ')}\n`);
         this.logBegin = readFileSync(this.logPath, 'utf8').length;
         const log = openSync(this.logPath, 'a');
