@@ -132,8 +132,11 @@ export class Litecoind extends Core {
         return daemon;
     }
 
+    // By default a wallet begins with thousands of keys, and regtest walks the whole block index
+    // after each block.
     async start() {
-        await this.startCore(['-fallbackfee=0.001', '-peertimeout=100000', ...this.options]);
+        await this.startCore(['-fallbackfee=0.001', '-peertimeout=100000', '-keypool=1',
+                              '-checkblockindex=0', '-maxsigcachesize=1', ...this.options]);
     }
 }
 

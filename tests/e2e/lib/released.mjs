@@ -55,9 +55,19 @@ export async function publicNames(metrics) {
     };
 }
 
+const answers = new Map(); // by command line
+
+// The releases share most of their names, and the build under test is the same for all.
+function shoalOnce(...args) {
+    const line = args.join(' ');
+    if (!answers.has(line))
+        answers.set(line, shoal(...args));
+    return answers.get(line);
+}
+
 /** @param {string} flag @returns {Promise<string>} the answer to this flag with a wrong value */
 async function answerTo(flag) {
-    const { error } = await shoal('config', `--${flag}`);
+    const { error } = await shoalOnce('config', `--${flag}`);
     return error.replaceAll(flag, 'FLAG').slice(0, 25);
 }
 
@@ -74,7 +84,7 @@ export async function lostNames(released, current) {
             lost.push(`flag --${flag}`);
     }
     for (const command of released.commands) {
-        if ((await shoal('help', command)).code !== 0)
+        if ((await shoalOnce('help', command)).code !== 0)
             lost.push(`command ${command}`);
     }
     for (const kind of ['metrics', 'log_fields'])
