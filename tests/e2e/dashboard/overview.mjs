@@ -146,7 +146,8 @@ async function judgeClub(address, watched) {
         const news = watched.page.locator('#news');
         check('an orphaned block is not celebrated', !await news.isVisible());
         facts.place = 'in_chain';
-        await watched.waitForText('#news:visible', 'You were paid'); // hidden, it has earlier news
+        await watched.until('the news', async () => // hidden, it has earlier news
+            await news.isVisible() && (await news.innerText()).includes('You were paid'));
         check('a payment of yesterday is, with its value',
               /5\s364\sEUR/.test(await news.innerText()));
         await watched.page.emulateMedia({ reducedMotion: 'reduce' });

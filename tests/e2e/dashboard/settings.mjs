@@ -207,7 +207,8 @@ async function addReceiver(watched, kind, values, outcome = 'Added.') {
     for (const [name, value] of Object.entries(values))
         await watched.page.locator(`#notifications form:visible [name="${name}"]`).fill(value);
     await watched.page.locator('#notifications form:visible button').click();
-    await watched.waitForText('#notifications form:visible .outcome', outcome);
+    await watched.until(`"${outcome}"`, async () =>
+        (await watched.text('#notifications form:visible .outcome')).includes(outcome));
 }
 
 // An HTTP server that accepts every message: { port, messages }.

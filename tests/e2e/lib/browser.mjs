@@ -7,9 +7,12 @@ import { WAIT_S, check, waitFor } from './checks.mjs';
 const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell';
 const CHROMIUM_FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
     '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+// Messages between processes, and compilers for pages that live for seconds, only cost time here.
+const THRIFTY_FLAGS = ['--in-process-gpu', '--enable-features=NetworkServiceInProcess2',
+    '--js-flags=--max-opt=1 --min-semi-space-size=16 --single-threaded-gc'];
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const SKIP_MS = 5000; // the longest rest between two requests for a document: node/web/documents.js
-const SKIP_EVERY_MS = 400;
+const SKIP_AFTER_MS = 300;
 const DOCUMENTS = '**/api/v1/**';
 // Documents that every page keeps (node/web/app.js), and that scripts change.
 const EVERYWHERE = ['/status', '/addresses?', '/blocks?', '/payouts/history?'];
@@ -24,8 +27,8 @@ export async function withBrowser(use, hosts = {}) {
     const rules = [...Object.entries(hosts).map(([name, address]) => `MAP ${name} ${address}`),
                    'MAP * ~NOTFOUND', ...['127.0.0.1', ...new Set(Object.values(hosts))]
                        .map((address) => `EXCLUDE ${address}`)];
-    const browser = await chromium.launch({
-        executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS, `--host-resolver-rules=${rules}`] });
+    const args = [...CHROMIUM_FLAGS, ...THRIFTY_FLAGS, `--host-resolver-rules=${rules}`];
+    const browser = await chromium.launch({ executablePath: CHROMIUM, args });
     try {
         await use(browser);
     } finally {
@@ -39,6 +42,20 @@ function installClock() {
     let skipped = 0;
     performance.now = () => real() + skipped;
     globalThis.skipTime = (ms) => { skipped += ms; };
+}
+
+// Runs in the page. Answers as soon as the elements have the text, and at the latest after `ms`.
+function hasTextSoon({ selector, wanted, ms }) {
+    const hasText = () => [...document.querySelectorAll(selector)]
+        .map((element) => element.innerText).join('\n').includes(wanted);
+    return hasText() || new Promise((done) => {
+        const observer = new MutationObserver(() => hasText() && done(true));
+        observer.observe(document, { subtree: true, childList: true, attributes: true });
+        setTimeout(() => {
+            observer.disconnect();
+            done(false);
+        }, ms);
+    });
 }
 
 // Runs in the page.
@@ -105,6 +122,7 @@ export class WatchedPage {
         const note = (sent) => sent.response().then(() => renewed.push(sent.url()), () => {});
         const has = (path) => renewed.some((url) => url.includes(path));
         this.page.on('request', note);
+        await this.skipTime();
         await this.until('new documents', () => EVERYWHERE.every(has));
         if (!has(OF_OWNER) && await this.page.evaluate(knowsOwner))
             await this.until('a new document of the owner', () => has(OF_OWNER));
@@ -160,22 +178,28 @@ export class WatchedPage {
         return this.page.locator(selector).innerText();
     }
 
-    // Waits for a condition, and advances the page's clock meanwhile.
+    skipTime() {
+        return this.page.evaluate((ms) => globalThis.skipTime(ms), SKIP_MS);
+    }
+
+    // Waits for a condition, and advances the page's clock meanwhile. Each skip makes the page
+    // fetch and draw all its documents, so the first one is late, too: most waits need none.
     until(what, condition) {
-        let skippedAt = 0;
+        let skippedAt = Date.now();
         return waitFor(what, WAIT_S, async () => {
             const value = await condition();
-            if (!value && Date.now() - skippedAt >= SKIP_EVERY_MS) {
+            if (!value && Date.now() - skippedAt >= SKIP_AFTER_MS) {
+                await this.skipTime();
                 skippedAt = Date.now();
-                await this.page.evaluate((ms) => globalThis.skipTime(ms), SKIP_MS);
             }
             return value;
         });
     }
 
+    // selector: plain CSS, without the extensions of Playwright
     waitForText(selector, wanted) {
-        return this.until(`"${wanted}" in ${selector}`, async () =>
-            (await this.page.locator(selector).allInnerTexts()).join('\n').includes(wanted));
+        return this.until(`"${wanted}" in ${selector}`, () =>
+            this.page.evaluate(hasTextSoon, { selector, wanted, ms: SKIP_AFTER_MS }));
     }
 
     // Resizes the window, and waits until the charts are drawn again.
