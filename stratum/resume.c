@@ -100,7 +100,9 @@ static void adopt(struct session *session, struct session *lost)
     channel->is_early = old->is_early;
     memcpy(channel->jobs, old->jobs, sizeof(channel->jobs));
     channel->jobs_count = old->jobs_count;
-    channel_set_payee(channel, &old->paid->payee);
+    // A miner that has logged in before it subscribes keeps the address of that login.
+    if (!channel->is_authorized)
+        channel_set_payee(channel, &old->paid->payee);
     channel->vardiff = old->vardiff;
     channel->rate = old->rate;
     memcpy(channel->shares, old->shares, sizeof(channel->shares));
@@ -108,7 +110,7 @@ static void adopt(struct session *session, struct session *lost)
     channel->blocks = old->blocks;
     channel->work_accepted = old->work_accepted;
     channel->share_at = old->share_at;
-    channel->is_resumed = true;
+    channel->is_resumed = payee_equal(&channel->paid->payee, &old->paid->payee);
     // Clears the old channel, so that closing it does not affect the moved data.
     old->jobs_count = 0;
 }

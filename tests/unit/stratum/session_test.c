@@ -375,6 +375,32 @@ static void session_taken_up_for_another_address_begins_anew_and_keeps_its_jobs(
     rig_free(rig);
 }
 
+static void login_before_the_session_is_taken_up_decides_who_is_paid(void **state)
+{
+    (void)state;
+    static const char *const addresses[] = {RIG_ADDRESS, RIG_OTHER_ADDRESS};
+    for (size_t i = 0; i < 2; i++) {
+        struct rig *rig = rig_calm();
+        struct rig_miner old = rig_miner_open(rig, "test/1");
+        char line[256];
+        stratum_disconnected(rig->stratum, old.session, rig->now);
+        uint64_t session = rig_connect(rig, "192.0.2.7");
+        snprintf(line, sizeof(line),
+                 "{\"id\":1,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}", addresses[i]);
+        rig_send(rig, session, line);
+        const struct script own = *rig_view(rig, session).payout;
+        rig->asked_payee = (struct payee){0};
+        snprintf(line, sizeof(line),
+                 "{\"id\":2,\"method\":\"mining.subscribe\",\"params\":[\"test/1\",\"%s\"]}",
+                 old.name);
+        rig_send(rig, session, line);
+        assert_non_null(strstr(rig_take(rig, session), old.name));
+        assert_true(script_equal(&rig->asked_payee.payout, &own));
+        assert_int_equal(rig_view(rig, session).is_resumed, i == 0);
+        rig_free(rig);
+    }
+}
+
 static void many_lost_sessions_are_bounded(void **state)
 {
     (void)state;
@@ -584,6 +610,7 @@ int main(void)
         cmocka_unit_test(session_is_taken_up_while_we_think_it_alive),
         cmocka_unit_test(session_is_not_taken_up_late_or_by_a_wrong_name),
         cmocka_unit_test(session_taken_up_for_another_address_begins_anew_and_keeps_its_jobs),
+        cmocka_unit_test(login_before_the_session_is_taken_up_decides_who_is_paid),
         cmocka_unit_test(many_lost_sessions_are_bounded),
         cmocka_unit_test(pause_closes_everybody),
         cmocka_unit_test(drain_asks_miners_to_reconnect_and_closes),
