@@ -2,8 +2,9 @@
 
 add_compile_options(${TEST_OPTIONS})
 if(SHOAL_SANITIZE)
-  # The default run compiles most unit tests only in this build.
-  add_compile_options(-Werror)
+  # The default run compiles most unit tests only in this build. CMake would drop a plain -Werror as
+  # a repetition of the one before -Wno-error.
+  add_compile_options(SHELL:-Werror)
 endif()
 
 # Programs with tests/support/heap.c count what they allocate.
