@@ -5,7 +5,9 @@
 // pool has failed, and finds another one for a login that cannot use the chosen pool:
 //
 // - A pool has failed when a connection fails and it has no other one, when it has twice left
-//   shares unanswered, or when its redirection leads to no work.
+//   shares unanswered, or when its redirection leads to no work. A refused user name and the close
+//   of a steady connection do not count. The node's own pool has failed only when four of its nodes
+//   have.
 // - A pool is suspended when it rejects most shares (answers.h).
 // - A login cannot use a pool that refuses its user name, or whose terms do not suit its miners.
 //   The terms are the version mask and the room for an extranonce in the pool's last job.

@@ -15,7 +15,8 @@
 // - A connection closes after STEADY_MS, or in a split after QUIET_MS without a share: its login
 //   connects again at once.
 // - The pool refuses a user name, or its extranonce or mask does not fit: that login uses another.
-// - A connection fails in another way: its login waits RETRY_MS.
+// - A connection fails in another way: its login waits RETRY_MS. At the node's own pool it first
+//   tries other nodes, without a wait.
 // - The pool has failed (pool_list.h): each login changes as soon as another pool has a job for it.
 // - The pool is suspended: all logins leave it at once.
 //

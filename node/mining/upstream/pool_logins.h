@@ -1,6 +1,7 @@
 // Keeps each login connected to the fall-back pool that it should use, and forwards the shares of
 // its miners. A login is the miners with one user name at a pool. upstreams.c adds the logins, and
-// decides which miners share one. A login ends by itself, a moment after its last miner has left.
+// decides which miners share one. A login ends by itself, a moment after its last miner has left;
+// only with UPSTREAMS_PROBING does the first one stay.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 

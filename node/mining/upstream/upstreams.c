@@ -3,9 +3,10 @@
 //
 //   own feed -> a login's   upstreams_take_miners; in a split, not for guests and other nodes
 //   a login's -> own feed   upstreams_return_miners, a change of the pools, or a split that begins
-//                           and leaves this miner out
+//                           and leaves this miner out; also if its extranonce overlaps that of
+//                           another miner, or if outside a split no pool has room for it
 //   own feed -> closed      outside a split: it is another node, or no further login is allowed
-//   a login's -> closed     upstreams_disconnect_idle
+//   a login's -> closed     upstreams_disconnect_idle, or its extranonce must change and cannot
 //
 // Invariants:
 // - The miners of a login are paid in the same way, and the same pools suit them.
