@@ -43,9 +43,6 @@ struct web_events {
     // The server can refuse a stream after this, so there can be as many as connections.
     struct event_stream streams[HTTP_CONNECTIONS_MAX];
     size_t streams_count;
-    // A client has selected the kind `status`. This stays true, because the client may return and
-    // ask for the events that it has missed.
-    bool is_status_wanted;
     struct sent_daemons daemons, aux_daemons;
 };
 
@@ -82,8 +79,8 @@ static void on_timer(void *context, struct now now)
     view_daemons(sources->view, COIN_OWN, &daemons);
     send_daemons(events, &daemons.backend, &events->daemons);
     api_events_send_skipped(events->events, now);
-    if (events->is_status_wanted)
-        web_event_send_status(events->events, sources, &daemons.backend);
+    // The status is also made without a reader, because a later one may ask for the history.
+    web_event_send_status(events->events, sources, &daemons.backend);
     net_timer_start(events->timer, mono_after(now.mono, STATUS_MS));
 }
 
@@ -118,8 +115,6 @@ void web_events_stream_opened(struct web_events *events, uint64_t ticket)
 {
     events->opening = ticket;
     send_beginning(events);
-    if ((events->wish.position.kinds & 1u << API_EVENT_STATUS) != 0)
-        events->is_status_wanted = true;
     if (events->streams_count < HTTP_CONNECTIONS_MAX)
         events->streams[events->streams_count++] = (struct event_stream){ticket, events->wish.who};
 }

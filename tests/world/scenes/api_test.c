@@ -165,18 +165,13 @@ WORLD_TEST(reader_without_any_event_yet_learns_of_a_block_and_of_an_upgrade)
     assert_string_equal(text_at(stream_events(third, NULL), "0.cause"), "restart");
 }
 
-WORLD_TEST(status_events_begin_with_their_first_reader_and_continue_without_it)
+WORLD_TEST(first_reader_gets_the_status_events_from_before_it_came)
 {
     struct scene scene = scene_begin(world);
     struct client *client = client_new(scene.node, "visitor");
-    client_stream(client, "events?kinds=block");
-    world_advance(world, MINUTE);
-    struct request *first = client_begin_get(client, "events?kinds=status");
-    world_advance(world, SECOND);
-    request_abandon(first);
-    world_advance(world, 19 * SECOND);
-    struct stream *second = client_stream(client, "events?kinds=status&after=0");
-    assert_in_range(json_size(stream_events(second, "status")), 9, 11);
+    world_advance(world, 20 * SECOND);
+    struct stream *late = client_stream(client, "events?kinds=status&after=0");
+    assert_true(json_size(stream_events(late, "status")) >= 10);
 }
 
 WORLD_TEST(reader_can_count_all_miners_that_leave_at_once)
