@@ -64,10 +64,8 @@ static struct view_maturity mature(int64_t confirmations)
     return (struct view_maturity){.state = "mature", .confirmations = confirmations};
 }
 
-struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height)
+static struct view_maturity by_depth(const struct view *view, enum coin coin, int64_t height)
 {
-    if (coin >= COINS_COUNT)
-        return mature(pool_coins_chain(view->pool, coin)->maturity);
     int64_t depth = ledger_tip_height(view->books->ledger, coin) - height + 1;
     int64_t confirmations = depth > 1 ? depth : 1;
     int64_t missing = ledger_maturity(view->books->ledger, coin) - confirmations;
@@ -76,6 +74,18 @@ struct view_maturity view_paid_maturity(const struct view *view, enum coin coin,
     return (struct view_maturity){.state = "in_chain",
                                   .confirmations = confirmations,
                                   .spendable_in_s = missing * view_spacing(view, coin)};
+}
+
+struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height)
+{
+    if (coin >= COINS_COUNT)
+        return mature(pool_coins_chain(view->pool, coin)->maturity);
+    const struct ledger *ledger = view->books->ledger;
+    struct view_maturity maturity = by_depth(view, coin, height);
+    // The tip may be too low, but a block is at least as deep as a later one.
+    if (!view_is_mature(maturity) && ledger_has_mature_from(ledger, coin, height))
+        return mature(ledger_maturity(ledger, coin));
+    return maturity;
 }
 
 bool view_is_mature(struct view_maturity maturity)
@@ -112,7 +122,7 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
 {
     if (!block_is_paying(block))
         return outside_chain(view, block);
-    struct view_maturity maturity = view_paid_maturity(view, block->coin, block->height);
+    struct view_maturity maturity = by_depth(view, block->coin, block->height);
     // The tip of a daemon that has not answered yet, or is catching up, is too low.
     int64_t needed = ledger_maturity(view->books->ledger, block->coin);
     if (block->state == BLOCK_MATURE)

@@ -27,7 +27,7 @@ struct view_maturity {
     bool is_unconfirmed;
 };
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
-// The same by depth alone, for a block of the coin's chain that the ledger no longer has.
+// The same for a block of the coin's chain that the ledger no longer has.
 struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height);
 bool view_is_mature(struct view_maturity maturity);
 

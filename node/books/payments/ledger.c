@@ -688,6 +688,16 @@ int64_t ledger_maturity(const struct ledger *ledger, enum coin coin)
     return coin == COIN_AUX && aux != NULL ? aux->params.maturity : pool->chain->maturity;
 }
 
+bool ledger_has_mature_from(const struct ledger *ledger, enum coin coin, int64_t height)
+{
+    const struct coin_book *book = &ledger->books[coin];
+    for (size_t i = coin_book_index(book, height); i < book->blocks.count; i++) {
+        if (book->blocks.items[i]->state == BLOCK_MATURE)
+            return true;
+    }
+    return false;
+}
+
 bool ledger_has_tip(const struct ledger *ledger, enum coin coin)
 {
     return ledger->books[coin].has_tip;

@@ -190,6 +190,8 @@ enum header_evidence ledger_header_evidence(const struct ledger *ledger,
 
 // Confirmations after which the coins of a block can be spent.
 int64_t ledger_maturity(const struct ledger *ledger, enum coin coin);
+// True if a block at this height or above is mature.
+bool ledger_has_mature_from(const struct ledger *ledger, enum coin coin, int64_t height);
 // True while a daemon of the coin works.
 bool ledger_has_tip(const struct ledger *ledger, enum coin coin);
 // The height of the daemon's newest block, also while it does not respond.

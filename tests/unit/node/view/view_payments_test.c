@@ -164,6 +164,31 @@ static void payment_of_either_source_is_mature_from_when_the_daemon_names_its_bl
     assert_both_sources_have(fixture, block, "mature");
 }
 
+static bool is_mature_without_block(const struct node_fixture *fixture, int64_t height)
+{
+    const struct script payout = maker_script(1);
+    const struct payment payment = {.id = {{9}}, .height = height};
+    return view_is_mature(
+        view_recorded_payment(fixture->node.view, COIN_OWN, &payout, &payment).maturity);
+}
+
+static void payment_below_a_mature_block_is_mature_before_the_daemon_answers(void **state)
+{
+    struct node_fixture *fixture = *state;
+    const struct ledger_block facts = {.id = {{1}},
+                                       .height = 5,
+                                       .value_sats = 5000,
+                                       .payout_script = maker_script(1),
+                                       .is_solo = true};
+    struct ledger_block *block = ledger_add_found(fixture->node.books.ledger, &facts);
+    node_fixture_place(fixture, block, 1);
+    assert_false(is_mature_without_block(fixture, 4));
+    node_fixture_place(fixture, block, 1000);
+    node_fixture_reopen_ledger(fixture);
+    assert_true(is_mature_without_block(fixture, 4));
+    assert_false(is_mature_without_block(fixture, 6));
+}
+
 static void count_payment(void *count, const struct view_payment *payment)
 {
     (void)payment;
@@ -197,6 +222,7 @@ int main(void)
         TEST(mature_block_stays_mature_while_the_daemon_catches_up),
         TEST(maturity_follows_from_the_tip_of_the_daemon),
         TEST(payment_of_either_source_is_mature_from_when_the_daemon_names_its_block),
+        TEST(payment_below_a_mature_block_is_mature_before_the_daemon_answers),
         TEST(a_hundred_payments_are_recent),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
