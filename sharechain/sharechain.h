@@ -154,8 +154,8 @@ bool sharechain_link(const struct sharechain *chain, const struct hash256 *id,
                      struct link_view *view);
 // The link of the best chain at a height 0..tip height.
 bool sharechain_link_at(const struct sharechain *chain, uint32_t height, struct link_view *view);
-// The weight of the link's own share; 0 for link 0 and for an id that is not a valid link. It needs
-// a long division, so the view, which each turn of the loop reads, does not contain it.
+// The weight of the link's own share; 0 for the root and for an id that is not a valid link. It
+// needs a long division, so the view, which each turn of the loop reads, does not contain it.
 struct u256 sharechain_link_weight(const struct sharechain *chain, const struct hash256 *id);
 // The credits that a link assigns, per script, without zeros (protocol section 7).
 void sharechain_link_credits(const struct sharechain *chain, const struct hash256 *id,

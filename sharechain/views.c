@@ -62,7 +62,7 @@ struct u256 sharechain_link_weight(const struct sharechain *chain, const struct 
 {
     const struct link *link = find_entry_link(chain, id);
     struct u256 weight = {{0}};
-    if (link != NULL)
+    if (link != NULL && link->parent != NULL)
         entry_weight(chain, link->entry, &weight);
     return weight;
 }

@@ -46,6 +46,18 @@ static void link_0_is_known_to_the_network_but_no_share_builds_on_it(void **stat
     made_share_clear(&made);
 }
 
+static void root_has_no_weight_just_as_it_has_no_credits(void **state)
+{
+    const struct scene *scene = *state;
+    struct link_view next;
+    assert_true(sharechain_link_at(scene->chain, scene->root.height + 1, &next));
+    const struct u256 of_root = sharechain_link_weight(scene->chain, &scene->root.id),
+                      of_next = sharechain_link_weight(scene->chain, &next.id);
+    assert_true(u256_is_zero(&scene->root.credits));
+    assert_true(u256_is_zero(&of_root));
+    assert_false(u256_is_zero(&of_next));
+}
+
 static void count_share(void *context, const struct share_view *view)
 {
     (void)view;
@@ -159,6 +171,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(link_0_is_known_to_the_network_but_no_share_builds_on_it),
+        cmocka_unit_test(root_has_no_weight_just_as_it_has_no_credits),
         cmocka_unit_test(pages_end_at_the_root_and_a_window_that_reaches_below_it_is_not_shown),
         cmocka_unit_test(list_of_blocks_has_no_pruned_share),
         cmocka_unit_test(late_id_of_a_locator_is_not_passed_over),
