@@ -25,7 +25,7 @@ ANSWERS = {
     "command_invite.c": "invitation",
     "command_notify.c": "notifications",
     "command_operate.c": "config_reload drain miners_ban peers_ban workers_remove",
-    "command_payouts.c": "payments pool_payments",
+    "command_payouts.c": "payment_rows",
     "command_prices.c": "status",
     "command_query.c": "status block workers",
     "command_statement.c": "statement",
