@@ -124,8 +124,8 @@ static void users_field(struct codec *codec, struct names *users, uint64_t seed)
 {
     struct codec list = codec_begin(codec, "users", CODEC_PACKED);
     bool is_reading = codec_is_reading(codec);
-    for (uint32_t i = 0; is_reading ? codec_has_more(&list) : i <= users->capacity; i++) {
-        uint32_t hash = is_reading ? 0 : i == 0 ? users->first : users->slots[i - 1];
+    for (uint32_t i = 0; is_reading ? codec_has_more(&list) : i < users->capacity; i++) {
+        uint32_t hash = is_reading ? 0 : users->slots[i];
         codec_u32(&list, "hash", &hash);
         if (is_reading)
             names_add_hash(users, hash, seed);

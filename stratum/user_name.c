@@ -162,8 +162,7 @@ static uint32_t *find_slot(const struct names *names, uint32_t hash, uint64_t se
 static void grow(struct names *names, uint64_t seed)
 {
     struct names larger = {.capacity = names->capacity == 0 ? CAPACITY_FIRST : 2 * names->capacity,
-                           .count = names->count,
-                           .first = names->first};
+                           .count = names->count};
     larger.slots = memory_new(larger.capacity, sizeof(*larger.slots));
     for (uint32_t i = 0; i < names->capacity; i++) {
         if (names->slots[i] != 0)
@@ -175,16 +174,13 @@ static void grow(struct names *names, uint64_t seed)
 
 void names_add_hash(struct names *names, uint32_t hash, uint64_t seed)
 {
-    if (hash == 0 || hash == names->first || names->count == LIMIT_SESSION_USERS ||
+    if (hash == 0 || names->count == LIMIT_SESSION_USERS ||
         (names->capacity > 0 && *find_slot(names, hash, seed) == hash))
         return;
-    if (names->count++ == 0) {
-        names->first = hash;
-        return;
-    }
-    if (names->count > names->capacity / 4 * 3)
+    if (names->count >= names->capacity / 4 * 3)
         grow(names, seed);
     *find_slot(names, hash, seed) = hash;
+    names->count++;
 }
 
 void names_add(struct names *names, const struct user_name *name, uint64_t seed)

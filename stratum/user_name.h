@@ -40,10 +40,9 @@ bool difficulty_is_sane(double difficulty);
 // The set of user names that a connection has authorized, to count the workers behind a proxy. It
 // keeps 32 bits of each name, so that a proxy of 20,000 workers takes 128 KB.
 struct names {
-    uint32_t *slots; // of the further names; 0: free
+    uint32_t *slots; // 0: free
     uint32_t capacity;
     uint32_t count;
-    uint32_t first; // most miners have no other, and so need no slots
 };
 
 // A zeroed struct is an empty set. Names beyond LIMIT_SESSION_USERS are not counted. `seed` is
