@@ -142,11 +142,12 @@ int main(void)
     _Static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
     _Static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");
     const struct CMUnitTest tests[] = {
+        // This one is first, because a used heap may answer with a larger free block.
+        cmocka_unit_test(shares_of_a_usual_job_take_20_bytes_each),
         cmocka_unit_test(idle_session_with_all_its_jobs_stays_within_its_share),
         cmocka_unit_test(early_extranonce_needs_no_more_memory),
         cmocka_unit_test(idle_session_with_prefixes_of_its_own_stays_within_it_too),
         cmocka_unit_test(everything_is_given_back),
-        cmocka_unit_test(shares_of_a_usual_job_take_20_bytes_each),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

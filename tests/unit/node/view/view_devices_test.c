@@ -32,7 +32,8 @@ void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
                               stratum_line_visitor *visit, void *context)
 {
     const struct payee payee = {.payout = maker_script(1)};
-    struct stratum_session_line session = {.worker = ""};
+    const uint64_t shares[STRATUM_VERDICTS_COUNT] = {0};
+    struct stratum_session_line session = {.worker = "", .shares = shares};
     (void)stratum, (void)now;
     visit(context, &session);
     session.payee = &payee;
