@@ -390,7 +390,8 @@ def report(step: Step, result: Result, seconds: float, cpu_seconds: float) -> No
     parts += [f"{result.failed} failed"] if result.failed else []
     parts += [f"{result.skipped} skipped"] if result.skipped else []
     verdict = "FAILED" if result.failed else "ok"
-    print(f"{step.name:<14}{verdict:<7}{seconds:6.1f} s {cpu_seconds:5.0f} s CPU  {', '.join(parts)}")
+    times = f"{seconds:6.1f} s {cpu_seconds:5.0f} s CPU"
+    print(f"{step.name:<14}{verdict:<7}{times}  {', '.join(parts)}")
     shown = result.details[:DETAILS_MAX]
     if len(result.details) > len(shown):
         shown.append(f"... and {len(result.details) - len(shown)} more")
