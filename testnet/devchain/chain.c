@@ -29,6 +29,7 @@ struct chain {
     size_t active_capacity;
     uint64_t size;
     int64_t parked_height; // of the highest block that was parked
+    bool rejects_next;
 };
 
 // The block being checked and how.
@@ -139,6 +140,10 @@ static enum block_verdict connect_txs(struct chain *chain, const struct block *b
 
 static enum block_verdict connect_entry(struct chain *chain, struct block_entry *entry)
 {
+    if (chain->rejects_next && !entry->was_connected) {
+        chain->rejects_next = false;
+        return VERDICT_SCRIPT;
+    }
     enum block_verdict verdict = connect_txs(chain, &entry->block, entry->height);
     if (verdict != VERDICT_OK)
         return verdict;
@@ -367,6 +372,11 @@ enum block_verdict chain_propose(struct chain *chain, const uint8_t *bytes, size
                                  struct wall_time now)
 {
     return handle(chain, bytes, size, &(struct block_check){.now = now, .is_proposal = true});
+}
+
+void chain_reject_next(struct chain *chain)
+{
+    chain->rejects_next = true;
 }
 
 static void insert_genesis(struct chain *chain)

@@ -66,6 +66,8 @@ enum block_verdict chain_accept_stored(struct chain *chain, const uint8_t *bytes
 // Changes nothing.
 enum block_verdict chain_propose(struct chain *chain, const uint8_t *bytes, size_t size,
                                  struct wall_time now);
+// The next new block that would join the best chain is invalid here, as under stricter rules.
+void chain_reject_next(struct chain *chain);
 
 const struct chain_params *chain_params(const struct chain *chain);
 enum block_kind chain_kind(const struct chain *chain);

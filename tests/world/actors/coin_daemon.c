@@ -29,6 +29,7 @@ struct coin_daemon {
     struct http *server; // NULL while stopped
     struct coin_daemon *peers[PEERS_MAX];
     size_t peers_count;
+    bool is_isolated;
 };
 
 static struct wall_time wall_of(const struct coin_daemon *daemon)
@@ -43,6 +44,8 @@ static bool copy_blocks(const struct coin_daemon *from, struct coin_daemon *to)
     const struct block_entry *known = chain_tip(from->core->chain);
     while (chain_find(to->core->chain, &known->block.id) == NULL)
         known = known->parent;
+    if (chain_find(to->core->chain, &known->block.id)->is_invalid)
+        return false;
     for (int64_t height = known->height + 1; height <= coin_daemon_height(from); height++) {
         const struct block *block = &chain_at(from->core->chain, height)->block;
         daemon_submit(to->core, block->bytes, block->size, wall_of(to));
@@ -64,9 +67,9 @@ static void relay(void *context) // NOLINT(misc-no-recursion): ends when all hav
         return;
     refill_mempool(daemon->core);
     http_wake(daemon->server);
-    for (size_t i = 0; i < daemon->peers_count; i++) {
+    for (size_t i = 0; i < daemon->peers_count && !daemon->is_isolated; i++) {
         struct coin_daemon *peer = daemon->peers[i];
-        if (peer->server != NULL && copy_blocks(daemon, peer))
+        if (peer->server != NULL && !peer->is_isolated && copy_blocks(daemon, peer))
             relay(peer);
     }
 }
@@ -306,6 +309,17 @@ void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b)
     a->peers[a->peers_count++] = b;
     b->peers[b->peers_count++] = a;
     relay_both_ways(a);
+}
+
+void coin_daemon_isolate(struct coin_daemon *daemon, bool is_isolated)
+{
+    daemon->is_isolated = is_isolated;
+    relay_both_ways(daemon);
+}
+
+void coin_daemon_reject_next_block(struct coin_daemon *daemon)
+{
+    chain_reject_next(daemon->core->chain);
 }
 
 const char *coin_daemon_url(const struct coin_daemon *daemon)

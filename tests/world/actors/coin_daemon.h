@@ -54,6 +54,11 @@ void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
 void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text);
 // From now on, the two exchange their blocks at once while both run.
 void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b);
+// An isolated daemon answers calls, but exchanges no blocks or headers. Afterwards it catches up.
+void coin_daemon_isolate(struct coin_daemon *daemon, bool is_isolated);
+// It finds the next new block invalid, from whatever source. getchaintips lists that block as
+// "invalid", and its descendants stay unknown.
+void coin_daemon_reject_next_block(struct coin_daemon *daemon);
 const char *coin_daemon_url(const struct coin_daemon *daemon);
 // A new pool on its chain: cheap links, and otherwise the values of `shoal pool new`. After a
 // change, call pool_finish.

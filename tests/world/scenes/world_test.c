@@ -46,3 +46,20 @@ WORLD_TEST(a_killed_node_loses_what_its_disk_did_not_take)
     shoal_start(scene.node);
     assert_int_equal(height_of(scene.node), 1);
 }
+
+WORLD_TEST(a_daemon_follows_its_peer_unless_it_is_isolated_or_rejects_a_block)
+{
+    struct coin_daemon *daemon = coin_daemon_new(world, "daemon", "devchain");
+    struct coin_daemon *peer = coin_daemon_new(world, "peer", "devchain");
+    coin_daemon_connect(daemon, peer);
+    coin_daemon_isolate(daemon, true);
+    coin_daemon_mine(peer, 2);
+    assert_int_equal(coin_daemon_height(daemon), 0);
+    coin_daemon_isolate(daemon, false);
+    assert_int_equal(coin_daemon_height(daemon), 2);
+    coin_daemon_reject_next_block(daemon);
+    coin_daemon_mine(peer, 3);
+    assert_int_equal(coin_daemon_height(daemon), 2);
+    coin_daemon_mine(daemon, 1);
+    assert_int_equal(coin_daemon_height(daemon), 3);
+}
