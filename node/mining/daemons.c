@@ -145,6 +145,11 @@ bool daemons_fail(const struct node_daemons *daemons)
     return backend == NULL || backend_is_failing(backend);
 }
 
+bool daemons_are_current(const struct node_daemons *daemons)
+{
+    return !daemons_fail(daemons);
+}
+
 void daemons_configure(const struct node_daemons *daemons)
 {
     backend_set_watch(daemons->backend, daemons_poll_ms(daemons->core->config),

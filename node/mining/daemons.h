@@ -45,6 +45,8 @@ bool daemons_adopt(struct node_daemons *daemons);
 size_t daemons_count(const struct node_daemons *daemons);
 // True if the coin has no daemon, or if all have failed or sync.
 bool daemons_fail(const struct node_daemons *daemons);
+// True if a daemon works, and follows the coin's chain as far as the node can tell.
+bool daemons_are_current(const struct node_daemons *daemons);
 // Time for which miners keep work that no daemon confirms: a minute, or less if a fall-back pool
 // has other work for them.
 int64_t daemons_unsafe_after_ms(const struct config *config);

@@ -16,7 +16,7 @@ struct hasher;
 struct miners_tls;
 struct node_own_shares;
 struct node_work;
-struct self_check;
+struct coin_mining;
 struct stopwatch;
 struct swarm;
 struct tls_identity;
@@ -29,7 +29,7 @@ struct node_miners {
     const struct books *books;
     struct node_work *work;
     struct node_own_shares *own_shares;
-    struct self_check *const *checks; // by coin
+    const struct coin_mining *coins; // COINS_COUNT of them
     // Created by miners_init
     struct stratum *stratum;
     struct feeds *feeds; // gives miners the work of other pools

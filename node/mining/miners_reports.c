@@ -4,6 +4,7 @@
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners.h"
 #include "node/io/net/tls_stream.h"
+#include "node/mining/coin_mining.h"
 #include "node/mining/self_check.h"
 #include "node/mining/upstream/feeds.h"
 
@@ -14,7 +15,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
     if (connection != NULL && checked->verdict == STRATUM_ACCEPTED)
         net_connection_prefer(connection);
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
-        self_check_offer(miners->checks[i], checked->share);
+        self_check_offer(miners->coins[i].check, checked->share);
     core_publish(miners->core, &(struct event){.kind = EVENT_SHARE, .share = checked});
     if (log_wants(miners->core->log, LOG_DEBUG))
         log_event(miners->core->log, LOG_DEBUG, "stratum", "share judged",

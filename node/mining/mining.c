@@ -68,12 +68,12 @@ static void on_block_arrived(void *context, const struct hash256 *share,
 {
     struct mining *mining = context;
     // The network relays the block. A daemon that returns gets it from the coin's own peers.
-    if (mining->borrowing[block->coin].state == BORROW_ACTIVE)
+    if (mining->coins[block->coin].borrowing.state == BORROW_ACTIVE)
         return;
     if (block->coin == COIN_AUX)
         merged_block_arrived(&mining->merged, share, block);
     else
-        blocks_submit_relayed(&mining->blocks, share, block->data, block->size);
+        blocks_submit_relayed(&mining->coins[COIN_OWN].blocks, share, block->data, block->size);
 }
 
 static void on_miner_arrived(void *context, struct net_connection *connection, const uint8_t *data,
@@ -86,14 +86,14 @@ static void on_miner_arrived(void *context, struct net_connection *connection, c
 static void on_template_lent(void *context, enum coin coin)
 {
     struct mining *mining = context;
-    lender_template_lent(mining->lenders[coin]);
+    lender_template_lent(mining->coins[coin].lender);
 }
 
 static enum loan_receipt on_block_handed_over(void *context, enum coin coin,
                                               const struct bytes_view *bytes)
 {
     struct mining *mining = context;
-    return lender_complete(mining->lenders[coin], bytes);
+    return lender_complete(mining->coins[coin].lender, bytes);
 }
 
 // Templates go to the work, and results of blocks to the list of their coin.
@@ -104,7 +104,7 @@ static struct backend_events daemon_events(struct mining *mining, enum coin coin
         .context = &mining->work,
         .template_changed = is_aux ? work_aux_template_changed : work_template_changed,
         .work_unsafe = is_aux ? work_aux_unsafe : work_unsafe,
-        .blocks_context = is_aux ? &mining->aux_blocks : &mining->blocks,
+        .blocks_context = &mining->coins[coin].blocks,
         .block_result = blocks_result,
     };
     if (is_aux)
@@ -133,15 +133,15 @@ static void init_coin(struct mining *mining, enum coin coin, struct node_daemons
 static struct node_borrower *make_borrower(struct mining *mining)
 {
     const struct borrower_coin coins[COINS_COUNT] = {
-        [COIN_OWN] = {.daemons = &mining->daemons,
-                      .blocks = &mining->blocks,
-                      .status = &mining->borrowing[COIN_OWN],
+        [COIN_OWN] = {.daemons = &mining->coins[COIN_OWN].daemons,
+                      .blocks = &mining->coins[COIN_OWN].blocks,
+                      .status = &mining->coins[COIN_OWN].borrowing,
                       .context = &mining->work,
                       .template_changed = work_template_changed,
                       .work_unsafe = work_template_expired},
-        [COIN_AUX] = {.daemons = &mining->aux_daemons,
-                      .blocks = &mining->aux_blocks,
-                      .status = &mining->borrowing[COIN_AUX],
+        [COIN_AUX] = {.daemons = &mining->coins[COIN_AUX].daemons,
+                      .blocks = &mining->coins[COIN_AUX].blocks,
+                      .status = &mining->coins[COIN_AUX].borrowing,
                       .context = &mining->work,
                       .template_changed = work_aux_template_changed,
                       .work_unsafe = work_aux_template_expired}};
@@ -153,8 +153,8 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     *mining = (struct mining){
         .core = core, .books = books, .stopwatch = {.core = core, .clock = net_clock_ns}};
     struct stopwatch *stopwatch = &mining->stopwatch;
-    init_coin(mining, COIN_OWN, &mining->daemons, &mining->blocks);
-    init_coin(mining, COIN_AUX, &mining->aux_daemons, &mining->aux_blocks);
+    init_coin(mining, COIN_OWN, &mining->coins[COIN_OWN].daemons, &mining->coins[COIN_OWN].blocks);
+    init_coin(mining, COIN_AUX, &mining->coins[COIN_AUX].daemons, &mining->coins[COIN_AUX].blocks);
     mining->borrower = make_borrower(mining);
     const struct swarm_events events = {.context = mining,
                                         .borrower = borrower_events(mining->borrower),
@@ -166,19 +166,16 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     struct swarm *swarm = swarm_new(core, stopwatch, &events);
     mining->swarm = swarm;
     borrower_connect(mining->borrower, swarm);
-    mining->lenders[COIN_OWN] = lender_new(core, swarm, &mining->daemons);
-    mining->lenders[COIN_AUX] = lender_new(core, swarm, &mining->aux_daemons);
+    mining->coins[COIN_OWN].lender = lender_new(core, swarm, &mining->coins[COIN_OWN].daemons);
+    mining->coins[COIN_AUX].lender = lender_new(core, swarm, &mining->coins[COIN_AUX].daemons);
     mining->chain_watch = (struct chain_watch){.core = core};
     mining->clock = (struct node_clock){.core = core, .swarm = swarm};
-    mining->merged =
-        (struct node_merged){.core = core, .swarm = swarm, .daemons = &mining->aux_daemons};
+    mining->merged = (struct node_merged){
+        .core = core, .swarm = swarm, .daemons = &mining->coins[COIN_AUX].daemons};
     mining->own_shares = (struct node_own_shares){.core = core,
                                                   .stopwatch = stopwatch,
                                                   .swarm = swarm,
-                                                  .daemons = &mining->daemons,
-                                                  .aux_daemons = &mining->aux_daemons,
-                                                  .blocks = &mining->blocks,
-                                                  .aux_blocks = &mining->aux_blocks,
+                                                  .coins = mining->coins,
                                                   .borrower = mining->borrower,
                                                   .work = &mining->work};
     mining->miners = (struct node_miners){.core = core,
@@ -187,22 +184,21 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                           .books = books,
                                           .work = &mining->work,
                                           .own_shares = &mining->own_shares,
-                                          .checks = mining->checks};
+                                          .coins = mining->coins};
     miners_init(&mining->miners); // makes the engine that gets the work
     mining->work = (struct node_work){.core = core,
                                       .stopwatch = stopwatch,
                                       .stratum = mining->miners.stratum,
                                       .feeds = mining->miners.feeds,
                                       .swarm = swarm,
-                                      .daemons = &mining->daemons,
+                                      .daemons = &mining->coins[COIN_OWN].daemons,
                                       .borrower = mining->borrower,
                                       .merged = &mining->merged,
                                       .clock = &mining->clock};
     work_open(&mining->work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        mining->checks[coin] = self_check_new(
-            &mining->work, coin == COIN_AUX ? &mining->aux_daemons : &mining->daemons,
-            &mining->self_checks[coin]);
+        mining->coins[coin].check = self_check_new(&mining->work, &mining->coins[coin].daemons,
+                                                   &mining->coins[coin].self_check);
 }
 
 bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *error)
@@ -210,19 +206,20 @@ bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *er
     if (coin == COIN_AUX) {
         if (!merged_open(&mining->merged, error))
             return false;
-        self_check_daemons_changed(mining->checks[coin]);
-        blocks_resume(&mining->aux_blocks);
-        if (mining->core->pool->aux_chain != NULL && mining->aux_daemons.backend == NULL)
+        self_check_daemons_changed(mining->coins[coin].check);
+        blocks_resume(&mining->coins[COIN_AUX].blocks);
+        if (mining->core->pool->aux_chain != NULL &&
+            mining->coins[COIN_AUX].daemons.backend == NULL)
             work_want(&mining->work); // without the template of the former daemon
         return true;
     }
-    bool is_change = mining->daemons.backend != NULL;
-    if (!daemons_open(&mining->daemons, error))
+    bool is_change = mining->coins[COIN_OWN].daemons.backend != NULL;
+    if (!daemons_open(&mining->coins[COIN_OWN].daemons, error))
         return false;
     if (is_change)
         work_daemons_changed(&mining->work);
-    self_check_daemons_changed(mining->checks[coin]);
-    blocks_resume(&mining->blocks);
+    self_check_daemons_changed(mining->coins[coin].check);
+    blocks_resume(&mining->coins[COIN_OWN].blocks);
     return true;
 }
 
@@ -234,8 +231,8 @@ bool mining_open(struct mining *mining, struct error *error)
 
 bool mining_load_blocks(struct mining *mining)
 {
-    blocks_resume(&mining->blocks);
-    blocks_resume(&mining->aux_blocks);
+    blocks_resume(&mining->coins[COIN_OWN].blocks);
+    blocks_resume(&mining->coins[COIN_AUX].blocks);
     return ledger_is_loaded(mining->books->ledger);
 }
 
@@ -243,7 +240,7 @@ void mining_configure(struct mining *mining)
 {
     miners_set_limits(&mining->miners);
     miners_configure_devices(&mining->miners);
-    daemons_configure(&mining->daemons);
+    daemons_configure(&mining->coins[COIN_OWN].daemons);
     feeds_configure(mining->miners.feeds, mining->core->config);
 }
 
@@ -276,22 +273,22 @@ static void lend(struct mining *mining, struct now now)
 {
     const struct node_work *work = &mining->work;
     const struct node_merged *merged = &mining->merged;
-    lender_turn_ended(mining->lenders[COIN_OWN], work->is_refused ? NULL : work->block_template,
-                      now);
-    lender_turn_ended(mining->lenders[COIN_AUX], merged->is_refused ? NULL : merged->block_template,
-                      now);
+    lender_turn_ended(mining->coins[COIN_OWN].lender,
+                      work->is_refused ? NULL : work->block_template, now);
+    lender_turn_ended(mining->coins[COIN_AUX].lender,
+                      merged->is_refused ? NULL : merged->block_template, now);
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)
 {
     commit_shares(mining, now);
     if (mining->merged.block_template != NULL && !mining->merged.is_borrowing &&
-        daemons_adopt(&mining->aux_daemons))
-        blocks_resume(&mining->aux_blocks);
+        daemons_adopt(&mining->coins[COIN_AUX].daemons))
+        blocks_resume(&mining->coins[COIN_AUX].blocks);
     if (!mining->core->is_stopping)
         borrower_turn_ended(mining->borrower, now);
     for (size_t i = 0; i < COINS_COUNT && !mining->core->is_stopping; i++)
-        self_check_turn_ended(mining->checks[i], now);
+        self_check_turn_ended(mining->coins[i].check, now);
     lend(mining, now);
     if (mining->work.is_wanted && !mining->core->is_stopping)
         work_make(&mining->work);
@@ -301,10 +298,10 @@ void mining_turn_ended(struct mining *mining, struct now now)
     chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
     miners_deadline(&mining->miners);
     follow_books(mining, now);
-    blocks_turn_ended(&mining->blocks, mining->chain_watch.is_synced, now);
-    blocks_turn_ended(&mining->aux_blocks, mining->chain_watch.is_synced, now);
-    daemons_turn_ended(&mining->daemons, now);
-    daemons_turn_ended(&mining->aux_daemons, now);
+    blocks_turn_ended(&mining->coins[COIN_OWN].blocks, mining->chain_watch.is_synced, now);
+    blocks_turn_ended(&mining->coins[COIN_AUX].blocks, mining->chain_watch.is_synced, now);
+    daemons_turn_ended(&mining->coins[COIN_OWN].daemons, now);
+    daemons_turn_ended(&mining->coins[COIN_AUX].daemons, now);
     swarm_turn_ended(mining->swarm, now);
     stopwatch_turn_ended(&mining->stopwatch, net_loop_idle_ns(mining->core->loop));
 }
@@ -329,16 +326,16 @@ void mining_stop(struct mining *mining)
 void mining_close(struct mining *mining)
 {
     for (size_t i = 0; i < COINS_COUNT; i++)
-        self_check_free(mining->checks[i]);
-    daemons_close(&mining->daemons);
-    daemons_close(&mining->aux_daemons);
+        self_check_free(mining->coins[i].check);
+    daemons_close(&mining->coins[COIN_OWN].daemons);
+    daemons_close(&mining->coins[COIN_AUX].daemons);
     miners_close(&mining->miners);
     merged_close(&mining->merged);
     work_close(&mining->work);
     swarm_free(mining->swarm); // after the parts that use it
     borrower_free(mining->borrower);
-    lender_free(mining->lenders[COIN_OWN]);
-    lender_free(mining->lenders[COIN_AUX]);
-    blocks_close(&mining->blocks);
-    blocks_close(&mining->aux_blocks);
+    lender_free(mining->coins[COIN_OWN].lender);
+    lender_free(mining->coins[COIN_AUX].lender);
+    blocks_close(&mining->coins[COIN_OWN].blocks);
+    blocks_close(&mining->coins[COIN_AUX].blocks);
 }

@@ -8,11 +8,10 @@
 
 #include "node/base/error.h"
 #include "node/books/books.h"
-#include "node/mining/blocks.h"
 #include "node/mining/borrower.h"
 #include "node/mining/chain_watch.h"
 #include "node/mining/clock.h"
-#include "node/mining/daemons.h"
+#include "node/mining/coin_mining.h"
 #include "node/mining/lender.h"
 #include "node/mining/merged.h"
 #include "node/mining/miners.h"
@@ -26,20 +25,15 @@ struct mining {
     struct node_core *core; // borrowed
     struct books *books;    // borrowed
     struct stopwatch stopwatch;
-    struct node_daemons daemons, aux_daemons;
-    struct node_blocks blocks, aux_blocks;
+    struct coin_mining coins[COINS_COUNT];
     struct swarm *swarm;
-    struct node_borrower *borrower; // keeps `borrowing` up to date
-    struct lender *lenders[COINS_COUNT];
+    struct node_borrower *borrower;
     struct chain_watch chain_watch;
     struct node_clock clock;
     struct node_merged merged;
     struct node_work work;
-    struct self_check *checks[COINS_COUNT]; // they keep self_checks up to date
     struct node_own_shares own_shares;
     struct node_miners miners;
-    struct self_check_result self_checks[COINS_COUNT];
-    struct borrow_status borrowing[COINS_COUNT];
     bool has_tidied_bans; // the stored ones that had ended, once after the start
 };
 

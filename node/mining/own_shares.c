@@ -4,9 +4,8 @@
 #include "node/coin/aux_check.h"
 #include "node/coin/block_payouts.h"
 #include "node/coin/pow/target.h"
-#include "node/mining/blocks.h"
 #include "node/mining/borrower.h"
-#include "node/mining/daemons.h"
+#include "node/mining/coin_mining.h"
 #include "node/base/limits.h"
 #include "node/base/log_limit.h"
 #include "node/mining/jobs.h"
@@ -24,7 +23,7 @@ static void begin_trace(struct node_own_shares *own, const struct stratum_share 
         block->coin, block->id, block->height,
         work_template_source(is_aux ? work->aux_template : work->block_template)};
     size_t answers_count =
-        traced.source == TRACE_LENDER ? 1 : daemons_count(is_aux ? own->aux_daemons : own->daemons);
+        traced.source == TRACE_LENDER ? 1 : daemons_count(&own->coins[block->coin].daemons);
     stopwatch_block_found(own->stopwatch, &traced, answers_count, found->is_grain);
 }
 
@@ -50,7 +49,7 @@ static struct ledger_block *note_block(struct node_own_shares *own,
     snprintf(block->find.user, sizeof(block->find.user), "%s", found->user);
     header_id(found->header, &block->share);
     if (block->coin == COIN_AUX)
-        ledger_add_pair(own->aux_blocks->books->ledger, &paid);
+        ledger_add_pair(own->coins[COIN_AUX].blocks.books->ledger, &paid);
     hash_to_display(&block->id, text);
     if (block->coin == COIN_AUX)
         log_event(own->core->log, LOG_INFO, "found", "block of the auxiliary chain found",
@@ -63,7 +62,7 @@ static struct ledger_block *note_block(struct node_own_shares *own,
                   LOG_I64("height", block->height), LOG_TEXT("hash", text),
                   LOG_TEXT("user", found->user), LOG_U64("value_sats", block->value_sats),
                   LOG_BOOL("solo", block->is_solo));
-    return blocks_add(block->coin == COIN_AUX ? own->aux_blocks : own->blocks, block);
+    return blocks_add(&own->coins[block->coin].blocks, block);
 }
 
 // Sends a block to the source of its template. False if that is a lender: the bytes then lack the
@@ -80,8 +79,7 @@ static bool submit(struct node_own_shares *own, const struct node_workbase *work
         borrower_hand_over(own->borrower, &block);
         return false;
     }
-    daemons_submit_block(coin == COIN_AUX ? own->aux_daemons : own->daemons, &block.id, bytes->data,
-                         bytes->size);
+    daemons_submit_block(&own->coins[coin].daemons, &block.id, bytes->data, bytes->size);
     return true;
 }
 
@@ -107,7 +105,8 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
     if (share_block_write(found, COIN_AUX, &bytes)) {
         struct hash256 id, txid = {{0}};
         header_id(bytes.data, &id);
-        struct ledger_block *block = ledger_find(own->aux_blocks->books->ledger, COIN_AUX, &id);
+        struct ledger_block *block =
+            ledger_find(own->coins[COIN_AUX].blocks.books->ledger, COIN_AUX, &id);
         bool is_first = block == NULL || !block_is_found_here(block);
         is_news = is_first || block_is_refused(block);
         bool is_whole = is_news && submit(own, work, COIN_AUX, &bytes);
@@ -125,7 +124,7 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
                                                  .value_sats = work->aux_template->coinbase_value,
                                                  .find.aux_script = found->payee->aux});
         if (is_whole)
-            blocks_keep(own->aux_blocks, block, bytes.data, bytes.size);
+            blocks_keep(&own->coins[COIN_AUX].blocks, block, bytes.data, bytes.size);
     } else {
         log_plain(own->core->log, LOG_ERROR, "found", "found block is too large, not submitted");
     }
@@ -162,7 +161,7 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
                                          .time = header.time,
                                          .value_sats = work->mint->coinbase_value});
     if (is_whole)
-        blocks_keep(own->blocks, block, bytes->data, bytes->size);
+        blocks_keep(&own->coins[COIN_OWN].blocks, block, bytes->data, bytes->size);
     else
         buffer_reset(bytes);
 }

@@ -6,9 +6,8 @@
 #include "node/mining/core.h"
 #include "stratum/stratum.h"
 
+struct coin_mining;
 struct node_borrower;
-struct node_blocks;
-struct node_daemons;
 struct node_work;
 struct stopwatch;
 struct swarm;
@@ -18,8 +17,7 @@ struct node_own_shares {
     const struct node_core *core;
     struct stopwatch *stopwatch;
     struct swarm *swarm;
-    struct node_daemons *daemons, *aux_daemons;
-    struct node_blocks *blocks, *aux_blocks;
+    struct coin_mining *coins; // COINS_COUNT of them
     struct node_borrower *borrower;
     struct node_work *work;
     // State

@@ -8,17 +8,18 @@
 
 bool view_is_borrowing(const struct view *view, enum coin coin)
 {
-    return view->mining->borrowing[coin].state == BORROW_ACTIVE;
+    return view->mining->coins[coin].borrowing.state == BORROW_ACTIVE;
 }
 
 bool view_lacks_own_work(const struct view *view, enum coin coin)
 {
-    return view_is_borrowing(view, coin) || view->mining->borrowing[coin].state == BORROW_SEEKING;
+    return view_is_borrowing(view, coin) ||
+           view->mining->coins[coin].borrowing.state == BORROW_SEEKING;
 }
 
 bool view_mines_coin(const struct view *view, enum coin coin)
 {
-    return view_has_daemon(view, coin) || view->mining->borrowing[coin].state != BORROW_OFF;
+    return view_has_daemon(view, coin) || view->mining->coins[coin].borrowing.state != BORROW_OFF;
 }
 
 static void find_own_daemon(const struct view *view, enum coin coin,
@@ -98,7 +99,7 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
                                           [OWN_DAEMON_FAILING] = "failing",
                                           [OWN_DAEMON_SYNCING] = "syncing",
                                           [OWN_DAEMON_READY] = "ready"};
-    const struct borrow_status *status = &view->mining->borrowing[coin];
+    const struct borrow_status *status = &view->mining->coins[coin].borrowing;
     *borrowing = (struct view_borrowing){.lenders_left = status->lenders_left,
                                          .blocks_handed_over = status->blocks_handed_over,
                                          .state = states[status->state],
@@ -119,9 +120,9 @@ struct view_lending view_lending(const struct view *view)
 {
     struct view_lending lending = {.has_aux = view->pool->aux_chain != NULL};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        if (view->mining->lenders[coin] == NULL)
+        if (view->mining->coins[coin].lender == NULL)
             continue;
-        struct lender_view lender = lender_view(view->mining->lenders[coin]);
+        struct lender_view lender = lender_view(view->mining->coins[coin].lender);
         lending.is_on |= lender.is_on;
         lending.borrowers[coin] = lender.borrowers;
         lending.blocks_completed[coin] = lender.blocks_completed;

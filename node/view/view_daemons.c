@@ -8,8 +8,7 @@
 // daemon counts from its first answer on, and is no failure before.
 static struct backend *backend_of(const struct view *view, enum coin coin)
 {
-    const struct node_daemons *daemons =
-        coin == COIN_AUX ? &view->mining->aux_daemons : &view->mining->daemons;
+    const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
     const struct config_daemons *configured =
         coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon;
     if (!view->config->borrow_templates || configured->urls.count > 0)
@@ -63,7 +62,7 @@ const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT] = {
 
 struct view_self_check view_self_check(const struct view *view, enum coin coin)
 {
-    const struct self_check_result *result = &view->mining->self_checks[coin];
+    const struct self_check_result *result = &view->mining->coins[coin].self_check;
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
     return (struct view_self_check){
         .state = view_self_check_states[result->state],

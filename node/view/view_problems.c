@@ -109,7 +109,7 @@ static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
     view_borrowing(search->view, coin, &borrowing);
-    return search->mining->borrowing[coin].state != BORROW_OFF &&
+    return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
            borrowing.own != OWN_DAEMON_FAILING;
 }
 
@@ -166,7 +166,7 @@ static void find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
     struct backend_view daemons;
-    backend_get_view(search->mining->aux_daemons.backend, &daemons);
+    backend_get_view(search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
@@ -194,7 +194,7 @@ static void add_borrowing(struct problem_search *search, enum borrow_state state
     view_borrowing(search->view, problem.coin, &borrowing);
     problem.text = borrowing.text.text;
     problem.advice = borrowing.advice.text;
-    if (search->mining->borrowing[problem.coin].state == state)
+    if (search->mining->coins[problem.coin].borrowing.state == state)
         add_worded(search, problem);
 }
 
@@ -218,8 +218,7 @@ static bool find_slow_daemon(struct problem_search *search, enum coin coin)
 {
     const struct mining *mining = search->mining;
     struct backend_view daemons;
-    backend_get_view(coin == COIN_AUX ? mining->aux_daemons.backend : mining->daemons.backend,
-                     &daemons);
+    backend_get_view(mining->coins[coin].daemons.backend, &daemons);
     for (size_t i = 0; i < daemons.daemons_count; i++) {
         if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
             continue;
@@ -434,7 +433,7 @@ static void find_full_book(struct problem_search *search)
 
 static void find_refused_work(struct problem_search *search, enum coin coin)
 {
-    const struct self_check_result *check = &search->mining->self_checks[coin];
+    const struct self_check_result *check = &search->mining->coins[coin].self_check;
     char host[VIEW_HOST_SIZE];
     if (check->state != SELF_CHECK_STOPPED)
         return;
@@ -462,7 +461,7 @@ static void find_refused_work(struct problem_search *search, enum coin coin)
 // A refused block without a miner stops the work, unless another daemon has taken over.
 static void find_refusing_daemon(struct problem_search *search, enum coin coin)
 {
-    const struct self_check_result *check = &search->mining->self_checks[coin];
+    const struct self_check_result *check = &search->mining->coins[coin].self_check;
     if (check->state != SELF_CHECK_REFUSED || check->user[0] != '\0')
         return;
     write_format(&search->text,
@@ -485,7 +484,7 @@ static const char *worker_or_address(const char *user)
 // This is only a warning, because a stranger's miner must not make `status --check` fail.
 static void find_refused_share(struct problem_search *search, enum coin coin)
 {
-    const struct self_check_result *check = &search->mining->self_checks[coin];
+    const struct self_check_result *check = &search->mining->coins[coin].self_check;
     if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
         return;
     write_format(&search->text,
@@ -504,7 +503,7 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
     bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED;
     bool is_mined = view_has_daemon(view, coin);
     return is_of_self_check && is_mined &&
-           view->mining->self_checks[coin].state == SELF_CHECK_NOT_YET;
+           view->mining->coins[coin].self_check.state == SELF_CHECK_NOT_YET;
 }
 
 // A block that has lost a race is stale or inconclusive, never rejected.
@@ -637,7 +636,7 @@ static void find_all(struct problem_search *search)
     struct mining *mining = search->mining;
     struct backend_view daemons;
     struct clock_view clock;
-    backend_get_view(mining->daemons.backend, &daemons);
+    backend_get_view(mining->coins[COIN_OWN].daemons.backend, &daemons);
     clock_view(&mining->clock, mining->work.block_template, &clock);
     // While the first template is requested, missing work is not a problem.
     bool has_begun = !daemons.is_checking || mining->work.block_template != NULL;

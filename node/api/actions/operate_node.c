@@ -50,8 +50,8 @@ static const struct schema empty_schema = {.columns_count = 0};
 static void check_new_block(struct operation *operation, struct sink *answer)
 {
     const struct node_operate *operate = operation->operate;
-    struct backend *const backends[] = {operate->mining->daemons.backend,
-                                        operate->mining->aux_daemons.backend};
+    struct backend *const backends[] = {operate->mining->coins[COIN_OWN].daemons.backend,
+                                        operate->mining->coins[COIN_AUX].daemons.backend};
     struct hash256 hash;
     (void)answer;
     for (size_t i = 0; i < 2 && hash_from_display(&hash, operation->values[0].text); i++) {

@@ -192,7 +192,7 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
         .find.found_at = fixture->clock_s,
     };
     snprintf(block.find.user, sizeof(block.find.user), "somebody.rig%lld", (long long)height);
-    blocks_add(&node->mining.blocks, &block);
+    blocks_add(&node->mining.coins[COIN_OWN].blocks, &block);
     made_share_clear(&made);
     return block.id;
 }
@@ -214,7 +214,8 @@ static bool answer_by_headers(struct idle_node *node)
         struct hash256 id;
         bool has_id = header_chain_id_at(headers, header_chain_best(headers), questions[i].height,
                                          &id) == FOUND_YES;
-        chain_reader_answered(&node->mining.blocks.reader, &questions[i], has_id ? &id : NULL);
+        chain_reader_answered(&node->mining.coins[COIN_OWN].blocks.reader, &questions[i],
+                              has_id ? &id : NULL);
     }
     return count > 0;
 }
@@ -244,9 +245,8 @@ void node_fixture_place(struct node_fixture *fixture, const struct ledger_block 
     ledger_set_tip(node->books.ledger, block->coin, NULL);
     ledger_set_tip(node->books.ledger, block->coin, &tip);
     ledger_questions(node->books.ledger, block->coin, questions, WATCH_QUESTIONS_MAX);
-    chain_reader_answered(block->coin == COIN_AUX ? &node->mining.aux_blocks.reader
-                                                  : &node->mining.blocks.reader,
-                          &question, confirmations < 0 ? &other : &block->id);
+    chain_reader_answered(&node->mining.coins[block->coin].blocks.reader, &question,
+                          confirmations < 0 ? &other : &block->id);
 }
 
 void node_fixture_reopen_ledger(struct node_fixture *fixture)

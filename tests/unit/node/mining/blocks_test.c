@@ -17,7 +17,7 @@ static struct ledger_block *keep_block(struct node_fixture *fixture)
     struct hash256 id = node_fixture_find_block(fixture);
     struct ledger_block *block = ledger_find(fixture->node.books.ledger, COIN_OWN, &id);
     assert_non_null(block);
-    blocks_keep(&fixture->node.mining.blocks, block, bytes, sizeof(bytes));
+    blocks_keep(&fixture->node.mining.coins[COIN_OWN].blocks, block, bytes, sizeof(bytes));
     return block;
 }
 
@@ -26,13 +26,13 @@ static void judge(struct node_fixture *fixture, const struct ledger_block *block
 {
     const struct block_report report = {
         .hash = block->id, .fate = fate, .reason = "", .is_final_for_all = is_final_for_all};
-    blocks_result(&fixture->node.mining.blocks, &report);
+    blocks_result(&fixture->node.mining.coins[COIN_OWN].blocks, &report);
 }
 
 static size_t submissions(struct node_fixture *fixture)
 {
     struct backend_view view;
-    backend_get_view(fixture->node.mining.daemons.backend, &view);
+    backend_get_view(fixture->node.mining.coins[COIN_OWN].daemons.backend, &view);
     return view.submissions_count;
 }
 
@@ -74,7 +74,7 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
         ledger_set_tip(ledger, COIN_OWN,
                        &(struct watch_tip){{{(uint8_t)(1 + i)}}, block->height - 1});
         assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
-        chain_reader_answered(&fixture->node.mining.blocks.reader, &question, NULL);
+        chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
         assert_int_equal(block->state, BLOCK_IN_CHAIN);
         assert_int_equal(submissions(fixture), 1);
     }
@@ -88,7 +88,7 @@ static void block_is_not_submitted_again_during_its_first_submission(void **stat
     struct watch_question question;
     ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){{{1}}, block->height - 1});
     assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
-    chain_reader_answered(&fixture->node.mining.blocks.reader, &question, NULL);
+    chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
     assert_int_equal(submissions(fixture), 0);
 }
 
@@ -112,10 +112,11 @@ static void block_is_submitted_again_when_the_disk_has_supplied_its_bytes(void *
     struct hanging_store hanging;
     keep_block(fixture);
     hanging_store_hang(&hanging, node->store);
-    blocks_resume(&node->mining.blocks);
+    blocks_resume(&node->mining.coins[COIN_OWN].blocks);
     hanging_store_respond(&hanging, node->store);
     assert_int_equal(submissions(fixture), 0);
-    blocks_turn_ended(&node->mining.blocks, true, net_loop_now(node->mining.core->loop));
+    blocks_turn_ended(&node->mining.coins[COIN_OWN].blocks, true,
+                      net_loop_now(node->mining.core->loop));
     assert_int_equal(submissions(fixture), 1);
 }
 
@@ -170,7 +171,7 @@ static void copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block(void 
 {
     static const uint8_t altered[HEADER_SIZE + 1] = {0};
     struct node_fixture *fixture = *state;
-    struct node_blocks *blocks = &fixture->node.mining.blocks;
+    struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
     blocks_submit_relayed(blocks, &keep_block(fixture)->id, altered, sizeof(altered));
     assert_int_equal(submissions(fixture), 0);
     blocks_submit_relayed(blocks, &(struct hash256){{7}}, altered, sizeof(altered));
@@ -197,13 +198,13 @@ static struct observed *observe(struct node_fixture *fixture)
     observed->core.log = test_log_new(&observed->lines, LOG_WARN);
     observed->core.publish = count_event;
     observed->core.context = observed;
-    fixture->node.mining.blocks.core = &observed->core;
+    fixture->node.mining.coins[COIN_OWN].blocks.core = &observed->core;
     return observed;
 }
 
 static void end_observing(struct node_fixture *fixture, struct observed *observed)
 {
-    fixture->node.mining.blocks.core = &fixture->node.core;
+    fixture->node.mining.coins[COIN_OWN].blocks.core = &fixture->node.core;
     log_free(observed->core.log);
     free(observed);
 }
@@ -227,7 +228,7 @@ static void each_change_of_state_is_published_and_an_orphan_is_logged_once(void 
 static void result_of_a_block_of_a_peer_is_only_logged_and_a_good_one_is_no_warning(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node_blocks *blocks = &fixture->node.mining.blocks;
+    struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
     const struct ledger_block unknown = {.id = {{7}}};
     const struct ledger_block *own = keep_block(fixture);
     const struct ledger_block *known =
@@ -257,7 +258,7 @@ static void time_to_the_first_answer_of_a_daemon_is_measured_once(void **state)
 {
     struct node_fixture *fixture = *state;
     const struct metrics_histogram *times =
-        &fixture->node.mining.blocks.stopwatch->stages[STAGE_BLOCK];
+        &fixture->node.mining.coins[COIN_OWN].blocks.stopwatch->stages[STAGE_BLOCK];
     for (int i = 0; i < 2; i++) {
         struct ledger_block *block = keep_block(fixture);
         block->find.found_ns = 1;
@@ -267,7 +268,7 @@ static void time_to_the_first_answer_of_a_daemon_is_measured_once(void **state)
     }
     struct ledger_block *aux = ledger_add_found(
         fixture->node.books.ledger, &(struct ledger_block){COIN_AUX, .find.found_ns = 1});
-    blocks_result(&fixture->node.mining.aux_blocks,
+    blocks_result(&fixture->node.mining.coins[COIN_AUX].blocks,
                   &(struct block_report){.hash = aux->id, .fate = BLOCK_ACCEPTED, .reason = ""});
     assert_int_equal(count_measured(times), 1);
 }
@@ -280,7 +281,7 @@ static void place_above_chain(struct node_fixture *fixture, const struct ledger_
     ledger_set_tip(ledger, COIN_OWN, NULL);
     ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){{{1}}, block->height + 200});
     ledger_questions(ledger, COIN_OWN, questions, WATCH_QUESTIONS_MAX);
-    chain_reader_answered(&fixture->node.mining.blocks.reader,
+    chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader,
                           &(struct watch_question){.height = block->height}, NULL);
 }
 
@@ -302,8 +303,8 @@ static void bytes_stay_until_the_daemon_has_shown_a_final_state(void **state)
 static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node_blocks *blocks = &fixture->node.mining.blocks;
-    struct backend *backend = fixture->node.mining.daemons.backend;
+    struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
+    struct backend *backend = fixture->node.mining.coins[COIN_OWN].daemons.backend;
     const struct now now = net_loop_now(fixture->node.loop);
     struct ledger_block *block = keep_block(fixture);
     struct observed *observed = observe(fixture);
@@ -314,10 +315,10 @@ static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
     place_above_chain(fixture, block);
     hanging_store_respond(&hanging, fixture->node.store);
     judge(fixture, block, BLOCK_UNREACHABLE, false); // of an earlier submission
-    fixture->node.mining.daemons.backend = NULL;
+    fixture->node.mining.coins[COIN_OWN].daemons.backend = NULL;
     blocks_turn_ended(blocks, true, now);
     blocks_resume(blocks);
-    fixture->node.mining.daemons.backend = backend;
+    fixture->node.mining.coins[COIN_OWN].daemons.backend = backend;
     blocks_turn_ended(blocks, true, now);
     assert_int_equal(test_log_count(&observed->lines, "not on the daemon's chain"), 1);
     blocks_resume(blocks);
@@ -328,7 +329,7 @@ static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
 static void block_without_bytes_costs_no_read(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node_blocks *blocks = &fixture->node.mining.blocks;
+    struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
     struct ledger_block *block = keep_block(fixture);
     struct ledger *ledger = fixture->node.books.ledger;
     struct hanging_store hanging;

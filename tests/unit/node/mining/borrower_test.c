@@ -57,8 +57,7 @@ static int set_up(void **state)
     loan->core.loop = test_loop_new(3600000);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         coins[coin] = (struct borrower_coin){.daemons = &loan->no_daemons,
-                                             .blocks = coin == COIN_AUX ? &mining->aux_blocks
-                                                                        : &mining->blocks,
+                                             .blocks = &mining->coins[coin].blocks,
                                              .status = &loan->status[coin],
                                              .context = loan,
                                              .template_changed = on_template,
@@ -192,7 +191,7 @@ static const struct block_find *find_block(struct loan *loan)
         COIN_AUX, &loan->newest, {{0xb1}}, {(const uint8_t *)"block", 5}};
     borrower_hand_over(loan->borrower, &found);
     const struct ledger_block *block =
-        blocks_add(&loan->fixture.node.mining.aux_blocks,
+        blocks_add(&loan->fixture.node.mining.coins[COIN_AUX].blocks,
                    &(struct ledger_block){.coin = COIN_AUX, .id = found.id, .is_solo = true});
     loan->events.handed_over(loan->events.context,
                              &(struct loan_block){.coin = COIN_AUX, .id = found.id},

@@ -167,7 +167,7 @@ static void pool_mines_without_an_auxiliary_daemon(void **state)
     bring_aux_template(fixture, 1, 0);
     fixture->config.aux_daemon.urls.count = 0;
     assert_true(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error)); // a reload
-    assert_null(node->mining.aux_daemons.backend);
+    assert_null(node->mining.coins[COIN_AUX].daemons.backend);
     struct share_info info;
     work_make(&node->mining.work);
     assert_int_equal(node->mining.work.mint->aux_work.height, 0);
@@ -261,7 +261,7 @@ static void surge_keeps_the_share_of_a_block_of_either_chain(void **state)
 static size_t submissions(struct idle_node *node)
 {
     struct backend_view view;
-    backend_get_view(node->mining.aux_daemons.backend, &view);
+    backend_get_view(node->mining.coins[COIN_AUX].daemons.backend, &view);
     return view.submissions_count;
 }
 
@@ -317,7 +317,7 @@ static void second_proof_is_submitted_after_a_refusal(void **state)
         .fate = BLOCK_REJECTED,
         .reason = "high-hash",
         .is_final_for_all = true};
-    blocks_result(&node->mining.aux_blocks, &refused);
+    blocks_result(&node->mining.coins[COIN_AUX].blocks, &refused);
     assert_false(ledger_found(node->books.ledger, COIN_AUX).items[0]->find.is_kept);
     find_aux_block(node, 2);
     assert_int_equal(submissions(node), 2);
@@ -333,7 +333,7 @@ static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
     bring_aux_template(fixture, 1, 0);
     work_make(&node->mining.work);
     find_aux_block(node, 1);
-    assert_non_null(blocks_add(&node->mining.blocks, &own));
+    assert_non_null(blocks_add(&node->mining.coins[COIN_OWN].blocks, &own));
     struct ledger_block found = *ledger_found(node->books.ledger, COIN_AUX).items[0];
     node_fixture_reopen_ledger(fixture);
     assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 1);
@@ -497,7 +497,7 @@ static void block_that_is_too_large_is_logged_and_not_submitted(void **state)
     find_link(node, 1, true, true);
     templates[0]->mweb = templates[1]->mweb = NULL;
     assert_int_equal(test_log_count(&lines, "too large"), 2);
-    backend_get_view(node->mining.daemons.backend, &view);
+    backend_get_view(node->mining.coins[COIN_OWN].daemons.backend, &view);
     assert_int_equal(view.submissions_count + submissions(node), 0);
     assert_false(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.is_kept);
     assert_true(node->mining.work.is_wanted); // no next block will bring new work

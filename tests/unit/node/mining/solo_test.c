@@ -149,7 +149,7 @@ static void solo_block_goes_to_the_daemons_and_not_into_the_pool(void **state)
     assert_true(block->is_solo && block->find.is_kept);
     assert_int_equal(block->value_sats, VALUE);
     struct backend_view view;
-    backend_get_view(node->mining.daemons.backend, &view);
+    backend_get_view(node->mining.coins[COIN_OWN].daemons.backend, &view);
     assert_int_equal(view.submissions_count, 1);
     // Every node has its header sooner or later, and no share that would make it a pool block.
     assert_true(hash_equal(&header_chain_best(sharechain_headers(node->sharechain))->id, &id));

@@ -312,7 +312,7 @@ static void header_of_a_block_on_a_borrowed_template_is_not_added(void **state)
     work_make(&node->mining.work);
     find_block(node, 1);
     assert_ptr_equal(best_header(node), best);
-    assert_int_equal(node->mining.borrowing[COIN_OWN].blocks_handed_over, 1);
+    assert_int_equal(node->mining.coins[COIN_OWN].borrowing.blocks_handed_over, 1);
     assert_false(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.is_kept);
 }
 

@@ -310,20 +310,20 @@ static void reload_changes_the_daemons_and_keeps_those_left_for_blocks(void **st
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    struct backend *old = node->mining.daemons.backend;
+    struct backend *old = node->mining.coins[COIN_OWN].daemons.backend;
     struct backend_view view;
     write_config(test, "[daemon]\nuser = somebody\npassword = new\n");
     assert_answers(test, "{\"command\":\"config/reload\"}",
                    "\"name\":\"daemon-password\",\"needs_restart\":false,\"problem\":null}");
-    assert_true(node->mining.daemons.backend != old);
-    assert_int_equal(node->mining.daemons.left_count, 1);
-    assert_true(node->mining.daemons.left[0].backend == old);
+    assert_true(node->mining.coins[COIN_OWN].daemons.backend != old);
+    assert_int_equal(node->mining.coins[COIN_OWN].daemons.left_count, 1);
+    assert_true(node->mining.coins[COIN_OWN].daemons.left[0].backend == old);
     const struct hash256 id = {.bytes = {1}};
     const uint8_t block[HEADER_SIZE + 1] = {0};
-    daemons_submit_block(&node->mining.daemons, &id, block, sizeof(block));
+    daemons_submit_block(&node->mining.coins[COIN_OWN].daemons, &id, block, sizeof(block));
     backend_get_view(old, &view);
     assert_int_equal(view.submissions_count, 1);
-    backend_get_view(node->mining.daemons.backend, &view);
+    backend_get_view(node->mining.coins[COIN_OWN].daemons.backend, &view);
     assert_int_equal(view.submissions_count, 1);
     // Too many changes at once are refused, and nothing is lost.
     for (int i = 1; i < NODE_DAEMONS_LEFT_MAX; i++) {
@@ -332,10 +332,10 @@ static void reload_changes_the_daemons_and_keeps_those_left_for_blocks(void **st
         write_config(test, text);
         assert_answers(test, "{\"command\":\"config/reload\"}", "\"problem\":null");
     }
-    old = node->mining.daemons.backend;
+    old = node->mining.coins[COIN_OWN].daemons.backend;
     write_config(test, "");
     assert_answers(test, "{\"command\":\"config/reload\"}", "wait ten minutes");
-    assert_true(node->mining.daemons.backend == old);
+    assert_true(node->mining.coins[COIN_OWN].daemons.backend == old);
     assert_string_equal(node->config->daemon.password, "7");
 }
 

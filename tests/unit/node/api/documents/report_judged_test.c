@@ -20,7 +20,7 @@ static struct ledger_block *find_block(struct node_fixture *fixture)
     struct hash256 id = node_fixture_find_block(fixture);
     struct ledger_block *block = ledger_find(fixture->node.books.ledger, COIN_OWN, &id);
     block->find.found_at = now_s(fixture);
-    blocks_keep(&fixture->node.mining.blocks, block, "block", 5);
+    blocks_keep(&fixture->node.mining.coins[COIN_OWN].blocks, block, "block", 5);
     return block;
 }
 
@@ -29,7 +29,7 @@ static void judge(struct node_fixture *fixture, const struct hash256 *id, enum b
 {
     const struct block_report report = {
         .hash = *id, .fate = fate, .reason = "bad\n\x1b[2J", .is_final_for_all = is_final_for_all};
-    blocks_result(&fixture->node.mining.blocks, &report);
+    blocks_result(&fixture->node.mining.coins[COIN_OWN].blocks, &report);
 }
 
 static size_t count_problems(struct node_fixture *fixture)
@@ -105,7 +105,7 @@ static void rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was(voi
 static void each_state_of_the_self_check_has_its_line(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct self_check_result *check = &fixture->node.mining.self_checks[COIN_OWN];
+    struct self_check_result *check = &fixture->node.mining.coins[COIN_OWN].self_check;
     assert_shown(fixture, "checks a block of this node after the first share");
     *check = (struct self_check_result){.state = SELF_CHECK_VALID,
                                         .checked_at = {(now_s(fixture) - 12 * 60) * 1000},
@@ -119,7 +119,7 @@ static void each_state_of_the_self_check_has_its_line(void **state)
 static void fault_of_a_miner_is_a_warning_with_a_harmless_name(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct self_check_result *check = &fixture->node.mining.self_checks[COIN_OWN];
+    struct self_check_result *check = &fixture->node.mining.coins[COIN_OWN].self_check;
     *check = (struct self_check_result){
         .state = SELF_CHECK_REFUSED, .reason = "time-too-old", .user = "bc1q.s19\n\xe2\x80\xae"};
     assert_problem_has(fixture, "level", "warning");

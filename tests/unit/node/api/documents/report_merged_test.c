@@ -267,9 +267,9 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
     const struct ledger_block *missing = blocks.items[0], *orphan = blocks.items[1];
     struct script finder = missing->payout_script;
     for (int tips = 0; tips < 3; tips++) {
-        chain_reader_answered(&node->mining.aux_blocks.reader,
+        chain_reader_answered(&node->mining.coins[COIN_AUX].blocks.reader,
                               &(struct watch_question){.is_by_id = true, .id = missing->id}, NULL);
-        chain_reader_answered(&node->mining.aux_blocks.reader,
+        chain_reader_answered(&node->mining.coins[COIN_AUX].blocks.reader,
                               &(struct watch_question){.is_by_id = true, .id = orphan->id},
                               &orphan->id);
     }

@@ -17,7 +17,7 @@ static void pages_of_blocks_hold_every_block_once(void **state)
     for (uint32_t i = 1; i <= 1234; i++) {
         block.id.bytes[0] = (uint8_t)i;
         block.id.bytes[1] = (uint8_t)(i >> 8);
-        assert_non_null(blocks_add(&fixture->node.mining.blocks, &block));
+        assert_non_null(blocks_add(&fixture->node.mining.coins[COIN_OWN].blocks, &block));
     }
     uint64_t from = 0, number = 1235;
     size_t pages = 0;

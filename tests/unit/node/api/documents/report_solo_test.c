@@ -59,7 +59,7 @@ static struct ledger_block *find_solo_block(struct node_fixture *fixture)
                                        .is_solo = true,
                                        .find.has_fate = true,
                                        .find.fate = BLOCK_ACCEPTED};
-    struct ledger_block *added = blocks_add(&node->mining.blocks, &block);
+    struct ledger_block *added = blocks_add(&node->mining.coins[COIN_OWN].blocks, &block);
     node_fixture_place(fixture, added, 1);
     return added;
 }

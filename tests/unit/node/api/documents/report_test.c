@@ -406,10 +406,10 @@ static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **s
     struct hash256 first = node_fixture_find_block(fixture);
     struct hash256 second = node_fixture_find_block(fixture);
     uint8_t bytes[700] = {'b'};
-    blocks_keep(&node->mining.blocks, ledger_find(node->books.ledger, COIN_OWN, &first), bytes,
-                500);
-    blocks_keep(&node->mining.blocks, ledger_find(node->books.ledger, COIN_OWN, &second), bytes,
-                sizeof(bytes));
+    blocks_keep(&node->mining.coins[COIN_OWN].blocks,
+                ledger_find(node->books.ledger, COIN_OWN, &first), bytes, 500);
+    blocks_keep(&node->mining.coins[COIN_OWN].blocks,
+                ledger_find(node->books.ledger, COIN_OWN, &second), bytes, sizeof(bytes));
     node_fixture_reopen_ledger(fixture);
     assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 2);
     assert_true(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.is_kept &&
@@ -417,11 +417,11 @@ static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **s
     assert_int_equal(kept_bytes(node, 2, 'b'), sizeof(bytes));
     struct block_report report = {
         .hash = first, .daemon = 0, .fate = BLOCK_UNREACHABLE, .reason = "away"};
-    blocks_result(&node->mining.blocks, &report);
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     assert_int_equal(kept_bytes(node, 1, 'b'), 500);
     report.fate = BLOCK_STALE;
     report.is_final_for_all = true;
-    blocks_result(&node->mining.blocks, &report);
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     assert_int_equal(kept_bytes(node, 1, 'b'), 0);
     node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &second),
                        1); // the answer was lost
@@ -442,12 +442,13 @@ static void ledger_is_read_back_from_the_store(void **state)
     struct hash256 id = node_fixture_find_block(fixture);
     struct block_report report = {
         .hash = id, .daemon = 0, .fate = BLOCK_REJECTED, .reason = "high-hash"};
-    blocks_result(&node->mining.blocks, &report);
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     report.fate = BLOCK_ACCEPTED;
     report.reason = "";
-    blocks_result(&node->mining.blocks, &report); // the better answer of another daemon
+    blocks_result(&node->mining.coins[COIN_OWN].blocks,
+                  &report); // the better answer of another daemon
     report.fate = BLOCK_STALE;
-    blocks_result(&node->mining.blocks, &report); // a worse one changes nothing
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report); // a worse one changes nothing
     node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &id), 1);
     struct ledger_block before = *ledger_found(node->books.ledger, COIN_OWN).items[0];
     node_fixture_reopen_ledger(fixture);

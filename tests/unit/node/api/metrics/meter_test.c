@@ -145,7 +145,7 @@ static void blocks_are_counted_by_fate_and_place(void **state)
                                           ledger_found(node->books.ledger, COIN_OWN).items[i]->id,
                                       .fate = given[i],
                                       .reason = ""};
-        blocks_result(&node->mining.blocks, &report);
+        blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     }
     node_fixture_place(&test->fixture, ledger_found(node->books.ledger, COIN_OWN).items[1], -1);
     node_fixture_place(&test->fixture, ledger_found(node->books.ledger, COIN_OWN).items[3],
@@ -418,15 +418,15 @@ static void block_is_measured_to_the_first_answer(void **state)
     struct block_report report = {.hash = ledger_found(node->books.ledger, COIN_OWN).items[0]->id,
                                   .fate = BLOCK_ACCEPTED,
                                   .reason = ""};
-    blocks_result(&node->mining.blocks, &report);
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     pass(MS);
-    blocks_result(&node->mining.blocks, &report); // a second daemon
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report); // a second daemon
     report.hash = ledger_found(node->books.ledger, COIN_OWN).items[1]->id;
     report.fate = BLOCK_UNREACHABLE; // nobody answered
-    blocks_result(&node->mining.blocks, &report);
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     report.hash = ledger_found(node->books.ledger, COIN_OWN).items[2]->id; // of an earlier life
     report.fate = BLOCK_ACCEPTED;
-    blocks_result(&node->mining.blocks, &report);
+    blocks_result(&node->mining.coins[COIN_OWN].blocks, &report);
     assert_value(test, "shoal_block_answer_seconds_count", 1);
     assert_value(test, "shoal_block_answer_seconds_sum", 0.04);
 }
@@ -486,7 +486,8 @@ static void each_daemon_has_its_series_and_no_other(void **state)
     assert_null(strstr(write_all(test), "daemon=\"2\""));
     struct config_list *urls = &test->fixture.config.daemon.urls;
     snprintf(urls->items[urls->count++], sizeof(urls->items[0]), "http://ana:secret@127.0.0.1:2");
-    assert_true(daemons_open(&test->fixture.node.mining.daemons, &test->fixture.error)); // a reload
+    assert_true(daemons_open(&test->fixture.node.mining.coins[COIN_OWN].daemons,
+                             &test->fixture.error)); // a reload
     assert_value(test, "shoal_daemon_ready{daemon=\"2\"}", 0);
     assert_value(test, "shoal_daemon_failures_total{daemon=\"2\"}", 0);
     assert_null(strstr(write_all(test), "daemon=\"3\""));
@@ -522,7 +523,7 @@ static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
 {
     struct test *test = *state;
     const struct ledger_block block = {.coin = COIN_AUX, .id = {{7}}, .height = 5};
-    assert_non_null(blocks_add(&test->fixture.node.mining.aux_blocks, &block));
+    assert_non_null(blocks_add(&test->fixture.node.mining.coins[COIN_AUX].blocks, &block));
     assert_true(value_of(test, "shoal_aux_blocks_found_total") > 0);
     assert_true(value_of(test, "shoal_aux_blocks{fate=\"open\"}") > 0);
     assert_false(value_of(test, "shoal_blocks_found_total") > 0);
