@@ -213,6 +213,10 @@ static const char *good_news_of(enum problem_kind kind)
         return "The clock is right again";
     case PROBLEM_NO_DAEMON:
         return "A coin daemon is ready again";
+    case PROBLEM_DAEMON_BEHIND:
+        return "The coin daemon gets new blocks again";
+    case PROBLEM_UNTRUSTED_LENDER:
+        return "The node no longer mines on templates of strangers";
     case PROBLEM_NO_LENDER:
         return "The node has templates again";
     case PROBLEM_BORROWING:
@@ -243,6 +247,8 @@ static const char *good_news_of(enum problem_kind kind)
         return "Miners get work again";
     case PROBLEM_BLOCK_REJECTED:
         return "A day has passed without a rejected block";
+    case PROBLEM_BLOCK_LOST:
+        return "A day has passed without a lost block";
     case PROBLEM_DAEMON_REFUSES:
     case PROBLEM_SHARE_REFUSED:
         return "The self-check passes again";
@@ -260,6 +266,8 @@ static const char *good_news_of(enum problem_kind kind)
         return "Block templates fit again";
     case PROBLEM_DAEMON_WARNING:
         return "The coin daemons report no warning";
+    case PROBLEM_MINERS_REFUSED:
+        return "The node has room for your miners again";
     case PROBLEM_BOOK_FULL:
         return "The node can list all workers again";
     case PROBLEM_RECEIVER:

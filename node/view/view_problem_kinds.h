@@ -10,6 +10,7 @@ enum problem_kind {
     PROBLEM_DISK,
     PROBLEM_CLOCK,
     PROBLEM_NO_DAEMON,
+    PROBLEM_DAEMON_BEHIND, // it answers, but does not get the coin's new blocks
     PROBLEM_NO_LENDER,    // the node may borrow, and has neither a daemon's template nor a lender's
     PROBLEM_WORK_REFUSED, // the self-check has stopped the own work
     PROBLEM_HEADERS,
@@ -23,7 +24,8 @@ enum problem_kind {
     PROBLEM_SPLIT,    // a fall-back pool does not get its part
     PROBLEM_SOLO,
     PROBLEM_PAUSED,
-    PROBLEM_BLOCK_REJECTED, // a found block is lost
+    PROBLEM_BLOCK_REJECTED, // a daemon has rejected a found block
+    PROBLEM_BLOCK_LOST,     // a block has not reached the coin's chain, and has lost no race
     PROBLEM_DAEMON_REFUSES, // the self-check has failed at one daemon, and another is in use
     PROBLEM_SHARE_REFUSED,  // the self-check has found the fault of a miner
     PROBLEM_CERTIFICATE,    // of Stratum V2: it expires soon, or is outside its time
@@ -33,7 +35,9 @@ enum problem_kind {
     PROBLEM_DAEMON_VERSION,
     PROBLEM_TEMPLATE_SIZE,  // blocks are empty
     PROBLEM_DAEMON_WARNING, // any other that a daemon reports
+    PROBLEM_MINERS_REFUSED, // a limit keeps out miners of the owner
     PROBLEM_BOOK_FULL,
+    PROBLEM_UNTRUSTED_LENDER,
     PROBLEM_BORROWING,
     PROBLEM_RECEIVER, // a receiver of notifications fails; only node/notify finds this one
     PROBLEM_KINDS_COUNT,

@@ -1,84 +1,23 @@
-// Each function `find_*` examines one part of the node. If it finds a problem, it writes text and
-// advice into the search, and calls `add`. `find_all` has the order of importance.
+// The finders of most problems (problem_search.h). `find_all` has the order of importance.
 #include "node/view/view_problems.h"
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
-#include "node/coin/chain_names.h"
-#include "node/io/pool/pool_coins.h"
+#include "node/view/problem_search.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_certificate.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
 #include "node/view/view_proxy.h"
-#include "node/view/view_state.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
-
-// A rejected block is a problem for this long. The next block may be years away, so it cannot end
-// the problem. Neither can the self-check, which leaves out the proof of work.
-#define REJECTED_S 86400
-// One daemon may reject a block that another one accepts. The others get this long to answer.
-#define OTHER_DAEMONS_S 60
-
-struct problem_search {
-    const struct view *view;
-    struct mining *mining;
-    bool names_seeds;
-    view_problem_visit *visit;
-    void *context;
-    struct buffer text, advice; // of the next problem
-};
-
-static const char *finish(struct buffer *text)
-{
-    write_u8(text, 0);
-    return (const char *)text->data;
-}
-
-static void end_sentence(struct buffer *text)
-{
-    if (text->size == 0 || text->data[text->size - 1] != '.')
-        write_text(text, ".");
-}
-
-// The parts of mining word their troubles in lower case, because log lines continue with them.
-static void begin_sentence(struct buffer *text, const char *words)
-{
-    if (words[0] >= 'a' && words[0] <= 'z')
-        write_u8(text, (uint8_t)(*words++ - 'a' + 'A'));
-    write_text(text, words);
-}
-
-static void add(struct problem_search *search, struct view_problem problem)
-{
-    end_sentence(&search->text);
-    problem.text = finish(&search->text);
-    problem.advice = finish(&search->advice);
-    search->visit(search->context, &problem);
-    buffer_reset(&search->text);
-    buffer_reset(&search->advice);
-}
-
-// For a problem that has its texts already.
-static void add_worded(struct problem_search *search, struct view_problem problem)
-{
-    begin_sentence(&search->text, problem.text);
-    write_text(&search->advice, problem.advice);
-    add(search, problem);
-}
-
-static const char *title_of(const struct problem_search *search, enum coin coin)
-{
-    return chain_title(pool_coins_chain(search->view->pool, coin));
-}
 
 static void find_stopping(struct problem_search *search)
 {
     if (search->view->core->is_stopping)
-        add_worded(search, (struct view_problem){.kind = PROBLEM_STOPPING,
+        problem_add_worded(search,
+                           (struct view_problem){.kind = PROBLEM_STOPPING,
                                                  .is_intended = true,
                                                  .text = "The node is stopping.",
                                                  .advice = "Miners switch to their backup pool."});
@@ -90,10 +29,10 @@ static void find_disk(struct problem_search *search)
     store_health_text(search->view->core->store, &trouble);
     if (!error_is_set(&trouble))
         return;
-    begin_sentence(&search->text, trouble.text);
+    problem_begin_sentence(&search->text, trouble.text);
     write_text(&search->advice,
                "Keep the node running until then: stopping it loses the unsaved data.");
-    add(search, (struct view_problem){.kind = PROBLEM_DISK, .is_error = true});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DISK, .is_error = true});
 }
 
 // The error of a single daemon includes the advice.
@@ -104,7 +43,8 @@ static const char *daemons_advice(const struct backend_view *daemons)
     return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
 }
 
-// A daemon that syncs is the usual start of a borrower, and find_borrowing shows its progress.
+// A daemon that syncs is the usual start of a borrower, and problem_find_borrowing shows its
+// progress.
 static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
@@ -122,7 +62,7 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
     view_network(search->view, &network);
     if (borrowing.own != OWN_DAEMON_SYNCING || network.peers == 0)
         return;
-    end_sentence(&search->advice);
+    problem_end_sentence(&search->advice);
     write_text(&search->advice, " To mine meanwhile, set borrow-templates = 1.");
 }
 
@@ -133,7 +73,8 @@ static void find_own_daemons(struct problem_search *search, const struct backend
     write_text(&search->text, "No coin daemon is ready.");
     write_text(&search->advice, daemons_advice(daemons));
     propose_borrowing(search, COIN_OWN);
-    add(search, (struct view_problem){.kind = PROBLEM_NO_DAEMON,
+    problem_add(search,
+                (struct view_problem){.kind = PROBLEM_NO_DAEMON,
                                       .is_error = !view_is_borrowing(search->view, COIN_OWN)});
 }
 
@@ -147,10 +88,10 @@ static void find_clock_and_daemons(struct problem_search *search, const struct c
                                              .text = clock->text,
                                              .advice = clock_advice(clock)};
     if (clock->is_refused)
-        add_worded(search, wrong_clock);
+        problem_add_worded(search, wrong_clock);
     find_own_daemons(search, daemons);
     if (clock->ahead_s != 0 && !clock->is_refused)
-        add_worded(search, wrong_clock);
+        problem_add_worded(search, wrong_clock);
 }
 
 // What it means for miners that the node has no work of the auxiliary chain.
@@ -171,9 +112,9 @@ static void find_aux_daemons(struct problem_search *search)
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
         return;
-    write_format(&search->text, "No %s daemon is ready.", title_of(search, COIN_AUX));
+    write_format(&search->text, "No %s daemon is ready.", problem_coin_title(search, COIN_AUX));
     write_text(&search->advice, daemons_advice(&daemons));
-    end_sentence(&search->advice);
+    problem_end_sentence(&search->advice);
     write_format(
         &search->advice, " %s",
         is_borrowing ? "Miners work on borrowed templates meanwhile."
@@ -181,36 +122,10 @@ static void find_aux_daemons(struct problem_search *search)
             ? "For up to ten minutes, miners work on its last block, which is soon outdated."
             : aux_loss_effect(search->view));
     propose_borrowing(search, COIN_AUX);
-    add(search,
-        (struct view_problem){.kind = PROBLEM_NO_DAEMON,
-                              .coin = COIN_AUX,
-                              .is_error = search->view->config->aux_required && !is_borrowing});
-}
-
-static void add_borrowing(struct problem_search *search, enum borrow_state state,
-                          struct view_problem problem)
-{
-    struct view_borrowing borrowing;
-    view_borrowing(search->view, problem.coin, &borrowing);
-    problem.text = borrowing.text.text;
-    problem.advice = borrowing.advice.text;
-    if (search->mining->coins[problem.coin].borrowing.state == state)
-        add_worded(search, problem);
-}
-
-static void find_no_lender(struct problem_search *search, enum coin coin)
-{
-    bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
-    add_borrowing(
-        search, BORROW_SEEKING,
-        (struct view_problem){.kind = PROBLEM_NO_LENDER, .coin = coin, .is_error = is_needed});
-}
-
-// Miners are served, so this is a warning. It lasts, so that one notification reports it.
-static void find_borrowing(struct problem_search *search, enum coin coin)
-{
-    add_borrowing(search, BORROW_ACTIVE,
-                  (struct view_problem){.kind = PROBLEM_BORROWING, .coin = coin});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_NO_DAEMON,
+                                              .coin = COIN_AUX,
+                                              .is_error = search->view->config->aux_required &&
+                                                          !is_borrowing});
 }
 
 // A slow daemon that another one has replaced does not affect miners.
@@ -223,11 +138,11 @@ static bool find_slow_daemon(struct problem_search *search, enum coin coin)
         if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
             continue;
         bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
-        add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_SLOW,
-                                                 .coin = coin,
-                                                 .is_error = is_needed && !daemons.has_work,
-                                                 .text = "A coin daemon is slow.",
-                                                 .advice = daemons.daemons[i].error.text});
+        problem_add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_SLOW,
+                                                         .coin = coin,
+                                                         .is_error = is_needed && !daemons.has_work,
+                                                         .text = "A coin daemon is slow.",
+                                                         .advice = daemons.daemons[i].error.text});
         return true;
     }
     return false;
@@ -243,7 +158,7 @@ static void find_headers(struct problem_search *search, const struct backend_vie
     write_format(&search->advice,
                  "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
                  (long long)daemons->headers_fetched, (long long)daemons->headers_wanted, progress);
-    add(search, (struct view_problem){.kind = PROBLEM_HEADERS});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_HEADERS});
 }
 
 // These do not stop the work.
@@ -252,17 +167,17 @@ static void find_daemon_warnings(struct problem_search *search)
     struct view_daemons daemons;
     view_daemons(search->view, COIN_OWN, &daemons);
     if (daemons.warning != NULL)
-        add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_VERSION,
-                                                 .text = "A coin daemon is too old.",
-                                                 .advice = daemons.warning});
+        problem_add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_VERSION,
+                                                         .text = "A coin daemon is too old.",
+                                                         .advice = daemons.warning});
     if (error_is_set(&daemons.backend.oversized))
-        add_worded(search, (struct view_problem){.kind = PROBLEM_TEMPLATE_SIZE,
-                                                 .text = "Block templates are too large.",
-                                                 .advice = daemons.backend.oversized.text});
+        problem_add_worded(search, (struct view_problem){.kind = PROBLEM_TEMPLATE_SIZE,
+                                                         .text = "Block templates are too large.",
+                                                         .advice = daemons.backend.oversized.text});
     if (daemons.notice != NULL)
-        add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_WARNING,
-                                                 .text = "A coin daemon reports a warning.",
-                                                 .advice = daemons.notice});
+        problem_add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_WARNING,
+                                                         .text = "A coin daemon reports a warning.",
+                                                         .advice = daemons.notice});
 }
 
 static void find_drained(struct problem_search *search)
@@ -270,10 +185,10 @@ static void find_drained(struct problem_search *search)
     const char *reason = work_drain_reason(&search->mining->work);
     if (reason == NULL)
         return;
-    begin_sentence(&search->text, reason);
+    problem_begin_sentence(&search->text, reason);
     write_text(&search->advice, "Run \"shoal undrain\" or restart the node to serve miners again.");
-    add(search, (struct view_problem){
-                    .kind = PROBLEM_DRAINED, .is_intended = true, .is_pause_cause = true});
+    problem_add(search, (struct view_problem){
+                            .kind = PROBLEM_DRAINED, .is_intended = true, .is_pause_cause = true});
 }
 
 static bool find_proxy(struct problem_search *search)
@@ -281,12 +196,13 @@ static bool find_proxy(struct problem_search *search)
     struct view_proxy proxy = view_proxy(search->view);
     if (proxy.is_up)
         return false;
-    add_worded(search, (struct view_problem){.kind = PROBLEM_PROXY,
-                                             .is_error = true,
-                                             .is_pause_cause =
-                                                 swarm_problem(search->mining->swarm).stops_work,
-                                             .text = proxy.problem,
-                                             .advice = proxy.advice});
+    problem_add_worded(
+        search,
+        (struct view_problem){.kind = PROBLEM_PROXY,
+                              .is_error = true,
+                              .is_pause_cause = swarm_problem(search->mining->swarm).stops_work,
+                              .text = proxy.problem,
+                              .advice = proxy.advice});
     return true;
 }
 
@@ -295,10 +211,10 @@ static bool find_twin(struct problem_search *search)
     struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
     if (twin.text == NULL)
         return false;
-    add_worded(search, (struct view_problem){.kind = PROBLEM_TWIN,
-                                             .is_error = true,
-                                             .text = twin.text,
-                                             .advice = twin.advice});
+    problem_add_worded(search, (struct view_problem){.kind = PROBLEM_TWIN,
+                                                     .is_error = true,
+                                                     .text = twin.text,
+                                                     .advice = twin.advice});
     return true;
 }
 
@@ -317,7 +233,7 @@ static void find_network(struct problem_search *search, const char *clock_hint)
         view_sync_progress(&stats.sync, progress);
     }
     const char *seeds = search->names_seeds ? network.seeds : NULL;
-    begin_sentence(&search->text, network.text);
+    problem_begin_sentence(&search->text, network.text);
     if (seeds != NULL)
         write_format(&search->text, ": %s", seeds);
     write_format(&search->advice, "%s%s%s", progress, network.advice, clock_hint);
@@ -326,18 +242,18 @@ static void find_network(struct problem_search *search, const char *clock_hint)
     if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
-    add(search, (struct view_problem){.kind = PROBLEM_NETWORK,
-                                      .is_pause_cause = network.stops_work,
-                                      .is_about_seeds = network.is_about_seeds});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_NETWORK,
+                                              .is_pause_cause = network.stops_work,
+                                              .is_about_seeds = network.is_about_seeds});
 }
 
 static void find_rule_change(struct problem_search *search)
 {
     struct swarm_problem rules = swarm_rules_problem(search->mining->swarm);
     if (rules.text != NULL)
-        add_worded(search, (struct view_problem){.kind = PROBLEM_RULE_CHANGE,
-                                                 .text = rules.text,
-                                                 .advice = rules.advice});
+        problem_add_worded(search, (struct view_problem){.kind = PROBLEM_RULE_CHANGE,
+                                                         .text = rules.text,
+                                                         .advice = rules.advice});
 }
 
 static void find_rejecting_upstream(struct problem_search *search)
@@ -350,7 +266,7 @@ static void find_rejecting_upstream(struct problem_search *search)
     write_text(&search->advice,
                "Miners use the next fall-back pool, the node's own work or their backup pool, and "
                "try this one again later. If it keeps failing, replace it in upstream-url.");
-    add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
 }
 
 static void find_upstream(struct problem_search *search)
@@ -361,7 +277,7 @@ static void find_upstream(struct problem_search *search)
     write_format(&search->text, "Miners work for %s.", host);
     write_text(&search->advice, "That pool pays for this work. Miners return by themselves when "
                                 "this node has had work of its own for some minutes.");
-    add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM, .names_upstream = true});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM, .names_upstream = true});
 }
 
 static void find_idle_split(struct problem_search *search)
@@ -372,7 +288,7 @@ static void find_idle_split(struct problem_search *search)
     write_text(&search->advice,
                "This pool gets all their work, and the split resumes by itself. If "
                "the failure lasts, check upstream-url and upstream-user.");
-    add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
 }
 
 // A new fall-back pool can cause this, and the owner would notice only the missing income. These
@@ -387,7 +303,7 @@ static void find_partial_split(struct problem_search *search)
     write_text(&search->advice,
                "This pool gets all their work, because the fall-back pool needs a shorter "
                "extranonce. Disconnect or restart each of them once: see \"shoal miners\".");
-    add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
 }
 
 static void find_solo(struct problem_search *search)
@@ -397,7 +313,7 @@ static void find_solo(struct problem_search *search)
     write_text(&search->text, "Miners mine solo.");
     write_text(&search->advice, "A block pays only the miner that finds it. Miners return to the "
                                 "pool by themselves when this node has synced with a peer.");
-    add(search, (struct view_problem){.kind = PROBLEM_SOLO});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_SOLO});
 }
 
 struct view_readiness view_readiness(const struct view *view)
@@ -413,22 +329,12 @@ static void find_pause(struct problem_search *search)
         return;
     bool is_intended =
         work_drain_reason(&search->mining->work) != NULL || search->view->core->is_stopping;
-    add_worded(search, (struct view_problem){.kind = PROBLEM_PAUSED,
-                                             .is_pause_cause = true,
-                                             .is_error = true,
-                                             .is_intended = is_intended,
-                                             .text = readiness.reason,
-                                             .advice = view_pause_effect(search->view)});
-}
-
-static void find_full_book(struct problem_search *search)
-{
-    if (!miner_book_is_full(search->view->books->miner_book, view_now(search->view)))
-        return;
-    write_text(&search->text, "More workers mine here than the node can list.");
-    write_text(&search->advice, "All are paid, but some are missing in the lists and "
-                                "notifications. Connect a part of them to a second node.");
-    add(search, (struct view_problem){.kind = PROBLEM_BOOK_FULL});
+    problem_add_worded(search, (struct view_problem){.kind = PROBLEM_PAUSED,
+                                                     .is_pause_cause = true,
+                                                     .is_error = true,
+                                                     .is_intended = is_intended,
+                                                     .text = readiness.reason,
+                                                     .advice = view_pause_effect(search->view)});
 }
 
 static void find_refused_work(struct problem_search *search, enum coin coin)
@@ -440,7 +346,7 @@ static void find_refused_work(struct problem_search *search, enum coin coin)
     write_format(
         &search->text,
         "The %s daemon refuses the blocks of this node. Own work for this coin has stopped. ",
-        title_of(search, coin));
+        problem_coin_title(search, coin));
     bool names_upstream = coin == COIN_OWN && view_upstream_host(search->view, host);
     if (coin == COIN_AUX)
         write_text(&search->text, aux_loss_effect(search->view));
@@ -452,10 +358,10 @@ static void find_refused_work(struct problem_search *search, enum coin coin)
                  "Reason: %s. Update shoal and the daemon; if that does not help, report a bug "
                  "with both logs. The node checks again each minute, and resumes by itself.",
                  view_quote(check->reason).text);
-    add(search, (struct view_problem){.kind = PROBLEM_WORK_REFUSED,
-                                      .coin = coin,
-                                      .is_error = true,
-                                      .names_upstream = names_upstream});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_WORK_REFUSED,
+                                              .coin = coin,
+                                              .is_error = true,
+                                              .names_upstream = names_upstream});
 }
 
 // A refused block without a miner stops the work, unless another daemon has taken over.
@@ -466,12 +372,12 @@ static void find_refusing_daemon(struct problem_search *search, enum coin coin)
         return;
     write_format(&search->text,
                  "One %s daemon refused a test block of this node. Its address is %s.",
-                 title_of(search, coin), check->daemon);
+                 problem_coin_title(search, coin), check->daemon);
     write_format(&search->advice,
                  "Reason: %s. Mining continues with another daemon. Update this one, or remove it "
                  "from the configuration.",
                  view_quote(check->reason).text);
-    add(search, (struct view_problem){.kind = PROBLEM_DAEMON_REFUSES, .coin = coin});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_REFUSES, .coin = coin});
 }
 
 // The user name is ADDRESS.WORKER, or an address alone.
@@ -489,75 +395,22 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
         return;
     write_format(&search->text,
                  "The %s daemon refused the test block of a miner. The worker is \"%s\".",
-                 title_of(search, coin), view_quote(worker_or_address(check->user)).text);
+                 problem_coin_title(search, coin), view_quote(worker_or_address(check->user)).text);
     write_format(&search->advice,
                  "Reason: %s. The node's own test block was not refused, so the miner is the "
                  "likely cause, and a block that it finds would be lost. Check its firmware and "
                  "any proxy before it. Mining continues.",
                  view_quote(check->reason).text);
-    add(search, (struct view_problem){.kind = PROBLEM_SHARE_REFUSED, .coin = coin});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_SHARE_REFUSED, .coin = coin});
 }
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
-    bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED;
+    bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED &&
+                            kind != PROBLEM_BLOCK_LOST;
     bool is_mined = view_has_daemon(view, coin);
     return is_of_self_check && is_mined &&
            view->mining->coins[coin].self_check.state == SELF_CHECK_NOT_YET;
-}
-
-// A block that has lost a race is stale or inconclusive, never rejected.
-static bool is_rejected(const struct ledger_block *block)
-{
-    return block->find.has_fate && block->find.fate == BLOCK_REJECTED;
-}
-
-uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo)
-{
-    struct ledger_list found = ledger_found(view->books->ledger, COIN_OWN);
-    uint64_t count = 0;
-    for (size_t i = 0; i < found.count; i++)
-        count += found.items[i]->is_solo == is_solo && is_rejected(found.items[i]) ? 1 : 0;
-    return count;
-}
-
-// The ledger has the fate, so the problem survives a restart. It keeps the bytes of a rejected
-// block only while a daemon has yet to answer. The age counts in both directions, because a clock
-// that was years ahead must not leave the problem standing for years.
-static bool is_alarming(const struct ledger_block *block, int64_t now_s)
-{
-    int64_t age_s = llabs(now_s - block->find.found_at);
-    return is_rejected(block) && age_s < REJECTED_S &&
-           (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
-}
-
-static void find_rejected_block(struct problem_search *search, enum coin coin)
-{
-    struct ledger_list found = ledger_found(search->view->books->ledger, coin);
-    int64_t now_s = wall_seconds(view_now(search->view).wall);
-    const struct ledger_block *newest = NULL;
-    size_t count = 0;
-    for (size_t i = 0; i < found.count; i++) {
-        if (!is_alarming(found.items[i], now_s))
-            continue;
-        newest = found.items[i];
-        count++;
-    }
-    if (newest == NULL)
-        return;
-    write_format(&search->text, "The %s daemon rejected %sblock %" PRId64 " of this node.",
-                 title_of(search, coin), newest->is_solo ? "solo " : "", newest->height);
-    if (count > 1)
-        write_format(&search->text, " It has rejected %zu blocks within a day.", count);
-    write_format(
-        &search->advice,
-        "Reason: %s. The block pays nothing, and the next one may fail, too. Update shoal "
-        "and the daemon, and report a bug with both logs. This problem is shown for a day.",
-        view_quote(newest->find.reason).text);
-    add(search, (struct view_problem){.kind = PROBLEM_BLOCK_REJECTED,
-                                      .coin = coin,
-                                      .is_error = true,
-                                      .happened_at = {1000 * newest->find.found_at}});
 }
 
 static void find_certificate(struct problem_search *search, const struct view_certificate *own)
@@ -579,9 +432,9 @@ static void find_certificate(struct problem_search *search, const struct view_ce
         write_text(&search->advice, "Connected miners continue. Check the clock of this machine. ");
     write_text(&search->advice, "Sign a new certificate with the offline authority key, and run "
                                 "\"shoal certificate install\".");
-    add(search, (struct view_problem){.kind = PROBLEM_CERTIFICATE,
-                                      .is_error = !is_valid,
-                                      .happened_at = age->alerted_at});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_CERTIFICATE,
+                                              .is_error = !is_valid,
+                                              .happened_at = age->alerted_at});
 }
 
 static void find_v2_keys(struct problem_search *search)
@@ -590,21 +443,21 @@ static void find_v2_keys(struct problem_search *search)
     view_certificate(search->view, &own);
     find_certificate(search, &own);
     if (own.has_refused_files)
-        add_worded(search,
-                   (struct view_problem){
-                       .kind = PROBLEM_V2_FILES,
-                       .text = "The files for Stratum V2 in the data directory are unusable.",
-                       .advice = "The node keeps its earlier keys only until it stops. Run "
-                                 "\"shoal reload\" to see the cause."});
+        problem_add_worded(
+            search, (struct view_problem){
+                        .kind = PROBLEM_V2_FILES,
+                        .text = "The files for Stratum V2 in the data directory are unusable.",
+                        .advice = "The node keeps its earlier keys only until it stops. Run "
+                                  "\"shoal reload\" to see the cause."});
     // The file may hold an earlier key: moved, it would overwrite the one that has signed.
     if (own.has_authority_file)
-        add_worded(search,
-                   (struct view_problem){
-                       .kind = PROBLEM_AUTHORITY_KEY,
-                       .text = "An authority key of Stratum V2 is still on this node.",
-                       .advice = "The node uses a certificate instead. If the key that has signed "
-                                 "it is safe offline, delete authority.key in the data directory. "
-                                 "Run \"shoal reload\" afterwards."});
+        problem_add_worded(
+            search, (struct view_problem){
+                        .kind = PROBLEM_AUTHORITY_KEY,
+                        .text = "An authority key of Stratum V2 is still on this node.",
+                        .advice = "The node uses a certificate instead. If the key that has signed "
+                                  "it is safe offline, delete authority.key in the data directory. "
+                                  "Run \"shoal reload\" afterwards."});
 }
 
 static void for_each_coin(struct problem_search *search,
@@ -618,7 +471,7 @@ static void for_each_coin(struct problem_search *search,
 // These verdicts do not stop the own work.
 static void find_verdicts_beside_work(struct problem_search *search)
 {
-    for_each_coin(search, find_rejected_block);
+    for_each_coin(search, problem_find_failed_blocks);
     for_each_coin(search, find_refusing_daemon);
     for_each_coin(search, find_refused_share);
 }
@@ -654,7 +507,7 @@ static void find_all(struct problem_search *search)
     // A twin loses its peers repeatedly, and each loss would cause a notification.
     if (!find_proxy(search) && !find_twin(search))
         find_network(search, clock.hint);
-    for_each_coin(search, find_no_lender);
+    for_each_coin(search, problem_find_no_lender);
     find_rejecting_upstream(search);
     find_upstream(search);
     find_idle_split(search);
@@ -666,8 +519,8 @@ static void find_all(struct problem_search *search)
     find_v2_keys(search);
     find_rule_change(search);
     find_daemon_warnings(search);
-    find_full_book(search);
-    for_each_coin(search, find_borrowing);
+    problem_find_limits(search);
+    for_each_coin(search, problem_find_borrowing);
 }
 
 static void run(struct problem_search search, void (*find)(struct problem_search *))
@@ -715,7 +568,7 @@ static void visit_first(void *context, const struct view_problem *problem)
     } else if (problem->kind != PROBLEM_SOLO && work_is_alone(&banner->view->mining->work)) {
         write_text(&text, " Miners mine solo.");
     }
-    shown.text = finish(&text);
+    shown.text = problem_finish(&text);
     banner->visit(banner->context, &shown);
     buffer_clear(&text);
 }

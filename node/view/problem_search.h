@@ -1,0 +1,36 @@
+// The search for problems, which view_problems.c runs. Each finder examines one part of the node.
+// If it finds a problem, it writes text and advice into the search, and calls problem_add.
+#ifndef SHOAL_NODE_VIEW_PROBLEM_SEARCH_H
+#define SHOAL_NODE_VIEW_PROBLEM_SEARCH_H
+
+#include "node/view/view_problems.h"
+#include "node/view/view_state.h"
+
+struct problem_search {
+    const struct view *view;
+    struct mining *mining;
+    bool names_seeds;
+    view_problem_visit *visit;
+    void *context;
+    struct buffer text, advice; // of the next problem
+};
+
+// Reports a problem with the text and the advice that the search has.
+void problem_add(struct problem_search *search, struct view_problem problem);
+// Reports a problem that has its texts already.
+void problem_add_worded(struct problem_search *search, struct view_problem problem);
+void problem_begin_sentence(struct buffer *text, const char *words);
+void problem_end_sentence(struct buffer *text);
+// Terminates the text, and returns it.
+const char *problem_finish(struct buffer *text);
+const char *problem_coin_title(const struct problem_search *search, enum coin coin);
+
+// view_problems_blocks.c
+void problem_find_failed_blocks(struct problem_search *search, enum coin coin);
+// view_problems_loans.c
+void problem_find_no_lender(struct problem_search *search, enum coin coin);
+void problem_find_borrowing(struct problem_search *search, enum coin coin);
+// view_problems_miners.c
+void problem_find_limits(struct problem_search *search);
+
+#endif
