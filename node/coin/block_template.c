@@ -299,7 +299,7 @@ bool block_template_write_txs(const struct block_template *block_template, const
                               size_t coinbase_size, struct buffer *out)
 {
     assert(coinbase_size >= COINBASE_SIZE_MIN);
-    if (block_template_is_borrowed(block_template)) {
+    if (block_template_needs_lender(block_template)) {
         write_bytes(out, coinbase, coinbase_size);
         return !out->failed;
     }

@@ -44,6 +44,9 @@ struct block_template {
     bool is_provisional; // made by this node, until that of the daemon arrives
     // Node id of the peer that lent it; else zero. A borrowed template has no `txs` and no `mweb`.
     struct hash256 lender;
+    // Of a borrowed template: the loans that this process has lost before it. Blocks of jobs with
+    // a lower number may be undeliverable, so miners must leave those jobs at once.
+    uint32_t loans_lost;
     // Private: memory and references.
     struct template_memory *memory;
 };
@@ -111,11 +114,17 @@ void block_template_encode(const struct block_template *block_template, struct b
 struct block_template *block_template_decode(const uint8_t *bytes, size_t size,
                                              const struct hash256 *lender);
 bool block_template_is_borrowed(const struct block_template *block_template); // NULL: false
+// Turns a new template of block_template_new_empty into that of a node without daemon and lender.
+// It counts as borrowed, with a `lender` that is the id of no node, and is not provisional.
+void block_template_mark_empty_block(struct block_template *block_template);
+bool block_template_is_empty_block(const struct block_template *block_template); // NULL: false
+// True if it is borrowed, and only its lender can complete its blocks.
+bool block_template_needs_lender(const struct block_template *block_template);
 
 // Appends what follows the header in a block: the number of transactions, the coinbase (given
 // without witness; the 32-zero-byte nonce is added if has_witness), the others and, if there is
-// one, 01 and the MWEB part. For a borrowed template it appends only the coinbase as it is given;
-// the lender completes that block (handed_block.h).
+// one, 01 and the MWEB part. If the template needs its lender, it appends only the coinbase as it
+// is given; the lender completes that block (handed_block.h).
 bool block_template_write_txs(const struct block_template *block_template, const uint8_t *coinbase,
                               size_t coinbase_size, struct buffer *out);
 // Appends the whole block for submitblock.

@@ -2,6 +2,9 @@
 #include "node/coin/block_template_parse.h"
 #include "node/coin/pow/target.h"
 
+// Node ids are hashes, so no node has this one.
+static const struct hash256 no_lender = {"empty block"};
+
 void block_template_encode(const struct block_template *block_template, struct buffer *out)
 {
     const struct merkle_branch *branch = &block_template->branch;
@@ -57,4 +60,21 @@ struct block_template *block_template_decode(const uint8_t *bytes, size_t size,
 bool block_template_is_borrowed(const struct block_template *block_template)
 {
     return block_template != NULL && !hash_is_zero(&block_template->lender);
+}
+
+void block_template_mark_empty_block(struct block_template *block_template)
+{
+    block_template->is_provisional = false;
+    block_template->lender = no_lender;
+}
+
+bool block_template_is_empty_block(const struct block_template *block_template)
+{
+    return block_template != NULL && hash_equal(&block_template->lender, &no_lender);
+}
+
+bool block_template_needs_lender(const struct block_template *block_template)
+{
+    return block_template_is_borrowed(block_template) &&
+           !block_template_is_empty_block(block_template);
 }
