@@ -4,6 +4,7 @@
 #include "node/base/plain_text.h"
 #include "node/config/config_check.h"
 #include "node/config/config_table.h"
+#include "node/config/lender_keys.h"
 #include "node/config/receiver.h"
 
 // A check of node/config/config_check.h.
@@ -26,7 +27,8 @@ static config_check *const item_checks[] = {
 bool config_row_is_list(const struct config_row *row)
 {
     return row->kind == CONFIG_TEXTS || row->kind == CONFIG_NAMES || row->kind == CONFIG_URLS ||
-           row->kind == CONFIG_SEEDS || item_checks[row->kind] != NULL;
+           row->kind == CONFIG_SEEDS || row->kind == CONFIG_LENDERS ||
+           item_checks[row->kind] != NULL;
 }
 
 void config_row_clear_list(const struct config_row *row, struct config *config)
@@ -96,6 +98,8 @@ bool config_row_add_items(const struct config_row *row, const char *value, struc
         return true; // an empty list
     if (row->kind == CONFIG_SEEDS)
         return config_read_seeds(value, (void *)((uint8_t *)config + row->offset), wrong);
+    if (row->kind == CONFIG_LENDERS)
+        return lender_keys_read(value, &config->lender, wrong);
     if (row->kind == CONFIG_POOLS || row->kind == CONFIG_NAMES)
         return add_words(row, value, list_of(row, config), wrong);
     for (;;) {

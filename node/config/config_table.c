@@ -130,9 +130,17 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"borrow-templates", "", CONFIG_SWITCH, FIELD(borrow_templates), "0", NO_RANGE,
      .value_name = "0|1", .range = "0 or 1",
-     .help = "Mine on block templates of peers while a coin has no working daemon here. No other "
-             "node can take the miners' credit. The lending peer chooses the transactions, and "
-             "can spoil or withhold a found block",
+     .help = "Mine through peers while a coin has no working daemon here: on the templates of a "
+             "trusted lender, or else on empty blocks, which earn no fees. Litecoin and Dogecoin "
+             "allow no empty blocks: set lender there, or any peer can spoil a found block",
+     .reload = CONFIG_AT_ONCE},
+    {"lender", "", CONFIG_LENDERS, FIELD(lender), "", NO_RANGE, .value_name = "KEY",
+     .range = "a node key or a seed line, as \"shoal dht\" prints them on the lending node, or an "
+              "invitation made there",
+     .help = "Node whose block templates are trusted, with borrow-templates = 1: its node key "
+             "(\"shoal dht\" prints it there), its seed line or its invitation. Repeat for "
+             "several. A lender chooses the transactions, and can spoil or withhold a found "
+             "block. In a pool with a secret, all nodes are trusted",
      .reload = CONFIG_AT_ONCE},
     {"lend-templates", "", CONFIG_CHOICE, FIELD(lend_templates), "auto", NO_RANGE,
      .value_name = "0|1|auto", .range = "0, 1 or auto",
@@ -408,7 +416,7 @@ bool config_row_is_secret_value(const struct config_row *row, struct text_span v
     if (row->kind == CONFIG_COLLECTOR) // some services take a token in the query
         return memchr(value.at, '@', value.size) != NULL ||
                memchr(value.at, '?', value.size) != NULL;
-    if (row->kind != CONFIG_POOL_VALUE)
+    if (row->kind != CONFIG_POOL_VALUE && row->kind != CONFIG_LENDERS)
         return config_row_is_secret(row);
     bool is_secret = invitation_text_read(value, &invitation, &ignored) == INVITATION_REFUSED ||
                      invitation.secret[0] != '\0';
@@ -608,6 +616,7 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
     case CONFIG_SOCKETS:
     case CONFIG_PUBLICS:
     case CONFIG_SEEDS:
+    case CONFIG_LENDERS:
     case CONFIG_HOSTS:
     case CONFIG_ORIGINS:
     case CONFIG_POOLS:

@@ -79,6 +79,7 @@ void config_row_write(const struct config_row *row, const struct config *config,
     case CONFIG_SOCKETS:
     case CONFIG_PUBLICS:
     case CONFIG_SEEDS:
+    case CONFIG_LENDERS:
     case CONFIG_HOSTS:
     case CONFIG_ORIGINS:
     case CONFIG_POOLS:

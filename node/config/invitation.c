@@ -8,7 +8,8 @@
 #define KEY_SIZE      32
 #define MALFORMED     "the invitation is malformed: "
 
-enum invitation_field { FIELD_POOL, FIELD_SEED, FIELD_SECRET, FIELD_RENDEZVOUS };
+// Earlier releases skip an unknown type only if it is odd.
+enum invitation_field { FIELD_POOL, FIELD_SEED, FIELD_SECRET, FIELD_RENDEZVOUS, FIELD_MAKER = 5 };
 
 // Seeds are written to logs and configuration files, where other characters have a meaning.
 static bool is_address(struct text_span text)
@@ -71,6 +72,10 @@ static void write_fields(const struct invitation *invitation, struct buffer *out
     }
     if (invitation->has_rendezvous)
         write_head(out, FIELD_RENDEZVOUS, 0);
+    if (invitation->maker[0] != '\0') {
+        write_head(out, FIELD_MAKER, KEY_SIZE);
+        write_key(out, invitation->maker);
+    }
 }
 
 bool invitation_encode(const struct invitation *invitation, char out[INVITATION_TEXT_SIZE])
@@ -123,6 +128,16 @@ static bool read_secret(struct bytes_view value, struct invitation *invitation, 
     return true;
 }
 
+static bool read_maker(struct bytes_view value, struct invitation *invitation, struct error *error)
+{
+    if (invitation->maker[0] != '\0')
+        return fail(error, MALFORMED "it has two makers");
+    if (value.size != KEY_SIZE)
+        return fail(error, MALFORMED "the key of its maker is not 32 bytes");
+    hex_encode(value.data, value.size, invitation->maker);
+    return true;
+}
+
 static bool read_field(struct reader *reader, struct invitation *invitation, struct error *error)
 {
     uint8_t type = read_u8(reader);
@@ -140,6 +155,8 @@ static bool read_field(struct reader *reader, struct invitation *invitation, str
     case FIELD_RENDEZVOUS:
         invitation->has_rendezvous = true;
         return value.size == 0 || fail(error, MALFORMED "its field for rendezvous is not empty");
+    case FIELD_MAKER:
+        return read_maker(value, invitation, error);
     default:
         if (type % 2 == 0)
             error_set(error,
@@ -180,7 +197,7 @@ bool invitation_equal(const struct invitation *a, const struct invitation *b)
 {
     return a->pool_size == b->pool_size && memcmp(a->pool, b->pool, a->pool_size) == 0 &&
            memcmp(a->seeds, b->seeds, sizeof(a->seeds)) == 0 && strcmp(a->secret, b->secret) == 0 &&
-           a->has_rendezvous == b->has_rendezvous;
+           a->has_rendezvous == b->has_rendezvous && strcmp(a->maker, b->maker) == 0;
 }
 
 void invitation_clear(struct invitation *invitation)

@@ -15,6 +15,7 @@
 #define POOL         "\0\1p"
 #define SEED         "\1\43" BYTES_32 "h:1"
 #define SECRET       "\2\40" BYTES_32
+#define MAKER        "\5\40" BYTES_32
 #define FIELDS(text) (const uint8_t *)(text), sizeof(text) - 1
 
 struct reading {
@@ -62,7 +63,7 @@ static void fields_come_in_any_order_and_unknown_odd_ones_are_skipped(void **sta
 {
     (void)state;
     struct reading got;
-    assert_int_equal(read_fields(FIELDS("\5\2xy" SECRET SEED POOL "\377\0" SEED SEED SEED), &got),
+    assert_int_equal(read_fields(FIELDS("\7\2xy" SECRET SEED POOL "\377\0" SEED SEED SEED), &got),
                      INVITATION_OK);
     assert_int_equal(got.invitation.pool_size, 1);
     assert_int_equal(got.invitation.seeds_count, 4);
@@ -88,6 +89,8 @@ static void malformed_fields_are_refused_with_the_cause(void **state)
     assert_refused(FIELDS(POOL "\2\1x"), "not 32 random bytes");
     assert_refused(zero_secret, sizeof(zero_secret), "not 32 random bytes");
     assert_refused(FIELDS(POOL "\3\1x"), "rendezvous is not empty");
+    assert_refused(FIELDS(POOL MAKER MAKER), "two makers");
+    assert_refused(FIELDS(POOL "\5\2xy"), "its maker is not 32 bytes");
     assert_refused(FIELDS(POOL "\5\7xy"), "last field is cut short");
     assert_refused(FIELDS(POOL "\5"), "last field is cut short");
 }
@@ -107,7 +110,7 @@ static void invitation_has_at_most_1023_characters(void **state)
 {
     (void)state;
     struct reading got;
-    uint8_t fields[632] = {0, 255, [257] = 5, 255, [514] = 5, 115};
+    uint8_t fields[632] = {0, 255, [257] = 7, 255, [514] = 7, 115};
     char host[224], text[INVITATION_TEXT_SIZE];
     assert_int_equal(read_fields(fields, 631, &got), INVITATION_OK);
     fields[515]++;

@@ -1,0 +1,103 @@
+// The key `lender`, as people paste it.
+#include "node/config/lender_keys.h"
+#include "node/config/invitation_text.h"
+#include "tests/unit/node/config/config_fixture.h"
+#include "tests/unit/node/config/invitation_sample.h"
+
+#define KEY       "abcdef0123456789abcdef0123456789abcdef0123456789abcdef0123456789"
+#define KEY_UPPER "ABCDEF0123456789ABCDEF0123456789ABCDEF0123456789ABCDEF0123456789"
+
+static void write_invitation_with_maker(char text[INVITATION_TEXT_SIZE])
+{
+    struct invitation invitation;
+    struct error error;
+    assert_int_equal(invitation_text_read(text_span_of(SAMPLE), &invitation, &error),
+                     INVITATION_OK);
+    memcpy(invitation.maker, KEY, sizeof(KEY));
+    assert_true(invitation_encode(&invitation, text));
+}
+
+static void every_form_gives_the_same_key(void **state)
+{
+    struct fixture *fixture = *state;
+    char invitation[INVITATION_TEXT_SIZE];
+    write_invitation_with_maker(invitation);
+    const char *const forms[] = {
+        KEY,
+        " \"" KEY_UPPER "\"\r\n",
+        "reef.example:8400/" KEY,
+        "seed line  [2001:db8::1]:8400/" KEY,
+        "Node key: " KEY,
+        "lender = " KEY ", ADDRESS:8400/" KEY_UPPER,
+        invitation,
+    };
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        assert_true(READ(fixture, REQUIRED, "--lender", forms[i]));
+        assert_int_equal(fixture->config.lender.count, 1);
+        assert_string_equal(fixture->config.lender.items[0], KEY);
+        assert_int_equal(fixture->config.seed.count, 0);
+    }
+}
+
+static void keys_are_decoded_in_their_order(void **state)
+{
+    struct fixture *fixture = *state;
+    uint8_t keys[CONFIG_LIST_MAX][LENDER_KEY_SIZE];
+    assert_true(READ(fixture, REQUIRED, "--lender", KEY, "--lender", SAMPLE_KEY));
+    assert_int_equal(lender_keys_decode(&fixture->config, keys), 2);
+    assert_memory_equal(keys[0], "\xab\xcd\xef\x01", 4);
+    assert_int_equal(keys[1][LENDER_KEY_SIZE - 1], 0x11);
+}
+
+static void joining_trusts_neither_seed_nor_maker(void **state)
+{
+    struct fixture *fixture = *state;
+    char invitation[INVITATION_TEXT_SIZE];
+    write_invitation_with_maker(invitation);
+    assert_true(READ(fixture, "--pool", invitation, "--borrow-templates"));
+    assert_int_equal(fixture->config.seed.count, 1);
+    assert_int_equal(fixture->config.lender.count, 0);
+}
+
+static void text_without_a_key_is_refused_with_the_cause(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const cases[][2] = {
+        {"reef.example:8400", "an address without a node key"},
+        {KEY "0", "not a node key of 64 hex digits"},
+        {"reef.example:8400/abcdef", "not a node key of 64 hex digits"},
+        {"KEY", "ends without a node key"},
+        {SAMPLE, "an invitation of an earlier release"},
+        {"shoal1qz9qxprjv4jkvpq7qqqqqkqzqqq0llmlyqyqqsqq7qqxgqzqruqqpuqrqqqrqqzscv",
+         "cannot be read: the invitation"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_false(READ(fixture, REQUIRED, "--lender", cases[i][0]));
+        assert_says(fixture, cases[i][1]);
+        assert_null(strstr(fixture->error.text, "shoal1q"));
+    }
+}
+
+static void ninth_key_is_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    char key[] = KEY;
+    for (key[0] = '1'; key[0] < '9'; key[0]++)
+        assert_true(lender_keys_read(key, &fixture->config.lender, &fixture->error));
+    assert_false(lender_keys_read(key, &fixture->config.lender, &fixture->error));
+    assert_says(fixture, "more than 8");
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(every_form_gives_the_same_key),
+        TEST(keys_are_decoded_in_their_order),
+        TEST(joining_trusts_neither_seed_nor_maker),
+        TEST(text_without_a_key_is_refused_with_the_cause),
+        TEST(ninth_key_is_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
