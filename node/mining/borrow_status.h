@@ -39,7 +39,8 @@ struct borrow_status {
     enum borrow_lack lack;
     // The last lender that has spoiled a block or sent an invalid template:
     struct mono_time barred_until; // in the past if it may lend again, or if there is none
-    struct endpoint barred_endpoint;
+    struct hash256 barred;         // its node id
+    bool has_spoiled_block;        // else it has sent an invalid template
     // Since the start:
     uint64_t lenders_left; // for a fault
     uint64_t blocks_handed_over;
