@@ -105,6 +105,14 @@ double channel_hashrate(const struct channel *channel)
     return vardiff_estimate(&channel->vardiff, stratum->now.mono) * stratum->hashes_per_difficulty;
 }
 
+uint8_t channel_foreign_percent(const struct channel *channel)
+{
+    bool alternates = channel->switch_at.ms != MONO_NEVER.ms;
+    if (alternates)
+        return channel->split_percent;
+    return channel->feed == channel->session->engine->own ? 0 : 100;
+}
+
 // Nothing can be sent without work, or before the transport's queue is empty.
 static struct mono_time next_deadline(const struct channel *channel)
 {

@@ -402,6 +402,7 @@ void channel_clear(struct channel *channel); // frees its content
 void channel_set_payee(struct channel *channel, const struct payee *payee);
 void channel_set_authorized(struct channel *channel, bool is_authorized);
 double channel_hashrate(const struct channel *channel);
+uint8_t channel_foreign_percent(const struct channel *channel); // see struct stratum_session_view
 // As for sessions. Sends a job or another difficulty if that is due.
 void channel_tick(struct channel *channel);
 void channel_reschedule(struct channel *channel);

@@ -201,9 +201,10 @@ struct stratum_checked_share {
     const struct script *payout; // NULL if not authorized, or if the session has closed
     enum stratum_verdict verdict;
     double difficulty; // the difficulty credited; for a refused share that of its job; 0: unknown
-    double hash_difficulty; // the difficulty that the hash reaches; 0: not hashed
-    bool is_own;            // the work was the node's own
-    uint8_t split_percent;  // as in struct stratum_session_view
+    double hash_difficulty;  // the difficulty that the hash reaches; 0: not hashed
+    bool is_own;             // the work was the node's own
+    uint8_t split_percent;   // as in struct stratum_session_view
+    uint8_t foreign_percent; // the same
     bool is_grain;
     bool is_block;
     const struct stratum_share *share; // of an accepted share, whatever its target; else NULL
@@ -462,6 +463,7 @@ struct stratum_session_view {
     bool has_own_jobs;               // those of the node, at present
     bool is_guest;                   // as in struct stratum_peer
     unsigned split_percent;          // part of its time that a split gives to its feed
+    unsigned foreign_percent;        // part that other feeds get now: 0, split_percent or 100
     const char *split_obstacle;      // why the engine keeps it out of the split; else NULL
     size_t extranonce_min;           // bytes that a pool must leave for it
     const char *address;             // with port

@@ -220,6 +220,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->worker = user->text + user->worker_at;
         checked->ignored_options = channel->ignored_options;
         checked->split_percent = channel->split_percent;
+        checked->foreign_percent = channel_foreign_percent(channel);
         checked->payout = channel->is_authorized ? &channel->paid->payee.payout : NULL;
         checked->session = channel->id;
         channel->shares[checked->verdict]++;

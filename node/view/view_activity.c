@@ -51,6 +51,7 @@ void view_activity(const struct view *view, const struct script *payout, bool ha
         miner_book_each(book, view_now(view), add_miner, &activity->figures);
     else if (miner_book_find(book, payout, view_now(view), &miner))
         activity->figures = miner.figures;
+    activity->hashrate = view_hashrate(view, payout, activity->figures.hashrates[RATE_10M]);
     miner_book_best_shares(book, payout, &activity->best);
     add_workers(view, payout, has_temperatures, activity);
 }

@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_ACTIVITY_H
 #define SHOAL_NODE_VIEW_VIEW_ACTIVITY_H
 
+#include "node/view/view_hashrate.h"
 #include "node/view/view_workers.h"
 
 #define VIEW_ACTIVE_WORKERS_MAX 8
@@ -13,6 +14,7 @@ struct view_active_worker {
 
 struct view_activity {
     struct miner_figures figures; // of all addresses: the sums, and the best and the latest share
+    struct view_hashrate hashrate;
     struct best_shares best;
     struct worker_counts counts;
     size_t workers_mining; // in the states mining and low

@@ -2,8 +2,8 @@
 #include <math.h>
 #include "node/coin/pow/target.h"
 #include "node/view/view_chain.h"
+#include "node/view/view_hashrate.h"
 #include "node/view/view_state.h"
-#include "node/view/view_upstream.h"
 
 #define DAY_S   86400.0
 #define YEAR_S  (365.25 * DAY_S)
@@ -45,7 +45,7 @@ static double hashrate_part(const struct view *view, const struct script *script
     struct miner_view miner;
     if (!miner_book_find(view->books->miner_book, script, now, &miner))
         return 0;
-    double own = miner.figures.hashrates[RATE_10M] * view_parts(view, script).pool;
+    double own = miner.figures.hashrates[RATE_10M] * view_parts(view, script, RATE_10M).pool;
     return own > 0 ? own / fmax(own, view_forecast_hashrate(view)) : 0;
 }
 
@@ -146,10 +146,10 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
     outlook.drawn_sats = is_paid ? outputs[index].amount : 0;
     outlook.is_exact = is_paid && index < payout_plan_exact(mint->plan);
     outlook.is_decided = part > 0;
-    struct view_parts parts = view_parts(view, script);
-    if (part <= 0 && parts.split >= 1)
-        outlook.explanation = "The split gives all work of this address to a fall-back pool, which "
-                              "pays for it.";
+    struct view_parts parts = view_parts(view, script, RATE_1H);
+    if (part <= 0 && parts.foreign >= 1)
+        outlook.explanation =
+            "All work of this address goes to a fall-back pool, which pays for it.";
     else if (part <= 0 && parts.solo >= 1)
         outlook.explanation = "All miners of this address mine solo: only a block that they find "
                               "pays it, and pays it alone.";
@@ -216,7 +216,9 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
 {
     const struct mint *mint = view->mining->work.mint;
     double work = block_work(view, coin);
-    double pool = fmax(view_forecast_hashrate(view), hashrate);
+    // A node that is alone records no work, so no block of other miners will pay for it.
+    bool is_alone = mint != NULL && mint->is_alone;
+    double pool = is_alone ? hashrate : fmax(view_forecast_hashrate(view), hashrate);
     if (!(work > 0) || !(pool > 0))
         return (struct view_prospect){.wait_s = INFINITY};
     bool is_counted = part > 0 && !is_unshared(mint, coin);
@@ -243,9 +245,9 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
 
 struct address_rates {
     struct view_credited credited;
-    double shared; // for the pool, at all nodes
-    double solo;   // at this node
-    double split;  // the same
+    double shared;  // for the pool, at all nodes
+    double solo;    // at this node
+    double foreign; // the same
 };
 
 // The node measures its own miners by many small shares, so the few credited ones are the better
@@ -253,12 +255,13 @@ struct address_rates {
 static struct address_rates read_rates(const struct view *view, const struct miner_view *miner)
 {
     double all = miner->figures.hashrates[RATE_1H];
-    struct view_parts parts = view_parts(view, &miner->payout);
-    // The hashes of the split were this pool's before it began, and whenever the other pool failed.
-    struct address_rates rates = {.credited = view_credited(view, miner, parts.pool + parts.split),
+    struct view_parts parts = view_parts(view, &miner->payout, RATE_1H);
+    // Hashes that go to a fall-back pool now may have been this pool's a moment ago.
+    struct address_rates rates = {.credited =
+                                      view_credited(view, miner, parts.pool + parts.foreign),
                                   .shared = all * parts.pool,
                                   .solo = all * parts.solo,
-                                  .split = all * parts.split};
+                                  .foreign = all * parts.foreign};
     if (rates.credited.is_elsewhere)
         rates.shared = fmax(rates.shared, rates.credited.pace.hashrate);
     return rates;
@@ -325,9 +328,9 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
         .aux_sats_per_day = address_sats_per_day(view, COIN_AUX, aux_hashrate),
         .has_aux = view->pool->aux_chain != NULL,
         .has_solo = view->mining->work.mint != NULL && rates.solo > 0,
-        .split_hashrate = rates.split,
+        .split_hashrate = rates.foreign,
         .split_sats_per_day =
-            rates.split > 0 ? address_sats_per_day(view, COIN_OWN, rates.split) : NAN,
+            rates.foreign > 0 ? address_sats_per_day(view, COIN_OWN, rates.foreign) : NAN,
         .payment = payment,
         .payment_chance_day = work > 0 ? chance(DAY_S, payment.wait_s) : NAN,
         .block_chance_year = work > 0 ? chance(YEAR_S, work / all) : NAN,

@@ -68,7 +68,7 @@ struct view_earnings {
     bool has_aux, has_solo;
     struct view_prospect payment;
     struct view_solo solo;
-    double split_hashrate, split_sats_per_day; // that a split gives to a fall-back pool
+    double split_hashrate, split_sats_per_day; // for a fall-back pool, in a split or not
     double payment_chance_day, block_chance_year, best_part;
     double solo_wait_s; // for a block, if the hashrate mined alone
     double times_solo;  // how many times as often the pool pays it

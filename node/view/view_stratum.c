@@ -31,6 +31,7 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
         .workers = miner_book_count_workers(view->books->miner_book, NULL, view_now(view)),
         .authority_key = handshakes_view(miners->handshakes).authority,
     };
+    stratum->hashrate = view_hashrate(view, NULL, stratum->totals.hashrate_10m);
     for (size_t i = 0; i < miners->listeners_count; i++) {
         uint16_t port = net_listener_port(miners->listeners[i]);
         if (port != 0) // else a Unix socket

@@ -6,7 +6,7 @@
 #include "node/books/miners/miner_book.h"
 #include "node/config/config.h"
 #include "node/config/host_port.h"
-#include "node/view/view.h"
+#include "node/view/view_hashrate.h"
 #include "stratum/stratum.h"
 
 struct stratum_totals view_stratum_totals(const struct view *view);
@@ -15,6 +15,7 @@ bool view_is_serving(const struct view *view);
 
 struct view_stratum {
     struct stratum_totals totals;
+    struct view_hashrate hashrate;
     const char *pause_effect; // what miners do while they are not served
     bool is_drained;
     struct worker_counts workers;

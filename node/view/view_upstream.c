@@ -34,15 +34,6 @@ bool view_split_is_idle(const struct view *view)
     return feeds.is_split_idle;
 }
 
-struct view_parts view_parts(const struct view *view, const struct script *payout)
-{
-    struct miner_parts parts = miner_book_parts(view->books->miner_book, payout, view_now(view));
-    // Another node of this pool credits the work as this one does.
-    if (parts.split > 0 && upstreams_is_own_pool(feeds_upstreams(view->mining->miners.feeds)))
-        return (struct view_parts){.pool = 1 - parts.solo, .solo = parts.solo};
-    return (struct view_parts){parts.pool, parts.solo_here, parts.split};
-}
-
 const char *view_pause_effect(const struct view *view)
 {
     struct feeds_view feeds;

@@ -45,11 +45,4 @@ bool view_split_is_idle(const struct view *view);
 // What miners do while they are not served, as a sentence.
 const char *view_pause_effect(const struct view *view);
 
-// How the hashrate of an address's miners at this node is divided. The sum is 1.
-struct view_parts {
-    double pool, solo;
-    double split; // for a fall-back pool that pays by itself
-};
-struct view_parts view_parts(const struct view *view, const struct script *payout);
-
 #endif

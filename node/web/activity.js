@@ -22,12 +22,13 @@ export function hasStopped({ workers_mining: mining, workers_silent: silent }) {
 
 /** @param {Activity} activity @param {number} now @returns {Figure[]} */
 function rateFigures(activity, now) {
-    const { last_share_at: last, history: { week } } = activity;
+    const { hashrate_10m: all, hashrate_here: here, last_share_at: last, history: { week } } = activity;
     const isNew = week.every(([begin, value]) => value === null || begin > now - DAY_S);
     return [
         // The average outlasts a connection.
         hasStopped(activity) ? { label: 'Now', value: hashrate(0) } :
-            { label: 'Last 10 minutes', value: hashrate(activity.hashrate_10m) },
+            { label: 'Last 10 minutes', value: hashrate(all),
+              note: here < all ? `${hashrate(here)} here, the rest for a fall-back pool` : undefined },
         { label: isNew ? 'So far' : '24 hours', value: hashrate(activity.hashrate_24h) },
         { label: 'Shares', value: count(activity.shares.accepted ?? 0) },
         { label: 'Last share', value: last === null ? 'none yet' : shortlyAgo(last, now) },

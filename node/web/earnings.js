@@ -268,10 +268,11 @@ function soloWords({ solo, hashrate: shared }) {
         `within a year: ${chance(solo.block_chance_year ?? 0)}.`;
 }
 
-/** @param {Api['Address']['earnings']} earnings @returns {string} Both parts of a split. */
-function splitWords({ split_hashrate: there, split_sats_per_day: sats, hashrate: shared }) {
-    return !(there > 0) ? '' : `Split: income and odds are for the ${hashrate(shared)} in this ` +
-        `pool. A fall-back pool gets ${hashrate(there)} and pays for that itself` +
+/** @param {Api['Address']['earnings']} earnings @returns {string} The part of another pool. */
+function splitWords({ split_hashrate: there, split_sats_per_day: sats, hashrate: shared, solo }) {
+    const here = hashrate(shared + (solo?.hashrate ?? 0));
+    return !(there > 0) ? '' : `Income and odds count only the ${here} that works here. ` +
+        `A fall-back pool gets ${hashrate(there)} and pays for that itself` +
         `${sats ? `: ${roughly(sats)} a day, if it mines this coin without a fee` : ''}.`;
 }
 

@@ -40,6 +40,9 @@ static void put_best_shares(struct sink *sink, const void *parent)
 
 static const struct column activity_columns[] = {
     INLINE(activity_page, view.figures, report_figures_schema),
+    COLUMN("hashrate_here", activity_page, view.hashrate.here, ESTIMATE,
+           "The part of `hashrate_10m` that works for this pool or solo, and not for another pool.",
+           .unit = UNIT_HASHRATE),
     NESTED("history", activity_page, history, report_fine_history_schema,
            "Hashrate and shares over time, the oldest entry first."),
     LIST("best_shares", put_best_shares, best_schema, "The ten best shares ever, the best first.",

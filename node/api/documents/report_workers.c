@@ -15,6 +15,10 @@ static const struct column facts_columns[] = {
         "split_percent", worker_facts, split_percent, COUNT,
         "Percentage of its time that a split gave to a fall-back pool at its last share; 0: none.",
         .max = 100),
+    COLUMN("fall_back_percent", worker_facts, foreign_percent, COUNT,
+           "Percentage of its work that went to a fall-back pool at its last share, in a split or "
+           "not.",
+           .max = 100),
     COLUMN_IGNORED_OPTIONS(worker_facts, ignored_options),
 };
 static const struct schema facts_schema = SCHEMA(worker_facts, facts_columns);

@@ -9,7 +9,8 @@
 
 // Records are saved in turns, so that the load on the disk and the event loop stays even.
 #define TURN_MS       INT64_C(1000)
-#define TURN_LARGE_MS INT64_C(100) // between the saves of workers in a large book
+#define TURN_LARGE_MS INT64_C(100)   // between the saves of workers in a large book
+#define PARTS_MS      INT64_C(10000) // between the walks for miner_book_parts in a large book
 #define HOUR_STEP_S   10
 #define KEEP_MS       INT64_C(60000)
 // A worker is silent after this multiple of its average time between shares.
@@ -182,6 +183,7 @@ static struct payout_group *group_new(struct now now)
     struct payout_group *group = memory_new(1, sizeof(*group));
     group->seen_at = now.wall;
     rate_init(&group->tally.rate, now.mono);
+    rate_init(&group->foreign_rate, now.mono);
     histories_init(group->histories);
     group->hour = (struct history){.count = 3600 / HOUR_STEP_S, .length_s = HOUR_STEP_S};
     return group;
@@ -357,6 +359,15 @@ bool worker_is_silent(const struct worker *worker, struct now now)
     return (double)silence_ms >= SILENT_SHARES * share_ms;
 }
 
+// Devices with one name can work for different pools, so they get the average of a minute's work.
+static void note_foreign(struct worker *worker, uint8_t percent, double hashes)
+{
+    double recent = worker->tally.rate.sums[RATE_1M];
+    double weight = worker->connections > 1 && recent > hashes ? hashes / recent : 1;
+    worker->foreign_percent += weight * (percent - worker->foreign_percent);
+    worker->facts.foreign_percent = (uint8_t)lround(worker->foreign_percent);
+}
+
 static void worker_add(const struct miner_book *book, struct worker *worker,
                        const struct stratum_checked_share *checked, double hashes, struct now now)
 {
@@ -371,6 +382,7 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
         worker_pace_add(&worker->pace, &worker->tally.rate, is_good ? hashes : 0, now);
     if (!is_good)
         return;
+    note_foreign(worker, checked->foreign_percent, hashes);
     worker->share_work = hashes;
     worker->silent_since = now.mono;
 }
@@ -418,6 +430,8 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
     struct payout_group *group = owner->group;
     tally_add(&group->tally, checked, hashes, now);
+    if (is_good && checked->foreign_percent > 0)
+        rate_add(&group->foreign_rate, hashes * checked->foreign_percent / 100, now.mono);
     struct worker *worker = worker_of_share(book, owner, checked, now);
     if (worker != NULL) {
         worker->facts.split_percent = checked->split_percent;
@@ -461,7 +475,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->by_name = map_new(options->env);
     book->hosts = map_new(options->env);
     book->sessions = map_new(options->env);
-    book->counts_until = book->left_out_until = book->loaded.mono = now.mono;
+    book->parts_until = book->counts_until = book->left_out_until = book->loaded.mono = now.mono;
     book->turn_at = book->workers_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
@@ -566,6 +580,12 @@ static void tick_book(struct miner_book *book, struct now now)
     if (book->workers.count >= WORKERS_COUNTED_AHEAD) {
         book->counts = miner_book_count_workers(book, NULL, now);
         book->counts_until = mono_after(now.mono, 2 * TURN_MS);
+    }
+    if (book->workers.count >= WORKERS_COUNTED_AHEAD &&
+        book->parts_until.ms <= book->counts_until.ms) {
+        book->parts_until = now.mono;
+        book->parts = miner_book_parts(book, NULL, RATE_10M, now);
+        book->parts_until = mono_after(book->counts_until, PARTS_MS);
     }
     // A float cannot add up millions of single shares. Saving settles the other histories.
     histories_settle(book->whole->histories);

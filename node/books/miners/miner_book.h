@@ -76,6 +76,7 @@ struct miner_view {
     size_t workers_count;
     uint32_t connections;
     struct miner_figures figures;
+    double foreign_hashrate_1d; // the part of the day's average that went to fall-back pools
 };
 
 // The states of a worker, the most urgent first.
@@ -98,6 +99,7 @@ struct worker_facts {
     struct team team;                                 // its name is "" for none
     uint8_t solo_percent;                             // not saved
     uint8_t split_percent;                            // at its last share; not saved
+    uint8_t foreign_percent;                          // at its last share
     char ignored_options[MINER_OPTIONS_IGNORED_SIZE]; // not saved
 };
 
@@ -143,15 +145,18 @@ void miner_book_each_worker(const struct miner_book *book, const struct script *
                             struct now now,
                             void (*visit)(void *context, const struct worker_view *view),
                             void *context);
-// Parts of an address's hashrate, from 0 to 1. The sum of the first three is 1.
+// Parts of a hashrate, from 0 to 1, by the way in which each worker's time was divided at its last
+// share. The sum of the first three is 1.
 struct miner_parts {
     double pool;
     double solo_here; // at this node
-    double split;     // for a fall-back pool
+    double foreign;   // for a fall-back pool, in a split or not
     double solo;      // here and there
 };
+// payout: NULL for all addresses. From WORKERS_COUNTED_AHEAD on, those are the parts of ten minutes
+// that miner_book_tick has found a few seconds ago.
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
-                                    struct now now);
+                                    enum rate_span span, struct now now);
 bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
                             const char *name, struct now now, struct worker_view *view);
 

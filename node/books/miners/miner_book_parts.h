@@ -69,6 +69,7 @@ struct worker {
     struct tally tally;
     struct worker_pace pace; // not saved
     double share_work;       // hashes of its last accepted share
+    double foreign_percent;  // facts.foreign_percent before it is rounded
     // By enum miner_history. What a share changes ends here.
     struct history histories[2];
     double speed; // of one device, as several can mine under one name
@@ -89,6 +90,7 @@ struct payout_group {
     TAILQ_ENTRY(payout_group) entry; // in book->idle_groups, while it has no connection
     struct wall_time seen_at;
     struct tally tally;
+    struct rate foreign_rate;    // the part of tally.rate for fall-back pools
     struct history histories[2]; // by enum miner_history
     struct history hour;         // not saved
     bool is_changed;             // since it was last saved
@@ -122,6 +124,9 @@ struct miner_book {
     // The workers of a large book by state, as the last step of the rounds has counted them.
     struct worker_counts counts;
     struct mono_time counts_until;
+    // The same for the parts of its hashrate.
+    struct miner_parts parts;
+    struct mono_time parts_until;
     struct round groups_round, workers_round, histories_round;
 };
 

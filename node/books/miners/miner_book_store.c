@@ -136,6 +136,12 @@ static void address_start_fields(struct codec *codec, struct payout_group *group
     tally_fields(codec, &group->tally, shape, now);
 }
 
+// False at the end of a record of an earlier release.
+static bool continues(struct codec *codec)
+{
+    return !codec_is_reading(codec) || codec_has_more(codec);
+}
+
 // Returns the number of workers that follow: 0, except in the records of earlier releases.
 static uint32_t address_fields(struct codec *codec, struct payout_group *group,
                                struct tally_shape shape, struct now now)
@@ -146,8 +152,13 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
     history_fields(codec, &group->histories[MINER_WEEK], true);
     codec_u32(codec, "workers", &workers);
     // The records of earlier releases end here, or continue with their workers.
-    if (workers == 0 && (!codec_is_reading(codec) || codec_has_more(codec)))
+    if (workers == 0 && continues(codec))
         best_shares_fields(codec, &group->best);
+    group->foreign_rate.started = group->tally.rate.started;
+    if (workers == 0 && continues(codec)) {
+        past_field(codec, "foreign_at", &group->foreign_rate.at, now);
+        codec_double(codec, "foreign_sum", &group->foreign_rate.sums[RATE_1D]);
+    }
     return workers;
 }
 
@@ -186,6 +197,12 @@ static void worker_fields(struct codec *codec, struct worker *worker, struct tal
     worker_base_fields(codec, worker, shape, now);
     hashes_field(codec, "speed", &worker->speed);
     hashes_field(codec, "share_work", &worker->share_work);
+    if (!continues(codec))
+        return;
+    uint8_t percent = worker->facts.foreign_percent;
+    codec_u8(codec, "foreign_percent", &percent);
+    if (codec_is_reading(codec) && percent <= 100)
+        worker->foreign_percent = worker->facts.foreign_percent = percent;
 }
 
 static void put(const struct miner_book *book, enum record_kind kind, struct bytes_view key,

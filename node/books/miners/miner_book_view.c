@@ -21,6 +21,7 @@ static void view_group(const struct payout_group *group, struct now now, struct 
     view->workers_count = group->workers.count;
     view->connections = group->connections;
     view_tally(&group->tally, now, &view->figures);
+    view->foreign_hashrate_1d = rate_get(&group->foreign_rate, RATE_1D, now.mono);
 }
 
 size_t miner_book_count(const struct miner_book *book)
@@ -169,24 +170,26 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
 }
 
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
-                                    struct now now)
+                                    enum rate_span span, struct now now)
 {
+    if (payout == NULL && !mono_is_due(book->parts_until, now))
+        return book->parts;
     struct worker_walk walk = walk_of(book, payout);
     struct miner_parts sums = {.pool = 0};
     double all = 0;
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        double hashrate = rate_get(&worker->tally.rate, RATE_1H, now.mono);
+        double hashrate = rate_get(&worker->tally.rate, span, now.mono);
         double solo = worker->facts.solo_percent / 100.0,
-               split = worker->facts.split_percent / 100.0;
-        sums.pool += hashrate * (1 - split) * (1 - solo);
-        sums.solo_here += hashrate * (1 - split) * solo;
-        sums.split += hashrate * split;
+               foreign = worker->facts.foreign_percent / 100.0;
+        sums.pool += hashrate * (1 - foreign) * (1 - solo);
+        sums.solo_here += hashrate * (1 - foreign) * solo;
+        sums.foreign += hashrate * foreign;
         sums.solo += hashrate * solo;
         all += hashrate;
     }
     if (!(all > 0))
         return (struct miner_parts){.pool = 1};
-    return (struct miner_parts){sums.pool / all, sums.solo_here / all, sums.split / all,
+    return (struct miner_parts){sums.pool / all, sums.solo_here / all, sums.foreign / all,
                                 sums.solo / all};
 }
 

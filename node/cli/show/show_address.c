@@ -83,9 +83,14 @@ static void show_earnings(struct json_value document, struct show_out *out)
     if (show_get_number(document, "connections") == 0 &&
         !show_get_bool(json_get(document, "credited"), "is_elsewhere"))
         return;
+    bool has_fall_back = show_get_double(earnings, "split_hashrate") > 0;
+    bool is_divided = has_fall_back || json_is_object(solo);
+    if (has_fall_back)
+        show_line(out, "fall-back", "another pool gets %s, which odds and income leave out",
+                  show_get_hashrate(earnings, "split_hashrate").value);
     if (show_get_double(earnings, "hashrate") > 0 && is_paid_often(earnings))
-        show_line(out, "per day", "%s on average at this hashrate",
-                  show_daily_income(earnings, 1, out).value);
+        show_line(out, "per day", "%s on average at %s", show_daily_income(earnings, 1, out).value,
+                  is_divided ? show_get_hashrate(earnings, "hashrate").value : "this hashrate");
     else if (show_get_double(earnings, "hashrate") > 0)
         show_line(out, "long run", "%s a day on average; nothing arrives between payments",
                   show_daily_income(earnings, 1, out).value);

@@ -220,7 +220,10 @@ void show_add_mode(struct text_table *table, struct json_value row, const struct
     char mode[32];
     snprintf(mode, sizeof(mode), "solo %" PRId64 " %%", solo);
     const char *here = solo == 0 ? "pool" : solo < 100 ? mode : "solo";
-    if (split > 0)
+    int64_t away = show_get_number(row, "fall_back_percent");
+    if (away > split)
+        text_table_add_format(table, "fall-back %" PRId64 " %%", away);
+    else if (split > 0)
         text_table_add_format(table, "%s, split %" PRId64 " %%", here, split);
     else
         text_table_add(table, here);
@@ -230,7 +233,7 @@ bool show_has_mode(struct json_value array)
 {
     struct json_value v = json_first(array);
     while (json_exists(v) && show_get_number(v, "solo_percent") == 0 &&
-           show_get_number(v, "split_percent") == 0)
+           show_get_number(v, "split_percent") == 0 && show_get_number(v, "fall_back_percent") == 0)
         v = json_next(v);
     return json_exists(v);
 }

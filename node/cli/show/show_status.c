@@ -85,7 +85,9 @@ static void show_fall_back_pools(struct json_value upstream, struct show_out *ou
 static void show_fall_back(struct json_value upstream, struct show_out *out)
 {
     int64_t percent = show_get_number(upstream, "split_percent");
-    if (percent > 0)
+    if (percent > 0 && show_get_bool(upstream, "is_away"))
+        show_line(out, "split", "suspended until the miners return from the fall-back pool");
+    else if (percent > 0)
         show_line(out, "split",
                   "%" PRId64 " %% for a fall-back pool (1 h: %s), %" PRId64 " %% for this pool",
                   percent, show_get_hashrate(upstream, "hashrate_1h").value, 100 - percent);
@@ -96,6 +98,14 @@ static void show_fall_back(struct json_value upstream, struct show_out *out)
     if (lost > 0)
         show_line(out, "fall-back", "%lld %s lost with failed connections", (long long)lost,
                   lost == 1 ? "share" : "shares");
+}
+
+// The node can be of an earlier release, which reports only the hashrate of the devices.
+static double hashrate_here(struct json_value stratum)
+{
+    return json_exists(json_get(stratum, "hashrate_here"))
+               ? show_get_double(stratum, "hashrate_here")
+               : show_get_double(stratum, "hashrate_10m");
 }
 
 static void show_miners_summary(struct json_value document, struct show_out *out)
@@ -113,6 +123,9 @@ static void show_miners_summary(struct json_value document, struct show_out *out
                   show_get_hashrate(stratum, "hashrate_10m").value);
     else
         show_line(out, "miners", "%" PRId64 " connected, %" PRId64 " mining", connected, mining);
+    if (mining > 0 && hashrate_here(stratum) < show_get_double(stratum, "hashrate_10m"))
+        show_line(out, "", "%s of that works here, the rest for a fall-back pool",
+                  show_get_hashrate(stratum, "hashrate_here").value);
     show_idle(stratum, out, ": shoal workers");
 }
 
@@ -133,24 +146,28 @@ static void show_rare_payments(struct json_value document, double hashrate, stru
         show_line(out, "", "%s: one in %s on average", out->aux_name, show_average(aux_s).value);
 }
 
-// The daily income of all miners of this node, or without any, of the document's hashrate.
+// The daily income of the hashrate that works here, or without any miners, of the document's.
 static void show_earnings(struct json_value document, struct show_out *out)
 {
-    struct json_value income = json_get(document, "income");
-    double base = show_get_double(income, "hashrate");
-    double own = show_get_double(json_get(document, "stratum"), "hashrate_10m");
-    double hashrate = own > 0 ? own : base;
+    struct json_value income = json_get(document, "income"),
+                      stratum = json_get(document, "stratum");
+    double base = show_get_double(income, "hashrate"), here = hashrate_here(stratum);
+    double shared = here - show_get_double(stratum, "hashrate_solo");
+    double hashrate = show_get_double(stratum, "hashrate_10m") > 0 ? here : base;
     char rate[UNITS_TEXT_SIZE];
-    if (!(base > 0) || !json_is_present(json_get(income, "sats_per_day")))
+    if (!(base > 0) || !(hashrate > 0) || !json_is_present(json_get(income, "sats_per_day")))
         return;
-    double block_s = show_get_double(json_get(document, "job"), "expected_s");
+    bool is_solo = here > 0 && !(shared > 0);
+    double block_s = is_solo ? 0 : show_get_double(json_get(document, "job"), "expected_s");
     bool is_frequent = block_s > 0 && block_s <= SHOW_RARE_S;
+    const char *condition = is_solo ? "; paid only for a block that these miners find"
+                                    : "; paid only when the pool finds a block";
     if (block_s > SHOW_RARE_S)
-        show_rare_payments(document, own, out);
+        show_rare_payments(document, shared, out);
     units_hashrate(hashrate, rate);
     show_line(out, is_frequent ? "earnings" : "long run", "%s a day for %s, on average%s",
               show_daily_income(income, hashrate / base, out).value, rate,
-              is_frequent ? "" : "; paid only when the pool finds a block");
+              is_frequent ? "" : condition);
 }
 
 // Shows a block that miners still work on, although its daemons have failed. False for any other.
