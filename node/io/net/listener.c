@@ -63,6 +63,15 @@ static int descriptor_limit(bool is_patient)
     return (int)(limit.rlim_cur - reserve);
 }
 
+bool net_connection_demote(struct net_connection *connection)
+{
+    uv_os_fd_t descriptor = -1;
+    connection->is_patient = true;
+    connection->is_preferred = false;
+    return uv_fileno(&connection->uv.handle, &descriptor) == 0 &&
+           descriptor < descriptor_limit(true) / 2;
+}
+
 static bool is_beyond_limits(struct net_listener *listener, struct net_connection *connection)
 {
     size_t connections_max = listener->options.connections_max;

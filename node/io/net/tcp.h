@@ -94,6 +94,9 @@ void net_connection_begin(struct net_connection *connection,
                           const struct net_connection_events *events, void *context);
 // Serves the connection before the new ones of a patient listener.
 void net_connection_prefer(struct net_connection *connection);
+// Serves the connection like a new one of a patient listener. Returns false if its descriptor is in
+// the upper half of those that the process may have, which such connections should leave to others.
+bool net_connection_demote(struct net_connection *connection);
 // Passes an open connection to another owner: all later events go to `events` with `context`.
 void net_connection_hand_over(struct net_connection *connection,
                               const struct net_connection_events *events, void *context);

@@ -1,4 +1,5 @@
 // Turns of the loop while many clients send at once.
+#include <sys/resource.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -58,15 +59,27 @@ static void on_accepted(void *context, struct net_connection *connection)
         net_loop_stop(crowd->pair.loop);
 }
 
-static void preferred_connection_does_not_wait_until_a_burst_is_read(void **state)
+static void demote_all(const struct crowd *crowd)
 {
-    (void)state;
+    struct rlimit usual;
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &usual), 0);
+    rlim_t last = (rlim_t)net_connection_descriptor(crowd->connections[CLIENTS - 1]);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){2 * last, usual.rlim_max}), 0);
+    size_t in_lower_half = 0;
+    for (size_t i = 0; i < CLIENTS; i++)
+        in_lower_half += net_connection_demote(crowd->connections[i]);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &usual), 0);
+    assert_in_range(in_lower_half, 1, CLIENTS - 1);
+}
+
+static void assert_preferred_is_read_early(bool is_listener_patient)
+{
     struct crowd crowd = {.accepted_count = 0};
     int clients[CLIENTS];
     struct error error = {0};
     tcp_pair_init(&crowd.pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
-                                               .is_patient = true,
+                                               .is_patient = is_listener_patient,
                                                .accepted = on_accepted,
                                                .context = &crowd,
                                                .log = crowd.pair.log};
@@ -75,6 +88,8 @@ static void preferred_connection_does_not_wait_until_a_burst_is_read(void **stat
     for (size_t i = 0; i < CLIENTS; i++)
         clients[i] = plain_client(net_listener_port(listener));
     net_loop_run(crowd.pair.loop);
+    if (!is_listener_patient)
+        demote_all(&crowd);
     crowd.preferred = crowd.connections[CLIENTS - 1];
     net_connection_prefer(crowd.preferred);
     for (size_t i = 0; i < CLIENTS; i++)
@@ -88,10 +103,23 @@ static void preferred_connection_does_not_wait_until_a_burst_is_read(void **stat
     tcp_pair_clear(&crowd.pair);
 }
 
+static void preferred_connection_does_not_wait_until_a_burst_is_read(void **state)
+{
+    (void)state;
+    assert_preferred_is_read_early(true);
+}
+
+static void demoted_connections_wait_and_get_half_of_the_descriptors(void **state)
+{
+    (void)state;
+    assert_preferred_is_read_early(false);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(preferred_connection_does_not_wait_until_a_burst_is_read),
+        cmocka_unit_test(demoted_connections_wait_and_get_half_of_the_descriptors),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
