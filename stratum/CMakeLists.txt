@@ -6,9 +6,9 @@ shoal_library(shoal_stratum_v2
 
 # Stratum V1 and V2 as an engine without I/O.
 shoal_library(shoal_stratum
-  SOURCES assign.c ban.c channel.c device.c engine.c extranonce.c failover.c feed.c job.c line.c
-    login.c login_fields.c miner_kind.c miner_options.c offer.c option_guess.c option_text.c
-    protocol.c rank.c rate.c receive.c report.c restore.c resume.c save.c save_fields.c
-    schedule.c session.c slice.c split.c stratum.c submit.c upstream.c user_name.c v1.c
-    v2_channel.c v2_detect.c v2_job.c v2_session.c
+  SOURCES assign.c ban.c channel.c device.c engine.c extranonce.c failover.c feed.c guests.c
+    job.c line.c login.c login_fields.c miner_kind.c miner_options.c offer.c option_guess.c
+    option_text.c protocol.c rank.c rate.c receive.c report.c restore.c resume.c save.c
+    save_fields.c schedule.c session.c slice.c split.c stratum.c submit.c upstream.c
+    user_name.c v1.c v2_channel.c v2_detect.c v2_job.c v2_session.c
   LINKS shoal_stratum_v2 shoal_base shoal_pow shoal_coin m)

@@ -9,8 +9,8 @@
 #include "node/coin/address.h"
 #include "stratum/engine.h"
 
-#define V2_COINBASE_MAX 65000 // its messages have 16-bit lengths
-#define LOG_AGAIN_MS    600000
+#define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
+#define REPEAT_MS       600000 // of a log line
 #define RETRY_MS        120000 // refused firmware tries again within a minute
 // Merkle branches of a full block. A job is measured with at least as many, so that a device is not
 // admitted for the empty job of each block and refused for the next one.
@@ -27,7 +27,8 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
 {
     const struct aux_chain *aux = channel->session->engine->config.aux_chain;
     struct stratum_refused_device device = {.time = channel->session->engine->now.wall,
-                                            .kind = channel->session->kind->name};
+                                            .kind = channel->session->kind->name,
+                                            .is_guest = channel->session->peer.is_guest};
     _Static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
     if (aux != NULL)
         address_encode(&aux->params, &channel->paid->payee.aux, device.aux_address);
@@ -44,7 +45,8 @@ static void record(struct channel *channel, uint32_t coinbase_max, const char *r
     struct stratum_refused_device device = device_describe(channel, reason);
     device.coinbase_max = coinbase_max;
     // A device that reconnects every minute is reported once.
-    if (refused_ring_add(&stratum->refused, &device, stratum->now.mono) ||
+    if (refused_ring_add(&session_entrance(channel->session)->refused, &device,
+                         stratum->now.mono) ||
         channel->session->kind->failover == MINER_FAILS_ON_ERROR)
         stratum->events.device_refused(stratum->events.context, &device);
 }
@@ -147,10 +149,10 @@ static void report(const struct channel *channel, const char *reason, const char
 {
     struct stratum *stratum = channel->session->engine;
     struct stratum_refused_device device = device_describe(channel, reason);
-    if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
-        log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
-                  LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason),
-                  LOG_TEXT("limit", limit));
+    if (refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono))
+        log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
+                  "channel refused", LOG_TEXT("address", channel->session->peer.text),
+                  LOG_TEXT("why", reason), LOG_TEXT("limit", limit));
 }
 
 void device_report(const struct channel *channel, const char *reason)
@@ -194,10 +196,11 @@ bool device_check(struct channel *channel, const struct request_id *id)
               kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares", remedy.text,
               solo_remedy(channel));
     if (is_trusted(channel)) {
-        log_event(
-            stratum->env->log, LOG_WARN, "stratum", "device accepted despite its coinbase limit",
-            LOG_TEXT("address", channel->session->peer.text),
-            LOG_TEXT("user_agent", channel->session->user_agent), LOG_TEXT("why", error.text));
+        log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
+                  "device accepted despite its coinbase limit",
+                  LOG_TEXT("address", channel->session->peer.text),
+                  LOG_TEXT("user_agent", channel->session->user_agent),
+                  LOG_TEXT("why", error.text));
         channel->is_device_overridden = true;
         return true;
     }
@@ -222,13 +225,15 @@ void device_report_too_easy(struct channel *channel, double difficulty)
               stratum->config.pool_name, difficulty,
               is_of_kind ? channel->session->kind->name : "this miner", minimum);
     struct stratum_refused_device device = device_describe(channel, error.text);
-    if (is_of_kind && !refused_ring_add(&stratum->refused, &device, stratum->now.mono))
+    if (is_of_kind &&
+        !refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono))
         return;
-    log_event(
-        stratum->env->log, LOG_WARN, "stratum", "jobs are below the miner's minimum difficulty",
-        LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("user", channel->user.text),
-        LOG_TEXT("device", channel->session->kind->name), LOG_NUMBER("minimum", minimum),
-        LOG_NUMBER("difficulty", difficulty), LOG_TEXT("why", error.text));
+    log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
+              "jobs are below the miner's minimum difficulty",
+              LOG_TEXT("address", channel->session->peer.text),
+              LOG_TEXT("user", channel->user.text),
+              LOG_TEXT("device", channel->session->kind->name), LOG_NUMBER("minimum", minimum),
+              LOG_NUMBER("difficulty", difficulty), LOG_TEXT("why", error.text));
 }
 
 void device_refuse_spoiler(struct channel *channel, const struct job *job)
@@ -248,10 +253,15 @@ void device_refuse_spoiler(struct channel *channel, const struct job *job)
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context)
 {
-    const struct refused_ring *ring = &stratum->refused;
-    for (size_t i = 0; i < ring->order.count; i++)
-        visitor(context,
-                &ring->entries[ring_from_newest(&ring->order, i, STRATUM_REFUSED_MAX)].device);
+    const struct refused_ring *rings[] = {&stratum->entrance.refused,
+                                          &stratum->guests.entrance.refused};
+    size_t left = STRATUM_REFUSED_MAX;
+    for (size_t n = 0; n < 2; n++) {
+        const struct refused_ring *ring = rings[n];
+        for (size_t i = 0; i < ring->order.count && left > 0; i++, left--)
+            visitor(context,
+                    &ring->entries[ring_from_newest(&ring->order, i, STRATUM_REFUSED_MAX)].device);
+    }
 }
 
 // Compares hosts without ports.
@@ -268,7 +278,7 @@ static bool is_same_host(const char *a, const char *b)
 
 struct refused_entry *device_find_refusal(const struct session *session)
 {
-    struct refused_ring *ring = &session->engine->refused;
+    struct refused_ring *ring = &session_entrance(session)->refused;
     for (size_t i = 0; i < ring->order.count; i++) {
         struct refused_entry *entry = &ring->entries[i];
         if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS &&
@@ -304,7 +314,7 @@ static struct refused_entry *find(struct refused_ring *ring,
 static struct refused_entry *add(struct refused_ring *ring, struct mono_time now)
 {
     struct refused_entry *entry = &ring->entries[ring_push(&ring->order, STRATUM_REFUSED_MAX)];
-    entry->logged_at.ms = now.ms - LOG_AGAIN_MS;
+    entry->logged_at.ms = now.ms - REPEAT_MS;
     return entry;
 }
 
@@ -320,7 +330,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
     entry->refused_at = now;
     if (is_shared)
         entry->device.user[owner_size(device->user)] = '\0';
-    if (now.ms - entry->logged_at.ms < LOG_AGAIN_MS ||
+    if (now.ms - entry->logged_at.ms < REPEAT_MS ||
         !token_bucket_take(&ring->log_lines, &log_limit, 1, now))
         return false;
     entry->logged_at = now;

@@ -93,6 +93,11 @@ size_t engine_miners(const struct stratum *stratum)
     return stratum->slots_used + stratum->channels_further;
 }
 
+struct entrance *engine_entrance(struct stratum *stratum, bool is_guest)
+{
+    return is_guest ? &stratum->guests.entrance : &stratum->entrance;
+}
+
 void engine_release_work(struct stratum *stratum, struct workbase *work)
 {
     if (work == NULL || --work->refs > 0)

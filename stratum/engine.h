@@ -6,7 +6,9 @@
 #ifndef SHOAL_STRATUM_ENGINE_H
 #define SHOAL_STRATUM_ENGINE_H
 
+#include <sys/queue.h>
 #include "node/base/limits.h"
+#include "node/base/log_limit.h"
 #include "node/base/map.h"
 #include "node/base/ring.h"
 #include "node/base/token_bucket.h"
@@ -161,13 +163,15 @@ struct session {
     uint64_t id;
     struct stratum_peer peer;
     struct session *next_closed;
+    TAILQ_ENTRY(session) guest; // in a list of struct guests, if it is one
 
     bool has_line; // received a first valid line
     bool is_subscribed;
     bool takes_extranonce; // mining.set_extranonce can change it
     bool is_closed;
-    bool is_failing_over; // refused, and closed in a moment; see failover_begin
-    bool is_orphan;       // the connection has ended; received lines are still processed
+    bool is_failing_over;  // refused, and closed in a moment; see failover_begin
+    bool is_orphan;        // the connection has ended; received lines are still processed
+    bool is_working_guest; // tells its list
     uint8_t junk_lines;
     enum stratum_close close_reason;
     uint32_t channels_count; // of `channels`; here it needs no padding
@@ -236,7 +240,8 @@ struct answer_queue {
     struct ring order;
 };
 
-// Channels of the class RANK_FIRST, then the others; within a class the highest hashrate first.
+// Channels of the class RANK_FIRST, then the others; within a class the highest hashrate first, and
+// guests last.
 struct channel_ranking {
     struct ranked {
         uint64_t channel; // its id
@@ -279,6 +284,22 @@ struct refused_ring {
     } entries[STRATUM_REFUSED_MAX];
     struct ring order;
     struct token_bucket log_lines;
+};
+
+// The owner's miners have one of these, and the guests another.
+struct entrance {
+    struct ban_table *bans;
+    struct token_bucket connections;
+    struct refused_ring refused;
+};
+
+struct guests {
+    struct entrance entrance;
+    TAILQ_HEAD(guest_list, session) idle; // without an accepted share, the oldest first
+    struct guest_list working;            // the others, the one with the oldest last share first
+    uint32_t count;                       // in both lists
+    uint32_t parked_count;
+    struct log_budget log_lines;
 };
 
 struct stratum {
@@ -326,7 +347,6 @@ struct stratum {
     const char *pause_reason; // why there is no own work; NULL if there is
     bool is_holding;          // miners may connect nevertheless
     bool is_draining;
-    struct token_bucket connections;
     struct mono_time housekeeping_at;
 
     struct offers offers;
@@ -334,10 +354,11 @@ struct stratum {
     bool are_jobs_deferred;
     struct answer_queue answers;
     struct hashing hashing;
-    struct refused_ring refused;
-    struct refused_ring strangers; // clients that are not miners
-    struct ban_table *bans;
-    struct mono_time offended_at; // when any miner committed an offence last
+    struct entrance entrance; // of the owner's miners; its table also has the operator's bans
+    struct guests guests;
+    struct mono_time refusing_until; // see `refusing` in struct stratum_totals
+    struct refused_ring strangers;   // clients that are not miners
+    struct mono_time offended_at;    // when any miner committed an offence last
     struct rate rate;
     struct rate pool_rate;        // of work that the pool credits: neither solo nor of other feeds
     struct rate foreign_rate;     // of work for other feeds
@@ -352,11 +373,28 @@ struct channel *engine_channel(const struct stratum *stratum, uint64_t id); // t
 void engine_prefetch(const struct stratum *stratum, uint64_t id); // of a session or its channel
 // Connections without a channel count as one.
 size_t engine_miners(const struct stratum *stratum);
+struct entrance *engine_entrance(struct stratum *stratum, bool is_guest);
 // Checks the limits for one more miner from this address, and counts it among those per second.
-enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_peer *peer);
-void engine_count_refusal(struct stratum *stratum, enum stratum_refusal refusal);
+// Guests may have to leave for it.
+enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_peer *peer,
+                                  bool is_connection);
+void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *peer,
+                          enum stratum_refusal refusal);
 void engine_release_work(struct stratum *stratum, struct workbase *work);
 void engine_release_job(struct stratum *stratum, struct job *job); // job.c; accepts NULL
+
+// guests.c. The functions for a session ignore one that is no guest.
+void guests_add(struct session *session);
+void guests_remove(struct session *session);
+void guests_note_share(struct session *session); // an accepted one
+// True if there is a place for one more miner, or guests_give_way may find one.
+bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer);
+// Closes guests until this miner has a place. Returns false if it gets none.
+bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer);
+// Lowers the rates of shares that guests want to their part of the node's. Returns by how much.
+double guests_limit_rates(struct stratum *stratum);
+// The part of a shared limit up to which this miner may fill it.
+uint32_t guests_part(const struct stratum_peer *peer, uint32_t limit);
 
 // rank.c. The caller frees the arrays.
 struct channel **rank_list_channels(const struct stratum *stratum, size_t *count);
@@ -368,6 +406,9 @@ struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose 
 // session.c
 struct session *session_open(struct stratum *stratum, const struct stratum_peer *peer);
 void session_free(struct session *session);
+struct entrance *session_entrance(const struct session *session);
+enum log_level session_log_level(const struct session *session,
+                                 enum log_level level); // see stratum_log_level
 // Reports the closing by event. The memory is freed in engine_leave.
 void session_close(struct session *session, enum stratum_close reason);
 // The buffer for the session's next bytes. Write complete lines or frames only.
@@ -456,7 +497,7 @@ bool resume_is_possible(const struct session *session);
 // Makes an open session known by its present name, or ends that.
 void resume_add(struct session *session);
 void resume_remove(const struct session *session);
-void resume_park(struct session *session);
+void resume_park(struct session *session); // takes ownership
 // Restores extranonce and jobs of the lost session with this name (24 hex digits).
 bool resume_adopt(struct session *session, const struct line_value *name);
 void resume_expire(struct stratum *stratum, bool is_all);

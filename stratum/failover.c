@@ -12,9 +12,10 @@ void failover_begin(struct session *session, const char *user)
     struct stratum *stratum = session->engine;
     session->is_failing_over = session->kind->failover != MINER_FAILS_ON_ERROR;
     // The time doubles, so that the miner shows the message and does not reconnect at once.
-    int64_t wait_ms = session->is_failing_over
-                          ? CLOSE_MS
-                          : ban_user_backoff_ms(stratum->bans, user, stratum->now.mono);
+    int64_t wait_ms =
+        session->is_failing_over
+            ? CLOSE_MS
+            : ban_user_backoff_ms(session_entrance(session)->bans, user, stratum->now.mono);
     session->authorize_by = mono_after(stratum->now.mono, wait_ms);
     session_reschedule(session);
 }

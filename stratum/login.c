@@ -41,10 +41,11 @@ static void record(struct channel *channel, const struct login *login, const cha
     snprintf(device.user, sizeof(device.user), "%s", is_secret ? "(a private key)" : name->text);
     snprintf(device.aux_address, sizeof(device.aux_address), "%s",
              address_typed_is_secret(aux, strlen(aux)) ? "(a private key)" : aux);
-    bool is_due = refused_ring_add(&stratum->refused, &device, stratum->now.mono);
-    log_event(stratum->env->log, is_due ? LOG_WARN : LOG_DEBUG, "stratum", "user name refused",
-              LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("user", device.user),
-              LOG_TEXT("why", why));
+    bool is_due =
+        refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono);
+    log_event(stratum->env->log, is_due ? session_log_level(channel->session, LOG_WARN) : LOG_DEBUG,
+              "stratum", "user name refused", LOG_TEXT("address", channel->session->peer.text),
+              LOG_TEXT("user", device.user), LOG_TEXT("why", why));
     if (!session_has_miner(channel->session))
         failover_begin(channel->session, name->text);
 }
@@ -131,7 +132,8 @@ static void report_ignored(struct channel *channel, const struct login_fields *f
     struct log *log = channel->session->engine->env->log;
     const char *peer = channel->session->peer.text;
     if (fields->bad_team_in != NULL)
-        log_event(log, LOG_INFO, "stratum", "invalid team name ignored", LOG_TEXT("address", peer),
+        log_event(log, session_log_level(channel->session, LOG_INFO), "stratum",
+                  "invalid team name ignored", LOG_TEXT("address", peer),
                   LOG_TEXT("user", channel->user.text), LOG_TEXT("where", fields->bad_team_in),
                   LOG_TEXT("rule", TEAM_NAME_RULE));
     else if (fields->ignored[0] != '\0')

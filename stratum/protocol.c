@@ -38,13 +38,15 @@ static bool begins_with(const char *text, size_t size, const char *word, size_t 
 static void report(struct session *session, const struct protocol *protocol)
 {
     struct stratum *stratum = session->engine;
-    struct stratum_refused_device device = {.time = stratum->now.wall, .kind = protocol->client};
+    struct stratum_refused_device device = {
+        .time = stratum->now.wall, .kind = protocol->client, .is_guest = session->peer.is_guest};
     snprintf(device.address, sizeof(device.address), "%s", session->peer.text);
     snprintf(device.reason, sizeof(device.reason), "%s", protocol->advice);
-    struct refused_ring *ring = protocol->is_setting ? &stratum->refused : &stratum->strangers;
+    struct refused_ring *ring =
+        protocol->is_setting ? &session_entrance(session)->refused : &stratum->strangers;
     bool is_due = refused_ring_add(ring, &device, stratum->now.mono);
     enum log_level level = protocol->is_setting ? LOG_WARN : LOG_INFO;
-    log_event(stratum->env->log, is_due ? level : LOG_DEBUG, "stratum",
+    log_event(stratum->env->log, is_due ? session_log_level(session, level) : LOG_DEBUG, "stratum",
               "connection is not Stratum V1", LOG_TEXT("address", session->peer.text),
               LOG_TEXT("device", protocol->client), LOG_TEXT("why", protocol->advice));
 }

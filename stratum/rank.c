@@ -8,6 +8,7 @@
 #define DIGIT_BITS 8
 #define DIGITS     (1u << DIGIT_BITS)
 #define KEY_LATER  (UINT32_C(1) << 31)
+#define KEY_GUEST  (UINT32_C(1) << 30)
 
 struct channel **rank_list_channels(const struct stratum *stratum, size_t *count)
 {
@@ -26,13 +27,16 @@ struct channel **rank_list_channels(const struct stratum *stratum, size_t *count
     return channels;
 }
 
-// The bits of positive floats are in the order of their values.
-static uint32_t make_key(const struct channel *channel, enum rank_class class)
+// The bits of positive floats are in the order of their values. The session is in no cache, so it
+// is read only at a node with guests.
+static uint32_t make_key(const struct channel *channel, enum rank_class class, bool has_guests)
 {
     float hashrate = (float)channel_hashrate(channel);
     uint32_t bits;
     memcpy(&bits, &hashrate, sizeof(bits));
-    return (~bits & ~KEY_LATER) | (class == RANK_LATER ? KEY_LATER : 0);
+    bool is_guest = has_guests && channel->session->peer.is_guest;
+    return (~bits & ~KEY_LATER) >> 1 | (is_guest ? KEY_GUEST : 0) |
+           (class == RANK_LATER ? KEY_LATER : 0);
 }
 
 // One pass of a radix sort; it keeps the order of equal digits.
@@ -65,8 +69,8 @@ struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose 
         enum rank_class class = choose(context, channels[i]);
         if (class == RANK_NONE)
             continue;
-        ranking.items[ranking.count++] =
-            (struct ranked){channels[i]->id, make_key(channels[i], class), (uint32_t)i};
+        ranking.items[ranking.count++] = (struct ranked){
+            channels[i]->id, make_key(channels[i], class, stratum->guests.count > 0), (uint32_t)i};
         ranking.first_count += class == RANK_FIRST ? 1 : 0;
     }
     free(channels);

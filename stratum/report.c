@@ -117,11 +117,13 @@ struct stratum_device stratum_line_device(const struct stratum_session_line *lin
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context)
 {
-    size_t cursor = 0;
+    const struct ban_table *tables[] = {stratum->entrance.bans, stratum->guests.entrance.bans};
     struct ip address;
     struct mono_time until;
-    while (ban_next(stratum->bans, &cursor, now.mono, &address, &until))
-        visitor(context, &address, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
+    for (size_t i = 0; i < 2; i++) {
+        for (size_t cursor = 0; ban_next(tables[i], &cursor, now.mono, &address, &until);)
+            visitor(context, &address, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
+    }
 }
 
 const char *stratum_verdict_text(enum stratum_verdict verdict)
@@ -186,6 +188,7 @@ const char *stratum_close_text(enum stratum_close reason)
         [STRATUM_CLOSE_BUSY] = "the node was too busy for the handshake",
         [STRATUM_CLOSE_OPERATOR] = "disconnected by the operator",
         [STRATUM_CLOSE_EXTRANONCE] = "needs another extranonce for the work of another pool",
+        [STRATUM_CLOSE_GAVE_WAY] = "guest whose place another miner needs",
     };
     return texts[reason];
 }

@@ -136,6 +136,8 @@ static bool restore_session(const struct stratum_restore *restoring, struct code
     resume_remove(session);
     fill_session(restoring, record, session);
     resume_add(session);
+    if (session->channel.shares[STRATUM_ACCEPTED] > 0)
+        guests_note_share(session);
     stratum->channels_authorized += session->channel.is_authorized ? 1 : 0;
     session_reschedule(session);
     channel_reschedule(&session->channel);
@@ -158,7 +160,7 @@ static void restore_bans(struct stratum *stratum, const struct codec *codec)
     for (size_t cursor = 0; codec_next(codec, SAVED_BAN, &cursor, &record);) {
         struct saved_ban ban = {.until = {0}};
         saved_ban_fields(&record, &ban);
-        ban_set(stratum->bans, &ban.address, ban.until);
+        ban_set(engine_entrance(stratum, ban.is_guest)->bans, &ban.address, ban.until);
     }
 }
 

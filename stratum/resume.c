@@ -23,6 +23,7 @@ static void free_parked(struct stratum *stratum, size_t index)
 {
     struct session *session = stratum->parked[index];
     stratum->parked_count--;
+    stratum->guests.parked_count -= session->peer.is_guest ? 1 : 0;
     memmove(&stratum->parked[index], &stratum->parked[index + 1],
             (stratum->parked_count - index) * sizeof(struct session *));
     session_free(session);
@@ -37,19 +38,34 @@ void resume_expire(struct stratum *stratum, bool is_all)
     }
 }
 
+// The oldest guest gives way; without one, only a miner of the owner displaces the oldest session.
+static bool make_room(struct stratum *stratum, bool is_guest)
+{
+    size_t index = stratum->guests.parked_count > 0 ? 0 : PARKED_MAX;
+    while (index < PARKED_MAX && !stratum->parked[index]->peer.is_guest)
+        index++;
+    if (index == PARKED_MAX && is_guest)
+        return false;
+    free_parked(stratum, index < PARKED_MAX ? index : 0);
+    return true;
+}
+
 void resume_park(struct session *session)
 {
     struct stratum *stratum = session->engine;
     if (stratum->parked == NULL)
         stratum->parked = memory_new(PARKED_MAX, sizeof(struct session *));
-    if (stratum->parked_count == PARKED_MAX)
-        free_parked(stratum, 0);
+    if (stratum->parked_count == PARKED_MAX && !make_room(stratum, session->peer.is_guest)) {
+        session_free(session);
+        return;
+    }
     free(session->partial);
     session->partial = NULL;
     free(session->unread);
     session->unread = NULL;
     session->parked_until.ms = stratum->now.mono.ms + stratum->config.resume_ms;
     stratum->parked[stratum->parked_count++] = session;
+    stratum->guests.parked_count += session->peer.is_guest ? 1 : 0;
 }
 
 static bool has_name(const struct session *session, const uint8_t *name)

@@ -107,11 +107,12 @@ static void save_sessions(struct stratum_save *saving)
     }
 }
 
-static void save_bans(const struct stratum *stratum, struct codec *codec)
+static void save_bans(struct stratum *stratum, bool is_guest, struct codec *codec)
 {
     size_t cursor = 0;
-    struct saved_ban ban;
-    while (ban_next(stratum->bans, &cursor, stratum->now.mono, &ban.address, &ban.until)) {
+    const struct ban_table *bans = engine_entrance(stratum, is_guest)->bans;
+    struct saved_ban ban = {.is_guest = is_guest};
+    while (ban_next(bans, &cursor, stratum->now.mono, &ban.address, &ban.until)) {
         struct codec record = codec_begin(codec, SAVED_BAN, CODEC_NAMED);
         saved_ban_fields(&record, &ban);
         codec_end(&record);
@@ -126,7 +127,8 @@ void stratum_save(struct stratum *stratum, const struct stratum_saver *saver, st
     buffer_init(&saving.prefix, SIZE_MAX);
     saved_engine_fields(codec, stratum);
     saved_outline_fields(codec, &outline);
-    save_bans(stratum, codec);
+    save_bans(stratum, false, codec);
+    save_bans(stratum, true, codec);
     if (stratum->own->work != NULL)
         add_work(&saving, stratum->own->work); // the current one is the first
     for (size_t i = 0; i < stratum->parked_count; i++)

@@ -66,6 +66,7 @@ void saved_ban_fields(struct codec *codec, struct saved_ban *ban)
 {
     ip_fields(codec, "family", "bytes", &ban->address);
     codec_mono(codec, "until", &ban->until);
+    codec_bool(codec, "is_guest", &ban->is_guest);
 }
 
 void saved_work_fields(struct codec *codec, struct workbase *work, struct bytes_view *prefix)

@@ -26,6 +26,7 @@ struct saved_outline {
 struct saved_ban {
     struct ip address;
     struct mono_time until;
+    bool is_guest;
 };
 
 struct saved_job {

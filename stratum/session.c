@@ -38,15 +38,25 @@ static void take_slot(struct stratum *stratum, struct session *session)
     stratum->slots_used++;
 }
 
+struct entrance *session_entrance(const struct session *session)
+{
+    return engine_entrance(session->engine, session->peer.is_guest);
+}
+
+enum log_level session_log_level(const struct session *session, enum log_level level)
+{
+    return stratum_log_level(session->engine, session->peer.is_guest, level);
+}
+
 void session_count_further(struct session *session, bool is_added)
 {
     struct stratum *stratum = session->engine;
     if (is_added) {
         stratum->channels_further++;
-        ban_session_joined(stratum->bans, &session->peer.ip);
+        ban_session_joined(session_entrance(session)->bans, &session->peer.ip);
     } else {
         stratum->channels_further--;
-        ban_session_left(stratum->bans, &session->peer.ip);
+        ban_session_left(session_entrance(session)->bans, &session->peer.ip);
     }
 }
 
@@ -58,6 +68,7 @@ struct session *session_open(struct stratum *stratum, const struct stratum_peer 
     session->peer.text[sizeof(session->peer.text) - 1] = '\0';
     session->kind = miner_kind_find("", false);
     session->dialect = &dialect_v1;
+    session->protocol = peer->is_guest ? SESSION_V1 : SESSION_UNKNOWN;
     session->line_awaited = stratum->now.mono;
     session->line_at = stratum->now.mono;
     session->authorize_by.ms = stratum->now.mono.ms + stratum->config.authorize_ms;
@@ -68,7 +79,8 @@ struct session *session_open(struct stratum *stratum, const struct stratum_peer 
     channel_open(&session->channel, session, session->id);
     env_random_bytes(stratum->env, session->resume_key, sizeof(session->resume_key));
     resume_add(session);
-    ban_session_joined(stratum->bans, &session->peer.ip);
+    guests_add(session);
+    ban_session_joined(session_entrance(session)->bans, &session->peer.ip);
     stratum->totals.connections++;
     session_reschedule(session);
     return session;
@@ -106,8 +118,9 @@ void session_close(struct session *session, enum stratum_close reason)
     stratum->slots[session->id & SLOT_MASK] = NULL;
     stratum->slots_used--;
     resume_remove(session);
+    guests_remove(session);
     schedule_remove(&stratum->schedule, &session->node);
-    ban_session_left(stratum->bans, &session->peer.ip);
+    ban_session_left(session_entrance(session)->bans, &session->peer.ip);
     for (size_t i = 1; i < session->channels_count; i++)
         session_count_further(session, false);
     session->next_closed = stratum->closed;
@@ -251,9 +264,11 @@ void session_offend(struct session *session, enum ban_offence offence, enum stra
 {
     struct stratum *stratum = session->engine;
     stratum->offended_at = stratum->now.mono;
-    if (!ban_add_offence(stratum->bans, &session->peer.ip, offence, stratum->now.mono))
+    if (!ban_add_offence(session_entrance(session)->bans, &session->peer.ip, offence,
+                         stratum->now.mono))
         return;
-    log_event(stratum->env->log, LOG_WARN, "stratum", "address banned",
+    enum log_level level = session_log_level(session, LOG_WARN);
+    log_event(stratum->env->log, level, "stratum", "address banned",
               LOG_TEXT("address", session->peer.text), LOG_TEXT("why", stratum_close_text(reason)),
               LOG_I64("seconds", stratum->config.ban_ms / 1000));
     session_close(session, reason);

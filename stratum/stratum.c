@@ -72,7 +72,10 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     buffer_init_fixed(&stratum->nowhere, NULL, 0);
     buffer_init(&stratum->payload, V2_FRAME_PAYLOAD_MAX);
     stratum->own = stratum_feed_open(&own);
-    stratum->bans = ban_table_new(env, &stratum->config);
+    stratum->entrance.bans = ban_table_new(env, &stratum->config);
+    stratum->guests.entrance.bans = ban_table_new(env, &stratum->config);
+    TAILQ_INIT(&stratum->guests.idle);
+    TAILQ_INIT(&stratum->guests.working);
     stratum->by_resume_key = map_new(env);
     return stratum;
 }
@@ -92,7 +95,8 @@ void stratum_free(struct stratum *stratum)
     free(stratum->offers.queue.items);
     map_free(stratum->by_resume_key);
     free(stratum->answers.items);
-    ban_table_free(stratum->bans);
+    ban_table_free(stratum->entrance.bans);
+    ban_table_free(stratum->guests.entrance.bans);
     schedule_clear(&stratum->schedule);
     schedule_clear(&stratum->channels_schedule);
     buffer_clear(&stratum->out);
@@ -103,53 +107,60 @@ void stratum_free(struct stratum *stratum)
     free(stratum);
 }
 
-enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_peer *peer)
+static bool take_connection(struct stratum *stratum, const struct stratum_peer *peer)
 {
     const struct stratum_config *config = &stratum->config;
-    if (stratum->pause_reason != NULL && !stratum->is_holding)
-        return STRATUM_REFUSED_PAUSED;
-    if (ban_is_banned(stratum->bans, &peer->ip, stratum->now.mono))
-        return STRATUM_REFUSED_BANNED;
-    if (engine_miners(stratum) >= config->sessions_max)
-        return STRATUM_REFUSED_FULL;
-    if (ban_sessions(stratum->bans, &peer->ip) >= config->sessions_per_address_max &&
-        !ban_is_trusted(stratum->bans, &peer->ip))
-        return STRATUM_REFUSED_ADDRESS;
-    return ban_take_connection(stratum->bans, &peer->ip, stratum->now.mono) ? STRATUM_CONNECTED
-                                                                            : STRATUM_REFUSED_RATE;
-}
-
-void engine_count_refusal(struct stratum *stratum, enum stratum_refusal refusal)
-{
-    stratum->totals.refused++;
-    stratum->totals.refusals[refusal]++;
+    struct token_limit limit = {.count = config->connections_per_second / (peer->is_guest ? 2 : 1),
+                                .per_ms = 1000,
+                                .burst = guests_part(peer, config->connections_burst)};
+    return token_bucket_take(&engine_entrance(stratum, peer->is_guest)->connections, &limit, 1,
+                             stratum->now.mono);
 }
 
 // Checks the limits of the address first, so that a client that reconnects often does not use up
-// the limits of others.
-static enum stratum_refusal admit_connection(struct stratum *stratum,
-                                             const struct stratum_peer *peer)
+// the limits of others. No guest leaves for a miner that another limit refuses.
+enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_peer *peer,
+                                  bool is_connection)
 {
-    const struct stratum_config *config = &stratum->config;
-    struct token_limit limit = {.count = config->connections_per_second,
-                                .per_ms = 1000,
-                                .burst = config->connections_burst};
-    enum stratum_refusal refusal = engine_admit(stratum, peer);
-    return refusal != STRATUM_CONNECTED ||
-                   token_bucket_take(&stratum->connections, &limit, 1, stratum->now.mono)
-               ? refusal
-               : STRATUM_REFUSED_RATE;
+    struct ban_table *bans = engine_entrance(stratum, peer->is_guest)->bans;
+    struct mono_time now = stratum->now.mono;
+    if (stratum->pause_reason != NULL && !stratum->is_holding)
+        return STRATUM_REFUSED_PAUSED;
+    if (peer->is_guest ? stratum_is_banned(stratum, &peer->ip, stratum->now)
+                       : ban_is_banned(bans, &peer->ip, now))
+        return STRATUM_REFUSED_BANNED;
+    if (!guests_leave_room(stratum, peer))
+        return STRATUM_REFUSED_FULL;
+    if (ban_sessions(bans, &peer->ip) >= stratum->config.sessions_per_address_max &&
+        !ban_is_trusted(bans, &peer->ip))
+        return STRATUM_REFUSED_ADDRESS;
+    if (!ban_take_connection(bans, &peer->ip, now) ||
+        (is_connection && !take_connection(stratum, peer)))
+        return STRATUM_REFUSED_RATE;
+    return guests_give_way(stratum, peer) ? STRATUM_CONNECTED : STRATUM_REFUSED_FULL;
+}
+
+void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *peer,
+                          enum stratum_refusal refusal)
+{
+    stratum->totals.refused++;
+    stratum->totals.refusals[refusal]++;
+    // A limit of the rate only delays a miner until its next attempt.
+    if (peer->is_guest || stratum_refusal_limit(refusal)[0] == '\0')
+        return;
+    stratum->totals.refusing = refusal;
+    stratum->refusing_until = mono_after(stratum->now.mono, STRATUM_REFUSING_MS);
 }
 
 enum stratum_refusal stratum_connected(struct stratum *stratum, const struct stratum_peer *peer,
                                        struct now now, uint64_t *session_id)
 {
     engine_enter(stratum, now);
-    enum stratum_refusal refusal = admit_connection(stratum, peer);
+    enum stratum_refusal refusal = engine_admit(stratum, peer, true);
     if (refusal == STRATUM_CONNECTED)
         *session_id = session_open(stratum, peer)->id;
     else
-        engine_count_refusal(stratum, refusal);
+        engine_count_refusal(stratum, peer, refusal);
     engine_leave(stratum);
     return refusal;
 }
@@ -193,7 +204,8 @@ static void keep_house(struct stratum *stratum)
 {
     stratum->housekeeping_at.ms = stratum->now.mono.ms + HOUSEKEEPING_MS;
     resume_expire(stratum, false);
-    ban_sweep(stratum->bans, stratum->now.mono);
+    ban_sweep(stratum->entrance.bans, stratum->now.mono);
+    ban_sweep(stratum->guests.entrance.bans, stratum->now.mono);
     assign_rebalance(stratum);
 }
 
@@ -337,7 +349,11 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     totals->sessions_parked = (uint32_t)stratum->parked_count;
     totals->answers_held = (uint32_t)stratum->answers.order.count;
     totals->hashes_pending = stratum->hashing.count;
-    totals->bans = ban_count(stratum->bans, now.mono);
+    totals->bans = ban_count(stratum->entrance.bans, now.mono) +
+                   ban_count(stratum->guests.entrance.bans, now.mono);
+    totals->sessions_of_guests = stratum->guests.count;
+    if (mono_is_due(stratum->refusing_until, now))
+        totals->refusing = STRATUM_CONNECTED;
     totals->is_paused = stratum->pause_reason != NULL && stratum->feeds_working == 0 &&
                         (!stratum->is_holding || engine_miners(stratum) > 0);
     totals->pause_reason = stratum->pause_reason;
@@ -363,7 +379,8 @@ size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms
 {
     size_t count = 0;
     engine_enter(stratum, now);
-    ban_set(stratum->bans, address, mono_after(now.mono, ms));
+    ban_lift(stratum->guests.entrance.bans, address, now.mono); // the new ban replaces it
+    ban_set(stratum->entrance.bans, address, mono_after(now.mono, ms));
     for (size_t i = 0; i < stratum->slots_count; i++) {
         struct session *session = stratum->slots[i];
         if (session != NULL && ip_is_same_host(&session->peer.ip, address)) {
@@ -377,12 +394,14 @@ size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms
 
 bool stratum_unban(struct stratum *stratum, const struct ip *address, struct now now)
 {
-    return ban_lift(stratum->bans, address, now.mono);
+    bool was_guest = ban_lift(stratum->guests.entrance.bans, address, now.mono);
+    return ban_lift(stratum->entrance.bans, address, now.mono) || was_guest;
 }
 
 bool stratum_is_banned(const struct stratum *stratum, const struct ip *address, struct now now)
 {
-    return ban_is_banned(stratum->bans, address, now.mono);
+    return ban_is_banned(stratum->entrance.bans, address, now.mono) ||
+           ban_is_banned(stratum->guests.entrance.bans, address, now.mono);
 }
 
 void stratum_send_away(struct stratum *stratum, const char *reason, struct now now)
@@ -399,6 +418,9 @@ void stratum_send_away(struct stratum *stratum, const char *reason, struct now n
 void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *limits)
 {
     struct stratum_config *config = &stratum->config;
+    if (limits->sessions_max > config->sessions_max ||
+        limits->sessions_per_address_max > config->sessions_per_address_max)
+        stratum->totals.refusing = STRATUM_CONNECTED;
     config->sessions_max = limits->sessions_max;
     config->connections_burst = limits->sessions_max; // all return at once after an outage
     // An operator that admits more miners has chosen a machine for their shares. Slow hashes would

@@ -19,6 +19,7 @@
 #include "node/base/hash.h"
 #include "node/base/team.h"
 #include "node/base/ip.h"
+#include "node/base/log.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
 #include "node/coin/chain_params.h"
@@ -87,6 +88,7 @@ enum stratum_close {
     STRATUM_CLOSE_BUSY,           // the node did not compute the handshake in time
     STRATUM_CLOSE_OPERATOR,       // stratum_disconnect
     STRATUM_CLOSE_EXTRANONCE,     // it needs another one for the work of another pool
+    STRATUM_CLOSE_GAVE_WAY,       // a guest whose place another miner needs
     STRATUM_CLOSES_COUNT
 };
 _Static_assert(STRATUM_UNAUTHORIZED == 10 && STRATUM_REFUSED_MEMORY == 6 &&
@@ -98,7 +100,7 @@ const char *stratum_close_text(enum stratum_close reason);
 struct stratum_peer {
     struct ip ip;
     char text[64]; // for people, with the port: "192.0.2.1:40312"
-    bool is_guest; // it came to mine for this pool at a public node, so no split applies to it
+    bool is_guest; // a stranger at a public node: it is never split, and gives way (guests.c)
 };
 
 // Trusted addresses. Misbehaviour from them ends a connection but never leads to a ban; an operator
@@ -202,6 +204,7 @@ struct stratum_checked_share {
     enum stratum_verdict verdict;
     double difficulty; // the difficulty credited; for a refused share that of its job; 0: unknown
     double hash_difficulty;  // the difficulty that the hash reaches; 0: not hashed
+    bool is_guest;           // as in struct stratum_peer
     bool is_own;             // the work was the node's own
     uint8_t split_percent;   // as in struct stratum_session_view
     uint8_t foreign_percent; // the same
@@ -219,7 +222,8 @@ struct stratum_refused_device {
     char user_agent[96];   // characters outside printable ASCII are '?'
     const char *kind;      // "Antminer (stock)", "Stratum V2 device"
     uint32_t coinbase_max; // largest coinbase of its firmware; 0: unknown or not the reason
-    char reason[320];      // the message sent to the device
+    bool is_guest;
+    char reason[320]; // the message sent to the device
 };
 
 struct stratum_session_view;
@@ -455,6 +459,9 @@ void stratum_handshaken(struct stratum *stratum, uint64_t id,
                         const uint8_t answer[V2_NOISE_ANSWER_SIZE],
                         const struct v2_noise_keys *keys, struct now now);
 
+// The level for a log line about a miner. Lines about guests are no warnings, and have a budget.
+enum log_level stratum_log_level(struct stratum *stratum, bool is_guest, enum log_level level);
+
 // One miner, for reports and the API: a connection, or a channel of Stratum V2. Texts are borrowed
 // until the next call of the engine.
 struct stratum_session_view {
@@ -532,7 +539,7 @@ struct stratum_device {
 struct stratum_device stratum_line_device(const struct stratum_session_line *line);
 
 typedef void stratum_refused_visitor(void *context, const struct stratum_refused_device *device);
-// The most recently refused miners, at most 32 different ones, newest first.
+// The most recently refused miners, at most 32 different ones, newest first; guests come last.
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context);
 
@@ -541,9 +548,11 @@ typedef void stratum_ban_visitor(void *context, const struct ip *address, struct
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context);
 
+#define STRATUM_REFUSING_MS 300000 // miners at their backup pool try again within this time
 struct stratum_totals {
     uint32_t sessions;
     uint32_t sessions_authorized;
+    uint32_t sessions_of_guests;
     uint32_t sessions_parked; // lost sessions that can be resumed
     uint32_t works;           // in use
     uint32_t answers_held;
@@ -562,6 +571,9 @@ struct stratum_totals {
     uint64_t connections;                      // accepted since the start
     uint64_t refused;                          // refused connections
     uint64_t refusals[STRATUM_REFUSALS_COUNT]; // refused connections by reason
+    // The limit that has refused one of the owner's miners in the last STRATUM_REFUSING_MS;
+    // STRATUM_CONNECTED if none has.
+    enum stratum_refusal refusing;
     uint64_t closes[STRATUM_CLOSES_COUNT];
     uint64_t jobs_sent;
     uint64_t jobs_replaced;   // dropped for a newer one because the miner read too slowly

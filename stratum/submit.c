@@ -90,6 +90,7 @@ static void hold_answer(struct channel *channel, const struct answer *answer, ui
         return;
     // The queue is full: send this answer early rather than another miner's.
     bool has_room = channel->answers_held < LIMIT_SESSION_ANSWERS_HELD &&
+                    answers->order.count < guests_part(&channel->session->peer, ANSWERS_MAX) &&
                     (answers->order.count < answers->capacity || grow(answers));
     if (!has_room) {
         stratum->totals.answers_unsaved++;
@@ -223,6 +224,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->foreign_percent = channel_foreign_percent(channel);
         checked->payout = channel->is_authorized ? &channel->paid->payee.payout : NULL;
         checked->session = channel->id;
+        checked->is_guest = channel->session->peer.is_guest;
         channel->shares[checked->verdict]++;
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
@@ -314,6 +316,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel, const 
     channel->share_at = stratum->now.wall;
     channel->rejects_since = MONO_NEVER;
     channel->spoiled_shares = 0;
+    guests_note_share(channel->session);
     // Credited shares never count as a flood, also if another pool credits them.
     if (is_credited)
         session_return_token(channel->session);
@@ -321,8 +324,8 @@ static void accept_work(struct stratum *stratum, struct channel *channel, const 
     if (channel->is_mining && job->made.ms >= channel->opened.ms)
         vardiff_add_share(&channel->vardiff, checked->difficulty, stratum->now.mono);
     if (stratum->now.mono.ms - stratum->offended_at.ms < BAN_SCORE_MS)
-        ban_add_offence(stratum->bans, &channel->session->peer.ip, BAN_SHARE_GOOD,
-                        stratum->now.mono);
+        ban_add_offence(session_entrance(channel->session)->bans, &channel->session->peer.ip,
+                        BAN_SHARE_GOOD, stratum->now.mono);
 }
 
 // A new job has an empty set of duplicates.
@@ -493,11 +496,13 @@ static bool grow_pending(struct hashing *hashing, uint32_t capacity_max)
 bool hashing_has_room(const struct session *session)
 {
     const struct stratum *stratum = session->engine;
-    uint64_t most = stratum->config.hashes_pending_max;
-    uint64_t room = most - stratum->hashing.count;
+    uint64_t most = guests_part(&session->peer, stratum->config.hashes_pending_max);
+    uint64_t count = stratum->hashing.count;
     // Submits without a job need no hash.
-    return !stratum->algorithm->is_slow || !session_has_miner(session) ||
-           session->hashes_pending < (SESSION_PENDING_MAX * room + most - 1) / most;
+    if (!stratum->algorithm->is_slow || !session_has_miner(session))
+        return true;
+    return count < most &&
+           session->hashes_pending < (SESSION_PENDING_MAX * (most - count) + most - 1) / most;
 }
 
 // Takes ownership of the submit's job. Returns false if too many hashes are pending.
@@ -534,7 +539,8 @@ static struct session *next_waiting(struct stratum *stratum)
     for (size_t i = 0; i < stratum->slots_count; i++) {
         hashing->cursor = (hashing->cursor + 1) % stratum->slots_count;
         struct session *session = stratum->slots[hashing->cursor];
-        if (session != NULL && session->unread != NULL && session->hashes_pending == 0)
+        if (session != NULL && session->unread != NULL && session->hashes_pending == 0 &&
+            hashing_has_room(session))
             return session;
     }
     return NULL;
@@ -542,10 +548,14 @@ static struct session *next_waiting(struct stratum *stratum)
 
 // The queue has room again. Sessions without a pending hash come first, in turn, then the session
 // whose hash has arrived.
-static void let_in(struct stratum *stratum, struct session *session, bool was_full)
+static void let_in(struct stratum *stratum, struct session *session, uint32_t count_before)
 {
     const struct hashing *hashing = &stratum->hashing;
-    while (was_full && hashing->count < stratum->config.hashes_pending_max) {
+    uint32_t most = stratum->config.hashes_pending_max;
+    uint32_t guests_most = guests_part(&(struct stratum_peer){.is_guest = true}, most);
+    bool was_full =
+        count_before == most || (count_before == guests_most && stratum->guests.count > 0);
+    while (was_full && hashing->count < count_before) {
         struct session *next = next_waiting(stratum);
         if (next == NULL)
             break;
@@ -558,7 +568,7 @@ static void let_in(struct stratum *stratum, struct session *session, bool was_fu
 void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash256 *hash)
 {
     struct hashing *hashing = &stratum->hashing;
-    bool was_full = hashing->count == stratum->config.hashes_pending_max;
+    uint32_t count_before = hashing->count;
     uint32_t index = (uint32_t)token - 1;
     if (index >= hashing->capacity || !hashing->pending[index].is_used ||
         hashing->pending[index].serial != token >> 32)
@@ -575,5 +585,5 @@ void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash25
     pending.submit.job->work->feed->hashes_pending--;
     pending.submit.user = pending.is_user_known ? &pending.user : NULL;
     finish(stratum, channel, &pending.submit, hash);
-    let_in(stratum, session, was_full);
+    let_in(stratum, session, count_before);
 }

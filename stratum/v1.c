@@ -343,8 +343,8 @@ static void method_subscribe(struct session *session, const struct line *line)
     failover_withhold(session);
     if (!session->is_subscribed) {
         if (line->params_count > 1 && resume_adopt(session, &line->params[1]))
-            log_event(session->engine->env->log, LOG_INFO, "stratum", "session resumed",
-                      LOG_TEXT("address", session->peer.text));
+            log_event(session->engine->env->log, session_log_level(session, LOG_INFO), "stratum",
+                      "session resumed", LOG_TEXT("address", session->peer.text));
         session->is_subscribed = true;
     }
     reply_subscribe(session, &line->id);

@@ -32,9 +32,10 @@ static enum stratum_refusal admit(const struct session *session)
 {
     struct stratum *stratum = session->engine;
     if (session->channels_count > 0)
-        return engine_admit(stratum, &session->peer);
+        return engine_admit(stratum, &session->peer, false);
     return session->v2->next_number == 1 ||
-                   ban_take_connection(stratum->bans, &session->peer.ip, stratum->now.mono)
+                   ban_take_connection(session_entrance(session)->bans, &session->peer.ip,
+                                       stratum->now.mono)
                ? STRATUM_CONNECTED
                : STRATUM_REFUSED_RATE;
 }
@@ -49,7 +50,7 @@ static bool may_add(const struct session *session)
     enum stratum_refusal refusal = admit(session);
     if (refusal == STRATUM_CONNECTED)
         return true;
-    engine_count_refusal(session->engine, refusal);
+    engine_count_refusal(session->engine, &session->peer, refusal);
     device_report_refusal(&session->channel, refusal);
     return false;
 }

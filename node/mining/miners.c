@@ -124,12 +124,12 @@ static void fill_peer(const struct net_connection *connection, struct stratum_pe
 }
 
 // Logged as a warning if a configured limit is reached, because a large farm may need a higher one.
-// Other refusals are normal on a public port.
+// Other refusals, and those of guests, are normal on a public port.
 static void log_refused(struct node_miners *miners, const struct stratum_peer *peer,
                         enum stratum_refusal refusal)
 {
     const char *option = stratum_refusal_limit(refusal);
-    bool is_loud = option[0] != '\0' &&
+    bool is_loud = option[0] != '\0' && !peer->is_guest &&
                    log_take_turn(&miners->refusal_log_again_at, net_loop_now(miners->core->loop));
     log_event(miners->core->log, is_loud ? LOG_WARN : LOG_DEBUG, "stratum", "connection refused",
               LOG_TEXT("peer", peer->text), LOG_TEXT("reason", stratum_refusal_text(refusal)),
@@ -410,7 +410,11 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     *socket = (struct miner_socket){
         .miners = miners, .connection = connection, .session = passed->session};
     add_socket(socket);
-    net_connection_begin(connection, &first_events, socket);
+    // A guest must not get a chance to begin TLS.
+    struct stratum_session_view miner = {.is_guest = false};
+    stratum_find_session(miners->stratum, passed->session, net_loop_now(miners->core->loop),
+                         &miner);
+    net_connection_begin(connection, miner.is_guest ? &connection_events : &first_events, socket);
     return true;
 }
 

@@ -12,7 +12,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
 {
     struct node_miners *miners = context;
     struct net_connection *connection = miners_connection(miners, checked->session);
-    if (connection != NULL && checked->verdict == STRATUM_ACCEPTED)
+    if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest)
         net_connection_prefer(connection);
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
         self_check_offer(miners->coins[i].check, checked->share);
@@ -31,7 +31,8 @@ static void on_session_authorized(void *context, const struct stratum_session_vi
     const struct net_connection *connection = miners_connection(miners, session->session);
     core_publish(miners->core, &(struct event){.kind = EVENT_MINER_UP, .miner = session});
     feeds_miner_connected(miners->feeds);
-    log_event(miners->core->log, LOG_INFO, "stratum", "miner connected",
+    enum log_level level = stratum_log_level(miners->stratum, session->is_guest, LOG_INFO);
+    log_event(miners->core->log, level, "stratum", "miner connected",
               LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
               LOG_TEXT("device", session->kind), LOG_TEXT("user_agent", session->user_agent),
               LOG_BOOL("tls", connection != NULL && tls_stream_is(connection)));
@@ -44,7 +45,8 @@ static void on_session_closed(void *context, const struct stratum_session_view *
     core_publish(miners->core, &(struct event){.kind = EVENT_MINER_DOWN,
                                                .miner = session,
                                                .reason = stratum_close_text(reason)});
-    enum log_level level = session->is_authorized ? LOG_INFO : LOG_DEBUG;
+    enum log_level level = stratum_log_level(miners->stratum, session->is_guest,
+                                             session->is_authorized ? LOG_INFO : LOG_DEBUG);
     log_event(miners->core->log, level, "stratum", "miner disconnected",
               LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
               LOG_TEXT("reason", stratum_close_text(reason)),
@@ -54,7 +56,8 @@ static void on_session_closed(void *context, const struct stratum_session_view *
 static void on_device_refused(void *context, const struct stratum_refused_device *device)
 {
     struct node_miners *miners = context;
-    log_event(miners->core->log, LOG_WARN, "stratum", "device cannot process this pool's coinbase",
+    enum log_level level = stratum_log_level(miners->stratum, device->is_guest, LOG_WARN);
+    log_event(miners->core->log, level, "stratum", "device cannot process this pool's coinbase",
               LOG_TEXT("peer", device->address), LOG_TEXT("user", device->user),
               LOG_TEXT("device", device->kind), LOG_TEXT("user_agent", device->user_agent),
               LOG_U64("coinbase_max", device->coinbase_max), LOG_TEXT("reason", device->reason));
@@ -92,7 +95,7 @@ static void see(void *context, const struct stratum_session_line *view)
 {
     const struct visit *visit = context;
     const struct net_connection *connection = miners_connection(visit->miners, view->session);
-    if (view->payee == NULL || connection == NULL)
+    if (view->payee == NULL || view->peer->is_guest || connection == NULL)
         return;
     struct device_session session = {
         .address = net_connection_peer(connection),

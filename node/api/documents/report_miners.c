@@ -21,6 +21,8 @@ static const struct column session_columns[] = {
     COLUMN("upstream", view_connection, upstream, TEXT,
            "Fall-back pool that it works for now; null: this node.", .null = IF_UNSET,
            .head = "works for"),
+    COLUMN("is_guest", view_connection, session.is_guest, BOOL,
+           "True if it came through the peer port of a public node."),
     COLUMN("split_percent", view_connection, session.split_percent, COUNT,
            "Percentage of its time that a split gives to a fall-back pool; 0: none.", .max = 100),
     COLUMN("fall_back_percent", view_connection, session.foreign_percent, COUNT,

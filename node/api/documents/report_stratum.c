@@ -91,6 +91,8 @@ static const struct column stratum_columns[] = {
     COLUMN("sessions_authorized", view_stratum, totals.sessions_authorized, COUNT,
            "Of these, with an accepted user name.",
            .metric = METRIC_SERIES("shoal_sessions", "state", "authorized", NULL)),
+    COLUMN("sessions_of_guests", view_stratum, totals.sessions_of_guests, COUNT,
+           "Connected miners that are guests of a public node."),
     COLUMN("sessions_parked", view_stratum, totals.sessions_parked, COUNT,
            "Ended sessions that a miner can still resume.",
            .metric = METRIC_SERIES("shoal_sessions", "state", "parked", NULL)),

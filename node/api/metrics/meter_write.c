@@ -44,6 +44,7 @@ static void write_connections(struct metrics_text *text, const struct stratum_to
         [STRATUM_CLOSE_BUSY] = "busy",
         [STRATUM_CLOSE_OPERATOR] = "operator",
         [STRATUM_CLOSE_EXTRANONCE] = "extranonce",
+        [STRATUM_CLOSE_GAVE_WAY] = "gave_way",
     };
     metrics_begin(text, "shoal_connections_refused_total",
                   "Refused connections of miners by reason.", "reason");

@@ -56,6 +56,7 @@ struct rig {
     struct stratum *stratum;
     struct stratum_config config;
     struct now now;
+    bool is_guest; // of the next connections
 
     // Results of the callbacks.
     struct u256 network_target;

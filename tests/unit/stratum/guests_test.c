@@ -1,0 +1,214 @@
+// The guests of a public node in each limit that they share with the owner's miners.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <cmocka.h>
+#include "stratum/engine.h"
+#include "tests/unit/stratum/rig_v2.h"
+
+#define ROUTER    "192.0.2.1" // all miners come through it
+#define SLOW_USER "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3.w"
+
+enum side { OWNER, GUEST };
+
+static struct rig *start(struct rig *rig, uint32_t places)
+{
+    rig->config.sessions_max = places;
+    rig_start(rig);
+    return rig;
+}
+
+static enum stratum_refusal try_as(struct rig *rig, enum side side)
+{
+    uint64_t session;
+    rig->is_guest = side == GUEST;
+    return rig_try_connect(rig, ROUTER, &session);
+}
+
+static struct rig_miner log_in(struct rig *rig, enum side side)
+{
+    rig->is_guest = side == GUEST;
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, ROUTER)};
+    bool is_slow = rig->config.chain->pow == POW_SCRYPT;
+    rig_miner_begin(&miner, "test/1", is_slow ? SLOW_USER : RIG_ADDRESS, NULL);
+    return miner;
+}
+
+static void guests_get_half_and_idle_ones_give_way_first(void **state)
+{
+    (void)state;
+    struct rig *rig = start(rig_new("regtest"), 4);
+    struct rig_miner working = log_in(rig, GUEST);
+    uint64_t idle = log_in(rig, GUEST).session;
+    rig_miner_share(&working);
+    rig_pass_on(rig, NULL);
+    assert_int_equal(try_as(rig, GUEST), STRATUM_REFUSED_FULL);
+    for (int i = 0; i < 3; i++)
+        log_in(rig, OWNER);
+    rig_assert_closed(rig, idle, STRATUM_CLOSE_GAVE_WAY);
+    rig_assert_open(rig, working.session);
+    log_in(rig, OWNER);
+    rig_assert_closed(rig, working.session, STRATUM_CLOSE_GAVE_WAY);
+    assert_int_equal(rig_totals(rig).refusing, STRATUM_CONNECTED);
+    assert_int_equal(try_as(rig, OWNER), STRATUM_REFUSED_FULL);
+    assert_int_equal(rig_totals(rig).refusing, STRATUM_REFUSED_FULL);
+    rig_free(rig);
+}
+
+static void new_guest_replaces_only_one_that_never_mines(void **state)
+{
+    (void)state;
+    struct rig *rig = start(rig_new("regtest"), 4);
+    struct rig_miner working = log_in(rig, GUEST);
+    uint64_t idle = log_in(rig, GUEST).session;
+    rig_miner_share(&working);
+    rig_pass_ms(rig, 120000);
+    assert_int_equal(try_as(rig, GUEST), STRATUM_CONNECTED);
+    rig_assert_closed(rig, idle, STRATUM_CLOSE_GAVE_WAY);
+    assert_int_equal(try_as(rig, GUEST), STRATUM_REFUSED_FULL);
+    rig_free(rig);
+}
+
+static void guests_use_up_no_limit_of_the_address_or_the_rate(void **state)
+{
+    (void)state;
+    for (int is_rate = 0; is_rate < 2; is_rate++) {
+        struct rig *rig = rig_new("regtest");
+        *(is_rate ? &rig->config.connections_burst : &rig->config.sessions_per_address_max) = 4;
+        start(rig, 100);
+        for (int i = 0; i < (is_rate ? 2 : 4); i++)
+            assert_int_equal(try_as(rig, GUEST), STRATUM_CONNECTED);
+        assert_int_equal(try_as(rig, GUEST),
+                         is_rate ? STRATUM_REFUSED_RATE : STRATUM_REFUSED_ADDRESS);
+        for (int i = 0; i < 4; i++)
+            assert_int_equal(try_as(rig, OWNER), STRATUM_CONNECTED);
+        rig_free(rig);
+    }
+}
+
+static void ban_of_a_guest_spares_the_owner_at_the_same_address(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    struct ip router;
+    assert_true(ip_parse(ROUTER, &router));
+    uint64_t guest = log_in(rig, GUEST).session;
+    for (int i = 0; i < 50; i++)
+        rig_send(rig, guest, "{\"id\":4,\"method\":\"mining.submit\",\"params\":[]}");
+    rig_pass_on(rig, NULL);
+    assert_int_equal(try_as(rig, GUEST), STRATUM_REFUSED_BANNED);
+    assert_int_equal(try_as(rig, OWNER), STRATUM_CONNECTED);
+    assert_true(stratum_unban(rig->stratum, &router, rig->now));
+    assert_int_equal(try_as(rig, GUEST), STRATUM_CONNECTED);
+    stratum_ban(rig->stratum, &router, 1000, rig->now);
+    assert_int_equal(try_as(rig, GUEST), STRATUM_REFUSED_BANNED);
+    rig_free(rig);
+}
+
+static void lost_session_of_the_owner_outlasts_those_of_guests(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    struct rig_miner lost = log_in(rig, OWNER);
+    stratum_disconnected(rig->stratum, lost.session, rig->now);
+    for (int i = 0; i < 1030; i++)
+        stratum_disconnected(rig->stratum, log_in(rig, GUEST).session, rig->now);
+    rig->is_guest = false;
+    struct rig_miner back = {.rig = rig, .session = rig_connect(rig, ROUTER)};
+    rig_miner_begin(&back, "test/1", RIG_ADDRESS, lost.name);
+    assert_true(rig_view(rig, back.session).is_resumed);
+    rig_free(rig);
+}
+
+static uint64_t submit_slow(struct rig *rig, enum side side)
+{
+    struct rig_miner miner = log_in(rig, side);
+    rig_miner_submit(&miner, &(struct rig_solution){.time = miner.job.time});
+    return miner.session;
+}
+
+static void guests_wait_once_half_of_the_hashes_are_pending(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_new("litecoin-regtest");
+    rig->config.hashes_pending_max = 4;
+    start(rig, 100);
+    submit_slow(rig, GUEST);
+    submit_slow(rig, GUEST);
+    uint64_t waiting = submit_slow(rig, GUEST);
+    submit_slow(rig, OWNER);
+    assert_false(rig_tap(rig, submit_slow(rig, OWNER))->is_paused);
+    for (size_t i = 0; i < 3; i++) {
+        assert_true(rig_tap(rig, waiting)->is_paused);
+        stratum_hashed(rig->stratum, rig->hash_tokens[i], &(struct hash256){{0}}, rig->now);
+    }
+    assert_int_equal(rig->hashes_wanted, 5);
+    rig_free(rig);
+}
+
+static void owner_gets_a_new_block_before_faster_guests(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    rig->worker_rate = 1e15;
+    for (int i = 0; i < STRATUM_JOBS_PER_TURN; i++)
+        log_in(rig, GUEST);
+    rig->worker_rate = 1;
+    uint64_t owner = log_in(rig, OWNER).session;
+    rig->is_work_left = true;
+    rig_work(rig, 9, true);
+    assert_int_equal(rig_count(rig_take(rig, owner), "mining.notify"), 1);
+    rig_free(rig);
+}
+
+// The peer port looks only at the first 16 bytes.
+static void guest_gets_no_handshake(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    const char hello[V2_NOISE_HELLO_SIZE] = "{\"id\":1,\"method\":";
+    rig->is_guest = rig->are_handshakes_late = true;
+    rig_send_bytes(rig, rig_connect(rig, ROUTER), hello, sizeof(hello));
+    assert_memory_not_equal(rig->hello, hello, sizeof(hello));
+    rig_free(rig);
+}
+
+static void count_by_side(void *context, const struct stratum_refused_device *device)
+{
+    ((int *)context)[device->is_guest ? GUEST : OWNER]++;
+}
+
+static void refused_miner_of_the_owner_stays_listed(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    int counts[2] = {0};
+    char line[100];
+    for (int i = 0; i < 40; i++) {
+        rig->is_guest = i > 0;
+        snprintf(line, sizeof(line),
+                 "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"u%d\"]}", i);
+        rig_send(rig, rig_connect(rig, ROUTER), line);
+    }
+    stratum_each_refused(rig->stratum, count_by_side, counts);
+    assert_true(counts[OWNER] == 1 && counts[GUEST] == STRATUM_REFUSED_MAX - 1);
+    rig_free(rig);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(guests_get_half_and_idle_ones_give_way_first),
+        cmocka_unit_test(new_guest_replaces_only_one_that_never_mines),
+        cmocka_unit_test(guests_use_up_no_limit_of_the_address_or_the_rate),
+        cmocka_unit_test(ban_of_a_guest_spares_the_owner_at_the_same_address),
+        cmocka_unit_test(lost_session_of_the_owner_outlasts_those_of_guests),
+        cmocka_unit_test(guests_wait_once_half_of_the_hashes_are_pending),
+        cmocka_unit_test(owner_gets_a_new_block_before_faster_guests),
+        cmocka_unit_test(guest_gets_no_handshake),
+        cmocka_unit_test(refused_miner_of_the_owner_stays_listed),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
