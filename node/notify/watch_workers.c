@@ -234,7 +234,8 @@ static void see(void *context, const struct view_worker *figures)
 {
     const struct workers_check *look = context;
     struct watch_workers *watch = look->watch;
-    if (figures->book.state == WORKER_INACTIVE)
+    // Guests come and go as they like, which is no news for the owner.
+    if (figures->book.state == WORKER_INACTIVE || figures->book.is_guest)
         return;
     struct examined_worker worker = {.figures = figures,
                                      .device = view_device(look->view, figures, look->now),

@@ -197,29 +197,61 @@ static void group_free(struct payout_group *group)
     free(group);
 }
 
-static void forget_idlest_group(struct miner_book *book, struct now now)
+static struct group_list *idle_list_of(struct miner_book *book, const struct payout_group *group)
 {
-    struct payout_group *group = TAILQ_FIRST(&book->idle_groups);
-    miner_book_left_out(book, group == NULL ? now.wall : group->seen_at, now);
+    return group->origin == ORIGIN_GUEST ? &book->idle_guest_groups : &book->idle_groups;
+}
+
+static void add_idle_group(struct miner_book *book, struct payout_group *group)
+{
+    struct group_list *list = idle_list_of(book, group);
+    if (group->origin == ORIGIN_GUEST && group->tally.work_accepted <= 0)
+        TAILQ_INSERT_HEAD(list, group, entry);
+    else
+        TAILQ_INSERT_TAIL(list, group, entry);
+}
+
+void group_set_origin(struct miner_book *book, struct payout_group *group, enum miner_origin origin)
+{
+    if (group->connections == 0)
+        TAILQ_REMOVE(idle_list_of(book, group), group, entry);
+    book->guest_groups_count -= group->origin == ORIGIN_GUEST ? 1 : 0;
+    book->guest_groups_count += origin == ORIGIN_GUEST ? 1 : 0;
+    group->origin = origin;
+    if (group->connections == 0)
+        add_idle_group(book, group);
+}
+
+// Makes room for an address of this origin. Returns false if none can go.
+static bool forget_idlest_group(struct miner_book *book, enum miner_origin origin, struct now now)
+{
+    struct payout_group *group = TAILQ_FIRST(&book->idle_guest_groups);
+    if (group == NULL && origin != ORIGIN_GUEST) {
+        group = TAILQ_FIRST(&book->idle_groups);
+        miner_book_left_out(book, group == NULL ? now.wall : group->seen_at, now);
+    }
     if (group == NULL)
-        return;
+        return false;
+    book->guest_groups_count -= group->origin == ORIGIN_GUEST ? 1 : 0;
     struct hash256 key = worker_key(&group->payout, "");
     while (group->idle.first != NULL)
         worker_forget(book, group->idle.first);
     map_remove(book->by_payout, &key);
     miner_book_drop_group(book, group);
-    TAILQ_REMOVE(&book->idle_groups, group, entry);
+    TAILQ_REMOVE(idle_list_of(book, group), group, entry);
     book->groups[group->index] = book->groups[--book->groups_count];
     book->groups[group->index]->index = group->index;
     group_free(group);
+    return true;
 }
 
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
-                                          struct now now)
+                                          enum miner_origin origin, struct now now)
 {
-    if (book->groups_count >= book->options.addresses_max)
-        forget_idlest_group(book, now);
-    if (book->groups_count >= book->options.addresses_max)
+    size_t most = book->options.addresses_max;
+    bool is_full = book->groups_count >= most ||
+                   (origin == ORIGIN_GUEST && book->guest_groups_count >= most / 2);
+    if (is_full && !forget_idlest_group(book, origin, now))
         return NULL;
     struct payout_group *group = group_new(now);
     group->payout = *payout;
@@ -229,7 +261,8 @@ struct payout_group *miner_book_add_group(struct miner_book *book, const struct 
                                sizeof(struct payout_group *));
     group->index = book->groups_count++;
     book->groups[group->index] = group;
-    TAILQ_INSERT_TAIL(&book->idle_groups, group, entry);
+    add_idle_group(book, group);
+    group_set_origin(book, group, origin);
     struct hash256 key = worker_key(payout, "");
     map_set(book->by_payout, &key, group);
     return group;
@@ -271,20 +304,22 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
 {
     if (session->payout == NULL || map_find_number(book->sessions, session->session) != NULL)
         return;
+    enum miner_origin origin = session->is_guest ? ORIGIN_GUEST : ORIGIN_OWNER;
     struct payout_group *group = miner_book_group(book, session->payout);
     if (group == NULL)
-        group = miner_book_add_group(book, session->payout, now);
+        group = miner_book_add_group(book, session->payout, origin, now);
     if (group == NULL)
         return;
-    struct worker *worker = miner_book_worker(book, session->payout, session->worker);
-    if (worker == NULL)
-        worker = group_add_worker(book, group, session->worker, now);
+    if (group->origin != ORIGIN_OWNER)
+        group_set_origin(book, group, origin);
     struct session_owner *owner = memory_new(1, sizeof(*owner));
-    *owner = (struct session_owner){.group = group, .worker = worker};
+    *owner = (struct session_owner){.group = group, .origin = origin};
+    struct worker *worker = group_claim_worker(book, owner, session->worker, true, now);
+    owner->worker = worker;
     team_from_text(session->team, strlen(session->team), &owner->team);
     map_set_number(book->sessions, session->session, owner);
     if (group->connections++ == 0)
-        TAILQ_REMOVE(&book->idle_groups, group, entry);
+        TAILQ_REMOVE(idle_list_of(book, group), group, entry);
     miner_book_see(book, &group->seen_at, now);
     group->is_changed = true;
     if (worker == NULL)
@@ -307,7 +342,7 @@ void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
     if (owner == NULL)
         return;
     if (--owner->group->connections == 0)
-        TAILQ_INSERT_TAIL(&book->idle_groups, owner->group, entry);
+        add_idle_group(book, owner->group);
     miner_book_see(book, &owner->group->seen_at, now);
     owner->group->is_changed = true;
     if (owner->worker != NULL)
@@ -394,10 +429,9 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
     struct worker *own = owner->worker;
     if (own != NULL && strncmp(own->name, checked->worker, sizeof(own->name) - 1) == 0)
         return own;
-    struct worker *worker = miner_book_worker(book, &owner->group->payout, checked->worker);
     // Clients can invent names: create a worker only for accepted work.
-    if (worker == NULL && checked->verdict == STRATUM_ACCEPTED)
-        worker = group_add_worker(book, owner->group, checked->worker, now);
+    struct worker *worker =
+        group_claim_worker(book, owner, checked->worker, checked->verdict == STRATUM_ACCEPTED, now);
     if (worker == NULL)
         return NULL;
     worker->proxy = checked->session;
@@ -426,6 +460,11 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     memory_prefetch(owner->group, offsetof(struct payout_group, best.items));
     if (owner->worker != NULL)
         memory_prefetch(owner->worker, offsetof(struct worker, speed));
+    // One of the owner's miners has taken the name since this guest logged in.
+    if (owner->worker != NULL && owner->worker->origin != owner->origin) {
+        worker_leave(book, owner->worker, now);
+        owner->worker = NULL;
+    }
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
     struct payout_group *group = owner->group;
@@ -459,9 +498,10 @@ static void order_loaded_groups(struct miner_book *book)
     if (book->groups_count > 0)
         qsort(book->groups, book->groups_count, sizeof(struct payout_group *), compare_seen);
     TAILQ_INIT(&book->idle_groups);
+    TAILQ_INIT(&book->idle_guest_groups);
     for (size_t i = 0; i < book->groups_count; i++) {
         book->groups[i]->index = i;
-        TAILQ_INSERT_TAIL(&book->idle_groups, book->groups[i], entry);
+        add_idle_group(book, book->groups[i]);
     }
 }
 
@@ -479,6 +519,8 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->turn_at = book->workers_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
+    TAILQ_INIT(&book->idle_guest_groups);
+    TAILQ_INIT(&book->idle_guests);
     if (options->store != NULL && !miner_book_load(book, now)) {
         book->options.store = NULL; // an incomplete book must not be saved
         miner_book_free(book, now);

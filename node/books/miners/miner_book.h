@@ -5,6 +5,7 @@
 // The book has fixed limits and drops the addresses and workers that have been idle longest. Each
 // record is saved once a minute and at the end, so a crash loses a minute of
 // statistics, and an hour of the histories of workers.
+// Guests of a public node get half of each limit, displace only each other, and are dropped first.
 // Payouts do not depend on it. The book does no I/O of its own; the caller passes in the time.
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
 #define SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
@@ -55,8 +56,8 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
                          struct now now);
 // Saves a part of the changes. Call it regularly.
 void miner_book_tick(struct miner_book *book, struct now now);
-// Whether a worker or address in use was left out in the last hour, because the book is at its
-// limit.
+// Whether a worker or address that the owner uses was left out in the last hour, because the book
+// is at its limit.
 bool miner_book_is_full(const struct miner_book *book, struct now now);
 
 // Saves all changes at once.
@@ -73,6 +74,7 @@ struct miner_figures {
 
 struct miner_view {
     struct script payout;
+    bool is_guest; // only guests have used the address
     size_t workers_count;
     uint32_t connections;
     struct miner_figures figures;
@@ -107,6 +109,7 @@ struct worker_view {
     const char *name; // "" for none
     const struct worker_facts *facts;
     uint32_t connections; // of its own, or the one of its proxy
+    bool is_guest;
     enum worker_state state;
     struct wall_time since; // when the state began; of a mining worker: when it connected
     // Of a connected worker: is_low, has_rejects and the figures behind them.

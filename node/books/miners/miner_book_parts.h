@@ -11,6 +11,10 @@
 // A worker is silent after this time at the earliest.
 #define SILENT_MS_MIN (INT64_C(5) * 60 * 1000)
 
+// Whose miners use a worker's name or an address. Saved by number. Records of earlier releases do
+// not tell; they count as the owner's until the next login.
+enum miner_origin { ORIGIN_UNKNOWN, ORIGIN_OWNER, ORIGIN_GUEST };
+
 // The statistics of a worker or an address.
 struct tally {
     struct rate rate;
@@ -65,6 +69,7 @@ struct worker {
     bool is_changed;      // since it was last saved
     bool has_new_history; // the same
     bool has_separator;   // in its name
+    uint8_t origin;       // enum miner_origin
     char name[MINER_NAME_SIZE];
     struct tally tally;
     struct worker_pace pace; // not saved
@@ -75,6 +80,7 @@ struct worker {
     double speed; // of one device, as several can mine under one name
     struct worker_facts facts;
     struct worker_siblings idle;     // in group->idle, while it is not connected
+    TAILQ_ENTRY(worker) idle_guest;  // the same in book->idle_guests, if it is a guest
     struct worker_siblings neighbor; // in one list of its host
     struct worker_host *host;        // NULL: unknown or shared
     int64_t history_hour;            // hours since 1970 when it was last saved; 0: never
@@ -86,8 +92,9 @@ struct payout_group {
     struct worker_order workers;
     struct worker_list idle; // workers without a connection, the idlest first
     uint32_t connections;
+    enum miner_origin origin;
     size_t index;                    // in book->groups
-    TAILQ_ENTRY(payout_group) entry; // in book->idle_groups, while it has no connection
+    TAILQ_ENTRY(payout_group) entry; // in a list of idle groups, while it has no connection
     struct wall_time seen_at;
     struct tally tally;
     struct rate foreign_rate;    // the part of tally.rate for fall-back pools
@@ -109,10 +116,13 @@ struct miner_book {
     struct payout_group *whole;
     struct payout_group **groups;
     size_t groups_count, groups_capacity;
-    TAILQ_HEAD(, payout_group) idle_groups; // the idlest first
-    struct worker_order workers;            // of all addresses
-    struct map *by_payout;                  // SHA-256 of a script -> struct payout_group
-    struct map *by_name;                    // worker_key -> struct worker
+    TAILQ_HEAD(group_list, payout_group) idle_groups; // of the owner, the idlest first
+    struct group_list idle_guest_groups;              // the same, after those without work
+    TAILQ_HEAD(, worker) idle_guests;                 // the idlest first
+    size_t guest_groups_count, guest_workers_count;
+    struct worker_order workers;     // of all addresses
+    struct map *by_payout;           // SHA-256 of a script -> struct payout_group
+    struct map *by_name;             // worker_key -> struct worker
     struct map *hosts;               // the same of a script and IP address -> struct worker_host
     struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
@@ -133,8 +143,10 @@ struct miner_book {
 // The address and worker that the shares of a session count for.
 struct session_owner {
     struct payout_group *group;
-    struct worker *worker; // NULL: over the limit of workers
-    struct team team;      // of all shares of the session, also those of further workers
+    struct worker
+        *worker; // NULL: over the limit of workers, or a guest with the name of the owner's
+    enum miner_origin origin;
+    struct team team; // of all shares of the session, also those of further workers
 };
 
 // miner_book.c
@@ -143,8 +155,10 @@ struct session_owner {
 int64_t miner_book_jumped_s(const struct miner_book *book, struct now now);
 // At the limit an idle one is dropped; NULL if there is none.
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
-                                          struct now now);
+                                          enum miner_origin origin, struct now now);
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout);
+void group_set_origin(struct miner_book *book, struct payout_group *group,
+                      enum miner_origin origin);
 // At the limit a worker or address had to go, last seen then, or found no room. Reported to the
 // operator unless it is inactive.
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);
@@ -166,9 +180,11 @@ void history_set(struct history *history, int64_t number, struct bucket bucket);
 void history_add_bucket(struct history *history, int64_t number, struct bucket more);
 
 // miner_book_workers.c
-// NULL at the limit if all workers are connected.
-struct worker *group_add_worker(struct miner_book *book, struct payout_group *group,
-                                const char *name, struct now now);
+// The worker of this name for the shares of a session, which is added if `may_add`. NULL if there
+// is no room, or if the session must not count for it.
+struct worker *group_claim_worker(struct miner_book *book, const struct session_owner *owner,
+                                  const char *name, bool may_add, struct now now);
+void worker_set_origin(struct miner_book *book, struct worker *worker, enum miner_origin origin);
 struct worker *miner_book_worker(const struct miner_book *book, const struct script *payout,
                                  const char *name);
 // It mines from now on. Time without work does not count for its pace.
@@ -178,7 +194,7 @@ void worker_arrive(struct miner_book *book, struct worker *worker, const char *a
                    struct now now);
 void worker_leave(struct miner_book *book, struct worker *worker, struct now now);
 // A worker without a connection has work: it becomes the last to be forgotten.
-void worker_touch(const struct miner_book *book, struct worker *worker, struct now now);
+void worker_touch(struct miner_book *book, struct worker *worker, struct now now);
 void worker_forget(struct miner_book *book, struct worker *worker);
 // Removes some of the workers that have been away for a month.
 void miner_book_forget_inactive(struct miner_book *book, struct now now);

@@ -142,6 +142,16 @@ static bool continues(struct codec *codec)
     return !codec_is_reading(codec) || codec_has_more(codec);
 }
 
+// The last field of an address and of a worker. The book's lists depend on it, so the caller sets
+// it.
+static enum miner_origin origin_field(struct codec *codec, enum miner_origin origin)
+{
+    uint8_t number = (uint8_t)origin;
+    if (continues(codec))
+        codec_u8(codec, "origin", &number);
+    return number <= ORIGIN_GUEST ? (enum miner_origin)number : ORIGIN_UNKNOWN;
+}
+
 // Returns the number of workers that follow: 0, except in the records of earlier releases.
 static uint32_t address_fields(struct codec *codec, struct payout_group *group,
                                struct tally_shape shape, struct now now)
@@ -223,6 +233,7 @@ void miner_book_keep_group(const struct miner_book *book, struct payout_group *g
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, ADDRESS_VERSION, &shape);
     address_fields(&codec, group, shape, now);
+    origin_field(&codec, group->origin);
     put(book, RECORD_ADDRESS, group_key(group), &out);
     group->is_changed = false;
 }
@@ -236,6 +247,7 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, FIGURES_VERSION, &shape);
     worker_fields(&codec, worker, shape, now);
+    origin_field(&codec, worker->origin);
     put(book, RECORD_WORKER_FIGURES, make_worker_key(worker, key), &out);
     worker->is_changed = false;
 }
@@ -314,8 +326,11 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
         return true;
     if (load->book->groups_count == load->book->options.addresses_max)
         return false;
-    struct payout_group *group = miner_book_add_group(load->book, &payout, load->now);
+    struct payout_group *group =
+        miner_book_add_group(load->book, &payout, ORIGIN_UNKNOWN, load->now);
     uint32_t workers = address_fields(&codec, group, shape, load->now);
+    if (workers == 0)
+        group_set_origin(load->book, group, origin_field(&codec, ORIGIN_UNKNOWN));
     const struct history *day = &group->histories[MINER_DAY];
     struct wall_time *newest = &load->book->loaded.wall;
     if (day->number > newest->ms / 1000 / day->length_s && day->number < INT32_MAX)
@@ -337,9 +352,12 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
         return true;
     struct payout_group *group = miner_book_group(book, &payout);
     if (group == NULL && book->groups_count < book->options.addresses_max)
-        group = miner_book_add_group(book, &payout, load->now);
-    if (group != NULL)
-        worker_fields(&codec, group_load_worker(book, group, name, load->now), shape, load->now);
+        group = miner_book_add_group(book, &payout, ORIGIN_UNKNOWN, load->now);
+    if (group == NULL)
+        return true;
+    struct worker *worker = group_load_worker(book, group, name, load->now);
+    worker_fields(&codec, worker, shape, load->now);
+    worker_set_origin(book, worker, origin_field(&codec, ORIGIN_UNKNOWN));
     return true;
 }
 

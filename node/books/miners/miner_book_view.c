@@ -18,6 +18,7 @@ static void view_tally(const struct tally *tally, struct now now, struct miner_f
 static void view_group(const struct payout_group *group, struct now now, struct miner_view *view)
 {
     view->payout = group->payout;
+    view->is_guest = group->origin == ORIGIN_GUEST;
     view->workers_count = group->workers.count;
     view->connections = group->connections;
     view_tally(&group->tally, now, &view->figures);
@@ -111,6 +112,7 @@ void miner_book_view_worker(const struct miner_book *book, const struct worker *
         .name = worker->name,
         .facts = &worker->facts,
         .connections = worker_connections(book, worker, now),
+        .is_guest = worker->origin == ORIGIN_GUEST,
         .pace = &worker->pace,
     };
     view_state(worker, now, view);

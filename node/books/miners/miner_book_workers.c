@@ -12,20 +12,37 @@
 // All workers may be due after a long stop.
 #define FORGOTTEN_AT_ONCE 256
 
-static void idle_add(struct worker *worker)
+static void idle_add(struct miner_book *book, struct worker *worker)
 {
     struct worker_list *list = &worker->group->idle;
     worker->idle = (struct worker_siblings){.before = list->last};
     *(list->last == NULL ? &list->first : &list->last->idle.after) = worker;
     list->last = worker;
+    if (worker->origin == ORIGIN_GUEST)
+        TAILQ_INSERT_TAIL(&book->idle_guests, worker, idle_guest);
 }
 
-static void idle_remove(const struct worker *worker)
+static void idle_remove(struct miner_book *book, struct worker *worker)
 {
     struct worker_list *list = &worker->group->idle;
     const struct worker_siblings *siblings = &worker->idle;
     *(siblings->before == NULL ? &list->first : &siblings->before->idle.after) = siblings->after;
     *(siblings->after == NULL ? &list->last : &siblings->after->idle.before) = siblings->before;
+    if (worker->origin == ORIGIN_GUEST)
+        TAILQ_REMOVE(&book->idle_guests, worker, idle_guest);
+}
+
+void worker_set_origin(struct miner_book *book, struct worker *worker, enum miner_origin origin)
+{
+    if (worker->origin == origin)
+        return;
+    if (worker->connections == 0)
+        idle_remove(book, worker);
+    book->guest_workers_count -= worker->origin == ORIGIN_GUEST ? 1 : 0;
+    book->guest_workers_count += origin == ORIGIN_GUEST ? 1 : 0;
+    worker->origin = (uint8_t)origin;
+    if (worker->connections == 0)
+        idle_add(book, worker);
 }
 
 static struct worker_list *neighbors(const struct worker *worker)
@@ -106,18 +123,29 @@ void worker_forget(struct miner_book *book, struct worker *worker)
     struct hash256 key = worker_key(&worker->group->payout, worker->name);
     miner_book_drop_worker(book, worker);
     map_remove(book->by_name, &key);
+    book->guest_workers_count -= worker->origin == ORIGIN_GUEST ? 1 : 0;
     worker_order_remove(&worker->group->workers, worker);
     worker_order_remove(&book->workers, worker);
     if (worker->connections == 0)
-        idle_remove(worker);
+        idle_remove(book, worker);
     neighbor_remove(worker);
     release_host(book, worker->host);
     worker_free(worker);
 }
 
-// Clients can invent names, so the address with most workers makes room.
+static bool forget_idlest_guest(struct miner_book *book)
+{
+    if (TAILQ_EMPTY(&book->idle_guests))
+        return false;
+    worker_forget(book, TAILQ_FIRST(&book->idle_guests));
+    return true;
+}
+
+// Clients can invent names, so after the guests the address with most workers makes room.
 static bool make_room(struct miner_book *book, struct now now)
 {
+    if (forget_idlest_guest(book))
+        return true;
     const struct payout_group *most = book->groups[0];
     for (size_t i = 1; i < book->groups_count; i++) {
         if (book->groups[i]->workers.count > most->workers.count)
@@ -146,15 +174,37 @@ struct worker *group_load_worker(struct miner_book *book, struct payout_group *g
     map_set(book->by_name, &key, worker);
     worker_order_add(&group->workers, worker);
     worker_order_add(&book->workers, worker);
-    idle_add(worker);
+    idle_add(book, worker);
     return worker;
 }
 
-struct worker *group_add_worker(struct miner_book *book, struct payout_group *group,
-                                const char *name, struct now now)
+static bool find_room(struct miner_book *book, enum miner_origin origin, struct now now)
 {
-    bool has_room = book->workers.count < book->options.workers_max || make_room(book, now);
-    return has_room ? group_load_worker(book, group, name, now) : NULL;
+    bool has_room = book->workers.count < book->options.workers_max;
+    if (origin != ORIGIN_GUEST)
+        return has_room || make_room(book, now);
+    return (has_room && book->guest_workers_count < book->options.workers_max / 2) ||
+           forget_idlest_guest(book);
+}
+
+// Names are public. A guest with the name of one of the owner's workers could hide its failure, or
+// raise a false alarm.
+static bool is_reserved(const struct worker *worker, struct now now)
+{
+    return worker->origin == ORIGIN_OWNER &&
+           (worker->connections > 0 || now.wall.ms - worker->seen_at.ms < WORKER_INACTIVE_MS);
+}
+
+struct worker *group_claim_worker(struct miner_book *book, const struct session_owner *owner,
+                                  const char *name, bool may_add, struct now now)
+{
+    struct worker *worker = miner_book_worker(book, &owner->group->payout, name);
+    if (worker == NULL && may_add && find_room(book, owner->origin, now))
+        worker = group_load_worker(book, owner->group, name, now);
+    if (worker == NULL || (owner->origin == ORIGIN_GUEST && is_reserved(worker, now)))
+        return NULL;
+    worker_set_origin(book, worker, owner->origin);
+    return worker;
 }
 
 // The first of the list, if it is the only one, or the only one since then.
@@ -175,7 +225,8 @@ static void forget_renamed(struct miner_book *book, const struct worker_host *ho
         return;
     const struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
     struct worker *old = only_one(&host->absent, (struct wall_time){now.wall.ms - WORKER_AWAY_MS});
-    if (fresh != NULL && old != NULL && strcmp(old->facts.device, fresh->facts.device) == 0 &&
+    if (fresh != NULL && old != NULL && old->origin == fresh->origin &&
+        strcmp(old->facts.device, fresh->facts.device) == 0 &&
         fresh->tally.rate.started.ms >= old->silent_since.ms)
         worker_forget(book, old);
 }
@@ -198,7 +249,7 @@ void worker_arrive(struct miner_book *book, struct worker *worker, const char *a
 {
     struct worker_host *before = worker->host;
     if (worker->connections == 0)
-        idle_remove(worker);
+        idle_remove(book, worker);
     neighbor_remove(worker);
     worker->connections++;
     miner_book_see(book, &worker->seen_at, now);
@@ -218,7 +269,7 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
     worker->is_changed = true;
     neighbor_add(worker);
     if (worker->connections == 0)
-        idle_add(worker);
+        idle_add(book, worker);
     // Connections are cheap to make, so names without accepted work are not saved.
     if (worker->connections == 0 && worker->speed <= 0 && worker->tally.work_accepted <= 0)
         worker_forget(book, worker);
@@ -226,13 +277,13 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
         forget_renamed(book, worker->host, now);
 }
 
-void worker_touch(const struct miner_book *book, struct worker *worker, struct now now)
+void worker_touch(struct miner_book *book, struct worker *worker, struct now now)
 {
     miner_book_see(book, &worker->seen_at, now);
     if (worker->connections > 0)
         return;
-    idle_remove(worker);
-    idle_add(worker);
+    idle_remove(book, worker);
+    idle_add(book, worker);
 }
 
 static int compare_seen(const void *a, const void *b)
@@ -250,8 +301,8 @@ void miner_book_settle(struct miner_book *book, struct now now)
         sorted[i] = worker_order_next(&walk);
     qsort(sorted, count, sizeof(struct worker *), compare_seen);
     for (size_t i = 0; i < count; i++) {
-        idle_remove(sorted[i]);
-        idle_add(sorted[i]);
+        idle_remove(book, sorted[i]);
+        idle_add(book, sorted[i]);
     }
     free(sorted);
     while (book->workers.count > book->options.workers_max && make_room(book, now))

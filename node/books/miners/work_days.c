@@ -26,6 +26,10 @@
 static const struct token_limit commit_limit = {
     .count = 100e6, .per_ms = 1000.0 * DAY_S, .burst = 512e3};
 
+// Each address costs a record that stays for years, and a guest can invent one for each share.
+static const struct token_limit guests_limit = {
+    .count = WORK_ADDRESSES_MAX / 2.0, .per_ms = 1000.0 * DAY_S, .burst = WORK_ADDRESSES_MAX / 2.0};
+
 // The work of a worker since the last save.
 struct unsaved {
     struct hash256 key; // in by_name
@@ -42,6 +46,7 @@ struct work_day {
     size_t count, capacity;
     size_t sorted_count; // the first workers are in the order of their names
     bool has_unsaved;
+    bool is_of_owner; // not only guests have used the address
 };
 
 struct work_days {
@@ -52,6 +57,7 @@ struct work_days {
     struct map *by_name;      // worker_key -> struct unsaved
     struct mono_time save_at; // the next time
     size_t unsaved;           // items below this index are still to be saved
+    struct token_bucket guest_addresses;
     struct token_bucket commit_budget;
     size_t commit_turn; // counts the items that commits have visited
     int64_t reads;      // since reads_at, and those before that time has not made up for
@@ -165,6 +171,20 @@ void work_days_free(struct work_days *days)
     free(days);
 }
 
+// Addresses in use would otherwise displace each other, with a save for each share.
+static void remove_stalest(struct work_days *days)
+{
+    size_t last = days->count - 1, stalest = last;
+    for (size_t i = 0; i < last; i++) {
+        if (days->items[i]->day < days->items[stalest]->day)
+            stalest = i;
+    }
+    struct work_day *day = days->items[stalest];
+    days->items[stalest] = days->items[last];
+    days->items[last] = day;
+    remove_last(days);
+}
+
 static struct work_day *get_day(struct work_days *days, const struct script *payout)
 {
     struct hash256 key = worker_key(payout, "");
@@ -172,7 +192,7 @@ static struct work_day *get_day(struct work_days *days, const struct script *pay
     if (day != NULL)
         return day;
     if (days->count == WORK_ADDRESSES_MAX)
-        remove_last(days);
+        remove_stalest(days);
     day = memory_new(1, sizeof(*day));
     day->payout = *payout;
     days->items[days->count++] = day;
@@ -181,17 +201,20 @@ static struct work_day *get_day(struct work_days *days, const struct script *pay
 }
 
 // Clients can invent names: beyond the limit, work counts for the name "".
-static struct unsaved *get_worker(struct work_days *days, const struct script *payout,
+static struct unsaved *get_worker(struct work_days *days, const struct stratum_checked_share *share,
                                   const char *name)
 {
+    const struct script *payout = share->payout;
     struct hash256 key = worker_key(payout, name);
     struct unsaved *worker = map_find(days->by_name, &key);
     if (worker != NULL)
         return worker;
     struct work_day *day = get_day(days, payout);
-    if (name[0] != '\0' && day->count >= WORKERS_SURE &&
-        map_count(days->by_name) >= WORK_WORKERS_MAX)
-        return get_worker(days, payout, "");
+    size_t names = map_count(days->by_name);
+    bool is_full = share->is_guest ? names >= WORK_WORKERS_MAX / 2
+                                   : day->count >= WORKERS_SURE && names >= WORK_WORKERS_MAX;
+    if (name[0] != '\0' && is_full)
+        return get_worker(days, share, "");
     day->workers = memory_grow(day->workers, day->count, &day->capacity, sizeof(struct unsaved *));
     worker = memory_new(1, sizeof(*worker));
     *worker = (struct unsaved){.key = key, .number = day->day, .day = day};
@@ -203,19 +226,29 @@ static struct unsaved *get_worker(struct work_days *days, const struct script *p
     return worker;
 }
 
+static bool admits_guest(struct work_days *days, const struct script *payout, struct now now)
+{
+    struct hash256 key = worker_key(payout, "");
+    return map_find(days->by_payout, &key) != NULL ||
+           token_bucket_take(&days->guest_addresses, &guests_limit, 1, now.mono);
+}
+
 void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
                    struct now now)
 {
+    if (share->is_guest && !admits_guest(days, share->payout, now))
+        return;
     int64_t today = wall_seconds(now.wall) / DAY_S;
-    struct unsaved *worker = get_worker(days, share->payout, share->worker);
+    struct unsaved *worker = get_worker(days, share, share->worker);
     if (worker->number != today) {
         save(days, worker->day);
         worker->day->day = today;
         forget_workers(days, worker->day);
-        worker = get_worker(days, share->payout, share->worker);
+        worker = get_worker(days, share, share->worker);
     }
     worker->work.shares += share->difficulty;
     worker->day->has_unsaved = true;
+    worker->day->is_of_owner |= !share->is_guest;
 }
 
 void work_days_save(struct work_days *days)
@@ -230,7 +263,8 @@ void work_days_join_commit(struct work_days *days, struct now now)
     for (size_t i = 0; i < days->count; i++, days->commit_turn++) {
         struct work_day *day = days->items[days->commit_turn % days->count];
         double expected = (double)(PAGES_BYTES + WORKER_BYTES * day->count);
-        if (!day->has_unsaved || expected > commit_limit.burst)
+        double most = day->is_of_owner ? commit_limit.burst : left - commit_limit.burst / 2;
+        if (!day->has_unsaved || expected > most)
             continue;
         if (expected > left)
             return;

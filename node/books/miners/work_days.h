@@ -3,6 +3,8 @@
 //
 // Work is counted in shares of difficulty 1. The current day is saved once a minute, at the end,
 // and with the commits of credited shares as far as a budget of disk writes allows.
+// Guests of a public node get half of that budget and of the names, and a number of new addresses a
+// day.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
 

@@ -25,6 +25,8 @@ struct fixture {
     struct now now;
     const struct book_clock *clock; // NULL: the clock is right
     size_t addresses_max, workers_max;
+    bool is_guest;           // of the next connections
+    uint8_t foreign_percent; // of the next shares
     const char *workers[16]; // by session
 };
 
@@ -92,6 +94,7 @@ static inline void connect_from(struct fixture *fixture, uint64_t session, uint3
     struct script payout = maker_script(script);
     struct stratum_session_view view = {.session = session,
                                         .address = address,
+                                        .is_guest = fixture->is_guest,
                                         .worker = worker,
                                         .kind = "bitaxe",
                                         .team = "",
@@ -116,6 +119,7 @@ static inline void judge(struct fixture *fixture, uint64_t session, enum stratum
             session < 16 && fixture->workers[session] != NULL ? fixture->workers[session] : "",
         .verdict = verdict,
         .difficulty = 2,
+        .foreign_percent = fixture->foreign_percent,
         .hash_difficulty = hash_difficulty,
     };
     miner_book_checked(fixture->book, &checked, fixture->now);

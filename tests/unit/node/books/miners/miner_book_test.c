@@ -56,6 +56,23 @@ static void address_sums_up_its_workers(void **state)
     assert_near(miner.figures.best_difficulty, 8);
 }
 
+static void devices_with_one_name_can_work_for_different_pools(void **state)
+{
+    struct fixture *fixture = *state;
+    connect_as(fixture, 1, 1, "");
+    connect_as(fixture, 2, 1, "");
+    for (int i = 0; i < 400; i++) {
+        pass_s(fixture, 1);
+        fixture->foreign_percent = i % 4 == 0 ? 100 : 0;
+        judge(fixture, i % 4 == 0 ? 1 : 2, STRATUM_ACCEPTED, 3);
+    }
+    restart(fixture, 1);
+    assert_true(fabs(miner_book_parts(fixture->book, NULL, RATE_10M, fixture->now).foreign - 0.25) <
+                0.02);
+    struct miner_view miner = get_miner(fixture, 1);
+    assert_true(fabs(miner.foreign_hashrate_1d / miner.figures.hashrates[RATE_1D] - 0.25) < 0.01);
+}
+
 struct stretch_list {
     struct miner_stretch items[200];
     size_t count;
@@ -544,6 +561,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         BOOK_TEST(figures_outlive_the_connection),
+        BOOK_TEST(devices_with_one_name_can_work_for_different_pools),
         BOOK_TEST(address_sums_up_its_workers),
         BOOK_TEST(history_has_a_place_for_every_ten_minutes_of_a_day),
         BOOK_TEST(stretch_of_a_beginner_begins_with_him),

@@ -1,0 +1,106 @@
+// The guests of a public node in the book of miners and in the days of work.
+#include "node/books/miners/work_days.h"
+#include "tests/unit/node/books/miners/miner_book_fixture.h"
+
+static void mine_once(struct fixture *fixture, bool is_guest, uint32_t script, const char *name)
+{
+    fixture->is_guest = is_guest;
+    connect_as(fixture, 1, script, name);
+    pass_s(fixture, 1);
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    miner_book_gone(fixture->book, 1, fixture->now);
+}
+
+static void guests_get_half_of_the_addresses_and_give_way(void **state)
+{
+    struct fixture *fixture = *state;
+    mine_once(fixture, false, 1, "rig");
+    mine_once(fixture, true, 10, "rig");
+    for (uint32_t script = 11; script < 20; script++) {
+        connect_as(fixture, 1, script, "idle");
+        miner_book_gone(fixture->book, 1, fixture->now);
+    }
+    assert_int_equal(miner_book_count(fixture->book), 3);
+    assert_false(miner_book_is_full(fixture->book, fixture->now));
+    restart(fixture, 1);
+    assert_true(get_miner(fixture, 10).is_guest);
+    for (uint32_t script = 2; script <= 4; script++)
+        mine_once(fixture, false, script, "rig");
+    mine_once(fixture, true, 10, "rig");
+    assert_true(has_miner(fixture, 1) && !has_miner(fixture, 10));
+    assert_false(miner_book_is_full(fixture->book, fixture->now));
+}
+
+static void guests_with_the_address_of_the_owner_displace_none_of_its_workers(void **state)
+{
+    struct fixture *fixture = *state;
+    struct worker_view worker;
+    char name[16];
+    mine_once(fixture, false, 1, "rig");
+    for (int i = 0; i < 120; i++) {
+        snprintf(name, sizeof(name), "guest%d", i);
+        mine_once(fixture, true, 1, name);
+    }
+    assert_int_equal(get_miner(fixture, 1).workers_count, 51);
+    assert_false(get_miner(fixture, 1).is_guest);
+    restart(fixture, 1);
+    for (int i = 1; i < 100; i++) {
+        snprintf(name, sizeof(name), "rig%d", i);
+        mine_once(fixture, false, 1, name);
+    }
+    assert_true(find_worker(fixture, 1, "rig", &worker));
+    assert_false(miner_book_is_full(fixture->book, fixture->now));
+}
+
+static void guest_cannot_pose_as_a_worker_of_the_owner(void **state)
+{
+    struct fixture *fixture = *state;
+    struct worker_view worker;
+    fixture->is_guest = true;
+    connect_as(fixture, 2, 1, "rig");
+    mine_once(fixture, false, 1, "rig");
+    fixture->is_guest = true;
+    connect_as(fixture, 3, 1, "rig");
+    judge(fixture, 2, STRATUM_ACCEPTED, 3);
+    judge(fixture, 3, STRATUM_ACCEPTED, 3);
+    assert_true(find_worker(fixture, 1, "rig", &worker));
+    assert_true(!worker.is_guest && worker.state == WORKER_AWAY);
+    assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 1);
+}
+
+// Returns true if the day has the share.
+static bool add_work(struct fixture *fixture, struct work_days *days, uint32_t script)
+{
+    const struct script payout = maker_script(script);
+    const struct stratum_checked_share share = {
+        .worker = "rig", .payout = &payout, .difficulty = 1, .is_guest = fixture->is_guest};
+    struct work_list list = {0};
+    work_days_add(days, &share, fixture->now);
+    enum found found = work_days_read(days, &payout, BEGIN_S / 86400, &list);
+    work_list_clear(&list);
+    return found == FOUND_YES;
+}
+
+static void statements_take_a_limited_number_of_new_guests_a_day(void **state)
+{
+    struct fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->env, NULL);
+    fixture->is_guest = true;
+    for (uint32_t i = 1; i <= WORK_ADDRESSES_MAX / 2; i++)
+        assert_true(add_work(fixture, days, i));
+    assert_false(add_work(fixture, days, WORK_ADDRESSES_MAX));
+    fixture->is_guest = false;
+    assert_true(add_work(fixture, days, WORK_ADDRESSES_MAX));
+    work_days_free(days);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        BOOK_TEST(guests_get_half_of_the_addresses_and_give_way),
+        BOOK_TEST(guests_with_the_address_of_the_owner_displace_none_of_its_workers),
+        BOOK_TEST(guest_cannot_pose_as_a_worker_of_the_owner),
+        BOOK_TEST(statements_take_a_limited_number_of_new_guests_a_day),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,74 @@
+// The guests of a public node never displace its owner, and never raise an alarm.
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+
+static struct scene begin(struct world *world, const char *configuration)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-public = 1\nnotify = http://hook/\nnotify-away = 1\n%s",
+                    configuration);
+    scene_start(&scene);
+    return scene;
+}
+
+static struct rig *new_guest(const struct scene *scene, const char *name)
+{
+    return rig_new(scene->node, &(struct rig_options){.name = name, .port = SHOAL_PEER_PORT});
+}
+
+static struct json_value banner_of(const struct scene *scene)
+{
+    return value_at(shoal_ask(scene->node, "status"), "banner");
+}
+
+WORLD_TEST(owner_is_refused_only_after_the_last_guest_has_left_and_is_told)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world, "stratum-connections = 4");
+    for (int i = 0; i < 4; i++)
+        assert_int_equal(rig_connect(new_guest(&scene, "ben.idle")), i < 2);
+    assert_true(shoal_upgrade(scene.node));
+    assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "stratum.sessions_of_guests"), 2);
+    for (int i = 0; i < 3; i++)
+        rig_start(scene.node, "ana.more");
+    assert_false(rig_connect(new_guest(&scene, "ben.idle")));
+    assert_true(json_is_null(banner_of(&scene)));
+
+    assert_false(rig_connect(rig_new(scene.node, &(struct rig_options){.name = "ana.fifth"})));
+    assert_contains(text_at(banner_of(&scene), "advice"), "Raise stratum-connections in");
+    world_until(world, inbox_count(hook, "miners_refused") == 1, MINUTE);
+    world_until(world, inbox_count(hook, "solved") == 1, 6 * MINUTE);
+}
+
+WORLD_TEST(guest_that_stops_is_no_news)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world, "");
+    struct rig *rigs[] = {scene.rig, new_guest(&scene, "ben.visitor"),
+                          new_guest(&scene, "ana.visitor")};
+    world_advance(world, MINUTE);
+    for (size_t i = 0; i < 3; i++) {
+        assert_true(i == 0 || rig_connect(rigs[i]));
+        rig_submit(rigs[i], SHARE_PLAIN);
+        rig_disconnect(rigs[i]);
+    }
+    world_advance(world, 5 * MINUTE);
+    assert_int_equal(inbox_count(hook, "worker_away"), 1);
+    assert_int_equal(inbox_count(hook, "visitor"), 0);
+}
+
+WORLD_TEST(guests_cannot_fill_the_log)
+{
+    inbox_new(world, "hook");
+    struct scene scene = begin(world, "log-level = info");
+    struct rig *guest = new_guest(&scene, "ben.visitor");
+    for (int i = 0; i < 120; i++) {
+        assert_true(rig_connect(guest));
+        rig_disconnect(guest);
+        world_advance(world, SECOND);
+    }
+    assert_in_range(shoal_logged(scene.node, ".visitor"), 100, 180);
+    rig_start(scene.node, "ana.latecomer");
+    assert_int_equal(shoal_logged(scene.node, ".latecomer"), 1);
+}
