@@ -82,26 +82,13 @@ static void on_abort(int number)
         report_failure();
 }
 
-// The variables of the user must not configure a node, nor lead it to a service manager.
-static void clean_environment(void)
-{
-    for (size_t i = 0; environ[i] != NULL;) {
-        char name[128];
-        snprintf(name, sizeof(name), "%.*s", (int)strcspn(environ[i], "="), environ[i]);
-        const char *before = environ[i];
-        if (strncmp(name, "SHOAL_", 6) == 0 || strcmp(name, "NOTIFY_SOCKET") == 0)
-            unsetenv(name);
-        i += environ[i] == before ? 1 : 0;
-    }
-}
-
 int main(int argc, char **argv)
 {
     size_t run_count = 0;
     const char *chosen_seed = getenv("WORLD_SEED");
     if (chosen_seed != NULL)
         seed = strtoull(chosen_seed, NULL, 10);
-    clean_environment();
+    world_clean_environment();
     signal(SIGABRT, on_abort);
     if (sodium_init() < 0)
         return EXIT_FAILURE;

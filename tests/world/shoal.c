@@ -353,6 +353,11 @@ void shoal_hold_disk(struct shoal *shoal, bool is_held)
     disks_resume(running(shoal)->loop);
 }
 
+void shoal_fill_disk(struct shoal *shoal, bool is_full)
+{
+    shoal->host->is_disk_full = is_full;
+}
+
 void shoal_begin_chore(struct shoal *shoal)
 {
     running(shoal)->loop->has_disk_chore = true;

@@ -68,6 +68,9 @@ bool shoal_is_running(const struct shoal *shoal);
 // While held, the store commits nothing, and reads of the disk are late. It is silent once a read
 // has waited for STORE_SILENT_MS.
 void shoal_hold_disk(struct shoal *shoal, bool is_held);
+// While the disk is full, each commit of the store fails, also after a restart. Reads and other
+// files still work.
+void shoal_fill_disk(struct shoal *shoal, bool is_full);
 // The store is in a step of a compaction when it is held next. The step ends if that is awaited.
 void shoal_begin_chore(struct shoal *shoal);
 // From the next start on, any read of the store may be late: about every second one, a walk also

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "node/base/memory.h"
 #include "tests/world/io/internal.h"
 
@@ -39,6 +40,18 @@ void world_reseed(struct world *world, uint64_t number)
     world->random_state = world->seed + (number << 32);
     seeded_random(world, world->host_states, sizeof(world->host_states));
     world->is_reseeded = true;
+}
+
+void world_clean_environment(void)
+{
+    for (size_t i = 0; environ[i] != NULL;) {
+        char name[128];
+        snprintf(name, sizeof(name), "%.*s", (int)strcspn(environ[i], "="), environ[i]);
+        const char *before = environ[i];
+        if (strncmp(name, "SHOAL_", 6) == 0 || strcmp(name, "NOTIFY_SOCKET") == 0)
+            unsetenv(name);
+        i += environ[i] == before ? 1 : 0;
+    }
 }
 
 struct world *world_new(uint64_t seed, const char *folder)

@@ -276,11 +276,17 @@ struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
     return make(world, name, &options);
 }
 
-struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, const char *chain)
+struct coin_daemon *coin_daemon_new_bits(struct world *world, const char *name, const char *chain,
+                                         uint32_t bits)
 {
     struct daemon_options options = options_for(chain);
-    options.bits = HARD_BITS;
+    options.bits = bits;
     return make(world, name, &options);
+}
+
+struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, const char *chain)
+{
+    return coin_daemon_new_bits(world, name, chain, HARD_BITS);
 }
 
 struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *name,
@@ -407,6 +413,11 @@ void coin_daemon_reorganise(struct coin_daemon *daemon, unsigned count)
     assert_true(count <= coin_daemon_height(daemon));
     assert_true(daemon_reorganise(daemon->core, count, UINT32_MAX, wall_of(daemon)));
     relay(daemon);
+}
+
+const struct chain *coin_daemon_chain(const struct coin_daemon *daemon)
+{
+    return daemon->core->chain;
 }
 
 int64_t coin_daemon_height(const struct coin_daemon *daemon)

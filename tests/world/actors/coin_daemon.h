@@ -42,6 +42,9 @@ void coin_daemon_swap(struct coin_daemon *a, struct coin_daemon *b);
 // A daemon of "devchain" on which every second hash is a block, so that whole periods are cheap.
 struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
                                           enum bip54_state state);
+// A daemon whose blocks have this target.
+struct coin_daemon *coin_daemon_new_bits(struct world *world, const char *name, const char *chain,
+                                         uint32_t bits);
 // A daemon whose blocks are out of reach, also for coin_daemon_mine.
 struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, const char *chain);
 // A daemon whose block 0 is the anchor of this built-in pool of a test chain. Every second hash is
@@ -106,6 +109,8 @@ struct coin_block {
     int64_t value_sats;     // their sum
 };
 
+// All its blocks, also those of side branches.
+const struct chain *coin_daemon_chain(const struct coin_daemon *daemon);
 int64_t coin_daemon_height(const struct coin_daemon *daemon);
 struct coin_block coin_daemon_block(const struct coin_daemon *daemon, int64_t height);
 struct coin_block coin_daemon_tip(const struct coin_daemon *daemon);

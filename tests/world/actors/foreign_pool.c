@@ -19,7 +19,6 @@
 #define LINE_SIZE  1024
 #define USER_SIZE  256
 #define PARAMS_MAX 6
-#define BITS       0x1d00ffffu
 #define BRANCH     "5555555555555555555555555555555555555555555555555555555555555555"
 // Around the script's size; the script is a height, the job's number and the extranonce.
 #define COINBASE_HEAD                                                                              \
@@ -140,7 +139,7 @@ static void send_job(struct foreign_session *session, bool is_clean)
     send_line(session,
               "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"%" PRIx32 "\",\"%s\",\"%s\","
               "\"" COINBASE_TAIL "\",[\"" BRANCH "\"],\"%08x\",\"%08x\",\"%08" PRIx32 "\",%s]}",
-              job.number, prev, coinbase1, job.version, BITS, job.time,
+              job.number, prev, coinbase1, job.version, FOREIGN_POOL_BITS, job.time,
               is_clean ? "true" : "false");
 }
 
@@ -185,18 +184,21 @@ static struct hash256 hash_share(const struct foreign_session *session,
                                        number_of(share->texts[SUBMIT_VERSION]),
                             .prev = job->prev,
                             .time = number_of(share->texts[SUBMIT_TIME]),
-                            .bits = BITS,
+                            .bits = FOREIGN_POOL_BITS,
                             .nonce = number_of(share->texts[SUBMIT_NONCE])};
     sha256d(pair, sizeof pair, &header.merkle_root);
     header_encode(&header, bytes);
-    sha256d(bytes, sizeof bytes, &hash);
+    struct pow_memory *memory = pow_memory_new(session->pool->settings.pow);
+    pow_hash(memory, bytes, &hash);
+    pow_memory_free(memory);
     return hash;
 }
 
 static const char *find_error(const struct foreign_session *session, const struct foreign_job *job,
                               const struct foreign_params *share, const struct hash256 *hash)
 {
-    struct u256 target = target_from_difficulty(job->difficulty, pow_algorithm(POW_SHA256D));
+    struct u256 target =
+        target_from_difficulty(job->difficulty, pow_algorithm(session->pool->settings.pow));
     if (session->pool->settings.fault == FOREIGN_REJECTS ||
         hash_equal(hash, &session->pool->settings.rejected))
         return "20,\"Rejected\"";
@@ -472,7 +474,8 @@ struct foreign_pool *foreign_pool_new(struct world *world, const char *name)
     pool->world = world;
     pool->loop = host_loop(world_host(world, name));
     pool->url = world_text(world, "stratum+tcp://%s:%d", name, PORT);
-    pool->settings = (struct foreign_settings){.difficulty = FOREIGN_POOL_DIFFICULTY,
+    pool->settings = (struct foreign_settings){.pow = POW_SHA256D,
+                                               .difficulty = FOREIGN_POOL_DIFFICULTY,
                                                .extranonce2_size = 8,
                                                .version_mask = 0x1fffe000,
                                                .version = 0x20000000};

@@ -5,10 +5,12 @@
 #define SHOAL_TESTS_WORLD_ACTORS_FOREIGN_POOL_H
 
 #include "node/base/hash.h"
+#include "node/coin/pow/pow.h"
 #include "tests/world/world.h"
 
 // 65536 hashes of SHA-256d, so that a header with a wrong field practically never passes.
 #define FOREIGN_POOL_DIFFICULTY (1.0 / 65536)
+#define FOREIGN_POOL_BITS       0x1d00ffffu // of its jobs
 
 enum foreign_fault {
     FOREIGN_WORKS,
@@ -27,6 +29,7 @@ enum foreign_fault {
 // A test may change these at any time. They apply from the pool's next message on.
 struct foreign_settings {
     enum foreign_fault fault;
+    enum pow_kind pow; // SHA-256d
     double difficulty;
     size_t extranonce2_size; // 8
     uint32_t version_mask;   // 1fffe000; 0: no version rolling

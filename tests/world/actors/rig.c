@@ -116,7 +116,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     forget_connection(context, reason);
 }
 
-bool rig_connect(struct rig *rig)
+void rig_dial(struct rig *rig)
 {
     static const struct net_connection_events events = {
         .connected = on_connected, .received = on_received, .closed = on_closed};
@@ -125,6 +125,11 @@ bool rig_connect(struct rig *rig)
     rig_disconnect(rig);
     rig->error = "";
     rig->connection = net_connect(rig->loop, &options, &events, rig);
+}
+
+bool rig_connect(struct rig *rig)
+{
+    rig_dial(rig);
     world_until(rig->world,
                 rig->connection == NULL || miner_client_state(rig->client) == CLIENT_MINING,
                 MINUTE);
@@ -366,6 +371,17 @@ struct rig_share rig_find_difficulty(struct rig *rig, double difficulty)
 {
     struct u256 met = target_from_difficulty(difficulty, pow_algorithm(rig->settings.pow));
     return with_ids(rig, find_between(rig, u256_shift_right(&met, 1), met));
+}
+
+struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits)
+{
+    struct u256 met = expanded(met_bits), job = working_channel(rig)->target;
+    struct u256 missed = missed_bits == 0 ? u256_from_u64(0) : expanded(missed_bits);
+    if (u256_compare(&job, &met) < 0)
+        met = job;
+    if (u256_to_double(&met) < 1.1 * u256_to_double(&missed))
+        missed = u256_from_u64(0);
+    return with_ids(rig, find_between(rig, missed, met));
 }
 
 struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce)

@@ -54,6 +54,8 @@ struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protoc
 struct rig *rig_new(struct shoal *node, const struct rig_options *options);
 // Advances until the login has ended; true if it succeeded. The node may have no job yet.
 bool rig_connect(struct rig *rig);
+// The same without advancing.
+void rig_dial(struct rig *rig);
 void rig_disconnect(struct rig *rig);
 // Disconnects, and uses this node from the next rig_connect on.
 void rig_move(struct rig *rig, struct shoal *node);
@@ -88,6 +90,9 @@ struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind);
 struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce);
 // A share of at least this difficulty and less than twice as much.
 struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
+// A share that meets the first target, found without a question to the node. It misses the second
+// one, unless that is 0 or the job's target leaves no room.
+struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits);
 // Advances until the share is answered and its effects have reached daemons and miners, a tenth of
 // a second at least. Returns "accepted", or the node's reason, such as "22 Duplicate share".
 const char *rig_send(struct rig *rig, const struct rig_share *share);

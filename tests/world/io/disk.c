@@ -14,10 +14,11 @@
 #define DELAY_MS 30000
 #define HANG_MS  4000
 
-#define COMMIT_MS    5
-#define READ_MS_MAX  20
-#define FETCHED_MS   10000 // the real store keeps them for longer
-#define REAL_WAIT_MS 120000
+#define FULL_RETRY_MS 1000
+#define COMMIT_MS     5
+#define READ_MS_MAX   20
+#define FETCHED_MS    10000 // the real store keeps them for longer
+#define REAL_WAIT_MS  120000
 
 struct disk {
     struct store_kind kind; // first: the store points to it
@@ -30,6 +31,7 @@ struct disk {
     struct store *recent; // the keys of this process's puts, which are read from memory
     uint64_t sequence, durable;
     int64_t hangs_since_ms; // WORLD_NEVER: no commit hangs
+    bool is_full;           // the last commit found no room
     struct net_timer *read_timer;
     int64_t waits_since_ms; // WORLD_NEVER: no read waits
     uint64_t answers;       // each is for all reads that waited
@@ -72,6 +74,14 @@ static bool commit(struct disk *disk)
     if (disk->loop->is_disk_held) {
         if (disk->hangs_since_ms == WORLD_NEVER)
             disk->hangs_since_ms = the_world->elapsed_ms;
+        return false;
+    }
+    bool was_full = disk->is_full;
+    disk->is_full = disk->loop->host->is_disk_full;
+    if (disk->is_full) {
+        timer_start_in(disk->timer, FULL_RETRY_MS);
+        if (!was_full)
+            wake(disk);
         return false;
     }
     disk->real->hold(disk->store, false);
@@ -228,13 +238,20 @@ static enum store_reading disk_reading(const struct store *store)
 
 static enum store_health disk_health(const struct store *store)
 {
+    if (disk_of(store)->is_full)
+        return STORE_DISK_FULL;
     return the_world->elapsed_ms - HANG_MS > disk_of(store)->hangs_since_ms ? STORE_DISK_ERROR
                                                                             : STORE_HEALTHY;
 }
 
+static const char *trouble_of(const struct disk *disk)
+{
+    return disk->is_full ? "the disk is full" : "the disk does not respond";
+}
+
 static void disk_describe_health(const struct store *store, struct error *error)
 {
-    error_set(error, "%s", disk_health(store) == STORE_HEALTHY ? "" : "the disk does not respond");
+    error_set(error, "%s", disk_health(store) == STORE_HEALTHY ? "" : trouble_of(disk_of(store)));
 }
 
 static bool disk_next_commit(struct store *store, struct store_commit *next)
@@ -248,7 +265,7 @@ static bool disk_next_commit(struct store *store, struct store_commit *next)
 static uint64_t disk_flush(struct store *store)
 {
     struct disk *disk = disk_of(store);
-    if (disk->durable < disk->sequence)
+    if (disk->durable < disk->sequence && !disk->is_full)
         timer_hasten(disk->timer, COMMIT_MS);
     return disk->sequence;
 }
@@ -285,7 +302,7 @@ static bool disk_close(struct store *store, struct error *error)
     bool is_settled = disk_settle(store, 0);
     store->kind = disk->real;
     store_close(store);
-    error_set(error, "%s", is_settled ? "" : "the disk does not respond");
+    error_set(error, "%s", is_settled ? "" : trouble_of(disk));
     store_close(disk->recent);
     store_close(disk->fetched);
     net_timer_free(disk->timer);

@@ -37,7 +37,8 @@ struct host {
     int64_t mono_ahead_ms, wall_ahead_ms;
     int64_t long_turn_ms; // see host_take_long
     uint64_t late_seed;   // see shoal_delay_reads
-    uint16_t last_port;   // of those that the system selects
+    bool is_disk_full;
+    uint16_t last_port; // of those that the system selects
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
     struct host_router router;
@@ -110,6 +111,8 @@ struct world {
 extern struct world *the_world;
 
 // world.c
+// The variables of the user must not configure a node, nor lead it to a service manager.
+void world_clean_environment(void);
 struct world *world_new(uint64_t seed, const char *folder);
 void world_free(struct world *world);
 // Like world_at_end, for memory that actors may use until their end.

@@ -63,3 +63,18 @@ WORLD_TEST(a_daemon_follows_its_peer_unless_it_is_isolated_or_rejects_a_block)
     coin_daemon_mine(daemon, 1);
     assert_int_equal(coin_daemon_height(daemon), 3);
 }
+
+WORLD_TEST(a_full_disk_takes_the_waiting_records_once_it_has_room)
+{
+    struct scene scene = scene_begin(world);
+    shoal_fill_disk(scene.node, true);
+    rig_submit(scene.rig, SHARE_LINK);
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "store.health"), "disk_full");
+    shoal_fill_disk(scene.node, false);
+    world_advance(world, 2 * SECOND);
+    shoal_fill_disk(scene.node, true);
+    rig_submit(scene.rig, SHARE_LINK);
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(height_of(scene.node), 1);
+}
