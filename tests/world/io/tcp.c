@@ -446,6 +446,12 @@ void net_connection_prefer(struct net_connection *connection)
     (void)connection;
 }
 
+bool net_connection_demote(struct net_connection *connection)
+{
+    (void)connection;
+    return true;
+}
+
 void net_connection_hand_over(struct net_connection *connection,
                               const struct net_connection_events *events, void *context)
 {
