@@ -315,10 +315,17 @@ static const struct config_row *find_missing(const struct config *config)
     return NULL;
 }
 
+bool config_setup_needs_no_daemon(const struct config *config)
+{
+    size_t row = config_row_index(config_row_find("borrow-templates"));
+    return config->borrow_templates ||
+           (config->given[row] == CONFIG_LAYER_SETUP && config->upstream_url.count > 0);
+}
+
 bool config_is_complete(const struct config *config)
 {
     return find_missing(config) == NULL &&
-           (config->daemon.urls.count > 0 || config->borrow_templates);
+           (config->daemon.urls.count > 0 || config_setup_needs_no_daemon(config));
 }
 
 static bool check_required(struct config_reader *reader)

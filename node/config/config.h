@@ -94,7 +94,7 @@ struct config {
     // Without the auxiliary chain, miners with an address there are disconnected.
     bool aux_required;
     bool borrow_templates;             // from peers, for each coin whose daemons have none
-    struct config_list lender;         // node keys of trusted lenders (lender_keys.h)
+    struct config_list lender;         // node ids of trusted lenders (lender_keys.h)
     enum config_choice lend_templates; // auto: on in built-in pools
     struct config_list peer_listen;    // "0.0.0.0:8400"; empty: outbound connections only
     struct config_list peer_public;    // "203.0.113.5" or "203.0.113.5:8400"
@@ -142,8 +142,8 @@ bool config_read(int argc, const char *const *argv, struct config *config, struc
 // The same without the check for required keys, for commands that only need the data directory.
 bool config_read_partly(int argc, const char *const *argv, struct config *config,
                         struct error *error);
-// True if the pool is set, and a daemon or borrow-templates, so that a first start in a browser has
-// nothing to ask.
+// True if the pool is set, and a daemon or a way to mine without one, so that a first start in a
+// browser has nothing to ask.
 bool config_is_complete(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/configuration.md contains it.
 void config_write_help(struct buffer *out, size_t width);

@@ -21,6 +21,8 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
 // config_read with another file in place of CONFIG_SETUP_FILE.
 bool config_read_with_setup(int argc, const char *const *argv, const char *path,
                             struct config *config, struct error *error);
+// True if the node borrows, or if its owner has chosen a fall-back pool instead, in a browser.
+bool config_setup_needs_no_daemon(const struct config *config);
 
 // After the restart: deletes CONFIG_SETUP_BEFORE if the node has started, else puts it back. True
 // if it was put back.

@@ -134,11 +134,10 @@ static const struct config_row rows[] = {
              "trusted lender, or else on empty blocks, which earn no fees. Litecoin and Dogecoin "
              "allow no empty blocks: set lender there, or any peer can spoil a found block",
      .reload = CONFIG_AT_ONCE},
-    {"lender", "", CONFIG_LENDERS, FIELD(lender), "", NO_RANGE, .value_name = "KEY",
-     .range = "a node key or a seed line, as \"shoal dht\" prints them on the lending node, or an "
-              "invitation made there",
-     .help = "Node whose block templates are trusted, with borrow-templates = 1: its node key "
-             "(\"shoal dht\" prints it there), its seed line or its invitation. Repeat for "
+    {"lender", "", CONFIG_LENDERS, FIELD(lender), "", NO_RANGE, .value_name = "NODE_ID",
+     .range = "the node id that \"shoal dht\" prints on the lending node, or its invitation",
+     .help = "Node whose block templates are trusted, with borrow-templates = 1: its node id "
+             "(\"shoal dht\" prints it there) or its invitation. A seed is not trusted. Repeat for "
              "several. A lender chooses the transactions, and can spoil or withhold a found "
              "block. In a pool with a secret, all nodes are trusted",
      .reload = CONFIG_AT_ONCE},

@@ -23,7 +23,7 @@ enum config_kind {
     CONFIG_SOCKETS,   // IP:PORT
     CONFIG_PUBLICS,   // IP or IP:PORT
     CONFIG_SEEDS,     // HOST[:PORT][/KEY]
-    CONFIG_LENDERS,   // node keys
+    CONFIG_LENDERS,   // node ids
     CONFIG_HOSTS,     // HOST:PORT, without IPv6
     CONFIG_ORIGINS,   // http://HOST:PORT without a path
     CONFIG_POOLS,     // fall-back pools: stratum+tcp://HOST:PORT

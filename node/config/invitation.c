@@ -133,7 +133,7 @@ static bool read_maker(struct bytes_view value, struct invitation *invitation, s
     if (invitation->maker[0] != '\0')
         return fail(error, MALFORMED "it has two makers");
     if (value.size != KEY_SIZE)
-        return fail(error, MALFORMED "the key of its maker is not 32 bytes");
+        return fail(error, MALFORMED "the id of its maker is not 32 bytes");
     hex_encode(value.data, value.size, invitation->maker);
     return true;
 }

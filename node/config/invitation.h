@@ -26,7 +26,7 @@ struct invitation {
     size_t seeds_count;
     char secret[2 * INVITATION_SECRET_SIZE + 1]; // as the key `secret`; "" for none
     bool has_rendezvous;
-    char maker[65]; // its node key, as the key `lender`; "" in invitations of earlier releases
+    char maker[65]; // its node id, as the key `lender`; "" in invitations of earlier releases
 };
 
 // Adds a seed. False if there are four already, or if `address` is not HOST:PORT.

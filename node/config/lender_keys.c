@@ -2,15 +2,15 @@
 #include <assert.h>
 #include <string.h>
 #include <strings.h>
+#include "node/base/hash.h"
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
 #include "node/config/invitation_text.h"
 
-// These words are copied with a key, from a file, a command or the output of `shoal dht`.
+// These words are copied with an id, from a file, a command or the output of `shoal dht`.
 static bool is_label(struct text_span word)
 {
-    static const char *const labels[] = {"lender", "--lender", "seed", "--seed",
-                                         "line",   "node",     "key"};
+    static const char *const labels[] = {"lender", "--lender", "node", "id", "node_id", ""};
     size_t size = word.size - (word.at[word.size - 1] == ':');
     for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
         if (strlen(labels[i]) == size && strncasecmp(word.at, labels[i], size) == 0)
@@ -19,20 +19,10 @@ static bool is_label(struct text_span word)
     return false;
 }
 
-static bool add_key(struct text_span word, struct config_list *lenders, struct error *wrong)
+static bool add_id(const struct hash256 *id, struct config_list *lenders, struct error *wrong)
 {
-    uint8_t key[LENDER_KEY_SIZE];
     char item[CONFIG_TEXT_SIZE] = "";
-    const char *slash = memrchr(word.at, '/', word.size);
-    const char *digits = slash == NULL ? word.at : slash + 1;
-    if (!hex_decode(digits, (size_t)(word.at + word.size - digits), key, sizeof(key))) {
-        bool is_address = slash == NULL && (memchr(word.at, ':', word.size) != NULL ||
-                                            memchr(word.at, '.', word.size) != NULL);
-        return error_set(wrong, "%s",
-                         is_address ? "has an address without a node key"
-                                    : "has a word that is not a node key of 64 hex digits");
-    }
-    hex_encode(key, sizeof(key), item);
+    hash_to_hex(id, item);
     for (size_t i = 0; i < lenders->count; i++) {
         if (strcmp(lenders->items[i], item) == 0)
             return true;
@@ -43,33 +33,43 @@ static bool add_key(struct text_span word, struct config_list *lenders, struct e
     return true;
 }
 
-static bool add_words(const char *text, struct config_list *lenders, struct error *wrong)
+// The rest of a text, which does not begin with a node id.
+static bool add_maker(const char *text, struct config_list *lenders, struct error *wrong)
 {
-    bool needs_key = false;
-    for (struct text_span word; (word = plain_text_next_word(&text)).size > 0;) {
-        needs_key = is_label(word);
-        if (!needs_key && !add_key(word, lenders, wrong))
-            return false;
-    }
-    return !needs_key || error_set(wrong, "ends without a node key");
+    struct invitation invitation;
+    struct error refusal;
+    struct hash256 id;
+    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &refusal);
+    bool has_maker = result == INVITATION_OK && hash_from_hex(&id, invitation.maker);
+    invitation_clear(&invitation);
+    if (has_maker)
+        return add_id(&id, lenders, wrong);
+    if (result == INVITATION_OK)
+        return error_set(wrong, "is an invitation of an earlier release, without a node id");
+    if (result == INVITATION_REFUSED)
+        return error_set(wrong, "cannot be read: %s", refusal.text);
+    return error_set(wrong, "%s",
+                     strpbrk(text, ".:/") != NULL
+                         ? "is an address or a seed line, which does not contain the node id"
+                         : "is not a whole node id of 64 hex digits");
 }
 
 bool lender_keys_read(const char *text, struct config_list *lenders, struct error *wrong)
 {
-    struct invitation invitation;
-    struct error refusal;
-    bool is_read;
-    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &refusal);
-    if (result == INVITATION_ABSENT)
-        is_read = add_words(text, lenders, wrong);
-    else if (result == INVITATION_REFUSED)
-        is_read = error_set(wrong, "cannot be read: %s", refusal.text);
-    else if (invitation.maker[0] == '\0')
-        is_read = error_set(wrong, "is an invitation of an earlier release, without a node key");
-    else
-        is_read = add_key(text_span_of(invitation.maker), lenders, wrong);
-    invitation_clear(&invitation);
-    return is_read;
+    const char *other = NULL; // the first word that is neither id nor label
+    bool needs_id = false;
+    for (struct text_span word; (word = plain_text_next_word(&text)).size > 0;) {
+        struct hash256 id;
+        bool is_id = hex_decode(word.at, word.size, id.bytes, sizeof(id.bytes));
+        if (is_id && !add_id(&id, lenders, wrong))
+            return false;
+        needs_id = is_label(word);
+        if (!is_id && !needs_id && other == NULL)
+            other = word.at;
+    }
+    if (other != NULL)
+        return add_maker(other, lenders, wrong);
+    return !needs_id || error_set(wrong, "ends without a node id");
 }
 
 size_t lender_keys_decode(const struct config *config,

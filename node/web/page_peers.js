@@ -74,9 +74,11 @@ function rendezvousRow(rendezvous) {
 /** @param {Api['Dht']} dht @param {boolean} isSignedIn @returns {Fact[]} */
 function dhtRows(dht, isSignedIn) {
     const { own, requests } = dht;
+    const id = isSignedIn && own.node_id ? [{ label: 'Node id', words: own.node_id,
+        note: 'for the trusted lenders of another node; an invitation contains it' }] : [];
     if (dht.is_behind_proxy)
         return [{ label: 'This node', tone: 'ok', words: 'behind a proxy',
-                  note: 'publishes no address, and accepts no connections' },
+                  note: 'publishes no address, and accepts no connections' }, ...id,
                 { label: 'Other nodes', words: 'found through seeds and peers',
                   note: `${counted(dht.seeds, 'seed')}, ${counted(dht.book, 'node')} known` }];
     /** @type {[Tone, string]} */
@@ -88,6 +90,7 @@ function dhtRows(dht, isSignedIn) {
               (own.port === 0 ? 'accepts no connections' : `port ${own.port}`) },
         ...(isSignedIn && own.seed ? [{ label: 'Seed line', words: own.seed,
             note: 'for the seeds of another node; an invitation contains it' }] : []),
+        ...id,
         { label: 'DHT', tone: dht.is_joined ? 'ok' : dht.is_private ? 'idle' : 'warn',
           words: dht.is_private && !dht.rendezvous.is_enabled ?
               'private: needs the secret' :

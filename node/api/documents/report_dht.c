@@ -3,7 +3,8 @@
 #include "node/view/view_network.h"
 
 static const struct column identity_columns[] = {
-    COLUMN("node_id", identity, id.hash, ID, "Id of this node; zero until its identity is made."),
+    COLUMN("node_id", identity, id.hash, ID,
+           "Id of this node, for the `lender` of other nodes; zero until its identity is made."),
     COLUMN("dht_key", identity, dht_key.bytes, HEX, "Public key for datagrams."),
 };
 static const struct schema identity_schema = SCHEMA(identity, identity_columns);

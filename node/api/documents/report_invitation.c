@@ -105,6 +105,8 @@ static void put_invitation(const struct report_sources *sources, struct report_c
                     "as pool.example.org:8400");
         return;
     }
+    if (own.has_identity)
+        hash_to_hex(&own.identity->id.hash, invitation.maker);
     add_pool(sources, &invitation);
     page.has_secret = invitation.secret[0] != '\0';
     page.has_rendezvous = invitation.has_rendezvous;

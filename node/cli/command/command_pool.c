@@ -61,6 +61,9 @@ static void advise_on_invitation(const char *value)
         return;
     for (size_t i = 0; i < invitation.seeds_count; i++)
         advise("The invitation has the seed %s.", invitation.seeds[i]);
+    if (invitation.maker[0] != '\0')
+        advise("To trust its maker as a lender of block templates, set lender = %s",
+               invitation.maker);
     if (invitation.has_rendezvous)
         advise("The invitation turns on rendezvous, unless the node has a "
                "proxy. " INVITATION_RENDEZVOUS_PUBLIC);

@@ -91,12 +91,19 @@ void show_peers(struct json_value document, struct show_out *out)
     show_bans(document, out);
 }
 
+// Other owners copy it into their key `lender`, so it is whole and alone in its line.
+static void show_node_id(struct json_value document, struct show_out *out)
+{
+    struct show_text id = show_get_text(json_get(document, "own"), "node_id");
+    if (id.value[0] != '\0')
+        show_line(out, "node id", "%s", id.value);
+}
+
 static void show_own(struct json_value document, struct show_out *out)
 {
     struct json_value own = json_get(document, "own");
     struct show_text ipv4 = show_get_text(own, "ipv4"), ipv6 = show_get_text(own, "ipv6");
     struct show_text seed = show_get_text(own, "seed"), router = show_get_text(own, "router");
-    struct show_text id = show_get_text(own, "node_id");
     bool has_address = ipv4.value[0] != '\0' || ipv6.value[0] != '\0';
     show_line(out, "address", "%s%s%s%s", has_address ? ipv4.value : "not known yet",
               ipv4.value[0] != '\0' && ipv6.value[0] != '\0' ? ", " : "", ipv6.value,
@@ -111,11 +118,7 @@ static void show_own(struct json_value document, struct show_out *out)
         show_line(out, "seed line", "accepts no connections (peer-listen is empty)");
     if (strncmp(seed.value, "ADDRESS:", 8) == 0)
         show_line(out, "", "Replace ADDRESS with the host name or IP address of this machine.");
-    // The operator needs the id only to find this node in the lists of other nodes, which cut it
-    // alike.
-    if (id.value[0] != '\0')
-        show_line(out, "node id", "%.*s (column \"node\" of \"shoal peers\" on other nodes)",
-                  ID_SHOWN, id.value);
+    show_node_id(document, out);
 }
 
 // Nodes of earlier releases do not report it.
@@ -139,6 +142,7 @@ void show_reachability(struct json_value document, struct show_out *out)
 {
     if (show_get_bool(document, "is_behind_proxy")) {
         show_line(out, "address", "hidden by the proxy; the node accepts no connections");
+        show_node_id(document, out);
         return;
     }
     show_own(document, out);

@@ -25,10 +25,10 @@ static void every_form_gives_the_same_key(void **state)
     const char *const forms[] = {
         KEY,
         " \"" KEY_UPPER "\"\r\n",
-        "reef.example:8400/" KEY,
-        "seed line  [2001:db8::1]:8400/" KEY,
-        "Node key: " KEY,
-        "lender = " KEY ", ADDRESS:8400/" KEY_UPPER,
+        "node id    " KEY,
+        "Node ID: " KEY,
+        "\"node_id\": \"" KEY "\",",
+        "lender = " KEY ", " KEY_UPPER,
         invitation,
     };
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
@@ -63,10 +63,11 @@ static void text_without_a_key_is_refused_with_the_cause(void **state)
 {
     struct fixture *fixture = *state;
     static const char *const cases[][2] = {
-        {"reef.example:8400", "an address without a node key"},
-        {KEY "0", "not a node key of 64 hex digits"},
-        {"reef.example:8400/abcdef", "not a node key of 64 hex digits"},
-        {"KEY", "ends without a node key"},
+        {"reef.example:8400", "an address or a seed line"},
+        {"seed line  " SAMPLE_SEED, "a seed line, which does not contain the node id"},
+        {KEY "0", "not a whole node id"},
+        {KEY " abcdef012345", "not a whole node id"},
+        {"NODE_ID", "ends without a node id"},
         {SAMPLE, "an invitation of an earlier release"},
         {"shoal1qz9qxprjv4jkvpq7qqqqqkqzqqq0llmlyqyqqsqq7qqxgqzqruqqpuqrqqqrqqzscv",
          "cannot be read: the invitation"},
