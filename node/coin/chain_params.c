@@ -284,6 +284,11 @@ const struct chain_params *chain_params_by_code(unsigned code)
     return NULL;
 }
 
+bool chain_allows_empty_blocks(const struct chain_params *params)
+{
+    return params->pow == POW_SHA256D;
+}
+
 bool chain_is_toy(const struct chain_params *params)
 {
     return params->bits_rule == BITS_CONSTANT || params->bits_rule == BITS_OF_ANCHOR;

@@ -127,6 +127,9 @@ const struct chain_params *chain_params_by_first_block(const char *id);
 const struct chain_params *chain_params_row(size_t i);
 // True for chains for development, whose blocks a CPU can find (regtest and similar).
 bool chain_is_toy(const struct chain_params *params);
+// True if a node without a daemon can make a valid block from the headers alone. Of the scrypt
+// chains, Litecoin needs its MWEB part, and the node has no headers of Dogecoin.
+bool chain_allows_empty_blocks(const struct chain_params *params);
 // False if the chain pays only P2PKH and P2SH, and its blocks have no witness data.
 bool chain_has_segwit(const struct chain_params *params);
 // subsidy(height) of protocol section 0, in satoshi.

@@ -30,6 +30,8 @@ void problem_find_failed_blocks(struct problem_search *search, enum coin coin);
 // view_problems_loans.c
 void problem_find_no_lender(struct problem_search *search, enum coin coin);
 void problem_find_borrowing(struct problem_search *search, enum coin coin);
+// True while the node has no work of the coin: the end of a loan is then no good news.
+bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 // view_problems_miners.c
 void problem_find_limits(struct problem_search *search);
 

@@ -1,5 +1,6 @@
 #include "node/view/view_borrowing.h"
 #include <inttypes.h>
+#include "node/base/text/units.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/mining/lender.h"
@@ -66,25 +67,76 @@ static void advise(struct view_borrowing *borrowing, enum coin coin, const char 
     }
 }
 
+static void explain_source(enum borrow_source source, const char *title, struct error *text)
+{
+    if (source == BORROW_EMPTY_BLOCKS)
+        error_set(text,
+                  "This node mines empty %s blocks. Miners earn credit as usual. But the pool "
+                  "gives up the fees of these blocks, and payments stay unconfirmed.",
+                  title);
+    else
+        error_set(text,
+                  "This node borrows its %s templates. Miners earn credit as usual. But %s chooses "
+                  "the transactions and can spoil or withhold a block, and payments stay "
+                  "unconfirmed.",
+                  title, source == BORROW_FROM_TRUSTED ? "the trusted lender" : "a stranger");
+}
+
+static void explain_lack(enum borrow_lack lack, const char *title, struct error *text)
+{
+    static const char *const causes[] = {
+        [BORROW_LACKS_OFFER] = "no peer lends it a template",
+        [BORROW_LACKS_CONNECTION] = "no trusted lender is connected",
+        [BORROW_LACKS_NEW_BLOCK] = "the newest block of its lenders is too old"};
+    error_set(text, "This node has no %s work: %s.", title, causes[lack]);
+}
+
+// The text is public, so it has the beginning of the lender's id and not its address.
+static void explain_bar(const struct borrow_status *status, int64_t left_ms, struct error *text)
+{
+    char id[65], left[UNITS_TEXT_SIZE];
+    hash_to_hex(&status->barred, id);
+    units_duration((left_ms + 999) / 1000, left);
+    error_append(text, " The lender %.12s has %s, and is barred for another %s.", id,
+                 status->has_spoiled_block ? "spoiled a block" : "sent an invalid template", left);
+}
+
+// The way to a lender's templates.
+static void advise_loan(const struct config *config, const struct borrow_status *status,
+                        struct error *advice)
+{
+    if (status->lack == BORROW_LACKS_CONNECTION)
+        error_append(advice, " To borrow, check that your lender runs and can be reached, and "
+                             "compare the node id in lender.");
+    else if (status->lack == BORROW_LACKS_NEW_BLOCK)
+        error_append(advice, " If the coin has newer blocks, a lender's daemon is behind; tell its "
+                             "owner.");
+    else if (config->lender.count > 0)
+        error_append(advice, " To borrow, ask the owner of your lender whether its daemon works, "
+                             "and whether it lends.");
+    else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
+        error_append(advice, " To earn the fees until then, set lender to a node that you trust.");
+    else
+        error_append(advice, " To borrow, the node must reach a node of the pool that has a daemon "
+                             "and lends; ask a member for that.");
+}
+
 static void explain(const struct view *view, enum coin coin, struct view_borrowing *borrowing)
 {
+    const struct borrow_status *status = &view->mining->coins[coin].borrowing;
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
-    bool is_active = view_is_borrowing(view, coin);
+    int64_t barred_ms = status->barred_until.ms - view_now(view).mono.ms;
+    bool is_active = status->state == BORROW_ACTIVE;
     if (is_active)
-        error_set(&borrowing->text,
-                  "This node borrows its %s templates. Miners earn credit as usual. But the lender "
-                  "chooses the transactions and can spoil or withhold a block, and payments stay "
-                  "unconfirmed.",
-                  chain_title(chain));
+        explain_source(status->source, chain_title(chain), &borrowing->text);
     else
-        error_set(&borrowing->text, "This node has no %s work: no peer lends it a template.",
-                  chain_title(chain));
+        explain_lack(status->lack, chain_title(chain), &borrowing->text);
     advise(borrowing, coin, chain->daemon_name);
-    if (is_active)
-        return;
-    error_append(&borrowing->advice, " To borrow, the node must reach a node of the pool that has "
-                                     "a daemon and lends; ask a member for that.");
-    if (coin == COIN_OWN && view->config->upstream_url.count == 0)
+    if (barred_ms > 0)
+        explain_bar(status, barred_ms, &borrowing->text);
+    else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
+        advise_loan(view->config, status, &borrowing->advice);
+    if (!is_active && coin == COIN_OWN && view->config->upstream_url.count == 0)
         error_append(&borrowing->advice,
                      " To mine elsewhere meanwhile, enter a pool in upstream-url.");
 }
@@ -95,6 +147,9 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
                                          [BORROW_STANDBY] = "standby",
                                          [BORROW_SEEKING] = "seeking",
                                          [BORROW_ACTIVE] = "active"};
+    static const char *const sources[] = {[BORROW_FROM_TRUSTED] = "trusted",
+                                          [BORROW_EMPTY_BLOCKS] = "empty",
+                                          [BORROW_FROM_STRANGER] = "stranger"};
     static const char *const daemons[] = {[OWN_DAEMON_NONE] = "none",
                                           [OWN_DAEMON_FAILING] = "failing",
                                           [OWN_DAEMON_SYNCING] = "syncing",
@@ -103,13 +158,18 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
     *borrowing = (struct view_borrowing){.lenders_left = status->lenders_left,
                                          .blocks_handed_over = status->blocks_handed_over,
                                          .state = states[status->state],
+                                         .source = "none",
                                          .daemon_height = -1,
                                          .wanted_height = -1,
                                          .template_age_ms = -1};
+    borrowing->allows_empty_blocks =
+        coin == COIN_OWN && chain_allows_empty_blocks(view->pool->chain);
     find_own_daemon(view, coin, borrowing);
     borrowing->daemon = daemons[borrowing->own];
     if (status->state == BORROW_ACTIVE) {
-        swarm_endpoint_text(view->mining->swarm, &status->lender_endpoint, borrowing->lender);
+        borrowing->source = sources[status->source];
+        if (status->source != BORROW_EMPTY_BLOCKS)
+            swarm_endpoint_text(view->mining->swarm, &status->lender_endpoint, borrowing->lender);
         borrowing->template_age_ms = view_now(view).mono.ms - status->template_at.ms;
     }
     if (view_lacks_own_work(view, coin))

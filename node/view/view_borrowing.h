@@ -18,16 +18,19 @@ bool view_mines_coin(const struct view *view, enum coin coin);
 // The state of the best own daemon of a coin.
 enum own_daemon { OWN_DAEMON_NONE, OWN_DAEMON_FAILING, OWN_DAEMON_SYNCING, OWN_DAEMON_READY };
 
-#define VIEW_BORROW_STATES "off standby seeking active"
-#define VIEW_OWN_DAEMONS   "none failing syncing ready"
+#define VIEW_BORROW_STATES  "off standby seeking active"
+#define VIEW_BORROW_SOURCES "none trusted empty stranger"
+#define VIEW_OWN_DAEMONS    "none failing syncing ready"
 
 struct view_borrowing {
-    const char *state; // one of VIEW_BORROW_STATES
+    const char *state;  // one of VIEW_BORROW_STATES
+    const char *source; // one of VIEW_BORROW_SOURCES
+    bool allows_empty_blocks;
     enum own_daemon own;
     const char *daemon;                        // the same as one of VIEW_OWN_DAEMONS
     int64_t daemon_height, wanted_height;      // of one that syncs; -1: unknown
     char lender[ENDPOINT_TEXT_SIZE];           // empty without one
-    int64_t template_age_ms;                   // -1 without a lender
+    int64_t template_age_ms;                   // -1 unless it borrows
     uint64_t lenders_left, blocks_handed_over; // since the start
     // While it borrows or seeks a lender; else clear. The first sentence of `text` is a title.
     struct error text, advice;

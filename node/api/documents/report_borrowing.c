@@ -7,10 +7,19 @@
 #define BORROWING_COLUMNS(prefix) \
     COLUMN("state", view_borrowing, state, TEXT, \
            "`off`: the node may not borrow. `standby`: it uses its own daemon. `seeking`: no " \
-           "peer lends a usable template. `active`: miners work on a borrowed one.", \
+           "peer lends a usable template. `active`: miners work on a borrowed one, or on empty " \
+           "blocks.", \
            .words = VIEW_BORROW_STATES, \
            .metric = METRIC_SERIES(prefix "borrowing", "state", NULL, \
                                    "1 for the state of borrowing, 0 for the others.")), \
+    COLUMN("source", view_borrowing, source, TEXT, \
+           "While `active`, else `none`. `trusted`: a node in the key `lender`, or a member of " \
+           "a private pool. `empty`: empty blocks, without fees. `stranger`: any peer.", \
+           .words = VIEW_BORROW_SOURCES, \
+           .metric = METRIC_SERIES(prefix "borrowing_source", "source", NULL, \
+                                   "1 for the source of borrowed work, 0 for the others.")), \
+    COLUMN("allows_empty_blocks", view_borrowing, allows_empty_blocks, BOOL, \
+           "True if the node can mine this coin without a daemon and without a lender."), \
     COLUMN("text", view_borrowing, text.text, TEXT, \
            "What `seeking` or `active` means for miners; else null.", .null = IF_ZERO), \
     COLUMN("advice", view_borrowing, advice.text, TEXT, "What to do about it; else null.", \
