@@ -5,7 +5,7 @@
 #include "node/coin/chain_names.h"
 #include "node/coin/pow/target.h"
 #include "node/config/config_table.h"
-#include "node/config/invitation.h"
+#include "node/config/invitation_text.h"
 #include "node/config/proxy_url.h"
 #include "sharechain/pool_built_in.h"
 
@@ -88,6 +88,8 @@ void setup_survey_write_daemon(struct json_writer *writer, const char *name,
     json_write_i64(writer, "height", found->state.height);
     json_write_bool(writer, "is_syncing", found->state.is_syncing);
     write_block_work(writer, found);
+    if (found->chain != NULL)
+        json_write_bool(writer, "needs_lender", !chain_allows_empty_blocks(found->chain));
     write_aux(writer, "aux", found->chain == NULL ? NULL : aux_chain_usual(found->chain));
     write_aux(writer, "public_aux", has_public ? public.aux_chain : NULL);
     json_write_text(writer, "problem", !error_is_set(&found->error) ? NULL : found->error.text);
@@ -101,6 +103,7 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
     json_write_text(writer, "name", pool->name);
     json_write_text(writer, "chain", pool->chain->name);
     write_aux(writer, "aux", pool->aux_chain);
+    json_write_bool(writer, "needs_lender", settings_needs_lender(pool));
     json_write_text(writer, "becomes_public",
                     pool_is_built_in(pool) ? POOL_BUILT_IN_PUBLIC
                     : has_rendezvous       ? INVITATION_RENDEZVOUS_PUBLIC
@@ -123,6 +126,12 @@ static void write_public(struct json_writer *writer)
             write_aux(writer, pool_built_in_name(i), pool.aux_chain);
     }
     json_end_object(writer);
+    json_begin_array(writer, "needs_lender");
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+        if (pool_built_in_find(pool_built_in_name(i), &pool) && settings_needs_lender(&pool))
+            json_write_text(writer, NULL, pool_built_in_name(i));
+    }
+    json_end_array(writer);
     json_write_text(writer, "becomes_public", POOL_BUILT_IN_PUBLIC);
     json_end_object(writer);
 }
@@ -241,6 +250,17 @@ static void write_proxy(struct json_writer *writer, const struct config *config)
     json_write_text(writer, "proxy_public", PROXY_PUBLIC);
 }
 
+static bool has_maker(const struct config *config)
+{
+    struct invitation invitation;
+    struct error ignored;
+    bool is_named =
+        invitation_text_read_value(config->pool, &invitation, &ignored) == INVITATION_OK &&
+        invitation.maker[0] != '\0';
+    invitation_clear(&invitation);
+    return is_named;
+}
+
 void setup_survey_write(struct json_writer *writer, const struct config *config,
                         const struct pool *pool)
 {
@@ -251,6 +271,7 @@ void setup_survey_write(struct json_writer *writer, const struct config *config,
     write_proxy(writer, config);
     json_write_bool(writer, "has_secret", config->secret[0] != '\0');
     json_write_bool(writer, "has_rendezvous", config->rendezvous == CONFIG_ON);
+    json_write_bool(writer, "has_maker", has_maker(config));
     write_public(writer);
     write_merged(writer);
     if (config->daemon.urls.count > 0)

@@ -15,9 +15,10 @@
 #define ESCAPE_SIZE       6 // of a character in JSON, at most
 
 // The proxy decides how the others are tested, the daemon the coin, and the pool the second coin.
-static const struct settings_card *const all_cards[] = {&settings_proxy, &settings_daemon,
-                                                        &settings_pool,  &settings_aux_daemon,
-                                                        &settings_ports, &setup_account_card};
+// Whether the node may borrow depends on all of these, and on the fall-back pools.
+static const struct settings_card *const all_cards[] = {
+    &settings_proxy,     &settings_daemon,    &settings_pool,  &settings_aux_daemon,
+    &settings_fall_back, &settings_templates, &settings_ports, &setup_account_card};
 static const struct settings_card *const daemon_cards[] = {&settings_proxy, &settings_daemon,
                                                            &settings_aux_daemon};
 // Without a first daemon, a test of the second one needs the pool.
@@ -139,6 +140,7 @@ static void describe_invitation(struct settings_change *change, struct json_writ
         return;
     setup_survey_write_pool(writer, &change->pool, change->has_invited_rendezvous);
     json_write_bool(writer, "is_private", change->has_invited_secret);
+    json_write_bool(writer, "has_maker", change->has_invited_maker);
 }
 
 static void read_hashrate(struct settings_change *change, struct json_value body,

@@ -1,7 +1,8 @@
 // The list of the cards that change the configuration, with their fields, words and requests. The
 // page Settings shows those with `state` (settings_card.js), and the first start those with `first`
-// (setup.js). The cards of daemons, proxy, pool and public node have files of their own.
-import { auxDaemon, daemon, templates } from './settings_kinds_daemon.js';
+// (setup.js). The cards of daemons, loans, proxy, pool and public node have files of their own.
+import { auxDaemon, daemon } from './settings_kinds_daemon.js';
+import { needsLender, templates } from './settings_kinds_loans.js';
 import { pool, seeds } from './settings_kinds_pool.js';
 import { proxy } from './settings_kinds_proxy.js';
 import { publicNode } from './settings_kinds_public.js';
@@ -100,12 +101,19 @@ const account = {
             'devices in your network could read the password. Use one that you use nowhere else.' } }),
 };
 
+const FALL_BACK_HINTS = {
+    urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
+    user: '{address} and {worker} stand for those of each miner.',
+};
+
 /** @type {CardKind} */
 const fallBack = {
     name: 'fall-back',
     fields: [{ key: 'upstream-url', name: 'urls', label: 'Pools, one in each line', type: 'lines' },
-             { key: 'upstream-user', name: 'user', label: 'User name at these pools' },
-             { key: 'upstream-password', name: 'password', label: 'Password', ...PASSWORD },
+             { key: 'upstream-user', name: 'user', id: 'upstream-user',
+               label: 'User name at these pools' },
+             { key: 'upstream-password', name: 'password', id: 'upstream-password', label: 'Password',
+               ...PASSWORD },
              { key: 'upstream-share', name: 'share', label: 'Split: percent of the time for these pools' }],
     state({ config }) {
         const urls = valueOf(config, 'upstream-url');
@@ -118,13 +126,18 @@ const fallBack = {
             values: { urls: lines(urls), user: valueOf(config, 'upstream-user'), password: '',
                       share },
             hints: {
-                urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
-                user: '{address} and {worker} stand for those of each miner.',
+                ...FALL_BACK_HINTS,
                 share: 'With 90, the first working pool pays for 90 % of the work, and this pool ' +
                     'gets the rest. 0: no split.',
                 password: valueOf(config, 'upstream-password') === '' ? 'Most pools need none.' :
                     'Empty keeps the stored password, unless you add a pool.' } };
     },
+    first: (start) => (!start.wouldBorrow || start.isPrivate || start.trustsMaker ||
+                       needsLender(start) === false ? null : {
+        title: 'Fall-back pools',
+        lead: 'If you have no lender: your miners work for another pool until your daemon has synced.',
+        values: { urls: '', user: '{address}.{worker}', password: '' },
+        hints: { ...FALL_BACK_HINTS, password: 'Most pools need none.' } }),
     body: ({ password, ...others }) => (password ? { ...others, password } : others),
 };
 
@@ -166,5 +179,5 @@ const hosts = {
 };
 
 // In the order of the first start.
-export const KINDS = [daemon, auxDaemon, templates, proxy, pool, seeds, account, ports, fallBack,
+export const KINDS = [daemon, auxDaemon, proxy, pool, seeds, templates, fallBack, account, ports,
                       prices, hosts, publicNode];

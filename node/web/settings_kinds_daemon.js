@@ -1,15 +1,14 @@
-// The cards of the two coins' daemons, and of borrowed and lent templates (settings_kinds.js).
+// The cards of the two coins' daemons (settings_kinds.js).
+import { describeLoans } from './settings_kinds_loans.js';
 import { PASSWORD, valueOf } from './settings_values.js';
-import { count, counted } from './units.js';
+import { count } from './units.js';
 
 /** @typedef {import('./settings_kinds.js').CardKind} CardKind */
 /** @typedef {import('./setup.js').Daemon} Daemon */
 /** @typedef {import('./setup.js').Start} Start */
 
 const NONE = { value: 'none', words: 'No daemon yet' };
-const BORROWING = 'Miners earn credit at once, on block templates that other nodes of the pool ' +
-    'lend. A lender chooses the transactions and can spoil or withhold a block, and payments stay ' +
-    'unconfirmed.';
+const BORROWING = 'Miners can work at once: see the step “Work without a daemon”.';
 const MEANWHILE = { key: 'borrow-templates', name: 'borrow', type: 'switch',
                     label: 'Borrow templates until it has synced' };
 
@@ -41,7 +40,7 @@ export function describeDaemon(
 function daemonLead({ program, url, cookie, count: daemons }, borrows) {
     if (url === '')
         return `No URL of ${program} is set.` +
-            (borrows ? ' Without that daemon, the node borrows its templates.' : '');
+            (borrows ? ' Without that daemon, the node mines through its peers.' : '');
     return `The node uses ${program} at ${url}` +
         (cookie === null ? '.' : `, with the cookie file ${cookie}.`) +
         (daemons > 1 ? ` Another URL replaces all ${daemons} daemons.` : '');
@@ -49,7 +48,8 @@ function daemonLead({ program, url, cookie, count: daemons }, borrows) {
 
 /** @param {number} index @returns {NonNullable<CardKind['state']>} */
 function stateOf(index) {
-    return ({ config, settings }, { place }) => {
+    return (sources, { place }) => {
+        const { config, settings } = sources;
         const daemon = settings.daemons[index];
         if (daemon === undefined)
             return null;
@@ -63,7 +63,7 @@ function stateOf(index) {
                 { value: 'local', words: 'On the node’s machine, by its cookie file' }, NONE] },
             values: { place: 'url', ...((place ?? 'url') === 'url' ? { url, user, password: '' } : {}) },
             hints: {
-                place: place === NONE.value ? BORROWING : '',
+                place: place === NONE.value ? describeLoans(sources) : '',
                 url: `For example 192.168.1.20:${daemon.usual_port}` +
                     (index > 0 ? '. Empty removes the daemon.' : ''),
                 password: daemon.has_password ?
@@ -193,7 +193,7 @@ export const auxDaemon = {
             title,
             lead: `${aux.coin === undefined ? 'The' : `Only for ${aux.coin}: the`} same work earns ` +
                 `${aux.aux_coin} as well, often most of the income. The node needs ${aux.program} ` +
-                'for that, or borrows its templates.',
+                'for that, or a lender that you trust.',
             ...firstFields({
                 // Without a URL, the node would leave out a daemon that has a problem.
                 daemons: offeredAuxDaemons(start), canTake: (found) => found.problem === null,
@@ -202,29 +202,5 @@ export const auxDaemon = {
                 usual: start.hasNoDaemon ? NONE.value : '',
                 url: `For example 192.168.1.20:${aux.port}. Leave it empty to add the daemon ` +
                     'later, in Settings.' }, typed, aux.program) };
-    },
-};
-
-/** @type {CardKind} */
-export const templates = {
-    name: 'templates',
-    fields: [{ key: 'borrow-templates', name: 'borrow', type: 'switch',
-               label: 'Borrow templates while no daemon works' },
-             { key: 'lend-templates', name: 'lend', type: 'switch',
-               label: 'Lend templates to nodes without a daemon' }],
-    state({ config, status: { lending } }) {
-        const borrow = valueOf(config, 'borrow-templates');
-        // One peer may borrow for both coins.
-        const borrowers = Math.max(lending.borrowers, lending.aux_borrowers ?? 0);
-        return {
-            title: 'Borrow and lend',
-            note: borrowers > 0 ? counted(borrowers, 'borrower') : borrow === '1' ? 'may borrow' :
-                lending.is_on ? 'may lend' : 'off',
-            lead: 'A template is the next block as a coin daemon proposes it. A pool needs at ' +
-                'least one node that lends, or its nodes without a daemon have no work.' +
-                (lending.is_on ? ` This node lends to ${counted(borrowers, 'node')} now.` : ''),
-            values: { borrow, lend: lending.is_on ? '1' : '0' },
-            hints: { borrow: `${BORROWING} A working daemon of this node always comes first.`,
-                     lend: 'The node then also completes and submits the blocks that they find.' } };
     },
 };

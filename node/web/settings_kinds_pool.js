@@ -1,5 +1,6 @@
 // The cards that choose the pool, and how the node finds its other nodes (settings_kinds.js).
 import { loginFields } from './settings_kinds_daemon.js';
+import { TRUST, TRUST_HINT, trustValue } from './settings_kinds_loans.js';
 import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
 import { counted } from './units.js';
 
@@ -16,6 +17,7 @@ const HINTS = {
         'public DHT, which sees their IP addresses, but not the name of the pool.',
     seeds: 'HOST:PORT of a running node, or the line that its page Peers shows',
     hashrate: 'For example 1.2 TH/s or 9 GH/s',
+    trust: TRUST_HINT,
 };
 const SEED_OF_PUBLIC = 'Behind a proxy, the node cannot search for the pool. Enter HOST:PORT of one ' +
     'of its nodes, or join with the invitation of a member.';
@@ -98,7 +100,7 @@ function firstOptions(start) {
 export const pool = {
     name: 'pool',
     fields: [{ key: 'pool', name: 'choice', id: 'kind', label: 'Pool', type: 'choice' },
-             { key: 'pool', name: 'invitation', label: 'Invitation', type: 'lines' },
+             { key: 'pool', name: 'invitation', label: 'Invitation', type: 'lines' }, TRUST,
              { key: 'pool', name: 'pool_name', label: 'Name' },
              { key: 'pool', name: 'file', label: 'Pool file', type: 'file' },
              { key: 'pool', name: 'pool', id: 'text', label: '… or its text', type: 'lines' },
@@ -123,6 +125,7 @@ export const pool = {
                 value: `pool ${value}`, words: kind === 'earlier' ?
                     `Return to ${name} (${value.slice(0, 6)})` : `Join the public pool ${name}` }))] },
             values: { choice: 'invitation', ...valuesOf(choice, typed, wrong, isHidden),
+                      ...trustValue(typed.invitation),
                       ...(needsDaemon || choice === 'new' ? { url: '' } : {}),
                       ...(needsDaemon ? { user: '', password: '' } : {}) },
             labels: { choice: 'Change the pool', url: choice === 'new' ?
@@ -135,9 +138,11 @@ export const pool = {
         const own = 'Hashrate of your miners, to see how often blocks come (optional)';
         // Without a proxy, the node would search for this pool.
         const needsSeed = start.hasProxy && !start.has_seeds && Boolean(start.pool?.becomes_public);
+        /** @type {Record<string, string>} */
+        const trust = (start.invited ?? start).has_maker && !start.isPrivate ? { trust: '0' } : {};
         if (start.pool !== undefined)
             return { title: 'Pool', lead: `The node joins ${start.pool.name}, on ${start.pool.chain}.`,
-                     values: { ...(start.has_peers && !needsSeed ? {} : { seeds: '' }),
+                     values: { ...(start.has_peers && !needsSeed ? {} : { seeds: '' }), ...trust,
                                ...(start.hasNoDaemon ? {} : { hashrate: '' }) },
                      labels: { hashrate: own },
                      hints: { ...HINTS, seeds: needsSeed ? SEED_OF_PUBLIC :
@@ -150,7 +155,7 @@ export const pool = {
             title: 'Pool', lead: '', options: { choice: options },
             values: { choice: options[0].isOff ? 'new' : options[0].value,
                       ...(start.hasNoDaemon ? {} : { hashrate: '' }), // the odds need a daemon
-                      ...valuesOf(typed.choice, typed, wrong, start.hasProxy),
+                      ...valuesOf(typed.choice, typed, wrong, start.hasProxy), ...trust,
                       ...(typed.choice === 'new' ? { private: fixed('secret', start.has_secret) } : {}),
                       ...(typed.choice === 'new' && !start.hasProxy ?
                           { rendezvous: fixed('rendezvous', start.has_rendezvous) } : {}) },
@@ -168,7 +173,7 @@ export const pool = {
 /** @type {CardKind} */
 export const seeds = {
     name: 'seeds',
-    fields: [{ key: 'seed', name: 'seeds', label: 'Seeds or an invitation', type: 'lines' },
+    fields: [{ key: 'seed', name: 'seeds', label: 'Seeds or an invitation', type: 'lines' }, TRUST,
              SWITCHES[1], SWITCHES[0], { ...SECRET, label: 'Secret of the private pool' },
              { key: 'first-node', name: 'first_node', type: 'switch', label: 'First node' }],
     question({ private: isPrivate }, stored) {
@@ -190,6 +195,7 @@ export const seeds = {
             lead: 'A seed is a node through which this one finds the pool. The node restarts for a ' +
                 'change other than of seeds.',
             values: { seeds: lines(list), ...(hasProxy(config) ? {} : { rendezvous: searches ? '1' : '0' }),
+                      ...trustValue(typed.seeds),
                       ...(isPublic && !isPrivate ? {} : { private: isPrivate ? '1' : '0' }),
                       ...(typed.private === '1' ? { secret: '' } : {}),
                       ...(isPublic ? {} : { first_node: isFirst }) },

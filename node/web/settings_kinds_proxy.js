@@ -1,4 +1,5 @@
 // The card of the proxy, which hides the node's IP address (settings_kinds.js).
+import { TRUST, TRUST_HINT, trustValue } from './settings_kinds_loans.js';
 import { valueOf } from './settings_values.js';
 
 const TOR = '127.0.0.1:9050';
@@ -17,7 +18,7 @@ function stateOf(stored, typed) {
         values: { use: stored === '' ? '0' : '1', ...(isUsed ? { proxy: stored || TOR } : {}) },
         hints: { use: isUsed ? 'Your coin daemon needs a proxy setting of its own.' : '',
                  proxy: `HOST:PORT. Tor on the node’s machine usually has ${TOR}.`,
-                 seeds: 'The node finds its peers anew. Empty keeps the stored seeds.' } };
+                 seeds: 'The node finds its peers anew. Empty keeps the stored seeds.', trust: TRUST_HINT } };
 }
 
 /** @type {import('./settings_kinds.js').CardKind} */
@@ -27,7 +28,8 @@ export const proxy = {
     fields: [{ key: 'proxy', name: 'use', id: 'use-proxy', type: 'switch',
                label: 'Connect only through a proxy' },
              { key: 'proxy', name: 'proxy', id: 'proxy-address', label: 'Address of the SOCKS5 proxy' },
-             { key: 'seed', name: 'seeds', id: 'proxy-seeds', label: 'Seeds or an invitation', type: 'lines' }],
+             { key: 'seed', name: 'seeds', id: 'proxy-seeds', label: 'Seeds or an invitation', type: 'lines' },
+             { ...TRUST, id: 'proxy-trust' }],
     question: ({ use }, stored) => (use === '0' && stored.use === '1' ?
         'Connect without the proxy? Other nodes then see your IP address, and can link it to the ' +
             'payout addresses that they have seen so far.' : undefined),
@@ -36,7 +38,7 @@ export const proxy = {
         const state = stateOf(stored, typed);
         const isNew = stored === '' && 'proxy' in state.values;
         return { ...state, note: stored === '' ? 'off' : 'on',
-                 values: { ...state.values, ...(isNew ? { seeds: '' } : {}) },
+                 values: { ...state.values, ...(isNew ? { seeds: '', ...trustValue(typed.seeds) } : {}) },
                  lead: `${LEAD} A change restarts the node.${stored === '' ?
                      ' Nodes that it has met already know its address.' : ''}` };
     },

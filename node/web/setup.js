@@ -33,6 +33,7 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @property {AuxCoin | null} aux - The second coin of new pools on its chain.
  * @property {AuxCoin | null} public_aux - That of the public pool.
  * @property {string | null} problem - Null if the daemon is usable.
+ * @property {boolean} [needs_lender] - Its chain allows no empty blocks.
  * @property {boolean} [isConfigured]
  */
 
@@ -41,22 +42,24 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @property {string} name
  * @property {string} chain
  * @property {AuxCoin | null} aux
+ * @property {boolean} needs_lender - One of its coins allows no empty blocks.
  * @property {string | null} becomes_public - What others see of a node that joins; null: nothing.
  */
 
 /**
- * The answer of setup/find, and in the last eight members what the page has learned since.
+ * The answer of setup/find, and from `isReadable` on what the page has learned since.
  * @typedef {object} Start
  * @property {boolean} has_account
  * @property {Pool} [pool] - The configured one.
- * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, becomes_public: string }} public
- *     - The built-in pools.
+ * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, needs_lender: string[],
+ *     becomes_public: string }} public - The built-in pools.
  * @property {boolean} has_peers - The node has seeds or rendezvous, or is the first of its pool.
  * @property {boolean} has_seeds - It needs no rendezvous for that.
  * @property {string} proxy - The configured one; '' for none.
  * @property {string} proxy_public - As `becomes_public`, behind a proxy.
  * @property {boolean} has_secret
  * @property {boolean} has_rendezvous
+ * @property {boolean} has_maker - The configured pool is an invitation that names its maker.
  * @property {{ coin: string, aux_coin: string, program: string, port: number }[]} merged
  * @property {Daemon} [daemon] - The configured one.
  * @property {Daemon[]} [found] - Those on the node's machine.
@@ -71,7 +74,11 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @property {boolean} isFounder - A new pool is chosen.
  * @property {boolean} hasNoDaemon - "No daemon yet" is chosen for the first coin.
  * @property {string | null} publicName - Of the public pool, if it is chosen by its name.
- * @property {Pool | null} invited - The pool of the typed invitation.
+ * @property {Pool & { is_private: boolean, has_maker: boolean } | null} invited - The pool of the
+ *     typed invitation.
+ * @property {boolean} isPrivate - The pool has a secret.
+ * @property {boolean} trustsMaker - Of the invitation.
+ * @property {boolean} wouldBorrow - The answers about the daemons ask for that.
  */
 
 /** @type {HTMLFormElement} */
@@ -143,6 +150,13 @@ function showPublic() {
         `What becomes public: ${start.hasProxy ? start.proxy_public : text}`);
 }
 
+/** @param {Step} step - Of a daemon. */
+function asksToBorrow(step) {
+    step.show(start, 0);
+    const { place, borrow } = step.form.typed();
+    return place === 'none' || borrow === '1';
+}
+
 function show() {
     let number = 0;
     proxyStep.show(start, 0);
@@ -150,9 +164,12 @@ function show() {
     start.hasProxy = use === '1';
     start.hasNoDaemon = daemonStep.form.typed().place === 'none';
     poolStep.show(start, 0); // the second coin depends on its choice
-    const { choice = '' } = poolStep.form.typed();
+    const { choice = '', secret, trust } = poolStep.form.typed();
     start.isFounder = choice === 'new';
     start.publicName = /^pool (.*)/.exec(choice)?.[1] ?? null;
+    start.isPrivate = start.has_secret || Boolean(start.invited?.is_private || secret);
+    start.trustsMaker = trust === '1';
+    start.wouldBorrow = [daemonStep, auxStep].some(asksToBorrow);
     for (const step of steps)
         number += step.show(start, number + 1) ? 1 : 0;
     showPublic();
@@ -217,7 +234,7 @@ async function describeInvitation() {
     const { document, problems } = await request('invitation', { invitation });
     if (invitation !== poolStep.form.typed().invitation)
         return undefined;
-    start.invited = document?.pool ?? null;
+    start.invited = document ? { ...document, ...document.pool } : null;
     describedInvitation = document ? invitation : '';
     poolStep.clearProblems();
     showOutcome(poolStep.outcome, document ? `Invitation to the ${document.is_private ?
@@ -231,6 +248,7 @@ function forgetInvitation() {
     clearTimeout(typingTimer);
     describedInvitation = '';
     start.invited = null;
+    /** @type {HTMLInputElement} */ (byId('trust')).checked = false; // it was about another maker
     showOutcome(poolStep.outcome, '');
     show();
     if (poolStep.form.typed().invitation)
@@ -306,8 +324,10 @@ async function finish(event) {
 function followInput({ target }) {
     const input = /** @type {HTMLInputElement} */ (target);
     const step = steps.find(({ card }) => card.contains(input));
-    if (input.name === 'borrow') // the daemon stays the same
+    if (input.name === 'borrow') { // the daemon stays the same
+        show();
         return;
+    }
     if (input.type === 'radio' || step === daemonStep || step === auxStep)
         step?.clearProblems();
     if (step === proxyStep)
@@ -328,7 +348,8 @@ function followInput({ target }) {
 /** @param {Start} found */
 function showSteps(found) {
     start = { ...found, isReadable: isReadable(), known: null, knownAux: null, invited: null,
-              hasProxy: false, isFounder: false, hasNoDaemon: false, publicName: null };
+              hasProxy: false, isFounder: false, hasNoDaemon: false, publicName: null,
+              isPrivate: false, trustsMaker: false, wouldBorrow: false };
     byId('code-form').hidden = true;
     answers.hidden = byId('restore').hidden = false;
     if (start.pool === undefined)

@@ -214,6 +214,7 @@ static void apply(struct operation *operation, struct sink *answer)
                      "URL and user are unchanged.")
 #define SWITCH(name, sentence) \
     {name, API_WORD, .words = "0 1", .has_no_default = true, .meaning = (sentence)}
+#define TRUST SWITCH("trust", "1 adds the maker of the invitation to the key lender.")
 #define JOINING \
     TEXT("secret", "Secret of a private pool."), \
     SWITCH("private", "1 creates a secret unless there is one; 0 removes it."), \
@@ -235,6 +236,8 @@ static const struct api_parameter daemon_parameters[] = {
     LOGIN};
 static const struct api_parameter templates_parameters[] = {
     MODE, SWITCH("borrow", "Value of borrow-templates."),
+    TEXT("lenders",
+         "Values of lender. On Litecoin, borrowing needs one unless the pool is private."),
     SWITCH("lend", "Value of lend-templates.")};
 static const struct api_parameter pool_parameters[] = {
     MODE,
@@ -246,10 +249,11 @@ static const struct api_parameter pool_parameters[] = {
     TEXT("hashrate", "Expected hashrate of a new pool, such as 5 TH/s."),
     TEXT("seeds", "Seeds, separated by blanks or commas."),
     JOINING,
+    TRUST,
     LOGIN};
 static const struct api_parameter seeds_parameters[] = {
     MODE, TEXT("seeds", "Seeds, separated by blanks or commas, or an invitation to the pool."),
-    JOINING, SWITCH("first_node", "Value of first-node.")};
+    JOINING, TRUST, SWITCH("first_node", "Value of first-node.")};
 static const struct api_parameter ports_parameters[] = {
     MODE,
     TEXT("stratum_port", "Port of stratum-listen."),
@@ -261,7 +265,7 @@ static const struct api_parameter public_parameters[] = {
     MODE, SWITCH("public", "Value of stratum-public.")};
 static const struct api_parameter proxy_parameters[] = {
     MODE, SWITCH("use", "0 removes the proxy."), TEXT("proxy", "Value of proxy; not empty."),
-    TEXT("seeds", "As in settings/seeds. A new proxy needs one that answers.")};
+    TEXT("seeds", "As in settings/seeds. A new proxy needs one that answers."), TRUST};
 static const struct api_parameter fall_back_parameters[] = {
     MODE, TEXT("urls", "Values of upstream-url, separated by blanks or commas."),
     TEXT("user", "Value of upstream-user."), TEXT("share", "Value of upstream-share."),

@@ -225,14 +225,14 @@ static void note_overridden(void *context, const char *key)
 }
 
 // A node that found its daemon by itself has none in its settings. With the setup page enabled, it
-// would wait for its setup again at the next start, unless it borrows templates.
+// would wait for its setup again at the next start, unless it can mine without one.
 static void fit_daemon(struct fitting *fitting)
 {
     char shown[200];
     struct buffer text;
     struct error ignored;
     if (fitting->fresh.daemon.urls.count == 0 && fitting->fresh.setup &&
-        !fitting->fresh.borrow_templates) {
+        !config_setup_needs_no_daemon(&fitting->fresh)) {
         (void)config_setup_set(&fitting->setup, "daemon", LOCAL_DAEMON, &ignored);
         config_copy_key(&fitting->fresh, &fitting->setup, "daemon");
     }

@@ -25,6 +25,7 @@ static const struct {
     {"aux-daemon", {"aux-daemon-user", "aux-daemon-password"}},
     {"aux-daemon-cookie", {NULL}},
     {"borrow-templates", {NULL}},
+    {"lender", {NULL}},
     {"lend-templates", {NULL}},
     {"proxy", {NULL}},
     {"pool", {"seed", "secret", "first-node"}},
@@ -345,7 +346,8 @@ void settings_change_run(struct settings_change *change)
 {
     if (!settings_change_edit(change) || !prepare(change, change->path, &change->setup))
         return;
-    if (!read_again(change) || !test_cards(change) || change->is_test || !keep_way_back(change))
+    if (!read_again(change) || !settings_loans_check(change) || !test_cards(change) ||
+        change->is_test || !keep_way_back(change))
         private_file_abandon(change->path);
 }
 

@@ -20,7 +20,7 @@
 #define SETTINGS_TEXT_MAX     8192 // bytes of a member of the request
 #define SETTINGS_RESULT_SIZE  512
 #define SETTINGS_HOST_SIZE    256
-#define SETTINGS_PROBLEMS_MAX 12 // more than the first start has fields
+#define SETTINGS_PROBLEMS_MAX 16 // more than the first start has fields
 
 struct settings_change;
 
@@ -65,11 +65,12 @@ struct settings_change {
     struct pool left;                                // by settings_pool
     bool is_return;                                  // to an earlier pool, with its seeds
     bool has_invited_secret, has_invited_rendezvous; // what an invitation has brought
-    struct trial_daemon daemon, aux_daemon;          // as they have answered when asked for a coin
-    struct certificate_files certificate;            // for a restart of the dashboard's server
-    char path[CONFIG_PATH_SIZE];                     // of CONFIG_SETUP_FILE
-    bool needs_restart;                              // a reload cannot apply the change
-    char result[SETTINGS_RESULT_SIZE];               // sentences for the operator
+    bool has_invited_maker;
+    struct trial_daemon daemon, aux_daemon; // as they have answered when asked for a coin
+    struct certificate_files certificate;   // for a restart of the dashboard's server
+    char path[CONFIG_PATH_SIZE];            // of CONFIG_SETUP_FILE
+    bool needs_restart;                     // a reload cannot apply the change
+    char result[SETTINGS_RESULT_SIZE];      // sentences for the operator
     struct settings_problem problems[SETTINGS_PROBLEMS_MAX];
     size_t problems_count;
 };
@@ -88,6 +89,8 @@ void settings_change_run(struct settings_change *change);
 // Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as the
 // first node. `pool` may be NULL.
 bool settings_has_way_in(const struct config *config, const struct pool *pool);
+// True if a coin of the pool allows no empty blocks, so that borrowing needs a trusted lender.
+bool settings_needs_lender(const struct pool *pool);
 // Reads a hashrate as the card of the pool does. False with a sentence.
 bool settings_read_hashrate(const char *text, double *hashrate, struct error *sentence);
 

@@ -63,6 +63,15 @@ bool settings_daemon_anchor(struct settings_change *change, struct pool *pool);
 // Removes the keys of the first or second coin's daemon, or copies them if `from` is not NULL.
 void settings_daemon_replace(struct config *setup, const struct config *from, bool is_aux);
 
+// settings_loans.c
+// Adds the maker of an invitation to the trusted lenders, if the member trust asks for that.
+bool settings_loans_trust_maker(struct settings_change *change,
+                                const struct invitation *invitation);
+// Refuses a change after which the node would begin to borrow the transactions of strangers.
+bool settings_loans_check(struct settings_change *change);
+// What change->fresh mines without a daemon; continues "the node".
+const char *settings_loans_describe(const struct settings_change *change);
+
 // settings_new_pool.c
 // Makes a pool of this chain from the members pool_name and hashrate. chain: NULL if the daemon has
 // a problem; the members are then only checked, and the result is false.
@@ -78,7 +87,7 @@ bool settings_proxy_try(struct settings_change *change, const char *url);
 // settings_seeds.c
 // The problem of a node that would search for its pool, if it had no proxy.
 bool settings_seeds_fail_behind_proxy(struct settings_change *change);
-// Takes secret and rendezvous from an invitation. `member` is the one that had it.
+// Takes secret, rendezvous and a trusted maker from an invitation. `member` is the one that had it.
 bool settings_seeds_follow(struct settings_change *change, const char *member,
                            const struct invitation *invitation);
 // Refuses an invitation to the current pool that would remove its secret. It may be from the time

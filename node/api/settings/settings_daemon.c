@@ -1,5 +1,5 @@
-// The cards of the two coins' daemons, and of borrowed and lent templates. User and password are
-// saved as a part of the URL, so that no later URL inherits them.
+// The cards of the two coins' daemons. User and password are saved as a part of the URL, so that no
+// later URL inherits them.
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -249,7 +249,8 @@ static void write_answered(struct settings_change *change, const struct chain_pa
     if (state->is_syncing)
         write_text(&out, " It is still downloading the chain.");
     if (state->is_syncing && !change->fresh.borrow_templates)
-        write_text(&out, " To mine meanwhile, set borrow-templates = 1.");
+        write_format(&out, " To mine meanwhile, set borrow-templates = 1%s.",
+                     settings_needs_lender(&change->pool) ? " with a lender that you trust" : "");
     if (chain->daemon_size_option != NULL)
         write_format(&out, " Its configuration needs %s, so that all its blocks fit.",
                      chain->daemon_size_option);
@@ -263,10 +264,9 @@ static bool test(struct settings_change *change, bool is_aux)
     const struct pool_daemon daemon = {daemons->urls.items[0], daemons->user, daemons->password,
                                        daemons->cookie, settings_trial_proxy(change)};
     struct trial_daemon found = {.chain = NULL};
-    if (daemons->urls.count == 0 && change->fresh.borrow_templates) {
-        snprintf(change->result, sizeof(change->result),
-                 "Without %s, the node borrows its templates from other nodes of the pool.",
-                 chain->daemon_name);
+    if (daemons->urls.count == 0 && config_setup_needs_no_daemon(&change->fresh)) {
+        snprintf(change->result, sizeof(change->result), "Without %s, the node %s.",
+                 chain->daemon_name, settings_loans_describe(change));
         return true;
     }
     if (daemons->urls.count == 0 && !is_aux)
@@ -381,25 +381,5 @@ static bool test_aux(struct settings_change *change)
     return change->is_first_start || test(change, true);
 }
 
-static bool edit_templates(struct settings_change *change)
-{
-    // An unchanged switch keeps "auto", which then follows a change of the pool.
-    enum config_choice usual = pool_is_built_in(&change->pool) ? CONFIG_ON : CONFIG_OFF;
-    bool stays_auto = change->before.lend_templates == CONFIG_AUTO &&
-                      settings_member_switch(change, "lend") == usual;
-    return settings_set_member(change, "borrow", "borrow-templates") &&
-           (stays_auto || settings_set_member(change, "lend", "lend-templates"));
-}
-
-static bool test_templates(struct settings_change *change)
-{
-    const struct config *fresh = &change->fresh;
-    snprintf(change->result, sizeof(change->result), "%s",
-             fresh->borrow_templates ? "The node borrows templates while it has no working daemon."
-                                     : "The node mines only on templates of its own daemons.");
-    return true;
-}
-
-const struct settings_card settings_templates = {"templates", edit_templates, test_templates};
 const struct settings_card settings_daemon = {"daemon", edit_own, test_own};
 const struct settings_card settings_aux_daemon = {"aux-daemon", edit_aux, test_aux};

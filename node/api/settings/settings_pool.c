@@ -225,6 +225,11 @@ static bool had_way_in(const struct settings_change *change, const struct pool *
 // With a configured pool and no way to its other nodes, this node is the first one.
 static bool complete_pool(struct settings_change *change, struct pool_wish *wish)
 {
+    struct error ignored;
+    if (invitation_text_read_value(change->before.pool, &wish->invitation, &ignored) ==
+            INVITATION_OK &&
+        !settings_loans_trust_maker(change, &wish->invitation))
+        return false;
     if (had_way_in(change, &change->pool))
         return true;
     if (!read_seeds(change, wish))

@@ -82,6 +82,9 @@ bool settings_seeds_follow(struct settings_change *change, const char *member,
     bool is_fixed = settings_is_overridden(change, "secret");
     change->has_invited_secret = secret[0] != '\0';
     change->has_invited_rendezvous = invitation->has_rendezvous;
+    change->has_invited_maker = invitation->maker[0] != '\0';
+    if (!settings_loans_trust_maker(change, invitation))
+        return false;
     if (is_fixed && secret[0] != '\0' && strcasecmp(secret, change->before.secret) != 0)
         return settings_fail(change, member,
                              "This node is configured with another secret than that of the "

@@ -78,6 +78,9 @@ static bool test_fall_back(struct settings_change *change)
 {
     struct error problem;
     const struct config_list *urls = &change->fresh.upstream_url;
+    // A configured pool that is down must not hold up the first start.
+    if (change->is_first_start && !json_is_present(settings_value(change, "urls")))
+        return true;
     snprintf(change->result, sizeof(change->result), "%s",
              urls->count == 0 ? "The node has no fall-back pool."
                               : "Each pool accepts a connection and a subscription. User name and "

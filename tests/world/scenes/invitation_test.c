@@ -59,11 +59,39 @@ WORLD_TEST(guest_joins_a_private_pool_and_stays_through_reload_upgrade_and_resta
     assert_keeps_the_secret(shoal_log(scene.node));
 }
 
-WORLD_TEST(backup_of_a_guest_keeps_seed_and_secret)
+static bool trusts(struct shoal *guest, struct shoal *maker)
+{
+    return strstr(json_as_text(shoal_world(guest), shoal_ask(guest, "config")),
+                  text_at(shoal_ask(maker, "dht"), "own.node_id")) != NULL;
+}
+
+WORLD_TEST(maker_of_an_invitation_is_trusted_only_if_the_owner_says_so)
+{
+    struct scene scene = scene_prepare(world);
+    scene_start(&scene);
+    const char *invitation = invite(scene.node, " --address node");
+    struct shoal *guest = scene_add_node(&scene, "guest");
+    shoal_start(guest);
+    struct client *admin = client_with_role(guest, "admin");
+    static const char *const answers[] = {"", ",'trust':'0'", ",'trust':'1'"};
+    for (size_t i = 0; i < 3; i++) {
+        assert_false(trusts(guest, scene.node));
+        world_advance(world, 2 * SECOND);
+        const char *body =
+            world_text(world, "{'mode':'save','seeds':'%s'%s}", invitation, answers[i]);
+        assert_contains(client_post(admin, "settings/seeds", body).text, "\"is_saved\":true");
+    }
+    assert_true(trusts(guest, scene.node));
+    assert_contains(shoal_run(scene.node, "dht"),
+                    text_at(shoal_ask(scene.node, "dht"), "own.node_id"));
+}
+
+WORLD_TEST(backup_of_a_guest_keeps_seed_secret_and_lender)
 {
     struct scene scene = begin_private(world);
     struct shoal *guest = add_guest(&scene, "guest", invite(scene.node, " --address node:8400"));
     const char *saved = world_text(world, "%s/saved", world_folder(world));
+    shoal_configure(guest, "lender = %s", invite(scene.node, " --address node"));
     shoal_start(guest);
     shoal_run(guest, "backup %s", saved);
     shoal_kill(guest);
@@ -73,6 +101,7 @@ WORLD_TEST(backup_of_a_guest_keeps_seed_and_secret)
     shoal_start(restored);
     await_peer(restored);
     assert_int_equal(integer_at(shoal_ask(restored, "dht"), "seeds"), 1);
+    assert_true(trusts(restored, scene.node));
 }
 
 WORLD_TEST(only_admins_see_an_invitation)

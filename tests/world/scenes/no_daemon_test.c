@@ -57,9 +57,26 @@ static struct owner join(struct scene scene)
     return owner;
 }
 
+static const char *id_of(struct shoal *node)
+{
+    return text_at(shoal_ask(node, "dht"), "own.node_id");
+}
+
+static const char *set_lending(const struct owner *owner, bool is_on)
+{
+    return save(owner, client_with_role(owner->scene.node, "admin"), "templates",
+                is_on ? "'lend':'1'" : "'lend':'0'");
+}
+
+static void trust(const struct owner *owner, const char *id)
+{
+    save(owner, owner->admin, "templates", world_text(owner->scene.world, "'lenders':'%s'", id));
+}
+
 static void lend(const struct owner *owner)
 {
-    save(owner, client_with_role(owner->scene.node, "admin"), "templates", "'lend':'1'");
+    assert_contains(set_lending(owner, true), "The node lends its templates.");
+    trust(owner, id_of(owner->scene.node));
 }
 
 static struct owner borrow(struct scene scene)
@@ -102,7 +119,7 @@ WORLD_TEST(node_borrows_only_when_asked_and_names_the_remedy_without_a_lender)
     assert_true(has(&owner, "borrowing.state", "off") && has(&owner, "banner.code", "daemon"));
     assert_int_equal(client_get(owner.admin, "/healthz").status, 503);
 
-    save(&owner, client_with_role(owner.scene.node, "admin"), "templates", "'lend':'0'");
+    set_lending(&owner, false);
     save(&owner, owner.admin, "daemon", "'place':'none'");
     world_until(world, has(&owner, "banner.code", "no_lender"), MINUTE);
     struct command_output output = shoal_try(owner.node, "status --check");
@@ -142,6 +159,28 @@ WORLD_TEST(borrower_is_healthy_and_is_urged_calmly)
     assert_int_equal(notified(&owner, "problem"), 1);
     assert_int_equal(shoal_logged(owner.node, "Z error "), 1);
     assert_int_equal(inbox_count(owner.hook, "borrows its devchain templates"), 1);
+}
+
+static void assert_refused(const struct owner *owner, const char *path, const char *body)
+{
+    world_advance(owner->scene.world, SECOND);
+    struct answer answer = client_post(owner->admin, path, body);
+    assert_int_equal(answer.status, 400);
+    assert_contains(answer.text, "set lender to a node that you trust");
+    assert_contains(answer.text, "upstream-url");
+}
+
+WORLD_TEST(settings_never_begin_to_borrow_the_transactions_of_strangers)
+{
+    struct owner owner = join(scene_prepare_merged(world));
+    assert_refused(&owner, "settings/daemon", "{'mode':'save','place':'none'}");
+    assert_refused(&owner, "settings/aux-daemon", "{'mode':'save','place':'none'}");
+    assert_refused(&owner, "settings/templates", "{'mode':'save','borrow':'1'}");
+    assert_true(has(&owner, "borrowing.state", "off"));
+    lend(&owner);
+    assert_contains(save(&owner, owner.admin, "templates", "'borrow':'1'"), "a trusted lender");
+    assert_refused(&owner, "settings/templates", "{'mode':'save','lenders':''}");
+    save(&owner, owner.admin, "templates", "'borrow':'0','lenders':''");
 }
 
 WORLD_TEST(borrower_starts_without_an_error_unless_its_configured_daemon_fails)
@@ -323,9 +362,10 @@ static struct owner set_up_borrower(struct scene scene)
     struct world *world = scene.world;
     struct owner owner = {.scene = scene, .node = scene_add_node(&scene, "home")};
     const char *data = shoal_data(owner.node);
-    const char *text = world_text(world, "pool = %s.pool\nborrow-templates = 1\nseed = %s:%d%s\n",
-                                  data, host_ip(shoal_host(scene.node)), SHOAL_PEER_PORT,
-                                  strchr(text_at(shoal_ask(scene.node, "dht"), "own.seed"), '/'));
+    const char *text = world_text(
+        world, "pool = %s.pool\nborrow-templates = 1\nseed = %s:%d%s\nlender = %s\n", data,
+        host_ip(shoal_host(scene.node)), SHOAL_PEER_PORT,
+        strchr(text_at(shoal_ask(scene.node, "dht"), "own.seed"), '/'), id_of(scene.node));
     shoal_configure(owner.node, "pool =\nfirst-node =\ndaemon =");
     assert_int_equal(mkdir(data, 0700), 0);
     assert_true(
