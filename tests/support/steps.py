@@ -137,6 +137,7 @@ SLOW = "slow"  # the label of SLOW_TESTS in tests/CMakeLists.txt
 WORLD = "^world_"
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
+WORLD_SEARCH = [str(BUILD / "tests/unit/world_search"), "--last-seed", "1000"]
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
 TIDY = "tests/lint/tidy"
@@ -194,6 +195,7 @@ STEPS = [
     ctest_step("asan", "default", "asan-build", *UNIT, "-LE", SLOW),
     Step("second-all", "all", ["build"], count_totals, [[SECOND]], True),
     Step("sim-all", "all", ["tools-build"], count_totals, sim("--all"), True),
+    Step("search-all", "all", ["tools-build"], count_totals, [WORLD_SEARCH], True),
     Step("tidy-all", "all", ["build"], count_totals, [[TIDY]], True),
     ctest_step("asan-slow", "all", "asan-build", "-L", SLOW),
     Step(

@@ -1,18 +1,27 @@
 # One program, world_test, with all scenes. Each scenes/NAME_test.c is the test world_NAME.
+# The program world_search draws its stories from seeds.
 file(GLOB sources CONFIGURE_DEPENDS *.c io/*.c actors/*.c)
+list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.c)
+file(GLOB search_sources CONFIGURE_DEPENDS search/*.c)
 file(GLOB scenes CONFIGURE_DEPENDS scenes/*_test.c)
 file(GLOB scene_sources CONFIGURE_DEPENDS scenes/*.c)
 
 # The linker takes a file from a library only for a symbol that is still missing. So the files of
 # io/ replace those of node/io, and a function that they lack shows as a duplicate symbol.
-add_executable(world_test ${sources} ${scene_sources})
-target_link_libraries(world_test PRIVATE shoal_cli devchain_http miner_core mainline_model
+add_library(world OBJECT ${sources})
+target_link_libraries(world PUBLIC shoal_cli devchain_http miner_core mainline_model
   scaffolding PkgConfig::CMOCKA)
-target_link_options(world_test PRIVATE -Wl,--wrap=store_lmdb_open
-  -Wl,--wrap=record_get -Wl,--wrap=record_each -Wl,--wrap=sharechain_link_shares
+target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
   -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer)
-set_target_properties(world_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
+add_executable(world_test main.c ${scene_sources})
+target_link_libraries(world_test PRIVATE world)
+target_link_options(world_test PRIVATE
+  -Wl,--wrap=record_get -Wl,--wrap=record_each -Wl,--wrap=sharechain_link_shares)
+add_executable(world_search ${search_sources})
+target_link_libraries(world_search PRIVATE world)
+set_target_properties(world_test world_search
+  PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
 # A scene spends its time in the world and the nodes, so its own code needs no optimisation.
 set_source_files_properties(${scenes} PROPERTIES COMPILE_OPTIONS "${TEST_OPTIONS}")
 
@@ -34,3 +43,11 @@ set_tests_properties(world_repeats PROPERTIES TIMEOUT 300)
 shoal_label_test(world_repeats world_test)
 set_source_files_properties(scenes/pool_change_test.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+
+# Seeds of the default run. `tests/run --all` runs the first thousand.
+foreach(seed 1 3)
+  add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed})
+  set_tests_properties(world_search_${seed} PROPERTIES TIMEOUT 300 COST 100)
+  shoal_label_test(world_search_${seed} world_search)
+endforeach()
+add_dependencies(slow_tests world_search) # the optimised build needs it for all seeds

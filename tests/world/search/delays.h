@@ -1,0 +1,40 @@
+// Every delay that the judge allows, with the page of docs/ that states it. A rule adds them up,
+// and has no other tolerance.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_DELAYS_H
+#define SHOAL_TESTS_WORLD_SEARCH_DELAYS_H
+
+#include "tests/world/world.h"
+
+// The judge's own: it reads a status this often, and a device dials within this time.
+#define DELAY_LOOK (30 * SECOND)
+
+// daemons.md, "Slow and lagging daemons"
+#define DELAY_DAEMON_SILENT  MINUTE // until the work ends, or until the next call gets through
+#define DELAY_DAEMON_SYNCING MINUTE // two blocks behind its own headers
+#define DELAY_DAEMON_BEHIND  (10 * MINUTE) // two blocks behind the node's headers
+// dogecoin.md, "The daemon"
+#define DELAY_AUX_BEHIND (20 * MINUTE) // without a new tip
+
+// borrowing.md
+#define DELAY_LENDER_RETURN MINUTE
+#define DELAY_LENDER_LOST   MINUTE // its template, or a header that no peer follows, serves on
+
+// fall-back.md, "Switching"
+#define DELAY_FALL_BACK_AFTER (20 * SECOND)
+#define DELAY_FALL_BACK_NONE  MINUTE // until miners without work are disconnected, or mine solo
+// fall-back.md, "Split"
+#define DELAY_SPLIT_TURN (10 * MINUTE)
+// upstream.md, "Connections"
+#define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
+#define DELAY_FALL_BACK_SILENT (10 * MINUTE) // a pool keeps the connection, and sends no job
+
+// joining.md, "Alone means solo"
+#define DELAY_ALONE (2 * MINUTE)
+
+// notifications.md, "Events"
+#define DELAY_NOTIFY        MINUTE
+#define DELAY_NOTIFY_BLOCKS (10 * MINUTE) // between two messages about blocks
+// ledger.md: two blocks of the coin decide a race, and hashing.c finds them within this time
+#define DELAY_BLOCK_LOST (450 * SECOND)
+
+#endif

@@ -1,0 +1,433 @@
+#include "tests/world/search/events.h"
+#include <string.h>
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+#include "tests/world/search/hashing.h"
+
+enum { OFF_KILLED, OFF_STOPPED };
+enum {
+    RELOAD_DAEMON,
+    RELOAD_AUX_DAEMON,
+    RELOAD_BORROW,
+    RELOAD_LEND,
+    RELOAD_POOLS,
+    RELOAD_SPLIT,
+    RELOAD_LENDERS
+};
+enum { CHEAT_SPOILS, CHEAT_WITHHOLDS, CHEAT_FORKS };
+enum { FAILURE_STOPS, FAILURE_HANGS, FAILURE_WARMS_UP, FAILURE_GARBAGE };
+
+static bool lasts(const struct stage *stage, const struct plan_event *event)
+{
+    return stage->phases[event - stage->plan->events] == EVENT_LASTS;
+}
+
+static void note_end_of_process(const struct stage *stage, struct site *site)
+{
+    site->is_drained = false;
+    if (stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL)
+        site->forgot_ms = stage_now(stage);
+}
+
+static void end_node(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    if (event->way == OFF_STOPPED && shoal_is_running(site->node))
+        shoal_stop(site->node);
+    while (shoal_is_running(site->node)) // an upgrade has two processes
+        shoal_kill(site->node);
+    note_end_of_process(stage, site);
+}
+
+static void start_node(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)event;
+    if (stage_find_event(stage, NODE_IS_OFF, site->number, 0) != NULL)
+        return;
+    shoal_start(site->node);
+    site->started_ms = stage_now(stage);
+}
+
+static void upgrade(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)event;
+    site->changed_ms = stage_now(stage);
+    if (shoal_is_running(site->node))
+        shoal_ask(site->node, "upgrade");
+}
+
+static void reload(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    struct plan_settings *settings = &site->settings;
+    settings->has_daemon[COIN_OWN] ^= event->way == RELOAD_DAEMON;
+    settings->has_daemon[COIN_AUX] ^= event->way == RELOAD_AUX_DAEMON && stage->coins == 2;
+    settings->borrows ^= event->way == RELOAD_BORROW;
+    settings->lends ^= event->way == RELOAD_LEND;
+    if (event->way == RELOAD_POOLS)
+        settings->fall_backs = settings->fall_backs == 0;
+    if (event->way == RELOAD_SPLIT)
+        settings->split_percent = settings->split_percent == 0 ? 90 : 0;
+    if (event->way == RELOAD_LENDERS)
+        settings->lenders = settings->lenders == 0 ? ~(1u << site->number) : 0;
+    if (settings->fall_backs == 0)
+        settings->split_percent = 0;
+    site->changed_ms = stage_now(stage);
+    stage_configure(stage, site);
+    if (shoal_is_running(site->node))
+        shoal_reload(site->node);
+}
+
+static void back_up(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    const char *path =
+        world_text(stage->world, "%s-%lld.backup", shoal_data(site->node), (long long)event->at_ms);
+    bool is_made = !site->is_elsewhere && shoal_try(site->node, "backup %s", path).status == 0;
+    site->backup = is_made ? path : NULL;
+}
+
+static void restore(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    if (site->backup == NULL)
+        return;
+    end_node(stage, site, event);
+    shoal_run(site->node, "restore %s --replace", site->backup);
+    stage_write_setup(stage, site); // the backup has added the keys of its time
+    site->forgot_ms = stage_now(stage);
+    start_node(stage, site, event);
+}
+
+static const char *request_for_own_pool(const struct stage *stage, const struct site *site)
+{
+    struct pool_error error;
+    struct buffer text;
+    struct pool pool = stage->pool;
+    assert_true(pool_set(&pool, "name", site->name, &error) && pool_finish(&pool, &error));
+    buffer_init(&text, SIZE_MAX);
+    pool_write_canonical(&pool, &text);
+    write_u8(&text, 0);
+    const char *lines = "";
+    for (char *rest = (char *)text.data; rest != NULL;)
+        lines = world_text(stage->world, "%s%s\\n", lines, strsep(&rest, "\n"));
+    buffer_clear(&text);
+    return world_text(stage->world, "{'pool':'%s','first_node':true}", lines);
+}
+
+// Settings may refuse the change, as during an upgrade. The node then stays where it is.
+static void change_pool(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    char id[65];
+    bool leaves = lasts(stage, event);
+    if (!shoal_is_running(site->node) || site->is_elsewhere == leaves)
+        return;
+    hash_to_hex(&stage->pool.id, id);
+    struct json_value token = json_get(
+        shoal_ask(site->node,
+                  "{\"command\":\"tokens/create\",\"label\":\"owner\",\"role\":\"admin\"}"),
+        "token");
+    if (!json_is_present(token))
+        return;
+    struct client *owner = client_new(site->node, "owner");
+    client_set_token(owner, text_at(token, ""));
+    struct answer answer = client_post(owner, "settings/pool",
+                                       leaves ? request_for_own_pool(stage, site)
+                                              : world_text(stage->world, "{'pool':'%.16s'}", id));
+    if (answer.status != 200 || !truth_at(answer.json, "is_saved"))
+        return;
+    world_advance(stage->world, STAGE_STEP_MS); // the node restarts
+    note_end_of_process(stage, site);
+    site->started_ms = stage_now(stage);
+    site->is_elsewhere =
+        !json_text_equals(value_at(shoal_ask(site->node, "status"), "pool.id"), id);
+}
+
+static void drain(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    if (!shoal_is_running(site->node))
+        return;
+    site->is_drained = lasts(stage, event);
+    shoal_ask(site->node, site->is_drained ? "drain" : "undrain");
+}
+
+static void fill_disk(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    shoal_fill_disk(site->node, lasts(stage, event));
+}
+
+static void fail_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    static const enum fault_kind faults[] = {[FAILURE_HANGS] = FAULT_SLOW,
+                                             [FAILURE_WARMS_UP] = FAULT_WARMUP,
+                                             [FAILURE_GARBAGE] = FAULT_GARBAGE};
+    struct coin_daemon *daemon = site->daemons[event->part];
+    if (event->way != FAILURE_STOPS)
+        coin_daemon_break(daemon, lasts(stage, event) ? faults[event->way] : FAULT_OFF, NULL);
+    else if (lasts(stage, event))
+        coin_daemon_stop(daemon);
+    else
+        coin_daemon_start(daemon);
+}
+
+static void stall_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    coin_daemon_isolate(site->daemons[event->part], lasts(stage, event));
+}
+
+static void send_headers(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    if (event->way == STALL_GETS_HEADERS)
+        coin_daemon_set_headers(site->daemons[event->part],
+                                coin_daemon_height(stage->networks[event->part]));
+}
+
+static void reorganise(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)site;
+    if (coin_daemon_height(stage->networks[event->part]) > event->way)
+        coin_daemon_reorganise(stage->networks[event->part], event->way + 1);
+}
+
+// Except for a hang, the failure and its end break the connections, as a restart of the pool does.
+static void fail_fall_back(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    static const enum foreign_fault faults[] = {[FALL_BACK_HANGS] = FOREIGN_HANGS,
+                                                [FALL_BACK_REFUSES] = FOREIGN_REFUSES,
+                                                [FALL_BACK_HAS_NO_JOB] = FOREIGN_SILENT};
+    (void)site;
+    struct foreign_pool *pool = stage->fall_backs[event->part];
+    bool fails = lasts(stage, event);
+    foreign_pool_settings(pool)->fault = fails ? faults[event->way] : FOREIGN_WORKS;
+    if (fails && event->way == FALL_BACK_HANGS)
+        return;
+    foreign_pool_stop(pool);
+    foreign_pool_send_job(pool, true);
+    if (!fails || event->way != FALL_BACK_STOPS)
+        foreign_pool_start(pool);
+}
+
+static struct device *device_of(struct stage *stage, const struct site *site, unsigned part)
+{
+    struct device *device = stage->devices;
+    while (device->site != site || device->part != part)
+        device++;
+    return device;
+}
+
+static void refuse_name(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    foreign_pool_settings(stage->fall_backs[0])->refused_user =
+        lasts(stage, event) ? rig_user(device_of(stage, site, event->part)->rig) : NULL;
+}
+
+static void claim_too_much(struct block_template *block_template)
+{
+    block_template->coinbase_value++;
+}
+
+static void invent_prev(struct block_template *block_template)
+{
+    block_template->prev.bytes[0] ^= 1;
+}
+
+static void cheat(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    if (!lasts(stage, event))
+        cheat_lend_edited(site->cheat, event->part, NULL);
+    else if (event->way == CHEAT_WITHHOLDS)
+        cheat_keep_blocks(site->cheat, event->part);
+    else
+        cheat_lend_edited(site->cheat, event->part,
+                          event->way == CHEAT_SPOILS ? claim_too_much : invent_prev);
+}
+
+// Guests log in at the port for peers, never hash, and take each place that becomes free.
+static void send_guests(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    for (size_t i = 0; i < STAGE_PLACES; i++) {
+        if (site->guests[i] == NULL) {
+            const char *name = world_text(stage->world, "guest%zu", i);
+            const struct rig_options options = {
+                .name = name, .host = name, .port = SHOAL_PEER_PORT};
+            site->guests[i] = rig_new(site->node, &options);
+        }
+        if (!lasts(stage, event))
+            rig_disconnect(site->guests[i]);
+        else if (!rig_is_connected(site->guests[i]))
+            rig_dial(site->guests[i]);
+    }
+}
+
+static void disconnect(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    rig_disconnect(device_of(stage, site, event->part)->rig);
+}
+
+static void find_block(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    hashing_find_block(stage, device_of(stage, site, event->part));
+}
+
+static const struct event_type types[PLAN_EVENT_KINDS] = {
+    [NODE_IS_OFF] = {.weight = 4,
+                     .lasts_max_ms = 25 * MINUTE,
+                     .begin = end_node,
+                     .end = start_node,
+                     .ways = {"is killed, and stays off", "is stopped"}},
+    [NODE_UPGRADES] = {.weight = 3, .begin = upgrade, .ways = {"is upgraded"}},
+    [NODE_RELOADS] = {.weight = 4,
+                      .begin = reload,
+                      .ways = {"toggles daemon", "toggles aux-daemon", "toggles borrow-templates",
+                               "toggles lend-templates", "toggles upstream-url",
+                               "toggles upstream-share", "toggles lender"}},
+    [NODE_IS_RESTORED] = {.weight = 1,
+                          .lasts_max_ms = 20 * MINUTE,
+                          .begin = back_up,
+                          .end = restore,
+                          .ways = {"is backed up, and restored after it has run on"}},
+    [NODE_CHANGES_POOL] = {.weight = 1,
+                           .lasts_max_ms = 20 * MINUTE,
+                           .begin = change_pool,
+                           .end = change_pool,
+                           .ways = {"changes to a pool of its own"}},
+    [NODE_IS_DRAINED] = {.weight = 1,
+                         .lasts_max_ms = 5 * MINUTE,
+                         .begin = drain,
+                         .end = drain,
+                         .ways = {"is drained"}},
+    [DISK_IS_FULL] = {.weight = 1,
+                      .lasts_max_ms = 20 * MINUTE,
+                      .begin = fill_disk,
+                      .end = fill_disk,
+                      .ways = {"has a full disk"}},
+    [DAEMON_FAILS] = {.weight = 6,
+                      .part = PART_COIN,
+                      .lasts_max_ms = 35 * MINUTE,
+                      .begin = fail_daemon,
+                      .end = fail_daemon,
+                      .ways = {"is stopped", "hangs", "warms up", "answers with garbage"}},
+    [DAEMON_STALLS] = {.weight = 4,
+                       .part = PART_COIN,
+                       .lasts_max_ms = 45 * MINUTE,
+                       .begin = stall_daemon,
+                       .each_step = send_headers,
+                       .end = stall_daemon,
+                       .ways = {"gets no blocks or headers", "gets headers but no blocks"}},
+    [COIN_REORGANISES] = {.weight = 2,
+                          .is_shared = true,
+                          .part = PART_COIN,
+                          .begin = reorganise,
+                          .ways = {"replaces its last block", "replaces two blocks",
+                                   "replaces three blocks"}},
+    [COIN_PAUSES] = {.weight = 1,
+                     .is_shared = true,
+                     .lasts_max_ms = 35 * MINUTE,
+                     .ways = {"finds no block"}},
+    [FALL_BACK_FAILS] = {.weight = 4,
+                         .is_shared = true,
+                         .part = PART_FALL_BACK,
+                         .lasts_max_ms = 20 * MINUTE,
+                         .begin = fail_fall_back,
+                         .end = fail_fall_back,
+                         .ways = {"is stopped", "hangs", "refuses all names", "sends no job"}},
+    [FALL_BACK_REFUSES_NAME] = {.weight = 3,
+                                .part = PART_DEVICE,
+                                .lasts_max_ms = 45 * MINUTE,
+                                .begin = refuse_name,
+                                .end = refuse_name,
+                                .ways = {"has a name that fall-back pool 1 refuses"}},
+    [LENDER_CHEATS] = {.weight = 3,
+                       .part = PART_COIN,
+                       .lasts_max_ms = 30 * MINUTE,
+                       .begin = cheat,
+                       .end = cheat,
+                       .ways = {"is lent with a value that is too high",
+                                "is lent, and borrowers' blocks are withheld",
+                                "is lent with an invented tip"}},
+    [GUESTS_IDLE] = {.weight = 1,
+                     .lasts_max_ms = 20 * MINUTE,
+                     .each_step = send_guests,
+                     .end = send_guests,
+                     .ways = {"is crowded by idle guests"}},
+    [DEVICE_RECONNECTS] = {.weight = 2,
+                           .part = PART_DEVICE,
+                           .begin = disconnect,
+                           .ways = {"reconnects"}},
+    [DEVICE_FINDS_BLOCK] = {.weight = 8,
+                            .part = PART_DEVICE,
+                            .begin = find_block,
+                            .ways = {"finds a block"}},
+};
+
+const struct event_type *event_type(enum plan_event_kind kind)
+{
+    return &types[kind];
+}
+
+unsigned event_ways(enum plan_event_kind kind)
+{
+    unsigned count = 1;
+    while (count < EVENT_WAYS_MAX && types[kind].ways[count] != NULL)
+        count++;
+    return count;
+}
+
+static bool replaces_store(const struct plan_event *event)
+{
+    return event->kind == NODE_IS_RESTORED || event->kind == NODE_CHANGES_POOL;
+}
+
+bool events_exclude(const struct plan_event *a, const struct plan_event *b)
+{
+    if (a->kind != b->kind)
+        return a->site == b->site && replaces_store(a) && replaces_store(b);
+    // A pool refuses one name at a time, and a cheat has one trick.
+    return a->kind == FALL_BACK_REFUSES_NAME ||
+           (a->site == b->site && (a->part == b->part || a->kind == LENDER_CHEATS));
+}
+
+static int64_t due_ms(const struct stage *stage, size_t i)
+{
+    const struct plan_event *event = &stage->plan->events[i];
+    if (!event->is_present || stage->phases[i] == EVENT_IS_OVER)
+        return INT64_MAX;
+    return stage->plan->age_ms + event->at_ms + (lasts(stage, event) ? event->lasts_ms : 0);
+}
+
+static size_t next_event(const struct stage *stage)
+{
+    size_t next = 0;
+    for (size_t i = 1; i < PLAN_EVENTS_MAX; i++) {
+        if (due_ms(stage, i) < due_ms(stage, next))
+            next = i;
+    }
+    return next;
+}
+
+int64_t events_next_ms(const struct stage *stage)
+{
+    return due_ms(stage, next_event(stage));
+}
+
+static void act(struct stage *stage, const struct plan_event *event, event_action *action)
+{
+    struct site *site = stage->sites;
+    while (site->number != event->site)
+        site++;
+    if (action != NULL)
+        action(stage, site, event);
+}
+
+void events_play_next(struct stage *stage)
+{
+    size_t next = next_event(stage);
+    const struct plan_event *event = &stage->plan->events[next];
+    stage->phases[next]++;
+    act(stage, event, lasts(stage, event) ? types[event->kind].begin : types[event->kind].end);
+}
+
+void events_step(struct stage *stage)
+{
+    for (size_t i = 0; i < PLAN_EVENTS_MAX; i++) {
+        const struct plan_event *event = &stage->plan->events[i];
+        if (lasts(stage, event))
+            act(stage, event, types[event->kind].each_step);
+    }
+}

@@ -1,0 +1,39 @@
+// The kinds of events: how a plan draws them, how a story words them, and what they do on the
+// stage. An event only begins or ends a state and returns, so any number of them overlap.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_EVENTS_H
+#define SHOAL_TESTS_WORLD_SEARCH_EVENTS_H
+
+#include "tests/world/search/stage.h"
+
+#define EVENT_WAYS_MAX 8
+
+// What `part` of an event means.
+enum event_part { PART_NONE, PART_COIN, PART_DEVICE, PART_FALL_BACK };
+// The ways that the judge tells apart.
+enum { STALL_GETS_NOTHING, STALL_GETS_HEADERS };
+enum { FALL_BACK_STOPS, FALL_BACK_HANGS, FALL_BACK_REFUSES, FALL_BACK_HAS_NO_JOB };
+
+typedef void event_action(struct stage *stage, struct site *site, const struct plan_event *event);
+
+struct event_type {
+    unsigned weight; // in the draw
+    bool is_shared;  // its subject belongs to no site
+    enum event_part part;
+    int64_t lasts_max_ms;
+    event_action *begin, *each_step, *end; // each may be NULL
+    const char *ways[EVENT_WAYS_MAX];      // what the subject does
+};
+
+const struct event_type *event_type(enum plan_event_kind kind);
+unsigned event_ways(enum plan_event_kind kind);
+// True if the two cannot overlap, because the end of one would undo the other.
+bool events_exclude(const struct plan_event *a, const struct plan_event *b);
+
+// The world's time at which the next event begins or ends; INT64_MAX if all are over.
+int64_t events_next_ms(const struct stage *stage);
+// Begins or ends that event.
+void events_play_next(struct stage *stage);
+// Continues the events that last.
+void events_step(struct stage *stage);
+
+#endif

@@ -1,0 +1,102 @@
+#include "tests/world/search/hashing.h"
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/pow/target.h"
+#include "tests/support/seeded.h"
+
+// Each of these periods has one find. The devices take turns, and are slower than the pool's links
+// may come, so that the easiest target stays in force.
+#define BLOCK_STEPS     (150 * SECOND / STAGE_STEP_MS)
+#define AUX_BLOCK_STEPS (90 * SECOND / STAGE_STEP_MS)
+#define LINK_STEPS      (45 * SECOND / STAGE_STEP_MS)
+// On a regtest every link is a block, and the pool must not outgrow the coin's network.
+#define REGTEST_LINK_STEPS (2 * BLOCK_STEPS)
+#define DIAL_STEPS         2
+
+static uint32_t bits_of(const struct stage *stage, enum coin coin)
+{
+    return chain_bits(coin_daemon_chain(stage->networks[coin]));
+}
+
+bool hashing_is_here(const struct device *device)
+{
+    return rig_has_job(device->rig) && rig_job(device->rig)->bits != FOREIGN_POOL_BITS;
+}
+
+// A job shows only a hash of its auxiliary block, so the node has to say whether there is one.
+static void describe(const struct stage *stage, struct json_value job, struct find *find)
+{
+    const struct device *device = find->device;
+    struct json_value aux = json_get(job, "aux");
+    for (enum coin coin = 0; coin < (json_is_present(aux) ? 2u : 1u); coin++) {
+        struct u256 target;
+        assert_true(target_expand(bits_of(stage, coin), &target));
+        find->is_block[coin] = target_is_met(&find->share.hit.hash, &target);
+    }
+    find->is_on_tip[COIN_OWN] =
+        hash_equal(&rig_job(device->rig)->prev, stage_tip(stage->networks[COIN_OWN]));
+    find->is_on_tip[COIN_AUX] =
+        json_to_i64(json_get(aux, "height"), &find->aux_height) &&
+        find->aux_height == coin_daemon_height(stage->networks[COIN_AUX]) + 1;
+    find->is_for_pool = !device->is_solo && !device->site->is_elsewhere && json_is_present(job) &&
+                        !truth_at(job, "is_alone");
+}
+
+static void submit(struct stage *stage, struct device *device, uint32_t met_bits,
+                   uint32_t missed_bits)
+{
+    if (!shoal_is_running(device->site->node))
+        return;
+    struct json_value job = json_get(shoal_ask(device->site->node, "status"), "job");
+    world_advance(stage->world, 0); // a job that is under way arrives
+    if (!rig_has_job(device->rig))
+        return;
+    bool is_here = hashing_is_here(device);
+    struct find find = {.device = device,
+                        .at_ms = stage_now(stage),
+                        .share = rig_find_bits(device->rig, met_bits, missed_bits)};
+    describe(stage, job, &find);
+    if (strcmp(rig_send(device->rig, &find.share), "accepted") != 0)
+        return;
+    device->shared_ms = find.at_ms;
+    if (!is_here)
+        return;
+    stage->finds =
+        memory_grow(stage->finds, stage->finds_count, &stage->finds_capacity, sizeof(find));
+    stage->finds[stage->finds_count++] = find;
+}
+
+// The smaller of two canonical bits is the harder target.
+void hashing_find_block(struct stage *stage, struct device *device)
+{
+    uint32_t bits = stage->pool.easiest_bits;
+    for (enum coin coin = 0; coin < stage->coins; coin++)
+        bits = bits_of(stage, coin) < bits ? bits_of(stage, coin) : bits;
+    submit(stage, device, bits, 0);
+}
+
+// The time depends only on seed and period, so it stays the same while a plan shrinks.
+static bool is_block_due(const struct stage *stage, enum coin coin, uint64_t step)
+{
+    uint64_t steps = coin == COIN_AUX ? AUX_BLOCK_STEPS : BLOCK_STEPS;
+    struct seeded rng = {stage->plan->seed << 24 ^ (step / steps) << 1 ^ coin};
+    return seeded_below(&rng, steps) == step % steps &&
+           stage_find_event(stage, COIN_PAUSES, 0, coin) == NULL;
+}
+
+void hashing_step(struct stage *stage, uint64_t step)
+{
+    uint64_t steps =
+        stage->pool.chain->bits_rule == BITS_CONSTANT ? REGTEST_LINK_STEPS : LINK_STEPS;
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        struct device *device = &stage->devices[i];
+        if (!rig_is_connected(device->rig) && step % DIAL_STEPS == 0)
+            rig_dial(device->rig);
+        if (step % steps == 0 && step / steps % stage->devices_count == i)
+            submit(stage, device, stage->pool.easiest_bits, bits_of(stage, stage->coins - 1));
+    }
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        if (is_block_due(stage, coin, step))
+            coin_daemon_mine(stage->networks[coin], 1);
+    }
+}

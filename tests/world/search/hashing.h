@@ -1,0 +1,15 @@
+// The mining that goes on in every story. The coins' networks find blocks, and devices reconnect
+// and send shares for whatever job they have. Only the hashes of these finds are calculated.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_HASHING_H
+#define SHOAL_TESTS_WORLD_SEARCH_HASHING_H
+
+#include "tests/world/search/stage.h"
+
+// Does what is due in the step of this number.
+void hashing_step(struct stage *stage, uint64_t step);
+// The device finds a hash that is a block of each coin, if it has a job.
+void hashing_find_block(struct stage *stage, struct device *device);
+// True if its job is the node's own, and not that of a fall-back pool.
+bool hashing_is_here(const struct device *device);
+
+#endif

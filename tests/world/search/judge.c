@@ -1,0 +1,116 @@
+#include "tests/world/search/judge.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include "node/base/memory.h"
+#include "tests/world/search/delays.h"
+
+#define DOUBLINGS_MAX 4
+
+static const struct judge_rule *const rules[] = {&rule_work, &rule_blocks, &rule_problems,
+                                                 &rule_figures};
+#define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
+
+struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
+{
+    struct judge *judge = memory_new(1, sizeof(*judge) + RULES_COUNT * sizeof(void *));
+    judge->stage = stage;
+    judge->verdict = verdict;
+    world_at_end(stage->world, free, judge);
+    for (size_t i = 0; i < RULES_COUNT; i++) {
+        judge->memories[i] = memory_new(1, rules[i]->memory_size);
+        world_at_end(stage->world, free, judge->memories[i]);
+    }
+    return judge;
+}
+
+void judge_note_event(struct judge *judge)
+{
+    bool had_work[PLAN_SITES_MAX];
+    const struct site_sources *sites = judge->sources.sites;
+    for (size_t i = 0; i < PLAN_SITES_MAX; i++)
+        had_work[i] = sites[i].has_work.is_on;
+    sources_update(&judge->sources, judge->stage, judge->statuses);
+    for (size_t i = 0; i < PLAN_SITES_MAX; i++) {
+        judge->outages[i] += had_work[i] && !sites[i].has_work.is_on;
+        if (!sites[i].runs.is_on)
+            judge->statuses[i] = (struct json_value){0};
+    }
+}
+
+static enum judge_job job_of(const struct judge *judge, const struct device *device)
+{
+    if (!rig_has_job(device->rig))
+        return JOB_NONE;
+    if (hash_equal(&rig_job(device->rig)->prev, stage_tip(judge->stage->networks[COIN_OWN])))
+        return JOB_HERE;
+    return sources_serve_elsewhere(&judge->sources, judge->stage, device) ? JOB_ELSEWHERE
+                                                                          : JOB_WASTED;
+}
+
+void judge_look(struct judge *judge)
+{
+    const struct stage *stage = judge->stage;
+    judge->verdict->at_ms = stage_now(stage);
+    judge->are_statuses_new = ++judge->looks % (DELAY_LOOK / STAGE_STEP_MS) == 0;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        if (!shoal_is_running(site->node) &&
+            stage_find_event(stage, NODE_IS_OFF, site->number, 0) == NULL)
+            judge_fail(judge, "node ends", "node %s has ended by itself", site->name);
+        if (judge->are_statuses_new && shoal_is_running(site->node))
+            judge->statuses[site->number] = shoal_ask(site->node, "status");
+    }
+    judge_note_event(judge);
+    for (size_t i = 0; i < stage->devices_count; i++)
+        judge->jobs[i] = job_of(judge, &stage->devices[i]);
+    for (size_t i = 0; i < RULES_COUNT; i++)
+        rules[i]->look(judge, judge->memories[i]);
+}
+
+bool judge_holds(const struct judge_verdict *verdict)
+{
+    return verdict->check[0] == '\0';
+}
+
+void judge_fail(struct judge *judge, const char *check, const char *format, ...)
+{
+    struct judge_verdict *verdict = judge->verdict;
+    if (!judge_holds(verdict))
+        return;
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(verdict->text, sizeof(verdict->text), format, arguments);
+    va_end(arguments);
+    snprintf(verdict->check, sizeof(verdict->check), "%s", check);
+}
+
+const char *judge_banner(const struct judge *judge, const struct site *site, const char *member)
+{
+    struct json_value banner = json_get(judge->statuses[site->number], "banner");
+    return json_is_present(banner) ? text_at(banner, member) : "";
+}
+
+// fall-back.md, "Switching": each further failure doubles `upstream-back`.
+int64_t judge_return_ms(const struct judge *judge, const struct site *site)
+{
+    unsigned outages = judge->outages[site->number];
+    return site->settings.back_s * SECOND << (outages < DOUBLINGS_MAX ? outages : DOUBLINGS_MAX);
+}
+
+const struct block_entry *judge_find_block(const struct judge *judge, const struct find *find,
+                                           enum coin coin)
+{
+    const struct chain *chain = coin_daemon_chain(judge->stage->networks[coin]);
+    struct hash256 id, parent;
+    assert_true(hash_from_display(&id, find->share.block_id));
+    if (coin == COIN_OWN)
+        return chain_find(chain, &id);
+    size_t cursor = 0;
+    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
+        if (!entry->block.has_auxpow)
+            continue;
+        header_id(entry->block.auxpow.parent, &parent);
+        if (hash_equal(&parent, &id))
+            return entry;
+    }
+    return NULL;
+}

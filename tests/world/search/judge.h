@@ -1,0 +1,65 @@
+// The judge stands outside the nodes. It compares what devices, the coins' networks and owners get
+// with what the manual promises. Each rule is a file rule_*.c.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_JUDGE_H
+#define SHOAL_TESTS_WORLD_SEARCH_JUDGE_H
+
+#include "tests/world/search/sources.h"
+
+struct judge_verdict {
+    char check[48]; // the first one that has failed; empty: none
+    char text[512];
+    int64_t at_ms; // of the last look
+};
+
+// What a device is hashing.
+enum judge_job {
+    JOB_NONE,
+    JOB_WASTED,    // on an old tip, or of a fall-back pool that has failed
+    JOB_HERE,      // the node's own, on the true tip
+    JOB_ELSEWHERE, // of a fall-back pool
+};
+
+// What all rules see. Arrays go by the number of the site or device.
+struct judge {
+    const struct stage *stage;
+    struct sources sources;
+    struct json_value statuses[PLAN_SITES_MAX]; // absent while the node is off
+    bool are_statuses_new;                      // they were read for this look
+    enum judge_job jobs[STAGE_DEVICES_MAX];
+    // How often the site has lost its own work.
+    unsigned outages[PLAN_SITES_MAX];
+    struct judge_verdict *verdict;
+    uint64_t looks;
+    void *memories[]; // of the rules
+};
+
+struct judge_rule {
+    size_t memory_size; // it begins as zeros
+    void (*look)(struct judge *judge, void *memory);
+};
+
+extern const struct judge_rule rule_work, rule_blocks, rule_problems, rule_figures;
+
+// The judge lasts as long as the world.
+struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
+// Call it after each event, which may be over before the next look.
+void judge_note_event(struct judge *judge);
+// Applies all rules. Call it every STAGE_STEP_MS.
+void judge_look(struct judge *judge);
+bool judge_holds(const struct judge_verdict *verdict);
+
+// For rules.
+
+// `check` names the promise that is broken. A shrinking story must keep breaking the same one.
+__attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const char *check,
+                                                      const char *format, ...);
+// A member of the banner in the node's last status, such as "text"; "" if there is no banner.
+const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
+// The longest time for which the site's devices may stay at a fall-back pool when own work is back.
+int64_t judge_return_ms(const struct judge *judge, const struct site *site);
+// The block of this coin that the find has made, in any branch of the network; NULL if there is
+// none.
+const struct block_entry *judge_find_block(const struct judge *judge, const struct find *find,
+                                           enum coin coin);
+
+#endif

@@ -1,0 +1,96 @@
+// world_search: runs seeds of the search over whole nodes. See docs/testing.md.
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+#include "testnet/common/options.h"
+#include "tests/world/io/internal.h"
+#include "tests/world/search/shrink.h"
+#include "tests/world/search/story.h"
+#include "tests/world/search/trial.h"
+
+#define JOBS_MAX 256
+
+struct wishes {
+    uint64_t seed, last_seed, jobs;
+    const char *cuts;
+    bool shrinks;
+};
+
+static const struct option options[] = {
+    {"seed", OPTION_COUNT, offsetof(struct wishes, seed), 1, UINT32_MAX, "1", NULL, "N",
+     "Print the story of this seed, and run it."},
+    {"last-seed", OPTION_COUNT, offsetof(struct wishes, last_seed), 0, UINT32_MAX, "0", NULL, "N",
+     "Run all seeds up to this one, and print a line for each."},
+    {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
+     "Seeds that run at once; 0: one more than there are cores."},
+    {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
+     "Shorten the story of each seed that fails, and print it."},
+    {"cuts", OPTION_TEXT, offsetof(struct wishes, cuts), 0, 0, "0", NULL, "HEX",
+     "Run the short story that --shrink has printed."},
+};
+
+static const struct option_set option_set = {
+    "world_search", "Searches for lost work and income in stories of whole nodes.",
+    "WORLD_LOG=1 prints every line that a node logs.", options,
+    sizeof(options) / sizeof(options[0])};
+
+static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
+                   struct judge_verdict verdict)
+{
+    if (judge_holds(&verdict)) {
+        printf("seed %" PRIu64 " holds for %s\n", seed, story_time(verdict.at_ms).text);
+        return;
+    }
+    if (wishes->shrinks)
+        cuts = shrink_search(seed, cuts, &verdict);
+    printf("FAILED seed %" PRIu64 " at %s, %s: %s\n", seed, story_time(verdict.at_ms).text,
+           verdict.check, verdict.text);
+    if (!wishes->shrinks)
+        return;
+    const struct plan plan = shrink_apply(seed, cuts);
+    printf("  world_search --seed %" PRIu64 " --cuts %" PRIx64 "\n", seed, cuts);
+    story_print(&plan);
+}
+
+// Reports in the order of the seeds, and returns how many have failed.
+static uint64_t run(const struct wishes *wishes)
+{
+    struct trial trials[JOBS_MAX];
+    uint64_t cuts = strtoull(wishes->cuts, NULL, 16), failed = 0, next = wishes->seed;
+    for (uint64_t seed = wishes->seed; seed <= wishes->last_seed; seed++) {
+        for (; next <= wishes->last_seed && next < seed + wishes->jobs; next++) {
+            const struct plan plan = shrink_apply(next, cuts);
+            if (wishes->seed == wishes->last_seed && !wishes->shrinks)
+                story_print(&plan);
+            trials[next % JOBS_MAX] = trial_begin(&plan);
+        }
+        const struct judge_verdict verdict = trial_end(&trials[seed % JOBS_MAX]);
+        failed += !judge_holds(&verdict);
+        report(wishes, seed, cuts, verdict);
+    }
+    return failed;
+}
+
+int main(int argc, char **argv)
+{
+    struct wishes wishes = {0};
+    struct error error;
+    enum options_result result = options_parse(&option_set, argc, argv, &wishes, &error);
+    if (result != OPTIONS_OK)
+        return options_end(&option_set, result, error.text);
+    uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
+    if (wishes.jobs == 0)
+        wishes.jobs = cores < JOBS_MAX ? cores + 1 : JOBS_MAX;
+    if (wishes.last_seed < wishes.seed)
+        wishes.last_seed = wishes.seed;
+    world_clean_environment();
+    setenv("CMOCKA_TEST_ABORT", "1", 1); // outside a test, only this makes cmocka print a failure
+    if (sodium_init() < 0)
+        return EXIT_FAILURE;
+    uint64_t failed = run(&wishes);
+    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", wishes.last_seed - wishes.seed + 1 - failed,
+           failed);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

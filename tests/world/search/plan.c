@@ -1,0 +1,164 @@
+// Faults hide where events meet, and even draws would seldom make them meet. So a seed uses only
+// some kinds of events, aims most at one site, and begins many close to the start or end of
+// another.
+#include "tests/world/search/plan.h"
+#include "tests/support/seeded.h"
+#include "tests/world/search/events.h"
+
+#define EVENTS_MIN 10
+#define STARTS_MS  (30 * MINUTE) // all events begin within this time
+
+static unsigned below(struct seeded *rng, int64_t bound)
+{
+    return (unsigned)seeded_below(rng, (uint64_t)bound);
+}
+
+static bool chance(struct seeded *rng, unsigned percent)
+{
+    return below(rng, 100) < percent;
+}
+
+#define PICK(rng, values) (values)[below(rng, sizeof(values) / sizeof((values)[0]))]
+
+unsigned plan_coins(const struct plan *plan)
+{
+    return plan->coin == PLAN_LITECOIN ? 2 : 1;
+}
+
+static void draw_site(struct seeded *rng, struct plan *plan, unsigned number, unsigned count)
+{
+    static const unsigned fall_backs[] = {0, 0, 1, 1, 2}, splits[] = {0, 0, 0, 0, 50, 90, 100};
+    static const unsigned backs_s[] = {30, 60, 300};
+    static const enum rig_protocol protocols[] = {RIG_V1, RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED};
+    struct plan_site *site = &plan->sites[number];
+    struct plan_settings *settings = &site->settings;
+    site->is_present = true;
+    site->has_router = number == 1 && chance(rng, 40);
+    settings->has_daemon[COIN_OWN] = number == 0 || chance(rng, 60);
+    settings->has_daemon[COIN_AUX] =
+        plan_coins(plan) == 2 && settings->has_daemon[COIN_OWN] && chance(rng, 65);
+    settings->borrows = !settings->has_daemon[COIN_OWN] || chance(rng, 55);
+    settings->lends = chance(rng, 85);
+    settings->requires_aux = chance(rng, 80);
+    settings->lenders = chance(rng, 55) ? below(rng, 1 << count) & ~(1u << number) : 0;
+    settings->fall_backs = PICK(rng, fall_backs);
+    settings->split_percent = settings->fall_backs > 0 ? PICK(rng, splits) : 0;
+    settings->back_s = PICK(rng, backs_s);
+    for (unsigned i = 0; i < PLAN_DEVICES_MAX; i++) {
+        struct plan_device *device = &site->devices[i];
+        device->is_present = chance(rng, 75);
+        device->is_solo = chance(rng, 15);
+        device->protocol = PICK(rng, protocols);
+        device->keeps_extranonce = device->protocol == RIG_V1 && chance(rng, 30);
+    }
+}
+
+static enum plan_event_kind draw_kind(struct seeded *rng, const unsigned *weights)
+{
+    unsigned sum = 0;
+    for (size_t i = 0; i < PLAN_EVENT_KINDS; i++)
+        sum += weights[i];
+    enum plan_event_kind kind = 0;
+    for (unsigned rest = below(rng, sum); rest >= weights[kind]; kind++)
+        rest -= weights[kind];
+    return kind;
+}
+
+static unsigned draw_part(struct seeded *rng, const struct plan *plan, enum event_part part)
+{
+    switch (part) {
+    case PART_COIN:
+        return below(rng, plan_coins(plan));
+    case PART_DEVICE:
+        return below(rng, PLAN_DEVICES_MAX);
+    case PART_FALL_BACK:
+        return chance(rng, 75) ? 0 : 1;
+    case PART_NONE:
+        break;
+    }
+    return 0;
+}
+
+static int64_t draw_start(struct seeded *rng, const struct plan *plan, size_t count)
+{
+    static const int64_t gaps_ms[] = {100, 2 * SECOND, 30 * SECOND, 3 * MINUTE};
+    if (count == 0 || chance(rng, 50))
+        return below(rng, STARTS_MS);
+    const struct plan_event *other = &plan->events[below(rng, (int64_t)count)];
+    int64_t at_ms = other->at_ms + (chance(rng, 30) ? other->lasts_ms : 0);
+    return (at_ms + below(rng, PICK(rng, gaps_ms))) % STARTS_MS;
+}
+
+static int64_t draw_length(struct seeded *rng, int64_t most_ms)
+{
+    static const int64_t divisors[] = {1, 1, 1, 3, 10, 100};
+    int64_t half_ms = most_ms / PICK(rng, divisors) / 2;
+    return half_ms == 0 ? 0 : half_ms + below(rng, half_ms);
+}
+
+static bool can_add(const struct plan *plan, const struct plan_event *event, size_t count)
+{
+    for (const struct plan_event *other = plan->events; other < plan->events + count; other++) {
+        if (event->at_ms <= other->at_ms + other->lasts_ms &&
+            other->at_ms <= event->at_ms + event->lasts_ms && events_exclude(event, other))
+            return false;
+    }
+    return event_type(event->kind)->part != PART_DEVICE ||
+           plan->sites[event->site].devices[event->part].is_present;
+}
+
+static void draw_events(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    unsigned weights[PLAN_EVENT_KINDS], focus = below(rng, sites);
+    for (enum plan_event_kind kind = 0; kind < PLAN_EVENT_KINDS; kind++)
+        weights[kind] =
+            kind == DEVICE_FINDS_BLOCK || chance(rng, 60) ? event_type(kind)->weight : 0;
+    size_t count = 0;
+    for (size_t left = EVENTS_MIN + below(rng, PLAN_EVENTS_MAX - EVENTS_MIN + 1); left > 0;
+         left--) {
+        struct plan_event event = {.is_present = true, .kind = draw_kind(rng, weights)};
+        const struct event_type *type = event_type(event.kind);
+        event.way = below(rng, event_ways(event.kind));
+        if (!type->is_shared)
+            event.site = chance(rng, 40) ? focus : below(rng, sites);
+        event.part = draw_part(rng, plan, type->part);
+        event.at_ms = draw_start(rng, plan, count);
+        event.lasts_ms = draw_length(rng, type->lasts_max_ms);
+        if (!can_add(plan, &event, count))
+            continue;
+        size_t at = count++;
+        for (; at > 0 && plan->events[at - 1].at_ms > event.at_ms; at--)
+            plan->events[at] = plan->events[at - 1];
+        plan->events[at] = event;
+    }
+}
+
+struct plan plan_draw(uint64_t seed)
+{
+    static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
+                                           PLAN_CASH};
+    static const enum plan_pool pools[] = {PLAN_CLUB, PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC};
+    static const unsigned counts[] = {1, 2, 2, 2, 3, 3, 3, 3, 4};
+    struct seeded rng = {seed};
+    struct plan plan = {.seed = seed};
+    plan.coin = PICK(&rng, coins);
+    plan.pool = PICK(&rng, pools);
+    if (chance(&rng, 50))
+        plan.age_ms = chance(&rng, 90) ? 25 * MINUTE : 9 * HOUR;
+    unsigned sites = PICK(&rng, counts);
+    for (unsigned i = 0; i < sites; i++)
+        draw_site(&rng, &plan, i, sites);
+    draw_events(&rng, &plan, sites);
+    return plan;
+}
+
+int64_t plan_end_ms(const struct plan *plan)
+{
+    int64_t end_ms = 0;
+    for (size_t i = 0; i < PLAN_EVENTS_MAX; i++) {
+        const struct plan_event *event = &plan->events[i];
+        if (event->is_present && event->at_ms + event->lasts_ms > end_ms)
+            end_ms = event->at_ms + event->lasts_ms;
+    }
+    return end_ms;
+}

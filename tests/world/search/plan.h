@@ -1,0 +1,89 @@
+// What a seed draws: a pool, its sites, and the events that happen to them. A site is a node with
+// its daemons, its devices and its owner's receiver of notifications. A plan is plain data, and
+// does not depend on the node's code.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_PLAN_H
+#define SHOAL_TESTS_WORLD_SEARCH_PLAN_H
+
+#include "node/base/coin.h"
+#include "tests/world/actors/rig.h"
+
+#define PLAN_SITES_MAX   4
+#define PLAN_DEVICES_MAX 2 // of a site
+#define PLAN_FALL_BACKS  2
+#define PLAN_EVENTS_MAX  28
+
+enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
+// A club has a pool file, a private pool also a secret, and a public pool is built in.
+enum plan_pool { PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC };
+
+// The part of a node's configuration that a reload can change.
+struct plan_settings {
+    bool has_daemon[COINS_COUNT];
+    bool borrows, lends, requires_aux;
+    unsigned lenders;    // a bit for each site whose key it names
+    unsigned fall_backs; // it has the first so many fall-back pools
+    unsigned split_percent;
+    unsigned back_s;
+};
+
+struct plan_device {
+    bool is_present, is_solo, keeps_extranonce;
+    enum rig_protocol protocol;
+};
+
+// Site 0 is always present and reachable. It is the first node and the seed of the others.
+struct plan_site {
+    bool is_present, has_router;
+    struct plan_settings settings;
+    struct plan_device devices[PLAN_DEVICES_MAX];
+};
+
+// events.c has a row for each.
+enum plan_event_kind {
+    NODE_IS_OFF,
+    NODE_UPGRADES,
+    NODE_RELOADS,
+    NODE_IS_RESTORED,
+    NODE_CHANGES_POOL,
+    NODE_IS_DRAINED,
+    DISK_IS_FULL,
+    DAEMON_FAILS,
+    DAEMON_STALLS,
+    COIN_REORGANISES,
+    COIN_PAUSES,
+    FALL_BACK_FAILS,
+    FALL_BACK_REFUSES_NAME,
+    LENDER_CHEATS,
+    GUESTS_IDLE,
+    DEVICE_RECONNECTS,
+    DEVICE_FINDS_BLOCK,
+    PLAN_EVENT_KINDS
+};
+
+struct plan_event {
+    bool is_present;
+    enum plan_event_kind kind;
+    unsigned way; // which of the kind's variants
+    // Its subject. A member that the kind does not use is 0.
+    unsigned site;
+    unsigned part; // a coin, a device or a fall-back pool
+    int64_t at_ms; // after the pool has reached its age
+    int64_t lasts_ms;
+};
+
+struct plan {
+    uint64_t seed;
+    enum plan_coin coin;
+    enum plan_pool pool;
+    int64_t age_ms; // of undisturbed mining before the events
+    struct plan_site sites[PLAN_SITES_MAX];
+    struct plan_event events[PLAN_EVENTS_MAX]; // by time
+};
+
+struct plan plan_draw(uint64_t seed);
+// 2 with merged mining, else 1.
+unsigned plan_coins(const struct plan *plan);
+// When its last event ends, counted like `at_ms`.
+int64_t plan_end_ms(const struct plan *plan);
+
+#endif

@@ -1,0 +1,145 @@
+// Every found block reaches the chain, or is reported as lost. Each block of each coin has two
+// checks:
+//
+//   at once   If its site has had a good source for long, the coin's network has the block.
+//   later     If it is not in the chain, the finder lists it as lost and has notified its owner.
+//             Each node with a current daemon that got its share lists it, too.
+#include "tests/world/search/delays.h"
+#include "tests/world/search/judge.h"
+#include "tests/world/search/story.h"
+
+// Until no job of an earlier source is left.
+#define SETTLED_MS (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_LOOK)
+#define REPORT_MS  (DELAY_BLOCK_LOST + DELAY_NOTIFY_BLOCKS + DELAY_LOOK)
+
+struct blocks_memory {
+    size_t delivered_count;                              // finds that have had the first check
+    size_t reported_counts[PLAN_SITES_MAX][COINS_COUNT]; // and the second one, at this site
+    const struct block_entry *tips[COINS_COUNT];
+    struct spell grows[COINS_COUNT];
+};
+
+static const char *coin_word(enum coin coin)
+{
+    return coin == COIN_AUX ? "Dogecoin " : "";
+}
+
+// borrowing.md, "Limits": only the lender of a template can complete its block.
+static bool are_lenders_steady(const struct judge *judge, enum coin coin)
+{
+    const struct stage *stage = judge->stage;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        int64_t calm_since_ms = stage_now(stage) - SETTLED_MS;
+        if (judge->sources.sites[site->number].coins[coin].is_current.since_ms > calm_since_ms ||
+            site->changed_ms > calm_since_ms)
+            return false;
+    }
+    return true;
+}
+
+static void check_delivery(struct judge *judge, const struct find *find, enum coin coin)
+{
+    const struct coin_sources *own = &judge->sources.sites[find->device->site->number].coins[coin];
+    bool is_sure = spell_has_lasted(&own->is_current, SETTLED_MS) ||
+                   (spell_has_lasted(&own->is_good, SETTLED_MS) && are_lenders_steady(judge, coin));
+    if (find->is_block[coin] && find->is_on_tip[coin] && is_sure &&
+        judge_find_block(judge, find, coin) == NULL)
+        judge_fail(judge, "spoiled block",
+                   "the %sblock %s of device %s is lost, although its node has a good source",
+                   coin_word(coin), find->share.block_id, find->device->name);
+}
+
+static bool was_notified(const struct site *site, const struct find *find)
+{
+    static const char *const words[] = {"lost_block", "block_lost", "block_rejected"};
+    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
+        for (struct json_value message = json_first(inbox_messages(site->inbox, words[i]));
+             json_exists(message); message = json_next(message)) {
+            if (integer_at(message, "body.at") >= WORLD_START_S + find->at_ms / SECOND)
+                return true;
+        }
+    }
+    return false;
+}
+
+// The id of an auxiliary block that no daemon has is known only inside the nodes.
+static bool is_listed_as_lost(const struct site *site, const struct find *find, enum coin coin)
+{
+    struct json_value blocks = shoal_ask(site->node, "{\"command\":\"blocks\",\"limit\":500}");
+    for (struct json_value row =
+             json_first(value_at(blocks, coin == COIN_AUX ? "aux.lost" : "lost"));
+         json_exists(row); row = json_next(row)) {
+        if (coin == COIN_AUX ? integer_at(row, "height") == find->aux_height
+                             : json_text_equals(json_get(row, "id"), find->share.block_id))
+            return true;
+    }
+    return false;
+}
+
+static void check_report(struct judge *judge, const struct site *site, const struct find *find,
+                         enum coin coin)
+{
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    if (!find->is_block[coin] || site->forgot_ms >= find->at_ms)
+        return;
+    const struct block_entry *block = judge_find_block(judge, find, coin);
+    bool has_daemon = own->coins[coin].is_current.is_on;
+    // ledger.md: without a daemon, a node sees nothing of Dogecoin's reorganisations.
+    if (block != NULL && (block->is_active || (coin == COIN_AUX && !has_daemon)))
+        return;
+    bool is_finder = site == find->device->site;
+    bool is_witness = has_daemon && find->is_for_pool && find->is_on_tip[COIN_OWN] &&
+                      own->has_peer.is_on && own->has_peer.since_ms < find->at_ms - DELAY_ALONE;
+    const char *what =
+        world_text(judge->stage->world, "%sblock that device %s found at %s", coin_word(coin),
+                   find->device->name, story_time(find->at_ms).text);
+    if ((is_finder || is_witness) && !is_listed_as_lost(site, find, coin))
+        judge_fail(judge, is_finder ? "unlisted own block" : "unlisted block",
+                   "node %s does not list the lost %s", site->name, what);
+    if (is_finder && !was_notified(site, find))
+        judge_fail(judge, "untold block", "node %s does not notify the loss of the %s", site->name,
+                   what);
+}
+
+// A node can tell the fate of a block only while it sees the true chain grow.
+static void check_reports(struct judge *judge, const struct site *site, enum coin coin,
+                          struct blocks_memory *memory)
+{
+    const struct stage *stage = judge->stage;
+    size_t *count = &memory->reported_counts[site->number][coin];
+    if (!spell_has_lasted(&judge->sources.sites[site->number].coins[coin].is_good, REPORT_MS) ||
+        !spell_has_lasted(&memory->grows[coin], REPORT_MS))
+        return;
+    for (; *count < stage->finds_count && stage_now(stage) - stage->finds[*count].at_ms > REPORT_MS;
+         ++*count)
+        check_report(judge, site, &stage->finds[*count], coin);
+}
+
+static void watch_chain(const struct stage *stage, enum coin coin, struct blocks_memory *memory)
+{
+    bool is_reorganised = memory->tips[coin] != NULL && !memory->tips[coin]->is_active;
+    memory->tips[coin] = chain_tip(coin_daemon_chain(stage->networks[coin]));
+    spell_set(&memory->grows[coin],
+              !is_reorganised && stage_find_event(stage, COIN_PAUSES, 0, coin) == NULL,
+              stage_now(stage));
+}
+
+static void look(struct judge *judge, void *context)
+{
+    struct blocks_memory *memory = context;
+    const struct stage *stage = judge->stage;
+    for (; memory->delivered_count < stage->finds_count; memory->delivered_count++) {
+        const struct find *find = &stage->finds[memory->delivered_count];
+        if (stage_now(stage) - find->at_ms < STAGE_STEP_MS)
+            break;
+        for (enum coin coin = 0; coin < stage->coins; coin++)
+            check_delivery(judge, find, coin);
+    }
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        watch_chain(stage, coin, memory);
+        for (size_t i = 0; i < stage->sites_count; i++)
+            check_reports(judge, &stage->sites[i], coin, memory);
+    }
+}
+
+const struct judge_rule rule_blocks = {sizeof(struct blocks_memory), look};

@@ -1,0 +1,281 @@
+// The owner learns of every lasting loss of work or credit, by a banner and a notification. And
+// each problem that the owner sees has a cause, so a healthy node raises none.
+#include <string.h>
+#include "tests/world/search/delays.h"
+#include "tests/world/search/judge.h"
+
+// For a node to notice a failure or its end, and to say so.
+#define NOTICE_MS                                                                                  \
+    (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_ALONE + DELAY_NOTIFY + DELAY_LOOK)
+#define UNCREDITED_MAX 3 // shares of a site in a row; a single one may lose a race
+
+enum cause {
+    CAUSE_DAEMON,  // the site has no current daemon
+    CAUSE_ASTRAY,  // although it has set one
+    CAUSE_SILENCE, // a daemon of either coin does not answer
+    CAUSE_NO_LOAN, // nor a good loan
+    CAUSE_BLOCK,   // a block that any site has found is not in the chain
+    CAUSE_NO_WORK,
+    CAUSE_AWAY, // the devices may be at a fall-back pool
+    CAUSE_FALL_BACK,
+    CAUSE_PEER,
+    CAUSE_DISK,
+    CAUSE_DRAIN,
+    CAUSES_COUNT
+};
+
+// A code that is missing here has no cause in any story. With "aux_", it concerns Dogecoin.
+static const struct {
+    const char *code;
+    enum cause cause;
+    bool is_standing; // it may be there all the time, and so reports no loss of work
+} kinds[] = {
+    {"daemon", CAUSE_DAEMON, false},
+    {"daemon_behind", CAUSE_ASTRAY, false},
+    {"daemon_slow", CAUSE_SILENCE, false},
+    {"borrowing", CAUSE_DAEMON, true},
+    {"untrusted_lender", CAUSE_DAEMON, true},
+    {"no_lender", CAUSE_NO_LOAN, false},
+    {"block_lost", CAUSE_BLOCK, true},
+    {"block_rejected", CAUSE_BLOCK, true},
+    {"paused", CAUSE_NO_WORK, false},
+    {"miners_refused", CAUSE_NO_WORK, false},
+    {"upstream", CAUSE_AWAY, false},
+    {"split", CAUSE_FALL_BACK, false},
+    {"network", CAUSE_PEER, false},
+    {"solo", CAUSE_PEER, false},
+    {"disk", CAUSE_DISK, false},
+    {"drained", CAUSE_DRAIN, false},
+};
+#define KINDS_COUNT (sizeof(kinds) / sizeof(kinds[0]))
+
+struct site_problems {
+    struct spell causes[COINS_COUNT][CAUSES_COUNT];
+    size_t messages_count;                  // that the judge has read
+    bool is_open[COINS_COUNT][KINDS_COUNT]; // notified, and not solved since
+    struct spell is_untold;
+    unsigned uncredited;
+};
+
+struct problems_memory {
+    struct site_problems sites[PLAN_SITES_MAX];
+    bool has_lost_block[COINS_COUNT];
+    size_t finds_count; // whose credit is checked
+};
+
+static size_t kind_of(const char *code, enum coin *coin)
+{
+    size_t kind = 0;
+    *coin = strncmp(code, "aux_", strlen("aux_")) == 0 ? COIN_AUX : COIN_OWN;
+    while (kind < KINDS_COUNT &&
+           strcmp(code + (*coin == COIN_AUX ? strlen("aux_") : 0), kinds[kind].code) != 0)
+        kind++;
+    return kind;
+}
+
+// fall-back.md, "Split": a device with a fixed extranonce may be left out until it reconnects.
+static bool may_miss_split(const struct judge *judge, const struct device *device)
+{
+    const struct plan_device *drawn =
+        &judge->stage->plan->sites[device->site->number].devices[device->part];
+    return drawn->keeps_extranonce || drawn->protocol == RIG_V2_EXTENDED ||
+           !sources_have_fall_back(&judge->sources, device, DELAY_FALL_BACK_RETRY);
+}
+
+static void update_causes(const struct judge *judge, const struct site *site,
+                          struct problems_memory *memory)
+{
+    const struct stage *stage = judge->stage;
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    int64_t return_ms = judge_return_ms(judge, site);
+    bool causes[CAUSES_COUNT] = {
+        [CAUSE_NO_WORK] = !own->has_work.is_on,
+        [CAUSE_AWAY] =
+            !spell_has_lasted(&own->has_work, return_ms) ||
+            (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, return_ms)),
+        [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on || own->coins[COIN_AUX].is_down.is_on,
+        [CAUSE_PEER] = !own->has_peer.is_on,
+        [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
+        [CAUSE_DRAIN] = site->is_drained};
+    for (const struct device *device = stage->devices;
+         device < stage->devices + stage->devices_count; device++)
+        causes[CAUSE_FALL_BACK] |= device->site == site && site->settings.split_percent > 0 &&
+                                   may_miss_split(judge, device);
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        causes[CAUSE_DAEMON] = !own->coins[coin].is_current.is_on;
+        causes[CAUSE_ASTRAY] = site->settings.has_daemon[coin] && causes[CAUSE_DAEMON];
+        causes[CAUSE_NO_LOAN] = !own->coins[coin].is_good.is_on;
+        causes[CAUSE_BLOCK] = memory->has_lost_block[coin];
+        for (size_t i = 0; i < CAUSES_COUNT; i++)
+            spell_set(&memory->sites[site->number].causes[coin][i], causes[i], stage_now(stage));
+    }
+}
+
+static void check_cause(struct judge *judge, const struct site *site,
+                        const struct site_problems *problems, const char *code, const char *text)
+{
+    enum coin coin;
+    size_t kind = kind_of(code, &coin);
+    if (kind == KINDS_COUNT ||
+        !spell_is_recent(&problems->causes[coin][kinds[kind].cause], NOTICE_MS))
+        judge_fail(judge, world_text(judge->stage->world, "false alarm %s", code),
+                   "node %s reports \"%s\"", site->name, text);
+}
+
+static void read_inbox(struct judge *judge, const struct site *site, struct site_problems *problems)
+{
+    if (inbox_attempts(site->inbox) == problems->messages_count)
+        return;
+    struct json_value message = json_first(inbox_messages(site->inbox, ""));
+    for (size_t i = 0; json_exists(message); i++, message = json_next(message)) {
+        if (i < problems->messages_count || !json_is_present(value_at(message, "body.code")))
+            continue;
+        enum coin coin;
+        const char *code = text_at(message, "body.code");
+        size_t kind = kind_of(code, &coin);
+        bool is_problem = json_text_equals(value_at(message, "body.event"), "problem");
+        if (is_problem)
+            check_cause(judge, site, problems, code, text_at(message, "body.title"));
+        if (kind < KINDS_COUNT)
+            problems->is_open[coin][kind] = is_problem;
+    }
+    problems->messages_count = inbox_attempts(site->inbox);
+}
+
+static bool is_open(const struct site_problems *problems, enum coin coin, const char *code)
+{
+    enum coin ignored;
+    return problems->is_open[coin][kind_of(code, &ignored)];
+}
+
+static bool reports_a_loss(const struct site_problems *problems)
+{
+    for (size_t i = 0; i < KINDS_COUNT; i++) {
+        if (!kinds[i].is_standing &&
+            (problems->is_open[COIN_OWN][i] || problems->is_open[COIN_AUX][i]))
+            return true;
+    }
+    return false;
+}
+
+// A loss of work or credit that any problem may report; NULL if there is none.
+static const char *find_loss(const struct judge *judge, const struct site *site,
+                             const struct site_problems *problems)
+{
+    const struct stage *stage = judge->stage;
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site != site)
+            continue;
+        if (judge->jobs[i] == JOB_NONE ||
+            (judge->jobs[i] == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on))
+            return "a device earns nothing";
+        if (judge->jobs[i] == JOB_ELSEWHERE && site->settings.split_percent == 0)
+            return "a device works for a fall-back pool";
+    }
+    if (stage->plan->pool == PLAN_PUBLIC && !own->has_peer.is_on && !site->is_elsewhere)
+        return "it is alone";
+    return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;
+}
+
+// A trouble that lacks its banner or its notification; NULL if there is none.
+static const char *find_untold(const struct judge *judge, const struct site *site,
+                               const struct site_problems *problems)
+{
+    bool has_banner = judge_banner(judge, site, "code")[0] != '\0';
+    if (problems->causes[COIN_OWN][CAUSE_DISK].is_on &&
+        integer_at(judge->statuses[site->number], "store.pending_bytes") > 0 &&
+        !(has_banner && is_open(problems, COIN_OWN, "disk")))
+        return "its disk is full";
+    for (enum coin coin = 0; coin < judge->stage->coins; coin++) {
+        const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
+        // A borrower's problem has the state of a daemon that starts or syncs in its text.
+        bool is_told =
+            is_open(problems, coin, "daemon") || is_open(problems, COIN_OWN, "daemon_slow") ||
+            is_open(problems, coin, "daemon_behind") || is_open(problems, coin, "borrowing") ||
+            is_open(problems, coin, "no_lender") || is_open(problems, coin, "untrusted_lender");
+        if ((own->is_down.is_on || own->is_behind.is_on) && !(has_banner && is_told))
+            return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
+                                    : "its daemon is down or behind";
+    }
+    return has_banner && reports_a_loss(problems) ? NULL : find_loss(judge, site, problems);
+}
+
+static void check_site(struct judge *judge, const struct site *site, struct site_problems *problems)
+{
+    bool serves =
+        spell_has_lasted(&judge->sources.sites[site->number].runs, DELAY_LOOK) && !site->is_drained;
+    read_inbox(judge, site, problems);
+    if (serves && judge_banner(judge, site, "code")[0] != '\0')
+        check_cause(judge, site, problems, judge_banner(judge, site, "code"),
+                    judge_banner(judge, site, "text"));
+    const char *untold = serves ? find_untold(judge, site, problems) : NULL;
+    spell_set(&problems->is_untold, untold != NULL, stage_now(judge->stage));
+    if (spell_has_lasted(&problems->is_untold, NOTICE_MS))
+        judge_fail(judge, "untold loss", "node %s does not report that %s. The banner: \"%s\"",
+                   site->name, untold, judge_banner(judge, site, "text"));
+}
+
+static bool mentions(struct json_value document, const char *id)
+{
+    const char *text;
+    size_t size;
+    json_raw(document, &text, &size);
+    return memmem(text, size, id, strlen(id)) != NULL;
+}
+
+// One peer is asked, half a minute to a minute after the find, when the share is among its last
+// links.
+static void check_credit(const struct judge *judge, const struct find *find,
+                         struct site_problems *problems)
+{
+    const struct stage *stage = judge->stage;
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
+        const struct site_sources *sources = &judge->sources.sites[peer->number];
+        if (peer == find->device->site || !spell_has_lasted(&sources->has_peer, NOTICE_MS) ||
+            !sources->has_work.is_on)
+            continue;
+        long long from = integer_at(judge->statuses[peer->number], "tip.height") - PLAN_SITES_MAX;
+        struct json_value credits =
+            shoal_ask(peer->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
+        bool is_credited = mentions(credits, find->share.id) ||
+                           mentions(shoal_ask(peer->node, "loose"), find->share.id);
+        problems->uncredited = is_credited ? 0 : problems->uncredited + 1;
+        return;
+    }
+}
+
+static void read_finds(const struct judge *judge, struct problems_memory *memory)
+{
+    const struct stage *stage = judge->stage;
+    for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
+        for (enum coin coin = 0; coin < stage->coins; coin++) {
+            const struct block_entry *block =
+                find->is_block[coin] ? judge_find_block(judge, find, coin) : NULL;
+            memory->has_lost_block[coin] |=
+                find->is_block[coin] && (block == NULL || !block->is_active);
+        }
+    }
+    for (; memory->finds_count < stage->finds_count; memory->finds_count++) {
+        const struct find *find = &stage->finds[memory->finds_count];
+        if (stage_now(stage) - find->at_ms < DELAY_LOOK)
+            break;
+        if (find->is_for_pool && find->is_on_tip[COIN_OWN])
+            check_credit(judge, find, &memory->sites[find->device->site->number]);
+    }
+}
+
+static void look(struct judge *judge, void *context)
+{
+    struct problems_memory *memory = context;
+    const struct stage *stage = judge->stage;
+    if (judge->are_statuses_new)
+        read_finds(judge, memory);
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        update_causes(judge, site, memory);
+        if (judge->are_statuses_new)
+            check_site(judge, site, &memory->sites[site->number]);
+    }
+}
+
+const struct judge_rule rule_problems = {sizeof(struct problems_memory), look};

@@ -1,0 +1,86 @@
+// A device has a job that can earn, whenever its site has a good source. A job shows only its tip;
+// rule_blocks.c checks the rest with the blocks that devices find.
+#include "tests/world/search/delays.h"
+#include "tests/world/search/judge.h"
+
+// The longest way to the next source: a lender's daemon falls silent, its last template expires,
+// and the miners wait before they leave.
+#define SWITCH_MS (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
+
+struct work_memory {
+    int64_t debts_ms[STAGE_DEVICES_MAX], aux_debts_ms[STAGE_DEVICES_MAX];
+    struct spell is_kept_away[STAGE_DEVICES_MAX];
+};
+
+// Good time only pays off as much bad time, so that a moment of work hides no outage.
+static bool is_overdue(int64_t *debt_ms, bool is_owed, int64_t step_ms)
+{
+    *debt_ms += is_owed ? step_ms : *debt_ms > 0 ? -step_ms : 0;
+    return *debt_ms > SWITCH_MS;
+}
+
+static void check_job(struct judge *judge, const struct device *device, int64_t *debt_ms)
+{
+    const struct site_sources *own = &judge->sources.sites[device->site->number];
+    enum judge_job job = judge->jobs[device->number];
+    bool has_source = own->has_work.is_on ||
+                      sources_have_fall_back(&judge->sources, device, DELAY_FALL_BACK_RETRY);
+    bool is_lost =
+        job == JOB_NONE || (job == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on);
+    if (is_overdue(debt_ms, has_source && is_lost, STAGE_STEP_MS))
+        judge_fail(
+            judge, job == JOB_NONE ? "no job" : "wasted job",
+            "device %s earns nothing, although %s has work. Its error: \"%s\". The banner: \"%s\"",
+            device->name, own->has_work.is_on ? "a daemon or lender" : "a fall-back pool",
+            rig_error(device->rig), judge_banner(judge, device->site, "text"));
+}
+
+static void check_aux_job(struct judge *judge, const struct device *device, int64_t *debt_ms)
+{
+    const struct site *site = device->site;
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    int64_t height = 0, wanted = coin_daemon_height(judge->stage->networks[COIN_AUX]) + 1;
+    (void)json_to_i64(value_at(judge->statuses[site->number], "job.aux.height"), &height);
+    bool is_due = judge->jobs[device->number] == JOB_HERE && own->has_work.is_on &&
+                  own->coins[COIN_AUX].is_good.is_on;
+    if (is_overdue(debt_ms, is_due && height != wanted, DELAY_LOOK))
+        judge_fail(judge, "wasted Dogecoin job",
+                   "device %s mines block %lld, although a source has %lld. The banner: \"%s\"",
+                   device->name, (long long)height, (long long)wanted,
+                   judge_banner(judge, site, "text"));
+}
+
+// A node that is alone in a public pool prefers the fall-back pool, except for its part of a split.
+static void check_return(struct judge *judge, const struct device *device,
+                         struct spell *is_kept_away)
+{
+    const struct site *site = device->site;
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    unsigned split = site->settings.split_percent;
+    bool is_alone =
+        judge->stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, DELAY_ALONE);
+    spell_set(is_kept_away,
+              judge->jobs[device->number] == JOB_ELSEWHERE && own->has_work.is_on && split < 100 &&
+                  (split > 0 || !is_alone),
+              stage_now(judge->stage));
+    if (spell_has_lasted(is_kept_away, judge_return_ms(judge, site) + SWITCH_MS +
+                                           (split > 0 ? DELAY_SPLIT_TURN : 0)))
+        judge_fail(judge, "no return",
+                   "device %s stays at a fall-back pool, although the node can have work. The "
+                   "banner: \"%s\"",
+                   device->name, judge_banner(judge, site, "text"));
+}
+
+static void look(struct judge *judge, void *context)
+{
+    struct work_memory *memory = context;
+    for (size_t i = 0; i < judge->stage->devices_count; i++) {
+        const struct device *device = &judge->stage->devices[i];
+        check_job(judge, device, &memory->debts_ms[i]);
+        if (judge->stage->coins == 2 && judge->are_statuses_new)
+            check_aux_job(judge, device, &memory->aux_debts_ms[i]);
+        check_return(judge, device, &memory->is_kept_away[i]);
+    }
+}
+
+const struct judge_rule rule_work = {sizeof(struct work_memory), look};

@@ -1,0 +1,122 @@
+#include "tests/world/search/shrink.h"
+#include <assert.h>
+#include <string.h>
+#include "tests/world/search/events.h"
+#include "tests/world/search/trial.h"
+
+enum site_cut {
+    CUT_SITE,
+    CUT_DEVICE_1,
+    CUT_DEVICE_2,
+    CUT_ROUTER,
+    CUT_FALL_BACKS,
+    CUT_SPLIT,
+    CUT_BORROWING,
+    CUT_LENDING,
+    SITE_CUTS
+};
+
+// The cuts that save the most time come first.
+#define CUT_AGE         0
+#define FIRST_SITE_CUT  1
+#define FIRST_EVENT_CUT (FIRST_SITE_CUT + SITE_CUTS * PLAN_SITES_MAX)
+#define CUTS_COUNT      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX)
+static_assert(CUTS_COUNT <= 64, "a set of cuts is one number");
+
+// These return true if they change something.
+
+static bool clear_flag(bool *flag)
+{
+    bool was_set = *flag;
+    *flag = false;
+    return was_set;
+}
+
+static bool clear_count(unsigned *count)
+{
+    bool was_set = *count > 0;
+    *count = 0;
+    return was_set;
+}
+
+static bool cut_site(struct plan *plan, unsigned number, enum site_cut cut)
+{
+    struct plan_site *site = &plan->sites[number];
+    if (!site->is_present)
+        return false;
+    switch (cut) {
+    case CUT_SITE:
+        return number > 0 && clear_flag(&site->is_present);
+    case CUT_DEVICE_1:
+    case CUT_DEVICE_2:
+        return clear_flag(&site->devices[cut - CUT_DEVICE_1].is_present);
+    case CUT_ROUTER:
+        return clear_flag(&site->has_router);
+    case CUT_FALL_BACKS:
+        site->settings.split_percent = 0;
+        return clear_count(&site->settings.fall_backs);
+    case CUT_SPLIT:
+        return clear_count(&site->settings.split_percent);
+    case CUT_BORROWING:
+        site->settings.lenders = 0;
+        return clear_flag(&site->settings.borrows);
+    case CUT_LENDING:
+        return clear_flag(&site->settings.lends);
+    case SITE_CUTS:
+        break;
+    }
+    return false;
+}
+
+static bool apply_cut(struct plan *plan, unsigned cut)
+{
+    if (cut >= FIRST_EVENT_CUT)
+        return clear_flag(&plan->events[cut - FIRST_EVENT_CUT].is_present);
+    if (cut != CUT_AGE)
+        return cut_site(plan, (cut - FIRST_SITE_CUT) % PLAN_SITES_MAX,
+                        (cut - FIRST_SITE_CUT) / PLAN_SITES_MAX);
+    bool was_old = plan->age_ms > 0;
+    plan->age_ms = 0;
+    return was_old;
+}
+
+struct plan shrink_apply(uint64_t seed, uint64_t cuts)
+{
+    struct plan plan = plan_draw(seed);
+    for (unsigned cut = 0; cut < CUTS_COUNT; cut++) {
+        if ((cuts >> cut & 1) != 0)
+            apply_cut(&plan, cut);
+    }
+    for (struct plan_event *event = plan.events; event < plan.events + PLAN_EVENTS_MAX; event++) {
+        const struct plan_site *site = &plan.sites[event->site];
+        bool needs_device = event_type(event->kind)->part == PART_DEVICE;
+        if (!site->is_present || (needs_device && !site->devices[event->part].is_present))
+            event->is_present = false;
+    }
+    return plan;
+}
+
+static bool fails_alike(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict)
+{
+    const struct plan plan = shrink_apply(seed, cuts);
+    const struct trial trial = trial_begin(&plan);
+    const struct judge_verdict next = trial_end(&trial);
+    if (strcmp(next.check, verdict->check) != 0)
+        return false;
+    *verdict = next;
+    return true;
+}
+
+// One cut can make another possible, so the search ends only after a whole round without success.
+uint64_t shrink_search(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict)
+{
+    for (unsigned cut = 0, left = CUTS_COUNT; left > 0; cut = (cut + 1) % CUTS_COUNT, left--) {
+        struct plan plan = shrink_apply(seed, cuts);
+        uint64_t more = cuts | UINT64_C(1) << cut;
+        if (apply_cut(&plan, cut) && fails_alike(seed, more, verdict)) {
+            cuts = more;
+            left = CUTS_COUNT;
+        }
+    }
+    return cuts;
+}

@@ -1,0 +1,14 @@
+// Shortens a failing plan. A cut removes one event, site, device or setting. A set of cuts has a
+// bit for each, so a seed and that number name the short plan.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_SHRINK_H
+#define SHOAL_TESTS_WORLD_SEARCH_SHRINK_H
+
+#include "tests/world/search/judge.h"
+
+// The plan of the seed after these cuts.
+struct plan shrink_apply(uint64_t seed, uint64_t cuts);
+// Adds cuts for as long as the same check fails, and returns them. `verdict` is that of the given
+// cuts, and then that of the result.
+uint64_t shrink_search(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict);
+
+#endif

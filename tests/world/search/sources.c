@@ -1,0 +1,187 @@
+#include "tests/world/search/sources.h"
+#include "tests/world/search/delays.h"
+#include "tests/world/search/events.h"
+
+// The highest auxiliary tip that the shares of other nodes have named since this time.
+static int64_t aux_height_named(const struct stage *stage, const struct site *site,
+                                int64_t since_ms)
+{
+    int64_t height = 0;
+    for (size_t i = stage->finds_count; i > 0 && stage->finds[i - 1].at_ms > since_ms; i--) {
+        const struct find *find = &stage->finds[i - 1];
+        if (find->is_for_pool && find->is_on_tip[COIN_OWN] && find->device->site != site &&
+            find->aux_height > height)
+            height = find->aux_height - 1;
+    }
+    return site->is_elsewhere ? 0 : height;
+}
+
+// A pause is normal on a test chain, so there a Dogecoin daemon must also trail the pool.
+static void update_evidence(struct coin_sources *own, const struct stage *stage,
+                            const struct site *site, enum coin coin, struct json_value status)
+{
+    const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, coin);
+    int64_t now = stage_now(stage), height = coin_daemon_height(site->daemons[coin]), heard = 0;
+    // A daemon that is astray without a stall has parked the network's branch.
+    bool is_stalled = own->is_astray.is_on && stall != NULL;
+    if (coin == COIN_AUX && is_stalled)
+        heard = aux_height_named(stage, site, own->is_astray.since_ms);
+    else
+        (void)json_to_i64(value_at(status, "tip.block_height"), &heard);
+    spell_set(&own->trails_own_headers,
+              is_stalled && stall->way == STALL_GETS_HEADERS &&
+                  coin_daemon_height(stage->networks[coin]) >= height + 2,
+              now);
+    spell_set(&own->trails_pool, is_stalled && heard >= height + 2, now);
+    spell_set(&own->stands_still,
+              is_stalled && hash_equal(&own->tip, stage_tip(site->daemons[coin])), now);
+    own->tip = *stage_tip(site->daemons[coin]);
+    bool is_outrun = coin == COIN_OWN ? spell_has_lasted(&own->trails_pool, DELAY_DAEMON_BEHIND)
+                                      : own->trails_pool.is_on &&
+                                            spell_has_lasted(&own->stands_still, DELAY_AUX_BEHIND);
+    spell_set(&own->is_behind,
+              spell_has_lasted(&own->trails_own_headers, DELAY_DAEMON_SYNCING) || is_outrun, now);
+}
+
+static void update_daemon(struct site_sources *all, const struct stage *stage,
+                          const struct site *site, enum coin coin)
+{
+    struct coin_sources *own = &all->coins[coin];
+    int64_t now = stage_now(stage);
+    bool is_used = all->runs.is_on && site->settings.has_daemon[coin];
+    bool answers = stage_find_event(stage, DAEMON_FAILS, site->number, coin) == NULL;
+    bool follows = stage_find_event(stage, DAEMON_STALLS, site->number, coin) == NULL &&
+                   hash_equal(stage_tip(site->daemons[coin]), stage_tip(stage->networks[coin]));
+    spell_set(&own->is_down, is_used && !answers, now);
+    spell_set(&own->is_current, is_used && answers && follows, now);
+    spell_set(&own->is_astray, is_used && answers && !follows, now);
+}
+
+static bool daemon_deceives(const struct coin_sources *own)
+{
+    return own->is_astray.is_on && !own->is_behind.is_on;
+}
+
+static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
+{
+    return a != b && sources->sites[a->number].runs.is_on && sources->sites[b->number].runs.is_on &&
+           !a->is_elsewhere && !b->is_elsewhere;
+}
+
+// Litecoin has no empty blocks, so a node that names no lender takes the transactions of any.
+static bool trusts(const struct stage *stage, const struct site *site, const struct site *lender)
+{
+    unsigned named = 0;
+    for (size_t i = 0; i < stage->sites_count; i++)
+        named |= site->settings.lenders & 1u << stage->sites[i].number;
+    return stage->plan->pool == PLAN_PRIVATE || (named >> lender->number & 1) != 0 ||
+           (named == 0 && stage->plan->coin == PLAN_LITECOIN);
+}
+
+static void update_loan(struct sources *sources, const struct stage *stage, const struct site *site,
+                        enum coin coin)
+{
+    struct coin_sources *own = &sources->sites[site->number].coins[coin];
+    bool has_good = false, trusts_bad = false, has_bad = false;
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
+        const struct coin_sources *lent = &sources->sites[peer->number].coins[coin];
+        bool is_trusted = trusts(stage, site, peer);
+        if (!site->settings.borrows || !peer->settings.lends || !are_peers(sources, site, peer) ||
+            (!is_trusted && stage->plan->coin == PLAN_LITECOIN))
+            continue;
+        bool cheats = stage_find_event(stage, LENDER_CHEATS, peer->number, coin) != NULL;
+        bool is_bad = daemon_deceives(lent) || (cheats && lent->is_current.is_on);
+        has_good |= !cheats && spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
+        has_bad |= is_bad;
+        trusts_bad |= is_bad && is_trusted;
+    }
+    int64_t now = stage_now(stage);
+    bool loan_deceives = trusts_bad || (has_bad && !has_good);
+    spell_set(&own->has_loan, has_good, now);
+    spell_set(&own->is_deceived, daemon_deceives(own) || (!own->is_current.is_on && loan_deceives),
+              now);
+    spell_set(&own->is_good,
+              !own->is_deceived.is_on && (spell_has_lasted(&own->is_current, DELAY_DAEMON_SILENT) ||
+                                          spell_has_lasted(&own->has_loan, DELAY_LENDER_RETURN)),
+              now);
+}
+
+static void update_work(struct sources *sources, const struct stage *stage, const struct site *site,
+                        struct json_value status)
+{
+    struct site_sources *own = &sources->sites[site->number];
+    const struct plan_settings *settings = &site->settings;
+    bool has_peer = false, has_joined = false;
+    for (size_t i = 0; i < stage->sites_count; i++)
+        has_peer |= are_peers(sources, site, &stage->sites[i]);
+    spell_set(&own->has_peer, has_peer, stage_now(stage));
+    (void)json_to_bool(value_at(status, "network.may_mint"), &has_joined);
+    bool needs_no_peer =
+        stage->plan->pool == PLAN_PUBLIC || site->number == 0 || site->is_elsewhere;
+    bool lacks_aux = settings->has_daemon[COIN_AUX] && settings->requires_aux &&
+                     !own->coins[COIN_AUX].is_good.is_on;
+    spell_set(&own->has_work,
+              own->coins[COIN_OWN].is_good.is_on && !lacks_aux && !site->is_drained &&
+                  (needs_no_peer || has_joined || spell_has_lasted(&own->has_peer, DELAY_ALONE)),
+              stage_now(stage));
+}
+
+static void update_fall_back(struct sources *sources, const struct stage *stage, unsigned pool)
+{
+    const struct plan_event *failure = stage_find_event(stage, FALL_BACK_FAILS, 0, pool);
+    spell_set(&sources->hangs[pool], failure != NULL && failure->way == FALL_BACK_HANGS,
+              stage_now(stage));
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        const struct site *site = stage->devices[i].site;
+        bool is_refused = pool == 0 && stage_find_event(stage, FALL_BACK_REFUSES_NAME, site->number,
+                                                        stage->devices[i].part) != NULL;
+        spell_set(&sources->serves[i][pool],
+                  failure == NULL && !is_refused && pool < site->settings.fall_backs &&
+                      sources->sites[site->number].runs.is_on && !site->is_drained,
+                  stage_now(stage));
+    }
+}
+
+void sources_update(struct sources *sources, const struct stage *stage,
+                    const struct json_value *statuses)
+{
+    const struct site *end = stage->sites + stage->sites_count;
+    for (const struct site *site = stage->sites; site < end; site++) {
+        struct site_sources *own = &sources->sites[site->number];
+        // Even the shortest restart counts as a break.
+        spell_set(&own->runs, shoal_is_running(site->node) && own->started_ms == site->started_ms,
+                  stage_now(stage));
+        own->started_ms = site->started_ms;
+        for (enum coin coin = 0; coin < stage->coins; coin++) {
+            update_daemon(own, stage, site, coin);
+            update_evidence(&own->coins[coin], stage, site, coin, statuses[site->number]);
+        }
+    }
+    for (const struct site *site = stage->sites; site < end; site++) {
+        for (enum coin coin = 0; coin < stage->coins; coin++)
+            update_loan(sources, stage, site, coin);
+        update_work(sources, stage, site, statuses[site->number]);
+    }
+    for (unsigned pool = 0; pool < PLAN_FALL_BACKS; pool++)
+        update_fall_back(sources, stage, pool);
+}
+
+bool sources_have_fall_back(const struct sources *sources, const struct device *device, int64_t ms)
+{
+    for (size_t pool = 0; pool < PLAN_FALL_BACKS; pool++) {
+        if (spell_has_lasted(&sources->serves[device->number][pool], ms))
+            return true;
+    }
+    return false;
+}
+
+// A pool that fails in another way than by hanging gets a new tip.
+bool sources_serve_elsewhere(const struct sources *sources, const struct stage *stage,
+                             const struct device *device)
+{
+    for (size_t pool = 0; pool < device->site->settings.fall_backs; pool++) {
+        if (rig_works_on(device->rig, foreign_pool_tip(stage->fall_backs[pool])))
+            return !spell_has_lasted(&sources->hangs[pool], DELAY_FALL_BACK_SILENT);
+    }
+    return false;
+}

@@ -1,0 +1,52 @@
+// Which sources of work each site has, by its settings and by the true state of daemons, lenders
+// and fall-back pools. This is the manual written as a model; it shares no code with the node.
+//
+// A source is *good* if the owner has allowed it and its blocks would reach the chain. It
+// *deceives* if its blocks would not, and the manual admits that the node cannot know that, or not
+// yet.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_SOURCES_H
+#define SHOAL_TESTS_WORLD_SEARCH_SOURCES_H
+
+#include "tests/world/search/spell.h"
+#include "tests/world/search/stage.h"
+
+struct coin_sources {
+    // The site's own daemon is in one of these states, if the node uses it.
+    struct spell is_down;
+    struct spell is_current;
+    struct spell is_astray; // it answers, but is cut off or on another tip
+    // The evidence against a daemon that is astray.
+    struct spell trails_own_headers, trails_pool, stands_still;
+    struct hash256 tip;
+    struct spell is_behind; // the evidence has lasted, so the node must know
+
+    struct spell has_loan; // a good one, or a peer that takes empty blocks
+    struct spell is_good;  // daemon or loan, after the time that the node has to find it
+    struct spell is_deceived;
+};
+
+struct site_sources {
+    int64_t started_ms;
+    struct spell runs;
+    struct spell has_peer;
+    struct coin_sources coins[COINS_COUNT];
+    struct spell has_work; // the node can make good jobs for its devices
+};
+
+struct sources {
+    struct site_sources sites[PLAN_SITES_MAX];               // by the number of the site
+    struct spell serves[STAGE_DEVICES_MAX][PLAN_FALL_BACKS]; // the pool is good for the device
+    struct spell hangs[PLAN_FALL_BACKS];
+};
+
+// `statuses` has the last status of each node. Only the newest block that it has heard of, and
+// whether it has joined its pool, come from there.
+void sources_update(struct sources *sources, const struct stage *stage,
+                    const struct json_value *statuses);
+// True if a fall-back pool has been good for the device for this long.
+bool sources_have_fall_back(const struct sources *sources, const struct device *device, int64_t ms);
+// True if the device has a job of a fall-back pool that works, or that the node may take to work.
+bool sources_serve_elsewhere(const struct sources *sources, const struct stage *stage,
+                             const struct device *device);
+
+#endif

@@ -1,0 +1,227 @@
+#include "tests/world/search/stage.h"
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include "node/base/memory.h"
+#include "node/coin/pow/target.h"
+#include "node/io/private_file.h"
+#include "sharechain/pool_built_in.h"
+
+// Scrypt takes most of a story's time, so these are as cheap as three different targets can be.
+#define SCRYPT_LINK_BITS   0x207fffffu // 2 hashes
+#define AUX_BITS           0x201fffffu // 8
+#define SCRYPT_BLOCK_BITS  0x200fffffu // 16
+#define SHA256D_BLOCK_BITS 0x1f3fffffu // 1024
+#define DIFFICULTY_MIN     1e-9
+#define SECRET             "5ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4"
+
+static struct coin_daemon *add_daemon(const struct stage *stage, const char *owner, enum coin coin)
+{
+    struct world *world = stage->world;
+    const char *name = world_text(world, "%s-%sdaemon", owner, coin == COIN_AUX ? "aux-" : "");
+    if (coin == COIN_AUX)
+        return coin_daemon_new_bits(world, name, stage->pool.aux_chain->params.name, AUX_BITS);
+    if (stage->plan->pool == PLAN_PUBLIC)
+        return coin_daemon_new_built_in(world, name, &stage->pool);
+    switch (stage->plan->coin) {
+    case PLAN_BITCOIN:
+        return coin_daemon_new_bits(world, name, "devchain", SHA256D_BLOCK_BITS);
+    case PLAN_LITECOIN:
+        return coin_daemon_new_bits(world, name, "devchain-scrypt", SCRYPT_BLOCK_BITS);
+    case PLAN_CASH:
+        break;
+    }
+    return coin_daemon_new(world, name, COIN_DAEMON_CASH);
+}
+
+static void found_club(struct stage *stage)
+{
+    struct pool_error error;
+    stage->pool = coin_daemon_pool(stage->networks[COIN_OWN]);
+    stage->pool.window_multiple = 1000000000; // of a block's work, which is tiny here
+    if (stage->coins == 2) {
+        stage->pool.aux_chain = aux_chain_by_name("devchain-aux");
+        stage->pool.easiest_bits = SCRYPT_LINK_BITS;
+    }
+    assert_true(pool_finish(&stage->pool, &error));
+}
+
+static void add_pool(struct stage *stage)
+{
+    static const char *const public_pools[] = {[PLAN_BITCOIN] = "regtest",
+                                               [PLAN_LITECOIN] = "litecoin-regtest",
+                                               [PLAN_CASH] = COIN_DAEMON_CASH};
+    if (stage->plan->pool == PLAN_PUBLIC)
+        assert_true(pool_built_in_find(public_pools[stage->plan->coin], &stage->pool));
+    stage->networks[COIN_OWN] = add_daemon(stage, "network", COIN_OWN);
+    if (stage->plan->pool != PLAN_PUBLIC)
+        found_club(stage);
+    if (stage->coins == 2)
+        stage->networks[COIN_AUX] = add_daemon(stage, "network", COIN_AUX);
+    for (enum coin coin = 0; coin < stage->coins; coin++)
+        coin_daemon_mine(stage->networks[coin], 1); // block 0 may be years old
+}
+
+void stage_configure(const struct stage *stage, const struct site *site)
+{
+    const struct plan_settings *settings = &site->settings;
+    struct world *world = stage->world;
+    const char *lines = "daemon =\naux-daemon =\nupstream-url =\nlender =";
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        if (settings->has_daemon[coin])
+            lines = world_text(world, "%s\n%sdaemon = %s", lines, coin == COIN_AUX ? "aux-" : "",
+                               coin_daemon_url(site->daemons[coin]));
+    }
+    for (size_t i = 0; i < settings->fall_backs; i++)
+        lines = world_text(world, "%s\nupstream-url = %s", lines,
+                           foreign_pool_url(stage->fall_backs[i]));
+    for (size_t i = 0; i < stage->sites_count; i++) {
+        if ((settings->lenders >> stage->sites[i].number & 1) != 0)
+            lines = world_text(world, "%s\nlender = %s", lines, stage->sites[i].node_id);
+    }
+    shoal_configure(site->node,
+                    "%s\nborrow-templates = %d\nlend-templates = %d\naux-required = %d\n"
+                    "upstream-share = %u\nupstream-back = %u",
+                    lines, settings->borrows, settings->lends, settings->requires_aux,
+                    settings->split_percent, settings->back_s);
+}
+
+void stage_write_setup(const struct stage *stage, const struct site *site)
+{
+    struct error error;
+    struct world *world = stage->world;
+    const struct site *first = &stage->sites[0];
+    const char *data = shoal_data(site->node);
+    const char *joining = stage->plan->pool == PLAN_PUBLIC ? "" : "first-node = 1";
+    if (site != first)
+        joining = world_text(world, "seed = %s:%d/%s", host_ip(shoal_host(first->node)),
+                             SHOAL_PEER_PORT, first->seed_key);
+    const char *text = world_text(world, "pool = %s.pool\n%s\n%s", data, joining,
+                                  stage->plan->pool == PLAN_PRIVATE ? "secret = " SECRET "\n" : "");
+    (void)mkdir(data, 0700); // it may exist
+    assert_true(
+        private_file_write(world_text(world, "%s/setup.conf", data), text, strlen(text), &error));
+}
+
+// Of all jobs. Each share is a link, so that the hashrate by shares agrees with that by credits.
+static double difficulty(const struct stage *stage)
+{
+    struct u256 target;
+    assert_true(target_expand(stage->pool.easiest_bits, &target));
+    return fmax(target_to_difficulty(&target, pow_algorithm(stage->pool.chain->pow)),
+                DIFFICULTY_MIN);
+}
+
+static void add_device(struct stage *stage, struct site *site, unsigned part)
+{
+    const struct plan_device *drawn = &stage->plan->sites[site->number].devices[part];
+    if (!drawn->is_present)
+        return;
+    // Its host is the node's, which no router separates from it.
+    const struct rig_options options = {
+        .name = world_text(stage->world, "%s%u.rig", site->name, part + 1),
+        .host = site->name,
+        .protocol = drawn->protocol,
+        .password =
+            world_text(stage->world, "d=%.12f%s", difficulty(stage), drawn->is_solo ? ",solo" : ""),
+        .keeps_extranonce = drawn->keeps_extranonce};
+    stage->devices[stage->devices_count] =
+        (struct device){.number = (unsigned)stage->devices_count,
+                        .part = part,
+                        .name = world_text(stage->world, "%.2s", options.name),
+                        .site = site,
+                        .rig = rig_new(site->node, &options),
+                        .is_solo = drawn->is_solo};
+    stage->devices_count++;
+}
+
+static const char *await_key(struct shoal *node)
+{
+    world_until(shoal_world(node), json_is_present(value_at(shoal_ask(node, "dht"), "own.seed")),
+                MINUTE);
+    return strchr(text_at(shoal_ask(node, "dht"), "own.seed"), '/') + 1;
+}
+
+static void add_site(struct stage *stage, unsigned number)
+{
+    struct world *world = stage->world;
+    struct site *site = &stage->sites[stage->sites_count];
+    site->number = number;
+    site->name = world_text(world, "%c", 'a' + number);
+    site->settings = stage->plan->sites[number].settings;
+    site->node = shoal_new(world, site->name, &stage->pool);
+    site->cheat = cheat_new(site->node);
+    site->inbox = inbox_new(world, world_text(world, "%s-phone", site->name));
+    if (stage->plan->sites[number].has_router)
+        host_add_router(shoal_host(site->node), true);
+    host_forward_port(shoal_host(site->node), SHOAL_HTTP_PORT); // for the owner
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        site->daemons[coin] = add_daemon(stage, site->name, coin);
+        coin_daemon_connect(site->daemons[coin], stage->networks[coin]);
+    }
+    shoal_configure(site->node,
+                    "pool =\nfirst-node =\nrendezvous-node = 127.0.0.1:6881\n"
+                    "stratum-difficulty-min = %g\nstratum-public = 1\nstratum-connections = %d\n"
+                    "notify = http://%s-phone/",
+                    DIFFICULTY_MIN, STAGE_PLACES, site->name);
+    stage_configure(stage, site);
+    stage_write_setup(stage, site);
+    shoal_start(site->node);
+    site->seed_key = await_key(site->node);
+    site->node_id = text_at(shoal_ask(site->node, "dht"), "own.node_id");
+    stage->sites_count++;
+    for (unsigned part = 0; part < PLAN_DEVICES_MAX; part++)
+        add_device(stage, site, part);
+}
+
+static void end(void *context)
+{
+    struct stage *stage = context;
+    free(stage->finds);
+    free(stage);
+}
+
+struct stage *stage_new(struct world *world, const struct plan *plan)
+{
+    struct stage *stage = memory_new(1, sizeof(*stage));
+    *stage = (struct stage){.world = world, .plan = plan, .coins = plan_coins(plan)};
+    world_at_end(world, end, stage);
+    add_pool(stage);
+    for (size_t i = 0; i < PLAN_FALL_BACKS; i++) {
+        stage->fall_backs[i] = foreign_pool_new(world, world_text(world, "fall-back-%zu", i + 1));
+        foreign_pool_settings(stage->fall_backs[i])->pow = stage->pool.chain->pow;
+        foreign_pool_settings(stage->fall_backs[i])->difficulty = difficulty(stage);
+    }
+    for (unsigned number = 0; number < PLAN_SITES_MAX; number++) {
+        if (plan->sites[number].is_present)
+            add_site(stage, number);
+    }
+    for (size_t i = 0; i < stage->sites_count; i++) { // the keys of all lenders are known now
+        stage_configure(stage, &stage->sites[i]);
+        shoal_reload(stage->sites[i].node);
+    }
+    return stage;
+}
+
+int64_t stage_now(const struct stage *stage)
+{
+    return world_elapsed(stage->world);
+}
+
+const struct hash256 *stage_tip(const struct coin_daemon *daemon)
+{
+    return &chain_tip(coin_daemon_chain(daemon))->block.id;
+}
+
+const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
+                                          unsigned site, unsigned part)
+{
+    for (size_t i = 0; i < PLAN_EVENTS_MAX; i++) {
+        const struct plan_event *event = &stage->plan->events[i];
+        if (stage->phases[i] == EVENT_LASTS && event->kind == kind && event->site == site &&
+            event->part == part)
+            return event;
+    }
+    return NULL;
+}

@@ -1,0 +1,86 @@
+// The actors of a plan in a world, and what has been done to them. Events and devices change the
+// stage; the judge only reads it.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_STAGE_H
+#define SHOAL_TESTS_WORLD_SEARCH_STAGE_H
+
+#include "tests/world/actors/cheat.h"
+#include "tests/world/actors/coin_daemon.h"
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/search/plan.h"
+
+#define STAGE_STEP_MS     (5 * SECOND) // between two looks of the judge
+#define STAGE_DEVICES_MAX (PLAN_SITES_MAX * PLAN_DEVICES_MAX)
+#define STAGE_PLACES      6 // for miners at each node; as many guests come
+
+struct site {
+    unsigned number; // in the plan
+    const char *name, *node_id, *seed_key;
+    struct plan_settings settings; // as they are now
+    struct shoal *node;
+    struct cheat *cheat;
+    struct coin_daemon *daemons[COINS_COUNT]; // they run also while the node does not use them
+    struct inbox *inbox;
+    struct rig *guests[STAGE_PLACES]; // NULL before their first visit
+    const char *backup;               // NULL: none
+    bool is_drained;
+    bool is_elsewhere;  // in a pool of its own
+    int64_t started_ms; // a live upgrade is no start
+    int64_t changed_ms; // of its last upgrade or reload
+    int64_t forgot_ms;  // when a restore, or a stop on a full disk, last cost it records
+};
+
+struct device {
+    unsigned number; // on the stage
+    unsigned part;   // at its site
+    const char *name;
+    struct site *site;
+    struct rig *rig;
+    bool is_solo;
+    int64_t shared_ms; // when the node last accepted a share
+};
+
+// A share that a node has accepted for a job of its own.
+struct find {
+    const struct device *device;
+    int64_t at_ms;
+    struct rig_share share;
+    bool is_block[COINS_COUNT];
+    bool is_on_tip[COINS_COUNT];
+    int64_t aux_height; // of its job; 0: none
+    bool is_for_pool;   // the plan's pool, and not solo
+};
+
+enum event_phase { EVENT_WAITS, EVENT_LASTS, EVENT_IS_OVER };
+
+struct stage {
+    struct world *world;
+    const struct plan *plan;
+    struct pool pool;
+    unsigned coins;
+    // The rest of each coin's network, and the only peer of the sites' daemons. Its chain is the
+    // true one. No node can call it.
+    struct coin_daemon *networks[COINS_COUNT];
+    struct foreign_pool *fall_backs[PLAN_FALL_BACKS];
+    struct site sites[PLAN_SITES_MAX]; // the present ones
+    struct device devices[STAGE_DEVICES_MAX];
+    size_t sites_count, devices_count;
+    struct find *finds;
+    size_t finds_count, finds_capacity;
+    enum event_phase phases[PLAN_EVENTS_MAX];
+};
+
+// Starts daemons, fall-back pools and nodes. The stage lasts as long as the world.
+struct stage *stage_new(struct world *world, const struct plan *plan);
+// Writes the site's settings to its configuration file.
+void stage_configure(const struct stage *stage, const struct site *site);
+// Writes the keys by which the site joins the pool to the file that Settings can change.
+void stage_write_setup(const struct stage *stage, const struct site *site);
+int64_t stage_now(const struct stage *stage);
+// The id of the daemon's best block.
+const struct hash256 *stage_tip(const struct coin_daemon *daemon);
+// The event of this kind that the subject is in; NULL if there is none.
+const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
+                                          unsigned site, unsigned part);
+
+#endif

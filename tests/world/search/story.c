@@ -1,0 +1,87 @@
+#include "tests/world/search/story.h"
+#include <stdio.h>
+#include "tests/world/search/events.h"
+
+struct story_time story_time(int64_t ms)
+{
+    struct story_time time;
+    snprintf(time.text, sizeof(time.text), "%02d:%02d:%02d.%d", (int)(ms / HOUR),
+             (int)(ms / MINUTE % 60), (int)(ms / SECOND % 60), (int)(ms / 100 % 10));
+    return time;
+}
+
+static void print_if(bool is_true, const char *text)
+{
+    if (is_true)
+        printf(", %s", text);
+}
+
+static void print_site(const struct plan *plan, unsigned number)
+{
+    static const char *const protocols[] = {"V1", "V2 standard", "V2 extended"};
+    const struct plan_site *site = &plan->sites[number];
+    const struct plan_settings *settings = &site->settings;
+    printf("  node %c: %s", 'a' + number, settings->has_daemon[COIN_OWN] ? "daemon" : "no daemon");
+    print_if(settings->has_daemon[COIN_AUX], "Dogecoin daemon");
+    print_if(plan_coins(plan) == 2 && !settings->requires_aux, "aux-required = 0");
+    print_if(site->has_router, "behind a router");
+    print_if(settings->lends, "lends");
+    print_if(settings->borrows, "borrows");
+    for (unsigned i = 0; i < PLAN_SITES_MAX; i++) {
+        if ((settings->lenders >> i & 1) != 0 && plan->sites[i].is_present)
+            printf(", trusts %c", 'a' + i);
+    }
+    if (settings->fall_backs > 0)
+        printf(", %s (split %u, back after %u s)",
+               settings->fall_backs == 1 ? "fall-back pool 1" : "both fall-back pools",
+               settings->split_percent, settings->back_s);
+    for (unsigned i = 0; i < PLAN_DEVICES_MAX; i++) {
+        const struct plan_device *device = &site->devices[i];
+        if (!device->is_present)
+            continue;
+        printf("; device %c%u: %s", 'a' + number, i + 1, protocols[device->protocol]);
+        print_if(device->is_solo, "solo");
+        print_if(device->keeps_extranonce, "fixed extranonce");
+    }
+    printf("\n");
+}
+
+static void print_subject(const struct plan_event *event)
+{
+    const struct event_type *type = event_type(event->kind);
+    const char *coin = event->part == COIN_AUX ? "Dogecoin" : "coin";
+    if (type->part == PART_FALL_BACK)
+        printf("fall-back pool %u", event->part + 1);
+    else if (type->is_shared)
+        printf("the %s network", coin);
+    else if (type->part == PART_DEVICE)
+        printf("device %c%u", 'a' + event->site, event->part + 1);
+    else if (type->part == PART_COIN)
+        printf("the %s %s of %c", coin, event->kind == LENDER_CHEATS ? "template" : "daemon",
+               'a' + event->site);
+    else
+        printf("node %c", 'a' + event->site);
+}
+
+void story_print(const struct plan *plan)
+{
+    static const char *const coins[] = {"Bitcoin", "Litecoin with Dogecoin", "Bitcoin Cash"};
+    static const char *const pools[] = {"club", "private pool", "public pool"};
+    printf("  a %s on %s\n", pools[plan->pool], coins[plan->coin]);
+    for (unsigned i = 0; i < PLAN_SITES_MAX; i++) {
+        if (plan->sites[i].is_present)
+            print_site(plan, i);
+    }
+    for (size_t i = 0; i < PLAN_EVENTS_MAX; i++) {
+        const struct plan_event *event = &plan->events[i];
+        if (!event->is_present)
+            continue;
+        int64_t at_ms = plan->age_ms + event->at_ms;
+        printf("  %s ", story_time(at_ms).text);
+        print_subject(event);
+        printf(" %s", event_type(event->kind)->ways[event->way]);
+        if (event->lasts_ms > 0)
+            printf(" until %s", story_time(at_ms + event->lasts_ms).text);
+        printf("\n");
+    }
+}

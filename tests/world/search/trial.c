@@ -1,0 +1,70 @@
+#include "tests/world/search/trial.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include "tests/world/io/internal.h"
+#include "tests/world/search/events.h"
+#include "tests/world/search/hashing.h"
+
+#define CALM_MS     (20 * MINUTE) // after the last event, for reports and recoveries
+#define REAL_TIME_S 900
+
+static void advance_to(struct stage *stage, int64_t ms)
+{
+    if (ms > stage_now(stage))
+        world_advance(stage->world, ms - stage_now(stage));
+}
+
+static void play(struct world *world, const struct plan *plan, struct judge_verdict *verdict)
+{
+    struct stage *stage = stage_new(world, plan);
+    struct judge *judge = judge_new(stage, verdict);
+    int64_t end_ms = plan->age_ms + plan_end_ms(plan) + CALM_MS;
+    for (int64_t ms = STAGE_STEP_MS; ms <= end_ms && judge_holds(verdict); ms += STAGE_STEP_MS) {
+        while (events_next_ms(stage) < ms) {
+            advance_to(stage, events_next_ms(stage));
+            events_play_next(stage);
+            judge_note_event(judge);
+        }
+        advance_to(stage, ms);
+        judge_look(judge);
+        events_step(stage);
+        hashing_step(stage, (uint64_t)(ms / STAGE_STEP_MS));
+    }
+}
+
+struct trial trial_begin(const struct plan *plan)
+{
+    struct trial trial = {.folder = test_folder_new_in_memory()};
+    trial.verdict = mmap(NULL, sizeof(*trial.verdict), PROT_READ | PROT_WRITE,
+                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    assert_true(trial.verdict != MAP_FAILED);
+    fflush(NULL);
+    trial.process = fork();
+    assert_true(trial.process >= 0);
+    if (trial.process > 0)
+        return trial;
+    alarm(REAL_TIME_S);
+    struct world *world = world_new(plan->seed, trial.folder.path);
+    play(world, plan, trial.verdict);
+    world_free(world);
+    exit(EXIT_SUCCESS);
+}
+
+struct judge_verdict trial_end(const struct trial *trial)
+{
+    int status;
+    assert_int_equal(waitpid(trial->process, &status, 0), trial->process);
+    struct judge_verdict verdict = *trial->verdict;
+    munmap(trial->verdict, sizeof(verdict));
+    test_folder_remove(&trial->folder);
+    if (status != 0 && judge_holds(&verdict)) {
+        snprintf(verdict.check, sizeof(verdict.check), "crash");
+        snprintf(verdict.text, sizeof(verdict.text), "%s",
+                 WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "the process failed");
+    }
+    return verdict;
+}

@@ -1,0 +1,20 @@
+// Plays a plan before the judge, in a process of its own. A crash or a hang is then a verdict like
+// any other, and can be shrunk.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_TRIAL_H
+#define SHOAL_TESTS_WORLD_SEARCH_TRIAL_H
+
+#include <sys/types.h>
+#include "tests/support/test_folder.h"
+#include "tests/world/search/judge.h"
+
+struct trial {
+    pid_t process;
+    struct test_folder folder;
+    struct judge_verdict *verdict; // shared with that process
+};
+
+struct trial trial_begin(const struct plan *plan);
+// Waits for its end.
+struct judge_verdict trial_end(const struct trial *trial);
+
+#endif
