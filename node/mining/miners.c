@@ -141,7 +141,7 @@ static void add_socket(struct miner_socket *socket)
     map_set_number(socket->miners->sockets, socket->session, socket);
 }
 
-// Returns NULL if the engine refuses the miner.
+// Returns NULL if the miner is refused. Guests get half of the descriptors, and are read last.
 static struct miner_socket *open_socket(struct node_miners *miners,
                                         struct net_connection *connection, bool is_guest)
 {
@@ -150,7 +150,9 @@ static struct miner_socket *open_socket(struct node_miners *miners,
     peer.is_guest = is_guest;
     uint64_t session;
     enum stratum_refusal refusal =
-        stratum_connected(miners->stratum, &peer, net_loop_now(miners->core->loop), &session);
+        is_guest && !net_connection_demote(connection)
+            ? STRATUM_REFUSED_FULL
+            : stratum_connected(miners->stratum, &peer, net_loop_now(miners->core->loop), &session);
     if (refusal != STRATUM_CONNECTED) {
         log_refused(miners, &peer, refusal);
         net_connection_reset(connection);
@@ -414,6 +416,8 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     struct stratum_session_view miner = {.is_guest = false};
     stratum_find_session(miners->stratum, passed->session, net_loop_now(miners->core->loop),
                          &miner);
+    if (miner.is_guest)
+        (void)net_connection_demote(connection); // it has its descriptor already
     net_connection_begin(connection, miner.is_guest ? &connection_events : &first_events, socket);
     return true;
 }
