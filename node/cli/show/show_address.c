@@ -133,7 +133,9 @@ static void add_state(struct text_table *table, struct json_value row, const str
 {
     (void)rows;
     struct show_text state = show_get_text(row, "place");
-    if (strcmp(state.value, "in_chain") == 0)
+    if (json_is_present(json_get(row, "loss")) && strcmp(state.value, "orphaned") != 0)
+        text_table_add(table, "lost");
+    else if (strcmp(state.value, "in_chain") == 0)
         text_table_add(table, show_get_depth(row, "in the chain").value);
     else if (show_get_bool(row, "is_unconfirmed"))
         text_table_add(table, "unconfirmed");
