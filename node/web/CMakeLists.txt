@@ -13,7 +13,8 @@ set(files index.html markdown.js page_manual.js remedies.js
   workers.js zone.js icon.svg icon.png manifest.webmanifest
   activity.js good_news.js pool_life.js smoothing.js
   connect_devices.js connect_form.js copy.js field_notes.js setup_odds.js setup_running.js
-  setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js)
+  setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js
+  settings_kinds_loans.js)
 
 # From Debian's packages node-d3-shape and node-d3-scale, after the parts that they depend on.
 set(d3_parts array collection color format interpolate path shape time time-format scale)

@@ -23,9 +23,9 @@ export function trustValue(text = '') {
     return /shoal1/i.test(text) ? { trust: '0' } : {};
 }
 
-/** @param {boolean} isPrivate @param {boolean} needsLender */
-function loanWords(isPrivate, needsLender) {
-    return isPrivate ? ALL_TRUSTED : needsLender ? ONLY_TRUSTED : EMPTY_BLOCKS;
+/** @param {boolean} isPrivate @param {boolean} isLenderNeeded */
+function loanWords(isPrivate, isLenderNeeded) {
+    return isPrivate ? ALL_TRUSTED : isLenderNeeded ? ONLY_TRUSTED : EMPTY_BLOCKS;
 }
 
 /** What the node mines without a daemon. @param {import('./settings_kinds.js').Sources} sources */
