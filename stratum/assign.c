@@ -194,7 +194,7 @@ const struct job *assign_copy(struct channel *channel, const struct job *job)
 static void assign_difficulty(struct channel *channel, bool is_clean, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
-    if (!channel->is_mining || channel->is_closed || channel->feed->work == NULL ||
+    if (!channel->is_mining || channel->is_closed || !split_has_work(channel) ||
         !device_check(channel, NULL))
         return;
     channel->is_job_clean = channel->is_job_clean || is_clean;
@@ -237,7 +237,7 @@ void assign_adjust(struct channel *channel)
 {
     double wanted;
     if (!channel->is_mining || channel->is_job_due || channel->session->queued > 0 ||
-        channel->feed->work == NULL)
+        !split_has_work(channel))
         return;
     unfix_flood(channel);
     switch (vardiff_check(&channel->vardiff, channel->session->engine->now.mono, &wanted)) {

@@ -116,7 +116,7 @@ uint8_t channel_foreign_percent(const struct channel *channel)
 // Nothing can be sent without work, or before the transport's queue is empty.
 static struct mono_time next_deadline(const struct channel *channel)
 {
-    if (!channel->is_mining || channel->session->queued > 0 || channel->feed->work == NULL)
+    if (!channel->is_mining || channel->session->queued > 0 || !split_has_work(channel))
         return channel->switch_at;
     return mono_min(mono_min(channel->job_until, channel->switch_at),
                     vardiff_deadline(&channel->vardiff));

@@ -79,6 +79,7 @@ struct stratum_feed {
     // The node's own feed has all other miners, and does not list them.
     struct channel **miners;
     size_t miners_count, miners_capacity;
+    bool yields;                 // see stratum_feed_yield
     bool has_short_spaces;       // a miner has had fewer fixed bytes than its number
     struct mono_time used_until; // by shares of miners that have left
 };
@@ -342,7 +343,9 @@ struct stratum {
     size_t feeds_working;     // other feeds that have work
     size_t foreign_room;      // for an extranonce, in their latest work; 0: none yet
     size_t expected_room;     // see stratum_expect_room
+    size_t reconnect_room;    // of the work for which a miner last had to reconnect; 0: own work
     uint8_t split_percent;    // see stratum_set_split
+    enum stratum_route routes[STRATUM_GROUPS_COUNT];
     size_t send_max;          // limit of bytes in a transport's queue
     const char *pause_reason; // why there is no own work; NULL if there is
     bool is_holding;          // miners may connect nevertheless
@@ -538,6 +541,8 @@ struct slice slice_split_of(const struct channel *channel);
 // which the caller or the next tick sends.
 bool split_choose(struct channel *channel);
 void split_choose_all(struct stratum *stratum);
+// True if the miner's feed has work, and its route lets it have that work.
+bool split_has_work(const struct channel *channel);
 // Why the split leaves this miner with the node's own work, in sentences; else NULL.
 const char *split_obstacle(const struct channel *channel);
 

@@ -61,16 +61,25 @@ void stratum_expect_room(struct stratum *stratum, size_t room)
     stratum->expected_room = room;
 }
 
-void extranonce_begin(struct channel *channel)
+// The room of the work that a new miner will probably get; 0 for the node's own. Its group is not
+// known before its login.
+static size_t guess_room(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
-    // Parts that fit the other pool of a split also fit the node's own work, unless that needs
-    // seven rolled bytes.
-    bool is_split = stratum->split_percent > 0 && !channel->rolls_seven;
-    size_t room = stratum->is_holding || is_split ? stratum->foreign_room : 0;
-    if (is_split && room == 0)
-        room = stratum->expected_room;
-    if (!plan(channel, room, &channel->extranonce))
+    bool may_leave = stratum->routes[STRATUM_ONE_COIN] == STRATUM_ROUTE_HELD ||
+                     stratum->routes[STRATUM_BOTH_COINS] == STRATUM_ROUTE_HELD;
+    // Parts that fit another pool also fit the node's own work, unless that needs seven rolled
+    // bytes. Such a miner reconnects after a wrong guess, and then gets the other one.
+    if (channel->rolls_seven && !stratum->is_holding)
+        return may_leave ? stratum->reconnect_room : 0;
+    if (stratum->split_percent > 0 && !channel->rolls_seven)
+        return stratum->foreign_room > 0 ? stratum->foreign_room : stratum->expected_room;
+    return stratum->is_holding || may_leave ? stratum->foreign_room : 0;
+}
+
+void extranonce_begin(struct channel *channel)
+{
+    if (!plan(channel, guess_room(channel), &channel->extranonce))
         plan(channel, 0, &channel->extranonce); // the next pool may have more room
 }
 
@@ -111,6 +120,7 @@ bool extranonce_adapt(struct channel *channel, size_t room)
     channel->extranonce = parts;
     if (channel->session->dialect->extranonce(channel))
         return true;
+    channel->session->engine->reconnect_room = room;
     if (room > 0)
         channel->session->engine->foreign_room = room; // for its next connection
     channel_end(channel, STRATUM_CLOSE_EXTRANONCE);

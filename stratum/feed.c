@@ -6,8 +6,8 @@
 // CLOSED after stratum_feed_close. Its era counts the clean works; jobs of earlier eras go stale.
 //
 // Invariants:
-// - Each miner is assigned to exactly one feed, and a closed feed has no miners. In a split, it
-//   also takes jobs from the node's own feed (split.c).
+// - Each miner is assigned to exactly one feed, and a closed feed has no miners. It may
+//   also take jobs from the node's own feed (split.c).
 // - No two miners of a feed can build the same coinbase, or they would repeat each other's hashes.
 // - Jobs keep their feed in memory, but a closed feed reports no share to its former owner.
 #include <stdlib.h>
@@ -66,9 +66,10 @@ static void move(struct channel *channel, struct stratum_feed *feed)
     struct stratum_feed *before = channel->assigned;
     if (before == feed)
         return;
+    bool was_held = !split_has_work(channel);
     feed_leave(channel);
     feed_join(channel, feed);
-    bool has_changed = split_choose(channel);
+    bool has_changed = split_choose(channel) || was_held;
     feed_release(before);
     if (has_changed)
         assign_job(channel, true);
@@ -161,7 +162,7 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
     size_t least = feed == stratum->own ? LIMIT_SESSION_SEND_BYTES : stratum->send_max;
     stratum->send_max = two_jobs > least ? two_jobs : least;
     set_work(stratum, feed, work);
-    offer_work(stratum, feed, is_clean || source->is_new_aux_block);
+    offer_work(stratum, feed, is_clean || source->is_urgent);
     for (size_t i = 0; source->new_template_size > 0 && i < stratum->parked_count; i++)
         assign_limit_templates(&stratum->parked[i]->channel);
     engine_leave(stratum);
@@ -219,7 +220,7 @@ void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, siz
     while (feed->miners_count > 0) {
         struct channel *channel = feed->miners[feed->miners_count - 1];
         move(channel, stratum->own);
-        if (stratum->own->work == NULL)
+        if (!split_has_work(channel))
             extranonce_refuse(channel, room);
     }
     engine_leave(stratum);

@@ -1,6 +1,7 @@
 // Chooses the feed that a miner takes its jobs from. Without a split, that is the feed to which the
-// owner has assigned it. With a split, the miner stays assigned to the feed of another pool, so
-// that the connection to that pool stays open, and the first row that applies decides:
+// owner has assigned it, unless that feed yields to the node's own. A split applies to the miners
+// with STRATUM_ROUTE_HERE. They stay assigned to the feed of another pool, so that the connection
+// to that pool stays open, and the first row that applies decides:
 //
 //   the assigned feed has no work        the node's own feed
 //   a change would disconnect the miner  the node's own feed; split_obstacle tells why
@@ -24,11 +25,36 @@ enum obstacle {
     OBSTACLES_COUNT
 };
 
+enum stratum_group stratum_group_of(const struct payee *payee)
+{
+    return payee->aux.size > 0 ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
+}
+
+// The routes are nearly always equal, and the payee is rarely in the processor's cache.
+static enum stratum_route route_of(const struct channel *channel)
+{
+    const enum stratum_route *routes = channel->session->engine->routes;
+    if (routes[STRATUM_ONE_COIN] == routes[STRATUM_BOTH_COINS] || channel->paid == NULL)
+        return routes[STRATUM_ONE_COIN];
+    return routes[stratum_group_of(&channel->paid->payee)];
+}
+
+static bool is_split(const struct channel *channel)
+{
+    return channel->session->engine->split_percent > 0 && route_of(channel) == STRATUM_ROUTE_HERE;
+}
+
+bool split_has_work(const struct channel *channel)
+{
+    return channel->feed->work != NULL && (route_of(channel) != STRATUM_ROUTE_HELD ||
+                                           channel->assigned != channel->session->engine->own);
+}
+
 static enum obstacle find_obstacle(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
     const struct workbase *work = channel->assigned->work;
-    if (stratum->split_percent == 0)
+    if (!is_split(channel))
         return OBSTACLE_NONE;
     if (channel->session->peer.is_guest)
         return OBSTACLE_GUEST;
@@ -81,8 +107,8 @@ static struct stratum_feed *find_feed(struct channel *channel)
     struct stratum_feed *assigned = channel->assigned;
     channel->split_percent = 0;
     channel->switch_at = MONO_NEVER;
-    if (stratum->split_percent == 0 || assigned == stratum->own)
-        return assigned;
+    if (!is_split(channel) || assigned == stratum->own)
+        return assigned->yields ? stratum->own : assigned;
     if (assigned->work == NULL || find_obstacle(channel) != OBSTACLE_NONE)
         return stratum->own;
     channel->split_percent = stratum->split_percent;
@@ -124,5 +150,28 @@ void stratum_set_split(struct stratum *stratum, unsigned percent, struct now now
     engine_enter(stratum, now);
     stratum->split_percent = (uint8_t)percent;
     split_choose_all(stratum);
+    engine_leave(stratum);
+}
+
+void stratum_set_route(struct stratum *stratum, enum stratum_group group, enum stratum_route route,
+                       struct now now)
+{
+    if (stratum->routes[group] == route)
+        return;
+    engine_enter(stratum, now);
+    stratum->routes[group] = route;
+    split_choose_all(stratum);
+    engine_leave(stratum);
+}
+
+void stratum_feed_yield(struct stratum *stratum, struct stratum_feed *feed, bool yields,
+                        struct now now)
+{
+    if (feed->yields == yields)
+        return;
+    engine_enter(stratum, now);
+    feed->yields = yields;
+    for (size_t i = 0; i < feed->miners_count; i++)
+        split_choose(feed->miners[i]);
     engine_leave(stratum);
 }

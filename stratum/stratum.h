@@ -129,9 +129,9 @@ struct stratum_work {
     // not every block.
     bool has_toy_blocks;
     bool is_clean; // a new block: all earlier work is stale
-    // A new block of the auxiliary chain: miners abandon earlier jobs at once, but shares of these
-    // jobs stay valid.
-    bool is_new_aux_block;
+    // Miners abandon earlier jobs at once, but shares of these jobs stay valid. An example is a new
+    // block of the auxiliary chain.
+    bool is_urgent;
     const uint8_t *prefix; // of the coinbase (node/coin/coinbase.h)
     size_t prefix_size;
     // Work of another pool has its coinbase as received: the prefix, an extranonce of this size,
@@ -408,6 +408,19 @@ void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, siz
 // of its time, and else from the node's own feed. If only one of the two has work, that one gets
 // all. A miner that a change would disconnect has only the node's own jobs.
 void stratum_set_split(struct stratum *stratum, unsigned percent, struct now now);
+// Miners with an address on the auxiliary chain may lack own work while the others have some.
+enum stratum_group { STRATUM_ONE_COIN, STRATUM_BOTH_COINS, STRATUM_GROUPS_COUNT };
+enum stratum_route {
+    STRATUM_ROUTE_HERE, // the split applies; the default
+    STRATUM_ROUTE_AWAY, // it does not: a miner has the jobs of its feed only
+    STRATUM_ROUTE_HELD, // the same, but miners of the node's own feed wait for another feed
+};
+enum stratum_group stratum_group_of(const struct payee *payee);
+void stratum_set_route(struct stratum *stratum, enum stratum_group group, enum stratum_route route,
+                       struct now now);
+// While a feed without work yields, its miners get the node's own jobs, whatever their route.
+void stratum_feed_yield(struct stratum *stratum, struct stratum_feed *feed, bool yields,
+                        struct now now);
 // The other pool left `room` bytes of extranonce before the node's start. Until it provides work
 // again, a new miner of a split gets an extranonce that fits into those.
 void stratum_expect_room(struct stratum *stratum, size_t room);

@@ -294,6 +294,11 @@ bool chain_is_toy(const struct chain_params *params)
     return params->bits_rule == BITS_CONSTANT || params->bits_rule == BITS_OF_ANCHOR;
 }
 
+bool chain_has_cheap_blocks(const struct chain_params *params)
+{
+    return chain_is_toy(params) || params->bits_rule == BITS_RETARGET_TESTNET4;
+}
+
 bool chain_has_segwit(const struct chain_params *params)
 {
     return params->bech32_prefix != NULL;

@@ -130,6 +130,8 @@ bool chain_is_toy(const struct chain_params *params);
 // True if a node without a daemon can make a valid block from the headers alone. Of the scrypt
 // chains, Litecoin needs its MWEB part, and the node has no headers of Dogecoin.
 bool chain_allows_empty_blocks(const struct chain_params *params);
+// True for toy chains, and for test networks on which some blocks have the least difficulty.
+bool chain_has_cheap_blocks(const struct chain_params *params);
 // False if the chain pays only P2PKH and P2SH, and its blocks have no witness data.
 bool chain_has_segwit(const struct chain_params *params);
 // subsidy(height) of protocol section 0, in satoshi.

@@ -7,8 +7,6 @@
 #include "node/mining/daemons.h"
 #include "node/mining/swarm/swarm.h"
 
-#define DAEMON_START_MS 5000 // for the first template of a daemon that has not failed
-#define FIRST_LOAN_MS   3000 // for a connected peer to lend a template
 // A delivered block is in the jobs of all nodes after SPREAD_MS. The shares from then until
 // DELIVERY_MS show whether it is.
 #define SPREAD_MS   15000
@@ -38,12 +36,10 @@ struct handed_over {
 struct coin_borrowing {
     enum coin coin;
     struct borrower_coin parts;
-    struct mono_time standby_until; // MONO_NEVER while the daemons have a template
-    struct block_template *in_use;  // NULL unless the work has a borrowed template
-    struct block_template *next;    // has arrived, and is not reported yet
+    struct block_template *in_use; // NULL unless the work has a borrowed template
+    struct block_template *next;   // has arrived, and is not reported yet
     struct token_bucket tips;
     struct mono_time expires_at; // of the work's template; MONO_NEVER: not the borrower's concern
-    struct error expiry_reason;
     struct ring handed_ring;
     struct handed_over handed[HANDED_MAX];
 };
@@ -76,13 +72,13 @@ static bool may_log(struct node_borrower *borrower)
 
 // States
 
-static bool is_allowed(const struct node_borrower *borrower, enum coin coin)
+bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin)
 {
     const struct node_core *core = borrower->core;
     return core->config->borrow_templates && (coin == COIN_OWN || core->pool->aux_chain != NULL);
 }
 
-bool borrower_is_needed(const struct node_borrower *borrower, enum coin coin)
+static bool is_in_demand(const struct node_borrower *borrower, enum coin coin)
 {
     enum borrow_state state = borrower->coins[coin].parts.status->state;
     return state == BORROW_SEEKING || state == BORROW_ACTIVE;
@@ -92,36 +88,21 @@ static void set_state(struct node_borrower *borrower, struct coin_borrowing *of,
                       enum borrow_state state)
 {
     struct borrow_status *status = of->parts.status;
-    bool was_needed = borrower_is_needed(borrower, of->coin);
+    bool was_needed = is_in_demand(borrower, of->coin);
     if (status->state == state)
         return;
     status->state = state;
     status->since = now_of(borrower).mono;
-    bool is_needed = borrower_is_needed(borrower, of->coin);
-    if (is_needed == was_needed)
-        return;
-    swarm_borrow(borrower->swarm, of->coin, is_needed);
-    // A daemon's tip follows with its template.
-    if (of->coin == COIN_OWN)
-        swarm_daemon_tip(borrower->swarm, is_needed ? NULL : &(struct hash256){{0}});
-}
-
-static void set_expiry(struct coin_borrowing *of, struct mono_time at, const char *reason)
-{
-    of->expires_at = at;
-    error_set(&of->expiry_reason, "%s", reason);
+    bool is_needed = is_in_demand(borrower, of->coin);
+    if (is_needed != was_needed)
+        swarm_borrow(borrower->swarm, of->coin, is_needed);
 }
 
 static void expire_like_daemon(struct node_borrower *borrower, struct coin_borrowing *of)
 {
     int64_t after_ms = of->coin == COIN_AUX ? DAEMONS_AUX_UNSAFE_AFTER_MS
                                             : daemons_unsafe_after_ms(borrower->core->config);
-    set_expiry(of, mono_after(now_of(borrower).mono, after_ms), BORROWER_NO_LENDER);
-}
-
-static bool has_template(const struct coin_borrowing *of)
-{
-    return of->in_use != NULL || of->next != NULL;
+    of->expires_at = mono_after(now_of(borrower).mono, after_ms);
 }
 
 static void forget_templates(struct coin_borrowing *of)
@@ -153,65 +134,42 @@ static void note_tip(struct coin_borrowing *of, const struct block_template *nex
     }
 }
 
-bool borrower_is_far_ahead(const struct node_borrower *borrower, const struct block_template *own)
-{
-    return borrower->coins[COIN_OWN].in_use != NULL && !block_template_is_borrowed(own) &&
-           borrower_check_is_old(borrower->core->sharechain, &own->prev);
-}
-
-void borrower_note_template(struct node_borrower *borrower, enum coin coin,
-                            struct block_template *block_template)
+void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wanted)
 {
     struct coin_borrowing *of = &borrower->coins[coin];
-    if (block_template == of->in_use)
+    bool is_allowed = borrower_is_allowed(borrower, coin);
+    if (is_wanted) {
+        if (!is_in_demand(borrower, coin))
+            set_state(borrower, of, BORROW_SEEKING);
         return;
-    if (of->in_use != NULL && !block_template_is_borrowed(block_template))
+    }
+    if (of->in_use != NULL && is_allowed)
         log_event(borrower->core->log, LOG_INFO, "borrow",
                   "coin daemon works, no longer borrowing templates",
                   LOG_TEXT("chain", chain_name(borrower, coin)));
     forget_templates(of);
-    note_tip(of, block_template, now_of(borrower));
-    if (block_template_is_borrowed(block_template)) {
-        of->in_use = block_template_hold(block_template);
-        expire_like_daemon(borrower, of);
-        set_state(borrower, of, BORROW_SEEKING);
-        return;
+    // The node will not see the lender's next tips.
+    for (size_t i = 0; i < of->handed_ring.count; i++) {
+        struct handed_over *handed = &of->handed[ring_at(&of->handed_ring, i, HANDED_MAX)];
+        if (handed->next_tip == NEXT_TIP_NONE)
+            handed->next_tip = NEXT_TIP_EXCUSES;
     }
-    of->standby_until = MONO_NEVER;
-    set_state(borrower, of, is_allowed(borrower, coin) ? BORROW_STANDBY : BORROW_OFF);
+    set_state(borrower, of, is_allowed ? BORROW_STANDBY : BORROW_OFF);
 }
 
-bool borrower_takes_over(struct node_borrower *borrower, enum coin coin, const char *reason)
+struct block_template *borrower_template(const struct node_borrower *borrower, enum coin coin)
+{
+    return borrower->coins[coin].in_use;
+}
+
+void borrower_continue(struct node_borrower *borrower, enum coin coin,
+                       struct block_template *block_template)
 {
     struct coin_borrowing *of = &borrower->coins[coin];
-    struct now now = now_of(borrower);
-    of->standby_until = now.mono;
-    if (has_template(of))
-        return true;
-    if (!is_allowed(borrower, coin))
-        return false;
-    if (!borrower_is_needed(borrower, coin))
-        set_state(borrower, of, BORROW_SEEKING);
-    struct mono_time until = mono_after(of->parts.status->since, FIRST_LOAN_MS);
-    if (mono_is_due(until, now))
-        return false;
-    set_expiry(of, until, reason);
-    return true;
-}
-
-static void follow_key_and_daemons(struct node_borrower *borrower, struct coin_borrowing *of,
-                                   struct now now)
-{
-    if (!is_allowed(borrower, of->coin)) {
-        if (has_template(of))
-            set_expiry(of, now.mono, "no working coin daemon, and borrowing is off");
-        block_template_release(of->next);
-        of->next = NULL;
-        set_state(borrower, of, BORROW_OFF);
-    } else if (!borrower_is_needed(borrower, of->coin)) {
-        bool has_none = mono_is_due(of->standby_until, now) || daemons_fail(of->parts.daemons);
-        set_state(borrower, of, has_none ? BORROW_SEEKING : BORROW_STANDBY);
-    }
+    forget_templates(of);
+    of->in_use = block_template_hold(block_template);
+    expire_like_daemon(borrower, of);
+    set_state(borrower, of, BORROW_SEEKING);
 }
 
 // Templates
@@ -250,7 +208,7 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
     struct coin_borrowing *of = &borrower->coins[coin];
     struct borrow_status *status = of->parts.status;
     struct now now = now_of(borrower);
-    if (!borrower_is_needed(borrower, coin))
+    if (!is_in_demand(borrower, coin))
         return; // the network learns that at the end of the turn
     block_template_release(of->next);
     of->next = block_template_decode(bytes->data, bytes->size, &lender->id.hash);
@@ -282,7 +240,6 @@ static struct mono_time report_next(struct coin_borrowing *of, struct now now)
     block_template_release(of->in_use);
     of->in_use = of->next;
     of->next = NULL;
-    of->parts.template_changed(of->parts.context, of->in_use, is_new_block);
     return MONO_NEVER;
 }
 
@@ -337,7 +294,7 @@ static void on_lender_left(void *context, enum coin coin, const struct loan_lend
 void borrower_share_became_valid(struct node_borrower *borrower, const struct new_share *share)
 {
     if (share->is_own || share->is_announced || share->is_fetched ||
-        !(borrower_is_needed(borrower, COIN_OWN) || borrower_is_needed(borrower, COIN_AUX)))
+        !(is_in_demand(borrower, COIN_OWN) || is_in_demand(borrower, COIN_AUX)))
         return;
     struct link_view tip;
     sharechain_tip(borrower->core->sharechain, &tip);
@@ -430,16 +387,11 @@ void borrower_turn_ended(struct node_borrower *borrower, struct now now)
     struct mono_time next = MONO_NEVER;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_borrowing *of = &borrower->coins[coin];
-        follow_key_and_daemons(borrower, of, now);
         next = mono_min(next, report_next(of, now));
         next = mono_min(next, judge_deliveries(borrower, of, now));
-        if (mono_is_due(of->expires_at, now)) {
+        if (mono_is_due(of->expires_at, now))
             forget_templates(of);
-            of->parts.work_unsafe(of->parts.context, of->expiry_reason.text);
-        }
         next = mono_min(next, of->expires_at);
-        if (of->parts.status->state == BORROW_STANDBY)
-            next = mono_min(next, of->standby_until);
     }
     net_timer_start(borrower->timer, next);
 }
@@ -458,11 +410,8 @@ struct node_borrower *borrower_new(const struct node_core *core,
     borrower->core = core;
     borrower->timer = net_timer_new(core->loop, on_timer, NULL);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        borrower->coins[coin] = (struct coin_borrowing){
-            .coin = coin,
-            .parts = coins[coin],
-            .standby_until = mono_after(now_of(borrower).mono, DAEMON_START_MS),
-            .expires_at = MONO_NEVER};
+        borrower->coins[coin] =
+            (struct coin_borrowing){.coin = coin, .parts = coins[coin], .expires_at = MONO_NEVER};
     return borrower;
 }
 

@@ -21,9 +21,7 @@ static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evid
 {
     // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
     // purpose, and a regtest makes hundreds in a second.
-    bool is_cheap =
-        chain_is_toy(evidence->chain) || evidence->chain->bits_rule == BITS_RETARGET_TESTNET4;
-    int64_t tolerated_s = is_cheap ? BLOCK_AHEAD_S : SLACK_S;
+    int64_t tolerated_s = chain_has_cheap_blocks(evidence->chain) ? BLOCK_AHEAD_S : SLACK_S;
     int64_t median_time = evidence->median_time;
     if (median_time != 0) {
         // The median time never falls along a chain, so the daemon has left the earlier blocks.

@@ -5,14 +5,15 @@
 
 #include "node/mining/blocks.h"
 #include "node/mining/borrow_status.h"
-#include "node/mining/daemons.h"
 #include "node/mining/self_check_result.h"
+#include "node/mining/sources.h"
 
 struct lender;
 struct self_check;
 
 struct coin_mining {
     struct node_daemons daemons;
+    struct coin_sources sources;
     struct node_blocks blocks;
     struct lender *lender;
     struct self_check *check;

@@ -147,7 +147,8 @@ bool daemons_fail(const struct node_daemons *daemons)
 
 bool daemons_are_current(const struct node_daemons *daemons)
 {
-    return !daemons_fail(daemons);
+    return !daemons_fail(daemons) && daemons->lag.state != LAG_SUSPECTED &&
+           daemons->lag.state != LAG_BEHIND;
 }
 
 void daemons_configure(const struct node_daemons *daemons)

@@ -11,7 +11,7 @@
 
 #include "node/base/error.h"
 #include "node/io/daemon/backend.h"
-#include "node/mining/core.h"
+#include "node/mining/chain_lag.h"
 
 #define NODE_DAEMONS_LEFT_MAX 8
 // Work for the pool's own chain continues, so the last template of the auxiliary chain may serve
@@ -33,6 +33,8 @@ struct node_daemons {
         struct mono_time until;
     } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
     size_t left_count;
+    struct chain_lag
+        lag; // of the daemon whose template is the newest; sources.c keeps it up to date
 };
 
 // Opens the configured daemons, in place of those in use; if it fails, they stay. Without the key

@@ -46,8 +46,11 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     const struct node_workbase *base = request->owner;
     const struct mint *mint = base->mint;
     struct share_info info;
-    if (base->aux_template == NULL && merged_refuses(work->merged, request->payee))
+    if (base->aux_template == NULL && stratum_group_of(request->payee) == STRATUM_BOTH_COINS &&
+        work_refuses_both_coins(work)) {
+        merged_log_refusal(work->merged);
         return false;
+    }
     const struct payee paid = jobs_payee(base, request->payee);
     if (request->is_solo || mint->is_alone) {
         solo_commitment(base, &paid, commitment, own_prefix);

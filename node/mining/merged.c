@@ -37,10 +37,8 @@ bool merged_open(struct node_merged *merged, struct error *error)
         return false;
     if (has_daemon && is_first)
         merged_await(merged);
-    if (!has_daemon && !block_template_is_borrowed(merged->block_template)) {
+    if (!has_daemon && !block_template_is_borrowed(merged->block_template))
         merged->awaited_until.ms = 0;
-        forget_template(merged);
-    }
     if (!has_daemon && !merged->core->config->borrow_templates) {
         log_event(
             merged->core->log, LOG_WARN, "merged",
@@ -55,19 +53,11 @@ bool merged_open(struct node_merged *merged, struct error *error)
     return true;
 }
 
-bool merged_continue(struct node_merged *merged, struct block_template *block_template)
+void merged_continue(struct node_merged *merged, struct block_template *block_template)
 {
-    merged->is_borrowing = block_template_is_borrowed(block_template);
-    if (!merged->is_borrowing) {
-        if (block_template == NULL ||
-            (merged->daemons->backend == NULL && !daemons_adopt(merged->daemons)))
-            return false;
-        backend_continue(merged->daemons->backend, block_template);
-    }
     swarm_aux_tip(merged->swarm, &block_template->prev, block_template->bits);
     merged->block_template = block_template_hold(block_template);
     merged->served = block_template->prev;
-    return true;
 }
 
 void merged_close(struct node_merged *merged)
@@ -75,19 +65,15 @@ void merged_close(struct node_merged *merged)
     forget_template(merged);
 }
 
-bool merged_set_template(struct node_merged *merged, struct block_template *block_template,
+void merged_set_template(struct node_merged *merged, struct block_template *block_template,
                          bool is_new_block)
 {
-    const struct block_template *before = merged->block_template;
-    bool is_new_source = before == NULL || !hash_equal(&before->lender, &block_template->lender);
-    if (is_new_source) // each source compares with its own last template
-        is_new_block = before == NULL || !hash_equal(&before->prev, &block_template->prev) ||
-                       before->bits != block_template->bits;
     forget_template(merged);
+    if (block_template == NULL)
+        return;
     merged->block_template = block_template_hold(block_template);
-    merged->is_borrowing = block_template_is_borrowed(block_template);
     if (!is_new_block)
-        return is_new_source; // else it has more fees, and the next job includes them
+        return;
     swarm_aux_tip(merged->swarm, &block_template->prev, block_template->bits);
     char prev[65];
     hash_to_display(&block_template->prev, prev);
@@ -95,31 +81,6 @@ bool merged_set_template(struct node_merged *merged, struct block_template *bloc
               LOG_I64("height", block_template->height), LOG_TEXT("prev", prev),
               LOG_U64("transactions", block_template->txs_count),
               LOG_U64("value_sats", block_template->coinbase_value));
-    return true;
-}
-
-void merged_drop_template(struct node_merged *merged, const char *reason)
-{
-    // merged_refuses tells of miners that are disconnected.
-    log_event(merged->core->log, LOG_ERROR, "merged",
-              merged->core->config->aux_required
-                  ? "no valid work of the auxiliary chain"
-                  : "no valid work of the auxiliary chain: miners earn the pool's own coin only",
-              LOG_TEXT("reason", reason));
-    forget_template(merged);
-}
-
-void merged_set_refused(struct node_merged *merged, bool is_refused)
-{
-    merged->is_refused = is_refused;
-    if (is_refused)
-        log_plain(merged->core->log, LOG_ERROR, "merged",
-                  "no work of the auxiliary chain while its daemon refuses the node's blocks");
-}
-
-bool merged_has_work(const struct node_merged *merged)
-{
-    return merged->block_template != NULL && !merged->is_refused;
 }
 
 bool merged_is_awaited(const struct node_merged *merged)
@@ -159,27 +120,23 @@ void merged_serve(struct node_merged *merged, const struct block_template *block
         return;
     bool is_good = target_expand(block_template->bits, &work->aux_target);
     assert(is_good); // every template has valid bits
-    work->is_new_aux_block = !hash_equal(&merged->served, &block_template->prev);
+    work->is_urgent = !hash_equal(&merged->served, &block_template->prev);
     merged->served = block_template->prev;
 }
 
 bool merged_is_required(const struct node_merged *merged)
 {
-    const struct config *config = merged->core->config;
-    bool has_source =
-        merged->daemons->backend != NULL || (merged->is_borrowing && config->borrow_templates);
-    return has_source && config->aux_required && !merged_is_awaited(merged);
+    return merged->daemons->backend != NULL && merged->core->config->aux_required &&
+           mono_is_due(merged->awaited_until, net_loop_now(merged->core->loop));
 }
 
-bool merged_refuses(struct node_merged *merged, const struct payee *payee)
+void merged_log_refusal(struct node_merged *merged)
 {
-    bool is_refused = payee->aux.size > 0 && merged_is_required(merged);
-    if (is_refused && log_take_turn(&merged->log_again_at, net_loop_now(merged->core->loop)))
+    if (log_take_turn(&merged->log_again_at, net_loop_now(merged->core->loop)))
         log_event(merged->core->log, LOG_ERROR, "merged",
                   "no template of the auxiliary chain, disconnecting miners with an address there",
                   LOG_TEXT("what_to_do", "check the daemon of aux-daemon; with aux-required = 0 "
                                          "miners continue and earn the pool's own coin only"));
-    return is_refused;
 }
 
 void merged_block_arrived(struct node_merged *merged, const struct hash256 *share,

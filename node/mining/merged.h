@@ -1,4 +1,4 @@
-// Merged mining (protocol section 9): keeps the newest template of the auxiliary chain, which
+// Merged mining (protocol section 9): keeps the chosen template of the auxiliary chain, which
 // work.c puts into every job. Without one, miners earn the pool's own coin only.
 // own_shares.c submits the blocks.
 #ifndef SHOAL_NODE_MINING_MERGED_H
@@ -11,7 +11,6 @@
 
 struct chain_block;
 struct node_daemons;
-struct payee;
 struct stratum_work;
 struct swarm;
 
@@ -21,9 +20,7 @@ struct node_merged {
     struct swarm *swarm;
     struct node_daemons *daemons; // of the auxiliary chain
     // State
-    struct block_template *block_template; // the newest; NULL: none
-    bool is_refused;   // the daemon refuses the blocks made of it, so miners do not get it
-    bool is_borrowing; // the newest template was borrowed, also if it has expired
+    struct block_template *block_template; // the chosen one; NULL: none
     // Until then no miner is refused, and the first work waits for the auxiliary daemon, because it
     // may answer a little later than the other.
     struct mono_time awaited_until;
@@ -35,18 +32,13 @@ struct node_merged {
 // Opens the configured daemons of the auxiliary chain, in place of those in use.
 // Returns false if they make no sense in this pool.
 bool merged_open(struct node_merged *merged, struct error *error);
-// A step of work_continue. block_template may be NULL. True if it is kept.
-bool merged_continue(struct node_merged *merged, struct block_template *block_template);
+// A step of work_continue.
+void merged_continue(struct node_merged *merged, struct block_template *block_template);
 void merged_close(struct node_merged *merged);
 
-// Keeps a template of the daemon or a lender. True if miners need new work for it.
-bool merged_set_template(struct node_merged *merged, struct block_template *block_template,
+// Keeps the template that the plan has chosen; NULL: none.
+void merged_set_template(struct node_merged *merged, struct block_template *block_template,
                          bool is_new_block);
-// No daemon confirms the template any more.
-void merged_drop_template(struct node_merged *merged, const char *reason);
-void merged_set_refused(struct node_merged *merged, bool is_refused);
-// True if jobs get a block of the auxiliary chain.
-bool merged_has_work(const struct node_merged *merged);
 
 // A peer sent a block of the auxiliary chain that this share proves. It fits the share, and our
 // daemon knows its parent.
@@ -63,10 +55,9 @@ bool merged_work(struct node_merged *merged, struct aux_work *aux);
 void merged_serve(struct node_merged *merged, const struct block_template *block_template,
                   struct stratum_work *work);
 // True if miners with an address on the auxiliary chain need a template of it (aux-required).
-// Without a daemon they do only after a lender has supplied one.
+// That concerns only the owner's own daemon: a lender that leaves must not stop them.
 bool merged_is_required(const struct node_merged *merged);
-// True if a miner gets no work without a template and must fail over: it has an address on the
-// auxiliary chain (aux-required).
-bool merged_refuses(struct node_merged *merged, const struct payee *payee);
+// Logs that such a miner is disconnected, once a minute at most.
+void merged_log_refusal(struct node_merged *merged);
 
 #endif

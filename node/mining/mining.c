@@ -12,6 +12,7 @@ static void on_share_became_valid(void *context, const struct new_share *news)
                   news->is_announced ? "share became a link" : "new share", LOG_TEXT("id", text));
     }
     swarm_share_became_valid(mining->swarm, news);
+    chain_lag_note_share(&mining->coins[COIN_AUX].daemons.lag, news);
     borrower_share_became_valid(mining->borrower, news);
     if (!news->is_announced)
         core_publish(mining->core, &(struct event){.kind = EVENT_GRAIN, .grain = news});
@@ -68,7 +69,7 @@ static void on_block_arrived(void *context, const struct hash256 *share,
 {
     struct mining *mining = context;
     // The network relays the block. A daemon that returns gets it from the coin's own peers.
-    if (mining->coins[block->coin].borrowing.state == BORROW_ACTIVE)
+    if (mining->work.plan.coins[block->coin].source == WORK_SOURCE_PEERS)
         return;
     if (block->coin == COIN_AUX)
         merged_block_arrived(&mining->merged, share, block);
@@ -96,19 +97,20 @@ static enum loan_receipt on_block_handed_over(void *context, enum coin coin,
     return lender_complete(mining->coins[coin].lender, bytes);
 }
 
-// Templates go to the work, and results of blocks to the list of their coin.
+// Templates go to the sources of their coin, results of blocks to its list, and headers to the
+// work.
 static struct backend_events daemon_events(struct mining *mining, enum coin coin)
 {
-    bool is_aux = coin == COIN_AUX;
     struct backend_events events = {
-        .context = &mining->work,
-        .template_changed = is_aux ? work_aux_template_changed : work_template_changed,
-        .work_unsafe = is_aux ? work_aux_unsafe : work_unsafe,
+        .context = &mining->coins[coin].sources,
+        .template_changed = sources_template_changed,
+        .work_unsafe = sources_template_expired,
         .blocks_context = &mining->coins[coin].blocks,
         .block_result = blocks_result,
     };
-    if (is_aux)
+    if (coin == COIN_AUX)
         return events;
+    events.headers_context = &mining->work;
     // With MWEB no block can be made without a template.
     events.tip_changed = mining->core->pool->chain->has_mweb ? NULL : work_tip_changed;
     events.headers_arrived = work_headers_arrived;
@@ -117,34 +119,29 @@ static struct backend_events daemon_events(struct mining *mining, enum coin coin
     return events;
 }
 
-static void init_coin(struct mining *mining, enum coin coin, struct node_daemons *daemons,
-                      struct node_blocks *blocks)
+static void init_coin(struct mining *mining, enum coin coin)
 {
-    *daemons = (struct node_daemons){
+    struct coin_mining *of = &mining->coins[coin];
+    of->daemons = (struct node_daemons){
         .core = mining->core, .coin = coin, .events = daemon_events(mining, coin)};
-    *blocks = (struct node_blocks){.core = mining->core,
-                                   .stopwatch = &mining->stopwatch,
-                                   .daemons = daemons,
-                                   .books = mining->books,
-                                   .coin = coin};
-    blocks_open(blocks);
+    of->sources = (struct coin_sources){
+        .daemons = &of->daemons, .borrower = mining->borrower, .books = mining->books};
+    of->blocks = (struct node_blocks){.core = mining->core,
+                                      .stopwatch = &mining->stopwatch,
+                                      .daemons = &of->daemons,
+                                      .books = mining->books,
+                                      .coin = coin};
+    sources_open(&of->sources);
+    blocks_open(&of->blocks);
+    of->lender = lender_new(mining->core, mining->swarm, &of->daemons);
 }
 
 static struct node_borrower *make_borrower(struct mining *mining)
 {
-    const struct borrower_coin coins[COINS_COUNT] = {
-        [COIN_OWN] = {.daemons = &mining->coins[COIN_OWN].daemons,
-                      .blocks = &mining->coins[COIN_OWN].blocks,
-                      .status = &mining->coins[COIN_OWN].borrowing,
-                      .context = &mining->work,
-                      .template_changed = work_template_changed,
-                      .work_unsafe = work_template_expired},
-        [COIN_AUX] = {.daemons = &mining->coins[COIN_AUX].daemons,
-                      .blocks = &mining->coins[COIN_AUX].blocks,
-                      .status = &mining->coins[COIN_AUX].borrowing,
-                      .context = &mining->work,
-                      .template_changed = work_aux_template_changed,
-                      .work_unsafe = work_aux_template_expired}};
+    struct borrower_coin coins[COINS_COUNT];
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        coins[coin] = (struct borrower_coin){.blocks = &mining->coins[coin].blocks,
+                                             .status = &mining->coins[coin].borrowing};
     return borrower_new(mining->core, coins);
 }
 
@@ -153,8 +150,6 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     *mining = (struct mining){
         .core = core, .books = books, .stopwatch = {.core = core, .clock = net_clock_ns}};
     struct stopwatch *stopwatch = &mining->stopwatch;
-    init_coin(mining, COIN_OWN, &mining->coins[COIN_OWN].daemons, &mining->coins[COIN_OWN].blocks);
-    init_coin(mining, COIN_AUX, &mining->coins[COIN_AUX].daemons, &mining->coins[COIN_AUX].blocks);
     mining->borrower = make_borrower(mining);
     const struct swarm_events events = {.context = mining,
                                         .borrower = borrower_events(mining->borrower),
@@ -166,8 +161,8 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     struct swarm *swarm = swarm_new(core, stopwatch, &events);
     mining->swarm = swarm;
     borrower_connect(mining->borrower, swarm);
-    mining->coins[COIN_OWN].lender = lender_new(core, swarm, &mining->coins[COIN_OWN].daemons);
-    mining->coins[COIN_AUX].lender = lender_new(core, swarm, &mining->coins[COIN_AUX].daemons);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        init_coin(mining, coin);
     mining->chain_watch = (struct chain_watch){.core = core};
     mining->clock = (struct node_clock){.core = core, .swarm = swarm};
     mining->merged = (struct node_merged){
@@ -191,8 +186,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                       .stratum = mining->miners.stratum,
                                       .feeds = mining->miners.feeds,
                                       .swarm = swarm,
-                                      .daemons = &mining->coins[COIN_OWN].daemons,
-                                      .borrower = mining->borrower,
+                                      .coins = mining->coins,
                                       .merged = &mining->merged,
                                       .clock = &mining->clock};
     work_open(&mining->work);
@@ -203,23 +197,16 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
 
 bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *error)
 {
-    if (coin == COIN_AUX) {
-        if (!merged_open(&mining->merged, error))
-            return false;
-        self_check_daemons_changed(mining->coins[coin].check);
-        blocks_resume(&mining->coins[COIN_AUX].blocks);
-        if (mining->core->pool->aux_chain != NULL &&
-            mining->coins[COIN_AUX].daemons.backend == NULL)
-            work_want(&mining->work); // without the template of the former daemon
-        return true;
-    }
-    bool is_change = mining->coins[COIN_OWN].daemons.backend != NULL;
-    if (!daemons_open(&mining->coins[COIN_OWN].daemons, error))
+    struct coin_mining *of = &mining->coins[coin];
+    if (coin == COIN_AUX ? !merged_open(&mining->merged, error)
+                         : !daemons_open(&of->daemons, error))
         return false;
-    if (is_change)
+    if (coin == COIN_OWN)
         work_daemons_changed(&mining->work);
-    self_check_daemons_changed(mining->coins[coin].check);
-    blocks_resume(&mining->coins[COIN_OWN].blocks);
+    if (of->daemons.backend == NULL)
+        sources_drop_own(&of->sources);
+    self_check_daemons_changed(of->check);
+    blocks_resume(&of->blocks);
     return true;
 }
 
@@ -269,39 +256,40 @@ static void commit_shares(struct mining *mining, struct now now)
     store_flush(mining->core->store);
 }
 
-static void lend(struct mining *mining, struct now now)
+// Templates go to borrowers before the own jobs are made, which takes longer.
+static void follow_plan(struct mining *mining, struct now now)
 {
-    const struct node_work *work = &mining->work;
-    const struct node_merged *merged = &mining->merged;
-    lender_turn_ended(mining->coins[COIN_OWN].lender,
-                      work->is_refused ? NULL : work->block_template, now);
-    lender_turn_ended(mining->coins[COIN_AUX].lender,
-                      merged->is_refused ? NULL : merged->block_template, now);
+    struct node_work *work = &mining->work;
+    struct coin_mining *aux = &mining->coins[COIN_AUX];
+    if (aux->sources.own != NULL && daemons_adopt(&aux->daemons))
+        blocks_resume(&aux->blocks);
+    borrower_turn_ended(mining->borrower, now);
+    work_follow_sources(work);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_mining *of = &mining->coins[coin];
+        self_check_turn_ended(of->check, now);
+        lender_turn_ended(of->lender, work->plan.coins[coin].may_lend ? of->sources.own : NULL,
+                          now);
+    }
+    if (work->is_wanted)
+        work_make(work);
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)
 {
     commit_shares(mining, now);
-    if (mining->merged.block_template != NULL && !mining->merged.is_borrowing &&
-        daemons_adopt(&mining->coins[COIN_AUX].daemons))
-        blocks_resume(&mining->coins[COIN_AUX].blocks);
     if (!mining->core->is_stopping)
-        borrower_turn_ended(mining->borrower, now);
-    for (size_t i = 0; i < COINS_COUNT && !mining->core->is_stopping; i++)
-        self_check_turn_ended(mining->coins[i].check, now);
-    lend(mining, now);
-    if (mining->work.is_wanted && !mining->core->is_stopping)
-        work_make(&mining->work);
+        follow_plan(mining, now);
     stratum_defer_jobs(mining->miners.stratum, work_is_almost_replaced(&mining->work));
     if (!stratum_owes_clean_jobs(mining->miners.stratum))
         stopwatch_work_sent(&mining->stopwatch);
     chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
     miners_deadline(&mining->miners);
     follow_books(mining, now);
-    blocks_turn_ended(&mining->coins[COIN_OWN].blocks, mining->chain_watch.is_synced, now);
-    blocks_turn_ended(&mining->coins[COIN_AUX].blocks, mining->chain_watch.is_synced, now);
-    daemons_turn_ended(&mining->coins[COIN_OWN].daemons, now);
-    daemons_turn_ended(&mining->coins[COIN_AUX].daemons, now);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        blocks_turn_ended(&mining->coins[coin].blocks, mining->chain_watch.is_synced, now);
+        daemons_turn_ended(&mining->coins[coin].daemons, now);
+    }
     swarm_turn_ended(mining->swarm, now);
     stopwatch_turn_ended(&mining->stopwatch, net_loop_idle_ns(mining->core->loop));
 }
@@ -312,7 +300,7 @@ void mining_store_woken(struct mining *mining)
     stopwatch_store_woken(&mining->stopwatch, core->store);
     stratum_release(mining->miners.stratum, store_durable(core->store), net_loop_now(core->loop));
     swarm_store_woken(mining->swarm);
-    if (mining->work.is_paused_for_store)
+    if (mining->work.facts.is_disk_full)
         work_want(&mining->work);
 }
 
@@ -325,17 +313,18 @@ void mining_stop(struct mining *mining)
 
 void mining_close(struct mining *mining)
 {
-    for (size_t i = 0; i < COINS_COUNT; i++)
-        self_check_free(mining->coins[i].check);
-    daemons_close(&mining->coins[COIN_OWN].daemons);
-    daemons_close(&mining->coins[COIN_AUX].daemons);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        self_check_free(mining->coins[coin].check);
+        daemons_close(&mining->coins[coin].daemons);
+        sources_drop_own(&mining->coins[coin].sources);
+    }
     miners_close(&mining->miners);
     merged_close(&mining->merged);
     work_close(&mining->work);
     swarm_free(mining->swarm); // after the parts that use it
     borrower_free(mining->borrower);
-    lender_free(mining->coins[COIN_OWN].lender);
-    lender_free(mining->coins[COIN_AUX].lender);
-    blocks_close(&mining->coins[COIN_OWN].blocks);
-    blocks_close(&mining->coins[COIN_AUX].blocks);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        lender_free(mining->coins[coin].lender);
+        blocks_close(&mining->coins[coin].blocks);
+    }
 }

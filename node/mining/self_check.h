@@ -37,6 +37,7 @@
 #include "node/mining/self_check_result.h"
 #include "node/mining/work.h"
 
+struct node_daemons;
 struct self_check;
 
 // Borrows its arguments, and keeps *result up to date.

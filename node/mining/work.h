@@ -1,6 +1,13 @@
-// Creates the work of this node's miners: template -> mint -> job -> every session. Runs on a new
-// block, on a new link and every 30 s. Events of the daemons, the borrower and the share-chain
-// request new work; the end of the loop's turn creates it.
+// Creates the work of this node's miners: facts -> plan -> template -> mint -> job -> every
+// session. Events only change facts or request new work. The end of the loop's turn then has two
+// steps:
+//
+//   work_follow_sources  always: takes the template that the plan chooses for each coin
+//   work_make            on a new block, link or plan, and every 30 s: moves the miners as the plan
+//                        says, and makes their jobs. Without jobs, it runs every second
+//
+// Only work_choice.h decides. If no jobs can be made of a new template, miners keep their last ones
+// for up to a minute; then that failure becomes a fact.
 #ifndef SHOAL_NODE_MINING_WORK_H
 #define SHOAL_NODE_MINING_WORK_H
 
@@ -10,13 +17,12 @@
 #include "node/mining/core.h"
 #include "node/mining/grain_shift.h"
 #include "node/mining/surge.h"
-#include "stratum/stratum.h"
+#include "node/mining/work_choice.h"
 
-struct node_borrower;
+struct coin_mining;
 struct feeds;
 struct net_timer;
 struct node_clock;
-struct node_daemons;
 struct node_merged;
 struct stopwatch;
 struct swarm;
@@ -38,12 +44,14 @@ struct node_work {
     struct stratum *stratum;
     struct feeds *feeds;
     struct swarm *swarm;
-    struct node_daemons *daemons;
-    struct node_borrower *borrower;
+    struct coin_mining *coins; // COINS_COUNT of them
     struct node_merged *merged;
     struct node_clock *clock;
     // State
-    struct block_template *block_template; // the newest; NULL before the first
+    struct work_facts facts;
+    struct work_plan plan; // of these facts
+    struct net_timer *facts_timer;
+    struct block_template *block_template; // the chosen one; NULL: none
     bool is_template_new;                  // no work has been served on it
     struct hash256 new_tip;                // of the daemon, while its header is fetched; zero: none
     struct mint *mint;                     // the newest; NULL before the first
@@ -51,25 +59,21 @@ struct node_work {
     struct surge surge;
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
-    struct net_timer *timer;   // next renewal or retry
-    struct mono_time renew_at; // of the work that is served
-    bool is_wanted;            // create new work at the end of this turn
-    bool is_drained;           // the operator has sent the miners away
-    bool is_refused;           // the daemon refuses the blocks of this work (self_check.h)
-    bool is_paused_for_store;
+    struct net_timer *timer;    // next renewal or retry
+    struct mono_time renew_at;  // of the work that is served
+    bool is_wanted;             // create new work at the end of this turn
+    bool is_loan_broken;        // a lender may have forgotten the templates of the present jobs
     struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;
     bool is_fetching_headers;
     // Since when the template is newer than the work served; or MONO_NEVER
     struct mono_time stale_since;
-    struct mono_time short_chain_since; // since when peers have a longer chain; or MONO_NEVER
     // Counted while a share of this node is wanted as proof of work
     uint64_t jobs_made;
     // The last log lines, and when each may be repeated.
     enum mint_result mint_logged;
     struct mono_time mint_log_again_at;
-    const char *refusal_logged; // why no work is created; NULL if it is
-    const char *solo_logged;    // why all work is solo; NULL if it is not
+    struct work_plan logged;
     struct mono_time chain_log_again_at;
 };
 
@@ -89,18 +93,15 @@ void work_daemons_changed(struct node_work *work);
 // The daemon has accepted a block: miners get an empty block on it until its template arrives. That
 // takes the daemon tens of milliseconds.
 void work_tip_changed(void *context, const struct hash256 *tip);
-void work_template_changed(void *context, struct block_template *block_template, bool is_new_block);
-void work_unsafe(void *context, const char *reason);
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count);
 bool work_has_header(void *context, const struct hash256 *id);
 void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result);
-// The same two of the auxiliary chain.
-void work_aux_template_changed(void *context, struct block_template *block_template,
-                               bool is_new_block);
-void work_aux_unsafe(void *context, const char *reason);
-// The borrower reports its templates by the same events as the daemons, and their end by these.
-void work_template_expired(void *context, const char *reason);
-void work_aux_template_expired(void *context, const char *reason);
+void work_fetch_headers(struct node_work *work, const struct hash256 *tip);
+// Asks the daemon for a stored header that is damaged; for the same one once a minute.
+void work_fetch_lost_header(struct node_work *work, struct now now);
+
+// Renews the facts of the sources and the plan, and requests new work if miners need it.
+void work_follow_sources(struct node_work *work);
 // Creates new work from the newest template and the best link, or logs why it cannot.
 void work_make(struct node_work *work);
 // Creates the same work without serving it, also while its blocks are refused. It has a block of
@@ -111,9 +112,8 @@ enum trace_source work_template_source(const struct block_template *block_templa
 uint32_t work_time(const struct node_workbase *base);
 // While the daemon of a coin refuses the node's blocks, miners are treated as if it were down.
 void work_set_refused(struct node_work *work, enum coin coin, bool is_refused);
-// Stops serving work until work_make succeeds again. Miners get the work of a fall-back pool, if
-// one is configured; else they are disconnected and fail over.
-void work_stop(struct node_work *work, const char *reason);
+// True while miners with an address on the auxiliary chain are disconnected for lack of its work.
+bool work_refuses_both_coins(const struct node_work *work);
 // Asks miners to reconnect elsewhere (client.reconnect), and serves none until work_undrain.
 void work_drain(struct node_work *work);
 void work_undrain(struct node_work *work);

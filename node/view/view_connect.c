@@ -166,11 +166,9 @@ void view_connect(const struct view *view, const struct connect_question *questi
                   struct view_connect *page)
 {
     const struct node_miners *miners = &view->mining->miners;
-    const struct node_merged *merged = &view->mining->merged;
     *page = (struct view_connect){.algorithm = pow_algorithm(view->pool->chain->pow)->name,
                                   .has_aux_daemon = view_mines_coin(view, COIN_AUX),
-                                  .is_aux_refused =
-                                      !merged_has_work(merged) && merged_is_required(merged),
+                                  .is_aux_refused = work_refuses_both_coins(&view->mining->work),
                                   .question = question,
                                   .now = view_now(view)};
     if (miners->certificate == NULL && miners->tls != NULL)

@@ -1,7 +1,6 @@
 #include "node/view/view_network.h"
 #include <stdio.h>
 #include "node/base/text/units.h"
-#include "node/mining/upstream/feeds.h"
 #include "node/view/view_proxy.h"
 #include "node/view/view_state.h"
 
@@ -60,10 +59,8 @@ void view_sync_progress(const struct sync_stats *sync, char text[VIEW_PROGRESS_S
 static void find_stop(const struct view *view, struct view_sharechain *chain)
 {
     struct swarm_problem problem = find_problem(view);
-    struct feeds_view feeds;
-    feeds_view(view->mining->miners.feeds, &feeds);
-    const char *drained = work_drain_reason(&view->mining->work);
-    const char *stopped = drained != NULL ? drained : feeds.reason;
+    const struct work_plan *plan = &view->mining->work.plan;
+    const char *stopped = plan->jobs == WORK_JOBS_NONE ? plan->text : NULL;
     chain->may_mint = !problem.stops_work && stopped == NULL;
     if (problem.stops_work)
         error_set(&chain->problem, "%s. %s", problem.text, problem.advice);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
+#include "node/mining/upstream/feeds.h"
 #include "node/view/problem_search.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_certificate.h"
@@ -63,7 +64,8 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
     if (borrowing.own != OWN_DAEMON_SYNCING || network.peers == 0)
         return;
     problem_end_sentence(&search->advice);
-    write_text(&search->advice, " To mine meanwhile, set borrow-templates = 1.");
+    write_format(&search->advice, " To mine meanwhile, set borrow-templates = 1%s.",
+                 borrowing.allows_empty_blocks ? "" : " with a lender that you trust");
 }
 
 static void find_own_daemons(struct problem_search *search, const struct backend_view *daemons)
@@ -97,9 +99,11 @@ static void find_clock_and_daemons(struct problem_search *search, const struct c
 // What it means for miners that the node has no work of the auxiliary chain.
 static const char *aux_loss_effect(const struct view *view)
 {
-    return view->config->aux_required
-               ? "Miners with an address on that chain switch to their backup pool."
-               : "Miners earn the pool's own coin only.";
+    if (!view->config->aux_required)
+        return "Miners earn the pool's own coin only.";
+    return view->mining->work.facts.pools == POOLS_OFFER_USABLE
+               ? "Miners with an address on that chain use a fall-back pool."
+               : "Miners with an address on that chain switch to their backup pool.";
 }
 
 // Daemons that are slow at the start count, too, once miners get work without their template.
@@ -126,6 +130,41 @@ static void find_aux_daemons(struct problem_search *search)
                                               .coin = COIN_AUX,
                                               .is_error = search->view->config->aux_required &&
                                                           !is_borrowing});
+}
+
+static const char *lag_effect(const struct view *view, enum coin coin)
+{
+    const struct work_plan *plan = &view->mining->work.plan;
+    if (plan->coins[coin].source == WORK_SOURCE_PEERS)
+        return "Miners get their work from peers meanwhile.";
+    if (plan->supply[coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN] == SUPPLY_RESERVE)
+        return "Miners use a fall-back pool meanwhile, if one serves them.";
+    return "Miners still work on its old tip, and a block that they find there would be lost.";
+}
+
+static void find_daemon_behind(struct problem_search *search, enum coin coin)
+{
+    const struct node_work *work = &search->mining->work;
+    const struct chain_lag *lag = &search->mining->coins[coin].daemons.lag;
+    if (work->facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
+        return;
+    write_format(&search->text, "The %s daemon does not get new blocks. ",
+                 problem_coin_title(search, coin));
+    if (coin == COIN_AUX)
+        write_format(&search->text,
+                     "It is at block %" PRId64 ", and has received none for over 20 minutes.",
+                     lag->height);
+    else
+        write_format(&search->text,
+                     "It is at block %" PRId64 ", and the pool is at block %" PRId64 ".",
+                     lag->height, lag->pool_height);
+    write_format(&search->advice,
+                 "Check that the daemon has peers and is up to date, and restart it. %s",
+                 lag_effect(search->view, coin));
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_BEHIND,
+                                              .coin = coin,
+                                              .is_error = work->plan.coins[coin].source ==
+                                                          WORK_SOURCE_DAEMON});
 }
 
 // A slow daemon that another one has replaced does not affect miners.
@@ -256,12 +295,26 @@ static void find_rule_change(struct problem_search *search)
                                                          .advice = rules.advice});
 }
 
+static void find_refused_name(struct problem_search *search)
+{
+    struct feeds_view feeds;
+    feeds_view(search->mining->miners.feeds, &feeds);
+    if (!feeds.is_name_refused)
+        return;
+    write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
+    write_text(&search->advice, "That miner earns nothing there. The log has the pool's reason. If "
+                                "it lasts, check upstream-url and upstream-user.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
+}
+
 static void find_rejecting_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];
     const char *words;
-    if (!view_upstream_rejecting(search->view, host, &words))
+    if (!view_upstream_rejecting(search->view, host, &words)) {
+        find_refused_name(search);
         return;
+    }
     write_format(&search->text, "Fall-back to %s failed: %s", host, words);
     write_text(&search->advice,
                "Miners use the next fall-back pool, the node's own work or their backup pool, and "
@@ -306,9 +359,16 @@ static void find_partial_split(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
 }
 
+// A node that is alone keeps its solo jobs in reserve while a fall-back pool serves the miners.
+static bool is_mining_solo(const struct view *view)
+{
+    char host[VIEW_HOST_SIZE];
+    return work_is_alone(&view->mining->work) && !view_upstream_host(view, host);
+}
+
 static void find_solo(struct problem_search *search)
 {
-    if (!work_is_alone(&search->mining->work))
+    if (!is_mining_solo(search->view))
         return;
     write_text(&search->text, "Miners mine solo.");
     write_text(&search->advice, "A block pays only the miner that finds it. Miners return to the "
@@ -406,6 +466,11 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
+    if (problem_is_loan_undecided(view, kind, coin))
+        return true;
+    if (kind == PROBLEM_DAEMON_BEHIND)
+        return view_has_daemon(view, coin) &&
+               view->mining->coins[coin].daemons.lag.state != LAG_NONE;
     bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED &&
                             kind != PROBLEM_BLOCK_LOST;
     bool is_mined = view_has_daemon(view, coin);
@@ -497,6 +562,7 @@ static void find_all(struct problem_search *search)
     find_disk(search);
     find_clock_and_daemons(search, &clock, &daemons);
     for_each_coin(search, find_refused_work);
+    for_each_coin(search, find_daemon_behind);
     find_headers(search, &daemons);
     bool is_slow = find_slow_daemon(search, COIN_OWN);
     if (has_begun)
@@ -565,7 +631,7 @@ static void visit_first(void *context, const struct view_problem *problem)
     if (!problem->names_upstream && view_upstream_host(banner->view, host)) {
         write_format(&text, " Miners work for %s.", host);
         shown.is_error = false;
-    } else if (problem->kind != PROBLEM_SOLO && work_is_alone(&banner->view->mining->work)) {
+    } else if (problem->kind != PROBLEM_SOLO && is_mining_solo(banner->view)) {
         write_text(&text, " Miners mine solo.");
     }
     shown.text = problem_finish(&text);

@@ -76,7 +76,7 @@ const struct operate_action operate_new_block = {
 
 static bool check_drain(struct operation *operation)
 {
-    return !operation->operate->mining->work.is_drained ||
+    return !operation->operate->mining->work.facts.is_drained ||
            api_problem_set(&operation->task.change.problem, 409, NULL,
                            "The node is already drained.");
 }
@@ -123,7 +123,7 @@ const struct operate_action operate_drain = {
 
 static bool check_undrain(struct operation *operation)
 {
-    return operation->operate->mining->work.is_drained ||
+    return operation->operate->mining->work.facts.is_drained ||
            api_problem_set(&operation->task.change.problem, 409, NULL, "The node is not drained.");
 }
 

@@ -97,13 +97,14 @@ struct backend_events {
     // block_template_hold to keep it.
     void (*template_changed)(void *context, struct block_template *block_template,
                              bool is_new_block);
+    // No daemon confirmed the tip for unsafe_after_ms: the template has expired. Work is safe again
+    // with the next template_changed.
+    void (*work_unsafe)(void *context, const char *reason);
+    void *headers_context; // of the four events below
     // The daemon in use has accepted a new block, whose template follows; backend_fetch_headers
     // gets its header first. The same tip is reported once, and an older one may follow a newer
     // one. NULL: the owner can do nothing without the template.
     void (*tip_changed)(void *context, const struct hash256 *tip);
-    // No daemon confirmed the tip for unsafe_after_ms: disconnect the miners. Work is safe again
-    // with the next template_changed.
-    void (*work_unsafe)(void *context, const char *reason);
     // `count` headers of HEADER_SIZE bytes, ascending, each the child of the previous one.
     void (*headers_arrived)(void *context, const uint8_t *headers, size_t count);
     // Called during a fetch: true if the header is known already.
@@ -154,6 +155,19 @@ bool backend_is_parsing(const struct backend *backend);
 // A program reports that a daemon has a new tip. Polls the daemon in use at once, unless its
 // templates build on that tip already. Only the daemon's answer counts.
 void backend_check_tip(struct backend *backend, const struct hash256 *reported);
+
+#define REFUSED_BRANCHES_MAX 8
+// The highest branches that a daemon calls invalid or parked.
+struct refused_branches {
+    struct refused_tip {
+        int64_t height;
+        struct hash256 id;
+    } tips[REFUSED_BRANCHES_MAX];
+    size_t count;
+};
+// Those of the daemon in use; NULL until it has been asked. It is asked once a minute for as long
+// as this function is called.
+const struct refused_branches *backend_refused_branches(struct backend *backend);
 
 enum daemon_state {
     DAEMON_CHECKING, // no answer yet

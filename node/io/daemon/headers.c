@@ -45,7 +45,7 @@ static void finish(struct backend *backend, enum headers_result result)
     log_once(backend, "");
     struct hash256 tip = headers->tip;
     backend_wake(backend); // a template may wait for the header
-    backend->events.headers_finished(backend->events.context, &tip, result);
+    backend->events.headers_finished(backend->events.headers_context, &tip, result);
 }
 
 // The daemon's chain has changed: starts again from its tip, a few times.
@@ -62,14 +62,14 @@ static void restart(struct backend *backend)
 
 static bool is_known(struct backend *backend, const struct hash256 *id)
 {
-    return backend->events.has_header(backend->events.context, id);
+    return backend->events.has_header(backend->events.headers_context, id);
 }
 
 // False if the receiver has requested another tip meanwhile.
 static bool deliver(struct backend *backend, const uint8_t *bytes, size_t count)
 {
     uint64_t generation = backend->headers.generation;
-    backend->events.headers_arrived(backend->events.context, bytes, count);
+    backend->events.headers_arrived(backend->events.headers_context, bytes, count);
     return generation == backend->headers.generation && backend->headers.is_wanted;
 }
 

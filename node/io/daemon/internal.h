@@ -38,6 +38,13 @@ struct daemon_lag {
     int64_t dead_end;         // height of headers that the network does not build on; 0: none
 };
 
+// The last answer to getchaintips (branches.c).
+struct daemon_branches {
+    struct refused_branches refused;
+    bool is_wanted; // after the next probe
+    struct mono_time again_at, valid_until;
+};
+
 // The best comes first.
 enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_BEHIND, RANK_FAILED };
 
@@ -67,6 +74,7 @@ struct coin_daemon {
     // It may be checking a proposal, also one that was cancelled, and answer nothing else.
     struct mono_time proposal_until;
     struct daemon_lag lag;
+    struct daemon_branches branches;
     int64_t height;
     int64_t headers_height; // 0 if it does not report it
     struct hash256 tip;
@@ -305,5 +313,8 @@ void submit_add_deadlines(const struct backend *backend, struct mono_time *next,
 void submit_hurry(struct backend *backend, const struct coin_daemon *daemon);
 void submit_clear(struct backend *backend);
 size_t submit_pending_count(const struct backend *backend);
+
+// branches.c. Call it at the end of a probe; it asks only if the answer is needed.
+void branches_request(struct coin_daemon *daemon);
 
 #endif

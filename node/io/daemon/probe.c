@@ -46,44 +46,6 @@ static void on_tip_header(void *context, const struct daemon_answer *answer)
     backend_wake(daemon->backend);
 }
 
-static bool is_parked(struct json_value tips, int64_t height)
-{
-    for (struct json_value tip = json_first(tips); json_exists(tip); tip = json_next(tip)) {
-        int64_t tip_height;
-        if (json_to_i64(json_get(tip, "height"), &tip_height) && tip_height == height &&
-            json_text_equals(json_get(tip, "status"), "parked"))
-            return true;
-    }
-    return false;
-}
-
-static void on_branches(void *context, const struct daemon_answer *answer)
-{
-    struct coin_daemon *daemon = context;
-    struct error error;
-    struct rpc_reply reply;
-    struct json *json = NULL; // without an answer, the headers keep counting
-    if (answer->body != NULL)
-        json = daemon_parse_reply(&daemon->client, answer, "getchaintips", &reply, &error);
-    if (json != NULL && is_parked(reply.result, daemon->headers_height)) {
-        coin_daemon_ignore_headers(daemon);
-        daemon->probe_at = net_loop_now(daemon->backend->loop).mono; // miners may wait for it
-    }
-    json_free(json);
-    backend_wake(daemon->backend);
-}
-
-// "headers" also counts a branch that the daemon has parked. The coin's miners stay on the daemon's
-// tip then, so the work must go on.
-static void ask_for_branches(struct coin_daemon *daemon)
-{
-    if (!daemon->client.params->daemon_parks_blocks || daemon->is_syncing ||
-        !coin_daemon_has_headers_ahead(daemon) || daemon_call_is_pending(&daemon->probe.call))
-        return;
-    call_slot_begin(&daemon->probe, "getchaintips");
-    call_slot_send(&daemon->probe, daemon, coin_daemon_timeout_ms(daemon), on_branches, false);
-}
-
 // Only Bitcoin Core from 23 has the time of its tip in getblockchaininfo.
 static void ask_for_tip_time(struct coin_daemon *daemon)
 {
@@ -118,7 +80,7 @@ static void end_probe(struct coin_daemon *daemon)
     daemon->is_unasked = false;
     coin_daemon_probed(daemon, now);
     ask_for_tip_time(daemon);
-    ask_for_branches(daemon);
+    branches_request(daemon);
     version_request(daemon, now);
     backend_wake(daemon->backend);
 }

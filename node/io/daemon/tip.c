@@ -21,7 +21,7 @@ static void report_tip(struct backend *backend, const struct hash256 *tip)
         return;
     templates->reported_tip = *tip;
     templates->reported_at = net_loop_now(backend->loop).mono;
-    backend->events.tip_changed(backend->events.context, tip);
+    backend->events.tip_changed(backend->events.headers_context, tip);
 }
 
 bool tip_can_wait(struct backend *backend)

@@ -154,7 +154,7 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .tip = tip.id,
                                   .root = sharechain_root_height(core->sharechain),
                                   .is_synced = swarm_refuses_work(upgrade->mining->swarm) == NULL,
-                                  .is_drained = upgrade->mining->work.is_drained,
+                                  .is_drained = upgrade->mining->work.facts.is_drained,
                                   .is_idle = upgrade->mining->work.block_template == NULL,
                                   .version = SHOAL_VERSION,
                                   .upstream = upstream_shares(upgrade)};

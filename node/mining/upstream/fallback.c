@@ -2,8 +2,8 @@
 
 #define RELAPSE_MS   3600000 // A return that lasts less is a relapse.
 #define RELAPSES_MAX 4
-#define GROUPS       8
-#define GROUP_LEAST  8
+#define BATCHES      8
+#define BATCH_LEAST  8
 
 void fallback_init(struct fallback *fallback, struct mono_time now)
 {
@@ -23,6 +23,17 @@ void fallback_expect_none(struct fallback *fallback, struct mono_time now)
     struct mono_time long_ago = {now.ms - fallback->after_ms};
     if (!fallback->has_work)
         fallback->since = mono_min(fallback->since, long_ago);
+}
+
+void fallback_count_lost_time(struct fallback *fallback, int64_t ms)
+{
+    if (!fallback->has_work)
+        fallback->since.ms -= ms;
+}
+
+void fallback_call_back(struct fallback *fallback)
+{
+    fallback->is_away = false;
 }
 
 struct mono_time fallback_deadline(const struct fallback *fallback)
@@ -49,8 +60,8 @@ void fallback_decide(struct fallback *fallback, bool is_served_there, struct mon
     }
 }
 
-size_t fallback_group(size_t miners)
+size_t fallback_batch(size_t miners)
 {
-    size_t group = miners / GROUPS;
-    return group < GROUP_LEAST ? GROUP_LEAST : group;
+    size_t batch = miners / BATCHES;
+    return batch < BATCH_LEAST ? BATCH_LEAST : batch;
 }

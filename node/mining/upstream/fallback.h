@@ -29,12 +29,16 @@ void fallback_init(struct fallback *fallback, struct mono_time now);
 void fallback_set_work(struct fallback *fallback, bool has_work, struct mono_time now);
 // The own work will not return soon: miners need not wait for it.
 void fallback_expect_none(struct fallback *fallback, struct mono_time now);
+// The own work has been missing for this much longer than fallback_set_work has said.
+void fallback_count_lost_time(struct fallback *fallback, int64_t ms);
+// Ends the time away at once. This return does not count for the relapses.
+void fallback_call_back(struct fallback *fallback);
 // Updates is_away. Without work from another pool, there is no reason to stay there.
 void fallback_decide(struct fallback *fallback, bool is_served_there, struct mono_time now);
 // When the next decision is due; MONO_NEVER if only fallback_set_work can lead to one.
 struct mono_time fallback_deadline(const struct fallback *fallback);
-// The number of miners that change at once, every FALLBACK_GROUP_MS.
-#define FALLBACK_GROUP_MS 250
-size_t fallback_group(size_t miners);
+// The number of miners that change at once, every FALLBACK_BATCH_MS.
+#define FALLBACK_BATCH_MS 250
+size_t fallback_batch(size_t miners);
 
 #endif

@@ -1,20 +1,22 @@
-// fallback.h decides whether miners belong at a fall-back pool. This file moves them, and knows
-// what they get there:
+// The plan gives each group of miners a supply, and fallback.h delays its changes: a group is
+// *away* from some time after it has lost the own work until some time after that has returned.
 //
-//   POOLS -> SOLO     no pool has provided work for a minute, and the node has solo work
-//   POOLS -> NOTHING  the same without solo work: miners are disconnected and refused
-//   SOLO <-> NOTHING  solo work ends or begins
-//   SOLO, NOTHING -> POOLS
-//                     a pool works again, the pools are changed, own work returns, or a drain
+//   supply     away  route (stratum.h)  its miners
+//   OWN        no    HERE               have own jobs; in a split, also a login
+//   OWN        yes   AWAY               stay at their pool, unless it has no work for them
+//   RESERVE    no    HERE               as with OWN
+//   RESERVE    yes   HELD               get a login, and own jobs while that has no work
+//   FALL_BACK  no    HERE or HELD       keep their last job, or have the pool of a split
+//   FALL_BACK  yes   HELD               get a login, and are disconnected after a minute without
+//   work NONE       any   AWAY               are disconnected and refused
 //
-// A split applies in POOLS while the miners are not away. They all have a login then, and the
-// engine divides their time. While they are away, the pool gets all of it, and also the miners that
-// have to reconnect for that.
+// The pools have *failed* when miners with FALL_BACK have been idle for a minute, and no pool has
+// shown that it works. The next plan then says NONE.
 //
 // Invariants:
-// - In SOLO and NOTHING, one login without miners keeps testing the pools. Otherwise the node would
-//   never learn that one works again.
-// - Miners move in groups, so that neither a pool nor this node gets all of them at once.
+// - While the pools have failed, one login without miners keeps testing them. Otherwise the node
+//   would never learn that one works again.
+// - Miners move a few at a time, so that neither a pool nor this node gets all of them at once.
 #include "node/mining/upstream/feeds.h"
 #include <stdlib.h>
 #include "node/base/log.h"
@@ -23,20 +25,16 @@
 
 #define WAITING_MS 1000 // No event tells that miners have waited too long, so a timer looks.
 
-enum feeds_supply { SUPPLY_POOLS, SUPPLY_SOLO, SUPPLY_NOTHING };
-
 struct feeds {
     struct upstreams_options options;
     struct upstreams *upstreams;
-    struct fallback fallback;
     struct net_timer *timer;
-    const char *reason; // why there is no own work; NULL if there is, or if the node is drained
-    enum feeds_supply supply;
+    struct work_plan plan;
+    struct fallback groups[STRATUM_GROUPS_COUNT];
+    bool have_pools_failed;
     unsigned split_configured; // percent
-    unsigned split_applied;    // to the engine; 0 while there is no split
-    feeds_try_solo *try_solo;
-    void *solo_context;
-    struct mono_time move_at; // the next group of miners changes no earlier
+    unsigned split_applied;    // to the engine; 0 while no group has a split
+    struct mono_time move_at;  // the next miners change no earlier
 };
 
 static struct now now_of(const struct feeds *feeds)
@@ -50,178 +48,205 @@ static void wake(void *context)
     net_timer_start(feeds->timer, now_of(feeds).mono);
 }
 
-static void apply_split(struct feeds *feeds)
+// The miners of both coins need all that the others need, so they leave first and return last.
+static const struct fallback *neediest(const struct feeds *feeds)
 {
-    bool is_fall_back = feeds->fallback.is_away || feeds->supply != SUPPLY_POOLS;
-    unsigned percent = is_fall_back ? 0 : feeds->split_configured;
-    // Without a split, the engine would give a miner with a login only the jobs of that pool.
-    if (!is_fall_back && percent == 0 && feeds->split_applied > 0)
-        upstreams_return_miners(feeds->upstreams, SIZE_MAX, false);
+    return &feeds->groups[STRATUM_BOTH_COINS];
+}
+
+static enum stratum_route route_of(const struct feeds *feeds, enum stratum_group group)
+{
+    bool is_away = feeds->groups[group].is_away;
+    switch (feeds->plan.supply[group]) {
+    case SUPPLY_OWN:
+        return is_away ? STRATUM_ROUTE_AWAY : STRATUM_ROUTE_HERE;
+    case SUPPLY_RESERVE:
+        return is_away ? STRATUM_ROUTE_HELD : STRATUM_ROUTE_HERE;
+    case SUPPLY_FALL_BACK: // Own jobs, if there are any, are for the other group.
+        return is_away || feeds->plan.jobs != WORK_JOBS_NONE ? STRATUM_ROUTE_HELD
+                                                             : STRATUM_ROUTE_HERE;
+    case SUPPLY_NONE:
+        break;
+    }
+    return STRATUM_ROUTE_AWAY;
+}
+
+static enum upstreams_use use_of(const struct feeds *feeds, enum stratum_group group)
+{
+    if (feeds->split_configured > 0 && route_of(feeds, group) == STRATUM_ROUTE_HERE)
+        return UPSTREAMS_SPLIT;
+    return feeds->plan.supply[group] == SUPPLY_RESERVE ? UPSTREAMS_PREFERRED : UPSTREAMS_FALL_BACK;
+}
+
+static void apply_routes(struct feeds *feeds)
+{
+    unsigned percent = 0;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        enum stratum_route route = route_of(feeds, group);
+        // Without a split, the engine would give a miner with a login only the jobs of that pool.
+        if (route == STRATUM_ROUTE_HERE && feeds->split_configured == 0 && feeds->split_applied > 0)
+            upstreams_return_miners(feeds->upstreams, group, SIZE_MAX, false);
+        upstreams_set_use(feeds->upstreams, group, use_of(feeds, group));
+        stratum_set_route(feeds->options.stratum, group, route, now_of(feeds));
+        percent = route == STRATUM_ROUTE_HERE ? feeds->split_configured : percent;
+    }
     if (percent != feeds->split_applied)
         stratum_set_split(feeds->options.stratum, percent, now_of(feeds));
     feeds->split_applied = percent;
-    upstreams_set_use(feeds->upstreams, feeds->supply != SUPPLY_POOLS ? UPSTREAMS_PROBING
-                                        : percent > 0                 ? UPSTREAMS_SPLIT
-                                                                      : UPSTREAMS_FALL_BACK);
+    upstreams_set_probing(feeds->upstreams, feeds->have_pools_failed);
 }
 
-static void set_supply(struct feeds *feeds, enum feeds_supply supply)
+// A pool that refuses one user name may well accept the next.
+static bool is_any_pool_alive(const struct upstreams_view *pools)
 {
-    feeds->supply = supply;
-    apply_split(feeds);
+    return pools->is_serving || pools->is_refusing;
 }
 
-// Disconnects miners without work, so that they fail over. A pool may refuse their user name; if no
-// pool works, the node serves solo work, or else accepts no miners, until one does.
-static void give_up_idle(struct feeds *feeds, bool is_serving)
-{
-    if (is_serving || !upstreams_has_idle_miners(feeds->upstreams)) {
-        upstreams_disconnect_idle(feeds->upstreams);
-        return;
-    }
-    feeds->try_solo(feeds->solo_context);
-    if (feeds->supply == SUPPLY_SOLO)
-        return;
-    set_supply(feeds, SUPPLY_NOTHING);
-    stratum_pause(feeds->options.stratum, feeds->reason, now_of(feeds));
-}
-
-static void decide(struct feeds *feeds, bool is_serving, struct now now)
+static void decide(struct feeds *feeds, const struct upstreams_view *pools, struct now now)
 {
     struct log *log = feeds->options.env->log;
-    bool was_away = feeds->fallback.is_away;
-    fallback_decide(&feeds->fallback, is_serving, now.mono);
-    apply_split(feeds);
-    if (feeds->fallback.is_away && !was_away)
+    bool was_away = neediest(feeds)->is_away;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
+        fallback_decide(&feeds->groups[group], pools->is_serving, now.mono);
+    if (neediest(feeds)->is_away && !was_away)
         log_event(log, LOG_WARN, "upstream", "no own work, moving miners to a fall-back pool",
-                  LOG_TEXT("reason", feeds->reason));
-    else if (was_away && !feeds->fallback.is_away)
+                  LOG_TEXT("reason", feeds->plan.text));
+    else if (was_away && !neediest(feeds)->is_away)
         log_plain(log, LOG_INFO, "upstream",
                   "own work available, miners return from the fall-back pool");
-    if (feeds->supply != SUPPLY_POOLS && is_serving) {
-        set_supply(feeds, SUPPLY_POOLS);
-        stratum_hold(feeds->options.stratum, feeds->reason, now);
-    }
+    if (is_any_pool_alive(pools))
+        feeds->have_pools_failed = false;
 }
 
-// Moves one group of miners to where they should be. Returns true if there may be more.
-static bool move_group(struct feeds *feeds, bool is_serving, struct now now)
+// Moves some miners of the group to where they should be. Returns true if there may be more.
+static bool move_some(struct feeds *feeds, enum stratum_group group, size_t most)
+{
+    const struct fallback *fallback = &feeds->groups[group];
+    if (use_of(feeds, group) == UPSTREAMS_SPLIT)
+        return upstreams_take_miners(feeds->upstreams, group, most);
+    // While the others stay away, a miner whose pool provides no work returns at once.
+    if (fallback->has_work)
+        return upstreams_return_miners(feeds->upstreams, group, most, fallback->is_away) == most;
+    return fallback->is_away && feeds->plan.supply[group] != SUPPLY_NONE &&
+           upstreams_take_miners(feeds->upstreams, group, most);
+}
+
+static bool has_only_pools(const struct feeds *feeds, enum stratum_group group)
+{
+    enum work_supply supply = feeds->plan.supply[group];
+    return !feeds->groups[group].has_work && (supply == SUPPLY_FALL_BACK || supply == SUPPLY_NONE);
+}
+
+// Disconnects miners that have had no work for a minute, so that they fail over.
+static void give_up_idle(struct feeds *feeds, enum stratum_group group,
+                         const struct upstreams_view *pools)
+{
+    if (!feeds->groups[group].is_away || !has_only_pools(feeds, group) ||
+        !upstreams_has_idle_miners(feeds->upstreams, group))
+        return;
+    feeds->have_pools_failed = !is_any_pool_alive(pools);
+    upstreams_set_probing(feeds->upstreams, feeds->have_pools_failed);
+    upstreams_disconnect_idle(feeds->upstreams, group);
+}
+
+static void move_miners(struct feeds *feeds, const struct upstreams_view *pools, struct now now)
 {
     struct stratum_totals totals;
     stratum_totals(feeds->options.stratum, now, &totals);
-    size_t most = fallback_group(totals.sessions);
-    if (feeds->split_applied > 0)
-        return upstreams_take_miners(feeds->upstreams, most);
-    // While the others stay away, a miner whose pool provides no work returns at once.
-    if (feeds->fallback.has_work)
-        return upstreams_return_miners(feeds->upstreams, most, feeds->fallback.is_away) == most;
-    if (feeds->supply == SUPPLY_SOLO)
-        return upstreams_return_miners(feeds->upstreams, most, false) == most;
-    if (!feeds->fallback.is_away || feeds->supply == SUPPLY_NOTHING)
-        return false;
-    bool has_more = upstreams_take_miners(feeds->upstreams, most);
-    give_up_idle(feeds, is_serving);
-    return has_more;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        if (group == STRATUM_BOTH_COINS && feeds->options.aux_chain == NULL)
+            continue; // it has no miners, and a walk over all of them takes time
+        if (move_some(feeds, group, fallback_batch(totals.sessions)))
+            feeds->move_at = mono_after(now.mono, FALLBACK_BATCH_MS);
+        give_up_idle(feeds, group, pools);
+    }
 }
 
 static void on_timer(void *context, struct now now)
 {
     struct feeds *feeds = context;
-    struct upstreams_view view;
+    struct upstreams_view pools;
     if (!upstreams_is_configured(feeds->upstreams))
         return;
-    upstreams_view(feeds->upstreams, &view);
-    decide(feeds, view.is_serving, now);
-    if (mono_is_due(feeds->move_at, now) && move_group(feeds, view.is_serving, now))
-        feeds->move_at = mono_after(now.mono, FALLBACK_GROUP_MS);
-    struct mono_time next = fallback_deadline(&feeds->fallback);
-    if (!mono_is_due(feeds->move_at, now))
-        next = mono_min(next, feeds->move_at);
-    upstreams_view(feeds->upstreams, &view);
-    if (view.is_waiting)
+    upstreams_view(feeds->upstreams, &pools);
+    decide(feeds, &pools, now);
+    apply_routes(feeds);
+    if (mono_is_due(feeds->move_at, now))
+        move_miners(feeds, &pools, now);
+    struct mono_time next = mono_is_due(feeds->move_at, now) ? MONO_NEVER : feeds->move_at;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
+        next = mono_min(next, fallback_deadline(&feeds->groups[group]));
+    upstreams_view(feeds->upstreams, &pools);
+    if (pools.is_waiting)
         next = mono_min(next, mono_after(now.mono, WAITING_MS));
     net_timer_start(feeds->timer, next);
 }
 
-void feeds_work_stopped(struct feeds *feeds, const char *reason)
+enum pools_offer feeds_offer(const struct feeds *feeds)
+{
+    if (!upstreams_is_configured(feeds->upstreams))
+        return POOLS_OFFER_NONE;
+    return feeds->have_pools_failed ? POOLS_OFFER_FAILED : POOLS_OFFER_USABLE;
+}
+
+void feeds_follow(struct feeds *feeds, const struct work_plan *plan)
 {
     struct now now = now_of(feeds);
-    bool is_new = feeds->reason == NULL;
-    feeds->reason = reason;
-    if (feeds->supply == SUPPLY_SOLO)
-        set_supply(feeds, SUPPLY_NOTHING);
-    fallback_set_work(&feeds->fallback, false, now.mono);
-    if (feeds_has_no_pool(feeds))
-        stratum_pause(feeds->options.stratum, reason, now);
-    else
-        stratum_hold(feeds->options.stratum, reason, now);
-    if (is_new)
+    bool is_drained = plan->reason == REASON_DRAINED; // The operator wants no fall-back.
+    if (!work_plan_moves_alike(&feeds->plan, plan))
         wake(feeds);
+    else if (plan->reason == REASON_STARTING && feeds->plan.reason == REASON_STARTING)
+        return; // A live upgrade may have brought miners without their jobs, which follow at once.
+    feeds->plan = *plan;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        struct fallback *fallback = &feeds->groups[group];
+        fallback_set_work(fallback, is_drained || plan->supply[group] == SUPPLY_OWN, now.mono);
+        if (is_drained || !upstreams_is_configured(feeds->upstreams))
+            fallback_call_back(fallback);
+        else if (plan->is_lasting)
+            fallback_expect_none(fallback, now.mono);
+    }
+    if (!has_only_pools(feeds, STRATUM_BOTH_COINS))
+        feeds->have_pools_failed = false;
+    if (plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE)
+        stratum_pause(feeds->options.stratum, plan->text, now);
+    else if (plan->jobs == WORK_JOBS_NONE)
+        stratum_hold(feeds->options.stratum, plan->text, now);
+    apply_routes(feeds);
 }
 
 void feeds_count_lost_time(struct feeds *feeds, int64_t ms)
 {
-    feeds->fallback.since.ms -= ms;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
+        fallback_count_lost_time(&feeds->groups[group], ms);
     wake(feeds);
 }
 
 void feeds_expect_none(struct feeds *feeds)
 {
-    fallback_expect_none(&feeds->fallback, now_of(feeds).mono);
-    wake(feeds);
-}
-
-void feeds_work_served(struct feeds *feeds)
-{
-    if (feeds->fallback.has_work)
-        return;
-    feeds->reason = NULL;
-    set_supply(feeds, SUPPLY_POOLS);
-    fallback_set_work(&feeds->fallback, true, now_of(feeds).mono);
-    wake(feeds);
-}
-
-void feeds_on_last_failure(struct feeds *feeds, feeds_try_solo *try_solo, void *context)
-{
-    feeds->try_solo = try_solo;
-    feeds->solo_context = context;
-}
-
-bool feeds_has_no_pool(const struct feeds *feeds)
-{
-    return feeds->supply != SUPPLY_POOLS || !upstreams_is_configured(feeds->upstreams);
-}
-
-void feeds_solo_served(struct feeds *feeds, const char *reason)
-{
-    if (!upstreams_is_configured(feeds->upstreams)) {
-        feeds_work_served(feeds);
-        return;
-    }
-    feeds->reason = reason;
-    set_supply(feeds, SUPPLY_SOLO);
-    wake(feeds);
-}
-
-void feeds_drained(struct feeds *feeds)
-{
-    feeds->reason = NULL;
-    set_supply(feeds, SUPPLY_POOLS);
-    feeds->fallback.has_work = true; // The operator wants no fall-back, so no wait begins.
-    feeds->fallback.is_away = false;
+    feeds_count_lost_time(feeds, neediest(feeds)->after_ms);
 }
 
 void feeds_miner_connected(struct feeds *feeds)
 {
-    if (feeds->split_applied > 0 || (feeds->fallback.is_away && !feeds->fallback.has_work))
+    if (feeds->split_applied > 0 || (neediest(feeds)->is_away && !neediest(feeds)->has_work))
         wake(feeds);
 }
 
 static void read_config(struct feeds *feeds, const struct config *config)
 {
-    feeds->fallback.after_ms = INT64_C(1000) * config->upstream_after_s;
-    feeds->fallback.back_ms = INT64_C(1000) * config->upstream_back_s;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        feeds->groups[group].after_ms = INT64_C(1000) * config->upstream_after_s;
+        feeds->groups[group].back_ms = INT64_C(1000) * config->upstream_back_s;
+    }
     feeds->split_configured = config->upstream_share;
+}
+
+static void begin_waits(struct feeds *feeds)
+{
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
+        fallback_init(&feeds->groups[group], now_of(feeds).mono);
+    read_config(feeds, feeds->options.config);
 }
 
 struct feeds *feeds_new(const struct upstreams_options *options)
@@ -230,15 +255,13 @@ struct feeds *feeds_new(const struct upstreams_options *options)
     feeds->options = *options;
     feeds->upstreams = upstreams_new(options, wake, feeds);
     feeds->timer = net_timer_new(options->loop, on_timer, feeds);
-    fallback_init(&feeds->fallback, now_of(feeds).mono);
-    read_config(feeds, options->config);
-    feeds_work_stopped(feeds, "starting: no work yet");
+    begin_waits(feeds);
     return feeds;
 }
 
 void feeds_start(struct feeds *feeds)
 {
-    feeds->fallback.since = now_of(feeds).mono;
+    begin_waits(feeds);
     upstreams_load(feeds->upstreams);
 }
 
@@ -254,14 +277,9 @@ void feeds_free(struct feeds *feeds)
 void feeds_configure(struct feeds *feeds, const struct config *config)
 {
     read_config(feeds, config);
-    // New pools get their chance. If none is left, solo work goes on.
-    if (upstreams_configure(feeds->upstreams, config) && upstreams_is_configured(feeds->upstreams))
-        set_supply(feeds, SUPPLY_POOLS);
-    if (!upstreams_is_configured(feeds->upstreams))
-        feeds->fallback.is_away = false;
-    apply_split(feeds);
-    if (feeds->reason != NULL && feeds->supply != SUPPLY_SOLO)
-        feeds_work_stopped(feeds, feeds->reason);
+    if (upstreams_configure(feeds->upstreams, config))
+        feeds->have_pools_failed = false; // New pools get their chance.
+    feeds_follow(feeds, &feeds->plan);
     wake(feeds);
 }
 
@@ -272,25 +290,27 @@ struct upstreams *feeds_upstreams(const struct feeds *feeds)
 
 void feeds_view(const struct feeds *feeds, struct feeds_view *view)
 {
-    const struct fallback *fallback = &feeds->fallback;
+    const struct fallback *fallback = neediest(feeds);
     struct mono_time back = fallback->has_work ? fallback_deadline(fallback) : MONO_NEVER;
-    bool is_configured = upstreams_is_configured(feeds->upstreams);
-    bool is_split = feeds->split_applied > 0;
     struct upstreams_view pools;
     upstreams_view(feeds->upstreams, &pools);
     *view = (struct feeds_view){
-        .is_configured = is_configured,
-        .is_away = fallback->is_away,
-        .reason = feeds->reason,
+        .is_configured = upstreams_is_configured(feeds->upstreams),
+        .reason = fallback->has_work ? NULL : feeds->plan.text,
         .pool = "",
-        .miners = is_split && feeds->reason == NULL ? 0 : pools.miners,
+        .is_name_refused = !fallback->has_work && pools.is_refusing,
         .split_percent = feeds->split_configured,
-        .is_split_idle = is_split && feeds->reason == NULL && !pools.is_serving &&
-                         upstreams_has_idle_miners(feeds->upstreams),
         .shares = pools.shares,
         .back_ms = back.ms == MONO_NEVER.ms ? -1 : back.ms - now_of(feeds).mono.ms,
-        .is_waiting = is_configured && feeds->reason != NULL && !pools.is_serving &&
-                      feeds->supply == SUPPLY_POOLS};
+        .is_waiting =
+            feeds->plan.supply[STRATUM_BOTH_COINS] == SUPPLY_FALL_BACK && !pools.is_serving};
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        bool is_split = use_of(feeds, group) == UPSTREAMS_SPLIT && feeds->groups[group].has_work;
+        view->is_away |= feeds->groups[group].is_away;
+        view->miners += is_split ? 0 : pools.group_miners[group];
+        view->is_split_idle |=
+            is_split && !pools.is_serving && upstreams_has_idle_miners(feeds->upstreams, group);
+    }
     for (size_t i = 0; i < pools.pools_count && pools.is_serving; i++) {
         if (pools.pools[i].is_current)
             view->pool = pools.pools[i].url;

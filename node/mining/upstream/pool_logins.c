@@ -111,7 +111,8 @@ struct pool_logins {
     void *context;
     struct net_timer *timer;
     bool is_woken; // the timer is set to the next turn
-    enum upstreams_use use;
+    enum upstreams_use uses[STRATUM_GROUPS_COUNT];
+    bool is_probing;
 
     struct pool_login *items[POOL_LOGINS_MAX];
     size_t count;
@@ -161,6 +162,37 @@ static void wake(struct pool_logins *logins)
     logins->changed(logins->context);
 }
 
+static enum upstreams_use use_of(const struct pool_logins *logins, const struct pool_login *login)
+{
+    return logins->uses[login->profile.group];
+}
+
+static bool is_in_split(const struct pool_connection *connection)
+{
+    return connection->login != NULL &&
+           use_of(connection->logins, connection->login) == UPSTREAMS_SPLIT;
+}
+
+// Miners with own work in reserve first wait for a new connection, as a change may cost them
+// theirs.
+static struct mono_time yield_at(const struct pool_logins *logins, const struct pool_login *login)
+{
+    bool has_reserve = login->current == NULL && use_of(logins, login) == UPSTREAMS_PREFERRED;
+    return has_reserve ? mono_after(login->idle_since, CHANGE_MS) : MONO_NEVER;
+}
+
+static void update_yield(const struct pool_logins *logins, const struct pool_login *login)
+{
+    stratum_feed_yield(logins->options->stratum, login->waiting,
+                       mono_is_due(yield_at(logins, login), now_of(logins)), now_of(logins));
+}
+
+static bool is_refused(const struct pool_login *login, struct now now)
+{
+    return login->current == NULL && login->refusing != 0 &&
+           !mono_is_due(login->refusing_until, now);
+}
+
 static struct pool_needs needs_of(const struct pool_login *login)
 {
     const struct pool_connection *current = login->current;
@@ -181,7 +213,8 @@ static bool suits(const struct pool_connection *connection)
 static size_t pool_for(const struct pool_logins *logins, const struct pool_login *login)
 {
     const struct pool_needs needs = needs_of(login);
-    return pool_list_choose(logins->pools, &needs, logins->use == UPSTREAMS_SPLIT, now_of(logins));
+    return pool_list_choose(logins->pools, &needs, use_of(logins, login) == UPSTREAMS_SPLIT,
+                            now_of(logins));
 }
 
 // Returns true if the connection's mask does not suit its miners.
@@ -410,7 +443,7 @@ static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
 static bool is_quiet_in_split(const struct pool_connection *connection)
 {
     const struct pool_logins *logins = connection->logins;
-    return logins->use == UPSTREAMS_SPLIT && connection->state != CONNECTION_CONNECTING &&
+    return is_in_split(connection) && connection->state != CONNECTION_CONNECTING &&
            mono_is_due(mono_after(connection->quiet_since, QUIET_MS), now_of(logins));
 }
 
@@ -430,7 +463,7 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         .is_vain_redirect =
             connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS)};
     // Pools close idle connections, and a split leaves each one idle for a part of the time.
-    if (!failure.is_steady || logins->use != UPSTREAMS_SPLIT)
+    if (!failure.is_steady || !is_in_split(connection))
         warnings_failed(&pool_of(connection)->warnings, end, reason);
     if (login != NULL && login->current == connection)
         login->wait_until = now.mono;
@@ -704,18 +737,20 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
     return true;
 }
 
-// Miners that no working pool has room for are refused, without a connection to any pool. In a
-// split they have the node's own work instead, which is also better than a pool with another mask.
+// Miners that no working pool has room for are refused, without a connection to any pool, unless
+// they have the node's own work. In a split, that is also better than a pool with another mask.
 static void serve_login(struct pool_logins *logins, struct pool_login *login, struct now now)
 {
-    bool is_split = logins->use == UPSTREAMS_SPLIT;
-    if (is_split && login->current != NULL && !suits(login->current))
+    enum upstreams_use use = use_of(logins, login);
+    update_yield(logins, login);
+    if (use == UPSTREAMS_SPLIT && login->current != NULL && !suits(login->current))
         drop(login->current);
     if (connect_login(logins, login, now) || login->current != NULL)
         return;
     login->served_until = mono_min(login->served_until, now.mono);
     const struct pool_needs needs = needs_of(login);
-    uint32_t too_short = is_split ? 0 : pool_list_find_too_short(logins->pools, &needs, now);
+    uint32_t too_short =
+        use != UPSTREAMS_FALL_BACK ? 0 : pool_list_find_too_short(logins->pools, &needs, now);
     for (size_t i = 0; i < logins->pools->count; i++) {
         if ((too_short >> i & 1) != 0)
             stratum_feed_refuse(logins->options->stratum, login->waiting,
@@ -727,6 +762,8 @@ static struct mono_time login_deadline(const struct pool_logins *logins,
                                        const struct pool_login *login, struct now now)
 {
     struct mono_time next = mono_is_due(login->wait_until, now) ? MONO_NEVER : login->wait_until;
+    if (!mono_is_due(yield_at(logins, login), now))
+        next = mono_min(next, yield_at(logins, login));
     if (login->next != NULL)
         return next;
     const struct pool_needs needs = needs_of(login);
@@ -768,7 +805,7 @@ static void on_timer(void *context, struct now now)
     for (size_t i = logins->count; i-- > 0;) {
         struct pool_login *login = logins->items[i];
         struct stratum_feed_view feed = stratum_feed_view(login_feed(login), now);
-        if (feed.miners > 0 || (logins->use == UPSTREAMS_PROBING && i == 0)) {
+        if (feed.miners > 0 || is_refused(login, now) || (logins->is_probing && i == 0)) {
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
         } else if (!feed.expects_shares) {
@@ -805,7 +842,7 @@ void pool_logins_join(struct pool_logins *logins, size_t number, uint64_t miner,
 {
     struct pool_login *login = logins->items[number];
     struct now now = now_of(logins);
-    if (stratum_feed_view(login_feed(login), now).miners == 0)
+    if (stratum_feed_view(login_feed(login), now).miners == 0 && !is_refused(login, now))
         login->idle_since = now.mono;
     login->profile.version_mask |= version_mask;
     stratum_feed_assign(logins->options->stratum, miner, login_feed(login), now);
@@ -823,6 +860,9 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     struct now now = now_of(logins);
     struct login_view view = {.feed = login_feed(login), .has_work = login->current != NULL};
     view.miners = stratum_feed_view(view.feed, now).miners;
+    view.group = login->profile.group;
+    view.yields = mono_is_due(yield_at(logins, login), now);
+    view.is_refused = is_refused(login, now);
     view.is_served = view.has_work || !mono_is_due(login->served_until, now);
     view.is_idle = !view.has_work && view.miners > 0 &&
                    mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);
@@ -841,19 +881,30 @@ bool pool_logins_find_waiting(const struct pool_logins *logins, const struct str
     return false;
 }
 
-void pool_logins_set_use(struct pool_logins *logins, enum upstreams_use use)
+void pool_logins_set_use(struct pool_logins *logins, enum stratum_group group,
+                         enum upstreams_use use)
 {
-    if (logins->use != use)
+    if (logins->uses[group] == use)
+        return;
+    logins->uses[group] = use;
+    for (size_t i = 0; i < logins->count; i++)
+        update_yield(logins, logins->items[i]);
+    wake(logins);
+}
+
+void pool_logins_set_probing(struct pool_logins *logins, bool is_probing)
+{
+    if (logins->is_probing != is_probing)
         wake(logins);
-    logins->use = use;
+    logins->is_probing = is_probing;
     // The remaining login asks on behalf of all miners, so any extranonce must do.
-    if (use == UPSTREAMS_PROBING && logins->count > 0)
+    if (is_probing && logins->count > 0)
         logins->items[0]->profile.room_min = STRATUM_EXTRANONCE_MIN;
 }
 
-bool pool_logins_is_split(const struct pool_logins *logins)
+bool pool_logins_is_split(const struct pool_logins *logins, enum stratum_group group)
 {
-    return logins->use == UPSTREAMS_SPLIT;
+    return logins->uses[group] == UPSTREAMS_SPLIT;
 }
 
 struct pool_logins *pool_logins_new(const struct upstreams_options *options,

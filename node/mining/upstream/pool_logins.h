@@ -1,7 +1,8 @@
 // Keeps each login connected to the fall-back pool that it should use, and forwards the shares of
 // its miners. A login is the miners with one user name at a pool. upstreams.c adds the logins, and
-// decides which miners share one. A login ends by itself, a moment after its last miner has left;
-// only with UPSTREAMS_PROBING does the first one stay.
+// decides which miners share one. A login ends by itself, a moment after its last miner has left.
+// The first one stays while the pools are probed. A refused one stays until its refusal expires, so
+// that its miners do not wait in vain each time they reconnect.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 
@@ -18,10 +19,12 @@ struct pool_logins *pool_logins_new(const struct upstreams_options *options,
                                     upstreams_changed *changed, void *context);
 // Ends all connections at once.
 void pool_logins_free(struct pool_logins *logins);
-// As upstreams_load and upstreams_set_use.
+// As the functions of upstreams.h with these names.
 void pool_logins_load(struct pool_logins *logins);
-void pool_logins_set_use(struct pool_logins *logins, enum upstreams_use use);
-bool pool_logins_is_split(const struct pool_logins *logins);
+void pool_logins_set_use(struct pool_logins *logins, enum stratum_group group,
+                         enum upstreams_use use);
+void pool_logins_set_probing(struct pool_logins *logins, bool is_probing);
+bool pool_logins_is_split(const struct pool_logins *logins, enum stratum_group group);
 // Removes all logins and tests; their miners return to the node's own feed. Call it before the list
 // of pools changes.
 void pool_logins_remove_all(struct pool_logins *logins);
@@ -30,6 +33,7 @@ void pool_logins_remove_all(struct pool_logins *logins);
 struct login_profile {
     struct credentials_miner miner;
     struct script payout;
+    enum stratum_group group;
     struct credentials credentials; // for all pools but the node's own
     size_t room_min;                // bytes of extranonce that it needs
     uint32_t version_mask;          // bits that it may roll; in a login, those of all its miners
@@ -46,7 +50,10 @@ const struct login_profile *pool_logins_profile(const struct pool_logins *logins
 
 struct login_view {
     struct stratum_feed *feed; // has its miners
+    enum stratum_group group;
     size_t miners;
+    bool yields;     // its miners have the node's own jobs until a pool serves it
+    bool is_refused; // it has no work, and a pool has refused its user name lately
     bool has_work;
     bool is_served; // it has work, or has had some a moment ago
     bool is_idle;   // it has miners, and has had no work for a minute

@@ -76,16 +76,27 @@ bool upstreams_configure(struct upstreams *upstreams, const struct config *confi
     return true;
 }
 
-void upstreams_set_use(struct upstreams *upstreams, enum upstreams_use use)
+void upstreams_set_use(struct upstreams *upstreams, enum stratum_group group,
+                       enum upstreams_use use)
 {
-    pool_logins_set_use(upstreams->logins, use);
+    pool_logins_set_use(upstreams->logins, group, use);
+}
+
+void upstreams_set_probing(struct upstreams *upstreams, bool is_probing)
+{
+    pool_logins_set_probing(upstreams->logins, is_probing);
+}
+
+static enum stratum_group group_of(const struct stratum_session_view *miner)
+{
+    return miner->aux_payout != NULL ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
 }
 
 // True if the same pools suit both, and pay both in the same way.
 static bool is_alike(const struct login_profile *a, const struct login_profile *b)
 {
-    return strcmp(a->miner.options, b->miner.options) == 0 && a->room_min == b->room_min &&
-           (a->version_mask != 0) == (b->version_mask != 0);
+    return strcmp(a->miner.options, b->miner.options) == 0 && a->group == b->group &&
+           a->room_min == b->room_min && (a->version_mask != 0) == (b->version_mask != 0);
 }
 
 // The number of a login that the miner can share: one with its credentials, or one of its address
@@ -122,6 +133,7 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
 {
     struct pool_logins *logins = upstreams->logins;
     struct login_profile wanted = {.payout = *miner->payout,
+                                   .group = group_of(miner),
                                    .room_min = miner->extranonce_min,
                                    .version_mask = miner->version_mask};
     credentials_read_miner(&wanted.miner, miner, upstreams->options.aux_chain);
@@ -145,11 +157,10 @@ static bool is_exempt(bool is_split, bool is_guest, const char *user_agent)
 }
 
 // Returns false if the miner stays where it is.
-static bool place(struct upstreams *upstreams, uint64_t session)
+static bool place(struct upstreams *upstreams, uint64_t session, bool is_split)
 {
     struct stratum *stratum = upstreams->options.stratum;
     struct now now = now_of(upstreams);
-    bool is_split = pool_logins_is_split(upstreams->logins);
     struct stratum_session_view miner;
     if (!stratum_find_session(stratum, session, now, &miner))
         return true; // The move of another miner has ended their common connection.
@@ -168,6 +179,7 @@ static bool place(struct upstreams *upstreams, uint64_t session)
 // Miners on the wrong feed are collected first, because the engine must not be called while it
 // lists them.
 struct misplaced {
+    enum stratum_group group;
     bool is_split;
     uint64_t *ids;
     size_t count, capacity, most;
@@ -178,7 +190,8 @@ static void collect(void *context, const struct stratum_session_line *miner)
 {
     struct misplaced *all = context;
     bool needs_login = !is_exempt(all->is_split, miner->peer->is_guest, miner->user_agent);
-    if (miner->payee == NULL || needs_login == (miner->feed != NULL))
+    if (miner->payee == NULL || needs_login == (miner->feed != NULL) ||
+        stratum_group_of(miner->payee) != all->group)
         return;
     all->has_more = all->count == all->most;
     if (all->has_more)
@@ -187,43 +200,46 @@ static void collect(void *context, const struct stratum_session_line *miner)
     all->ids[all->count++] = miner->session;
 }
 
-bool upstreams_take_miners(struct upstreams *upstreams, size_t most)
+bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most)
 {
-    struct misplaced all = {.is_split = pool_logins_is_split(upstreams->logins), .most = most};
+    struct misplaced all = {
+        .group = group, .is_split = pool_logins_is_split(upstreams->logins, group), .most = most};
     stratum_each_line(upstreams->options.stratum, now_of(upstreams), collect, &all);
     bool has_placed = false;
     for (size_t i = 0; i < all.count; i++)
-        has_placed = place(upstreams, all.ids[i]) || has_placed;
+        has_placed = place(upstreams, all.ids[i], all.is_split) || has_placed;
     free(all.ids);
     return all.has_more && has_placed;
 }
 
-size_t upstreams_return_miners(struct upstreams *upstreams, size_t most, bool only_unserved)
+size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
+                               bool only_unserved)
 {
     size_t count = 0;
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (!only_unserved || !login.is_served)
+        if (login.group == group && (!only_unserved || !login.is_served))
             count += stratum_feed_move(upstreams->options.stratum, login.feed, NULL, most - count,
                                        now_of(upstreams));
     }
     return count;
 }
 
-bool upstreams_has_idle_miners(const struct upstreams *upstreams)
+bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_group group)
 {
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
-        if (pool_logins_view(upstreams->logins, i).is_idle)
+        struct login_view login = pool_logins_view(upstreams->logins, i);
+        if (login.group == group && login.is_idle)
             return true;
     }
     return false;
 }
 
-void upstreams_disconnect_idle(struct upstreams *upstreams)
+void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group)
 {
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (login.is_idle)
+        if (login.group == group && login.is_idle)
             stratum_feed_disconnect(upstreams->options.stratum, login.feed, now_of(upstreams));
     }
 }
@@ -258,7 +274,8 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
     *view = (struct upstreams_view){.shares = upstreams->shares, .pools_count = pools->count};
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        view->miners += login.miners;
+        view->group_miners[login.group] += login.yields ? 0 : login.miners;
+        view->is_refusing = view->is_refusing || login.is_refused;
         view->is_serving = view->is_serving || login.is_served;
         view->is_waiting = view->is_waiting || !login.has_work;
     }
@@ -298,7 +315,7 @@ const char *upstreams_split_obstacle(const struct upstreams *upstreams,
                                      const struct stratum_session_view *miner)
 {
     struct pool_needs needs;
-    if (!pool_logins_is_split(upstreams->logins) || !miner->is_authorized)
+    if (!pool_logins_is_split(upstreams->logins, group_of(miner)) || !miner->is_authorized)
         return NULL;
     if (miner->split_obstacle != NULL)
         return miner->split_obstacle;

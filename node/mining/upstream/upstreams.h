@@ -52,23 +52,29 @@ bool upstreams_is_configured(const struct upstreams *upstreams);
 // Returns true if pools or credentials have changed. All miners are then back on the own feed.
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config);
 
+// These functions concern the miners of one group.
+//
 // Gives a login to miners of the node's own feed; in a split, takes it from guests. Moves at most
 // `most` miners, and returns true if there are more.
-bool upstreams_take_miners(struct upstreams *upstreams, size_t most);
+bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most);
 // Moves at most `most` miners back to the own feed: any, or only those that no pool serves. Returns
 // their number.
-size_t upstreams_return_miners(struct upstreams *upstreams, size_t most, bool only_unserved);
+size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
+                               bool only_unserved);
 // True if miners have had no work from any pool for a minute.
-bool upstreams_has_idle_miners(const struct upstreams *upstreams);
+bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_group group);
 // Disconnects those miners, so that they fail over.
-void upstreams_disconnect_idle(struct upstreams *upstreams);
+void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group);
 
 enum upstreams_use {
     UPSTREAMS_FALL_BACK, // The miners have no other work, so any pool is better than none.
-    UPSTREAMS_PROBING,   // One login stays without miners, to find out when a pool works again.
+    UPSTREAMS_PREFERRED, // The same, but a miner that no pool serves gets the node's own jobs.
     UPSTREAMS_SPLIT, // A miner that no pool suits keeps the node's own work, and its connection.
 };
-void upstreams_set_use(struct upstreams *upstreams, enum upstreams_use use);
+void upstreams_set_use(struct upstreams *upstreams, enum stratum_group group,
+                       enum upstreams_use use);
+// While this is set, one login stays without miners, to find out when a pool works again.
+void upstreams_set_probing(struct upstreams *upstreams, bool is_probing);
 
 // Shares that the node has accepted and that meet their pool's difficulty, since its start.
 struct upstreams_shares {
@@ -90,9 +96,10 @@ struct upstreams_pool {
     uint64_t accepted, rejected; // shares, since the start or the last change of the configuration
 };
 struct upstreams_view {
-    size_t miners;
-    bool is_serving; // a login has work, or has had some a moment ago
-    bool is_waiting; // a login has no connection with work
+    size_t group_miners[STRATUM_GROUPS_COUNT]; // with a login that does not yield to the own work
+    bool is_refusing; // a login has no work, and a pool has refused its user name lately
+    bool is_serving;  // a login has work, or has had some a moment ago
+    bool is_waiting;  // a login has no connection with work
     struct upstreams_shares shares;
     size_t pools_count;
     struct upstreams_pool pools[CONFIG_LIST_MAX]; // in the order of the configuration

@@ -312,3 +312,10 @@ struct block_template *node_fixture_template(const struct chain_params *params,
     json_free(json);
     return made;
 }
+
+void node_fixture_bring(struct idle_node *node, enum coin coin, struct block_template *made,
+                        bool is_new_block)
+{
+    sources_template_changed(&node->mining.coins[coin].sources, made, is_new_block);
+    work_follow_sources(&node->mining.work);
+}

@@ -58,5 +58,8 @@ struct block_template *node_fixture_template(const struct chain_params *params,
                                              uint64_t value);
 // Makes the mint that a node would serve now.
 void node_fixture_mint(struct node_fixture *fixture);
+// The daemon of this coin sends a template, and the node chooses its source.
+void node_fixture_bring(struct idle_node *node, enum coin coin, struct block_template *made,
+                        bool is_new_block);
 
 #endif

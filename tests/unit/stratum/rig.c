@@ -343,7 +343,7 @@ void rig_work_sized(struct rig *rig, uint8_t prev_byte, bool is_clean, size_t pr
                                 .aux_target = rig->aux_target,
                                 .has_toy_blocks = rig->has_toy_blocks,
                                 .is_clean = is_clean,
-                                .is_new_aux_block = rig->is_new_aux_block,
+                                .is_urgent = rig->is_new_aux_block,
                                 .prefix = prefix,
                                 .prefix_size = prefix_size,
                                 .new_template_size = rig->new_template_size,

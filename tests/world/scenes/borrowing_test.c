@@ -200,7 +200,7 @@ WORLD_TEST(node_without_a_lender_says_so_and_one_without_the_key_does_not_borrow
     world_until(world, is_paused_for(pair.node, "no working coin daemon"), SECOND);
 }
 
-WORLD_TEST(auxiliary_chain_is_required_once_a_lender_has_supplied_it)
+WORLD_TEST(lender_of_the_auxiliary_chain_that_leaves_stops_no_miner)
 {
     struct scene scene = scene_prepare_merged(world);
     shoal_configure(scene.node, "aux-daemon =");
@@ -214,9 +214,9 @@ WORLD_TEST(auxiliary_chain_is_required_once_a_lender_has_supplied_it)
     world_until(world, loans_is_current(&scene, pair.node), 30 * SECOND);
     shoal_configure(scene.node, "aux-daemon =");
     shoal_reload(scene.node);
-    world_advance(world, 9 * MINUTE);
-    assert_true(rig_is_connected(pair.rig));
-    world_until(world, !rig_is_connected(pair.rig), 2 * MINUTE);
+    world_advance(world, 12 * MINUTE);
+    assert_false(json_is_present(value_at(shoal_ask(pair.node, "status"), "job.aux.height")));
+    rig_submit(pair.rig, SHARE_LINK);
 }
 
 WORLD_TEST(upgrade_keeps_borrowed_jobs_and_their_blocks_reach_the_lender)

@@ -164,8 +164,7 @@ WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
     shoal_start(scene.node);
     struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ana.rig"});
     assert_true(rig_connect(rig));
-    world_until(world, rig_has_job(rig), MINUTE);
-    assert_true(rig_works_on(rig, foreign_pool_tip(foreign)));
+    world_until(world, rig_works_on(rig, foreign_pool_tip(foreign)), 25 * SECOND);
     assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners work for");
     assert_int_equal(shoal_logged(scene.node, "miners mine solo"), 0);
 
@@ -175,18 +174,21 @@ WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
     world_until(world, rig_works_on(rig, foreign_pool_tip(foreign)), 3 * MINUTE);
 }
 
-// The part for this pool would earn no credit.
-WORLD_TEST(lone_node_with_a_split_gives_all_to_its_fall_back_pool)
+WORLD_TEST(lone_node_mines_its_part_of_a_split_solo)
 {
     struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
     struct scene scene = prepare(world, "regtest");
-    shoal_configure(scene.node, "upstream-url = foreign:3333\nupstream-share = 10");
+    shoal_configure(scene.node, "upstream-url = foreign:3333\nupstream-share = 70");
     shoal_start(scene.node);
     scene.rig = rig_start(scene.node, "ana.rig");
+    int here = 0, there = 0;
     for (int minute = 0; minute < 10; minute++) {
-        assert_true(rig_works_on(scene.rig, foreign_pool_tip(foreign)));
         world_advance(world, MINUTE);
+        here += rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id);
+        there += rig_works_on(scene.rig, foreign_pool_tip(foreign));
     }
+    assert_int_equal(here, 3);
+    assert_int_equal(there, 7);
     foreign_pool_stop(foreign);
     world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 2 * MINUTE);
     assert_mines_solo(&scene);
@@ -239,7 +241,7 @@ WORLD_TEST(lone_node_mines_solo_while_its_fall_back_pool_is_down)
     foreign_pool_stop(foreign);
     world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 2 * MINUTE);
     assert_mines_solo(&scene);
-    assert_int_equal(shoal_logged(scene.node, "miners mine solo"), 2);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners mine solo.");
 
     struct shoal *peer = add_node(&scene, "peer");
     shoal_seed(peer, scene.node);

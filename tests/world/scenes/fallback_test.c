@@ -279,14 +279,24 @@ WORLD_TEST(miners_are_refused_while_the_only_pool_is_down)
 }
 
 // As ckpool does while its own daemon is down.
-WORLD_TEST(miners_are_refused_while_the_only_pool_refuses_all_users)
+WORLD_TEST(refused_name_is_disconnected_and_keeps_no_other_miner_from_the_pool)
 {
     struct scene scene = scene_prepare(world);
     struct foreign_pool *other = add_fall_back(&scene);
-    foreign_pool_settings(other)->fault = FOREIGN_REFUSES;
+    foreign_pool_stop(other);
     start_without_work(&scene);
+    foreign_pool_settings(other)->refused_user = rig_user(scene.rig);
     assert_miners_are_given_up(&scene, other);
-    foreign_pool_settings(other)->fault = FOREIGN_WORKS;
+    foreign_pool_start(other);
+    world_until(world, !truth_at(shoal_ask(scene.node, "status"), "stratum.is_paused"),
+                200 * SECOND);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "upstream.problem"), "refuse");
+    rig_connect(scene.rig);
+    world_until(world, !rig_is_connected(scene.rig), SECOND); // so that it uses its backup pool
+    assert_mines_for(world, rig_start(scene.node, "ben.rig"), other);
+
+    foreign_pool_settings(other)->refused_user = NULL;
+    world_advance(world, 125 * SECOND);
     assert_miners_are_served_again(&scene, other);
 }
 

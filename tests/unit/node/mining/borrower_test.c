@@ -5,7 +5,6 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "node/mining/swarm/swarm_state.h"
 #include "tests/support/simulated_time.h"
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/node_fixture.h"
@@ -17,33 +16,31 @@ static const struct loan_lender lender = {.id = {{{7}}}};
 struct loan {
     struct node_fixture fixture;
     struct node_core core;
-    struct node_daemons no_daemons;
     struct borrow_status status[COINS_COUNT];
     struct node_borrower *borrower;
     struct loan_borrower_events events;
-    // The reports to the work
+    // What the work would see
+    struct block_template *seen[COINS_COUNT];
     struct block_template newest;
     size_t new_blocks, expiries;
 };
-
-static void on_template(void *context, struct block_template *block_template, bool is_new_block)
-{
-    struct loan *loan = context;
-    loan->newest = *block_template;
-    loan->new_blocks += is_new_block;
-}
-
-static void on_unsafe(void *context, const char *reason)
-{
-    struct loan *loan = context;
-    (void)reason;
-    loan->expiries++;
-}
 
 static void advance(struct loan *loan, int64_t ms)
 {
     test_loop_run_for(loan->core.loop, ms);
     borrower_turn_ended(loan->borrower, net_loop_now(loan->core.loop));
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct block_template *before = loan->seen[coin],
+                              *lent = borrower_template(loan->borrower, coin);
+        if (lent == before)
+            continue;
+        loan->expiries += lent == NULL;
+        loan->new_blocks +=
+            lent != NULL && (before == NULL || !hash_equal(&before->prev, &lent->prev));
+        loan->newest = lent != NULL ? *lent : loan->newest;
+        loan->seen[coin] = lent != NULL ? block_template_hold(lent) : NULL;
+        block_template_release(before);
+    }
 }
 
 static int set_up(void **state)
@@ -56,16 +53,12 @@ static int set_up(void **state)
     loan->core = loan->fixture.node.core;
     loan->core.loop = test_loop_new(3600000);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        coins[coin] = (struct borrower_coin){.daemons = &loan->no_daemons,
-                                             .blocks = &mining->coins[coin].blocks,
-                                             .status = &loan->status[coin],
-                                             .context = loan,
-                                             .template_changed = on_template,
-                                             .work_unsafe = on_unsafe};
+        coins[coin] = (struct borrower_coin){&mining->coins[coin].blocks, &loan->status[coin]};
     loan->borrower = borrower_new(&loan->core, coins);
     loan->events = borrower_events(loan->borrower);
     borrower_connect(loan->borrower, mining->swarm);
-    advance(loan, 0);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        borrower_want(loan->borrower, coin, true);
     *state = loan;
     return 0;
 }
@@ -73,6 +66,8 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct loan *loan = *state;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        block_template_release(loan->seen[coin]);
     borrower_free(loan->borrower);
     test_loop_free(loan->core.loop);
     node_fixture_close(&loan->fixture);
@@ -159,29 +154,6 @@ static void template_of_a_lost_lender_serves_as_long_as_that_of_a_daemon(void **
     advance(loan, 2000);
     assert_int_equal(loan->expiries, 2);
     assert_int_equal(loan->status[COIN_OWN].lenders_left, 0);
-}
-
-static void expiry_of_a_daemon_waits_briefly_for_the_first_loan(void **state)
-{
-    struct loan *loan = *state;
-    assert_true(borrower_takes_over(loan->borrower, COIN_OWN, "no answer"));
-    assert_true(borrower_takes_over(loan->borrower, COIN_AUX, "no answer"));
-    lend(loan, COIN_AUX, 1);
-    assert_int_equal(loan->expiries, 0);
-    advance(loan, 3000);
-    assert_int_equal(loan->expiries, 1);
-    assert_false(borrower_takes_over(loan->borrower, COIN_OWN, "no answer"));
-    assert_true(borrower_takes_over(loan->borrower, COIN_AUX, "no answer"));
-}
-
-static void loan_in_the_turn_of_a_daemons_expiry_does_not_expire(void **state)
-{
-    struct loan *loan = *state;
-    pass_template(loan, COIN_OWN, &(struct block_template){.height = 1, .bits = NODE_FIXTURE_BITS});
-    assert_true(borrower_takes_over(loan->borrower, COIN_OWN, "no answer"));
-    advance(loan, 10000);
-    assert_int_equal(loan->new_blocks, 1);
-    assert_int_equal(loan->expiries, 0);
 }
 
 // Hands over a block on the newest template, and the lender reports that it has submitted it.
@@ -302,8 +274,8 @@ static void new_tip_of_a_daemon_excuses_a_lender(void **state)
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
     const struct block_find *find = find_block(loan);
-    borrower_note_template(loan->borrower, COIN_AUX, &(struct block_template){.prev = {{2}}});
-    assert_true(borrower_takes_over(loan->borrower, COIN_AUX, "no answer"));
+    borrower_want(loan->borrower, COIN_AUX, false);
+    borrower_want(loan->borrower, COIN_AUX, true);
     lend(loan, COIN_AUX, 1);
     advance(loan, DELIVERY_MS);
     assert_int_equal(loan->status[COIN_AUX].state, BORROW_ACTIVE);
@@ -347,26 +319,9 @@ static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state
 static void late_template_of_a_lender_does_not_replace_that_of_a_daemon(void **state)
 {
     struct loan *loan = *state;
-    borrower_note_template(loan->borrower, COIN_OWN, &(struct block_template){.height = 1});
+    borrower_want(loan->borrower, COIN_OWN, false);
     lend(loan, COIN_OWN, 1);
     assert_int_equal(loan->new_blocks, 0);
-}
-
-static void best_header_replaces_the_daemons_tip_while_the_own_coin_is_borrowed(void **state)
-{
-    struct loan *loan = *state;
-    struct sharechain *chain = loan->core.sharechain;
-    struct swarm *swarm = loan->fixture.node.mining.swarm;
-    node_fixture_add_blocks(&loan->fixture, 3);
-    const struct header_node *best = header_chain_best(sharechain_headers(chain));
-    swarm->port = chain_port_new(loan->core.env, chain); // the swarm frees it
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        borrower_note_template(loan->borrower, coin, &(struct block_template){.height = 1});
-    swarm_daemon_tip(swarm, &best->parent->id);
-    assert_true(borrower_takes_over(loan->borrower, COIN_AUX, "no answer"));
-    assert_int_equal(sharechain_blocks(chain), best->height - 1);
-    assert_true(borrower_takes_over(loan->borrower, COIN_OWN, "no answer"));
-    assert_int_equal(sharechain_blocks(chain), best->height);
 }
 
 #define LOAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -379,8 +334,6 @@ int main(void)
         LOAN_TEST(minimum_time_of_a_lender_is_never_ahead_of_the_clock),
         LOAN_TEST(free_changes_of_the_tip_are_limited_and_the_last_one_counts),
         LOAN_TEST(template_of_a_lost_lender_serves_as_long_as_that_of_a_daemon),
-        LOAN_TEST(expiry_of_a_daemon_waits_briefly_for_the_first_loan),
-        LOAN_TEST(loan_in_the_turn_of_a_daemons_expiry_does_not_expire),
         LOAN_TEST(block_is_undelivered_if_the_lender_stays_on_its_prev),
         LOAN_TEST(block_is_undelivered_if_the_pool_stays_on_its_prev),
         LOAN_TEST(block_is_undelivered_if_a_rival_comes_too_late_for_a_race),
@@ -394,7 +347,6 @@ int main(void)
         LOAN_TEST(block_on_a_tip_that_is_being_replaced_blames_no_lender),
         LOAN_TEST(further_blocks_do_not_push_out_the_verdict_on_the_first),
         LOAN_TEST(late_template_of_a_lender_does_not_replace_that_of_a_daemon),
-        LOAN_TEST(best_header_replaces_the_daemons_tip_while_the_own_coin_is_borrowed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -24,7 +24,7 @@ static void bring_own_template(struct node_fixture *fixture)
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct block_template *made =
         node_fixture_template(fixture->pool.chain, &best->id, best->height + 1, 5000000000);
-    work_template_changed(&node->mining.work, made, true);
+    node_fixture_bring(node, COIN_OWN, made, true);
     block_template_release(made);
 }
 
@@ -35,7 +35,7 @@ static void bring_aux_template(struct node_fixture *fixture, uint8_t tip, uint64
     struct block_template *made = node_fixture_template(&fixture->pool.aux_chain->params, &id,
                                                         100 + tip, 1000000000000 + fees);
     bool is_new = merged->block_template == NULL || !hash_equal(&merged->block_template->prev, &id);
-    work_aux_template_changed(&fixture->node.mining.work, made, is_new);
+    node_fixture_bring(&fixture->node, COIN_AUX, made, is_new);
     block_template_release(made);
 }
 
@@ -83,13 +83,13 @@ static void new_auxiliary_tip_is_new_once(void **state)
     struct stratum_work work = {.height = 0};
     bring_aux_template(fixture, 1, 0);
     merged_serve(&node->mining.merged, node->mining.merged.block_template, &work);
-    assert_true(work.is_new_aux_block);
+    assert_true(work.is_urgent);
     assert_false(u256_is_zero(&work.aux_target));
     merged_serve(&node->mining.merged, node->mining.merged.block_template, &work);
-    assert_false(work.is_new_aux_block);
+    assert_false(work.is_urgent);
     bring_aux_template(fixture, 2, 0);
     merged_serve(&node->mining.merged, node->mining.merged.block_template, &work);
-    assert_true(work.is_new_aux_block);
+    assert_true(work.is_urgent);
 }
 
 static const struct payee payee_of_both = {
@@ -133,11 +133,13 @@ static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(v
     assert_true(script_equal(&info.aux_script, &payee_of_both.aux));
 
     node->mining.work.is_wanted = false;
-    work_aux_unsafe(&node->mining.work, "no answer");
+    sources_template_expired(&node->mining.coins[COIN_AUX].sources, "no answer");
+    work_follow_sources(&node->mining.work);
     assert_true(node->mining.work.is_wanted);
     work_make(&node->mining.work);
     assert_true(gets_job(node, &payee_of_both, &info)); // the node has just started
     node->mining.merged.awaited_until.ms = 0;
+    work_follow_sources(&node->mining.work);
     assert_int_equal(node->mining.work.mint->aux_work.height, 0);
     assert_int_equal(node->mining.work.mint->aux_work.value,
                      fixture->pool.aux_chain->nominal_value);
@@ -145,6 +147,7 @@ static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(v
     assert_true(gets_job(node, &payee_of_one, &info));
 
     fixture->config.aux_required = false;
+    work_follow_sources(&node->mining.work);
     assert_true(gets_job(node, &payee_of_both, &info));
     assert_int_equal(info.aux_script.size, 0);
 }
@@ -167,6 +170,7 @@ static void pool_mines_without_an_auxiliary_daemon(void **state)
     bring_aux_template(fixture, 1, 0);
     fixture->config.aux_daemon.urls.count = 0;
     assert_true(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error)); // a reload
+    work_follow_sources(&node->mining.work);
     assert_null(node->mining.coins[COIN_AUX].daemons.backend);
     struct share_info info;
     work_make(&node->mining.work);
@@ -419,7 +423,7 @@ static void altered_block_with_the_same_merkle_branch_is_refused(void **state)
     struct block_template *made =
         node_fixture_template(&fixture->pool.aux_chain->params, &tip, 101, 1000000000000);
     assert_true(merkle_branch_build(txids, 2, &made->branch));
-    work_aux_template_changed(&node->mining.work, made, true);
+    node_fixture_bring(node, COIN_AUX, made, true);
     block_template_release(made);
     work_make(&node->mining.work);
     struct hash256 share = find_aux_block(node, 1);

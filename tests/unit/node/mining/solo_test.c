@@ -39,8 +39,8 @@ static int set_up(void **state)
     struct block_template *aux =
         node_fixture_template(&node->pool->aux_chain->params, &aux_tip, 101, AUX_VALUE);
     own->time = (uint32_t)wall_seconds(net_loop_now(node->loop).wall);
-    work_aux_template_changed(&node->mining.work, aux, true);
-    work_template_changed(&node->mining.work, own, true);
+    node_fixture_bring(node, COIN_AUX, aux, true);
+    node_fixture_bring(node, COIN_OWN, own, true);
     block_template_release(own);
     block_template_release(aux);
     work_make(&node->mining.work);

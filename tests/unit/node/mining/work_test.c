@@ -40,7 +40,7 @@ static void bring_template_on(struct node_fixture *fixture, const struct hash256
     json_free(json);
     assert_int_equal(result, TEMPLATE_OK);
     const struct block_template *before = node->mining.work.block_template;
-    work_template_changed(&node->mining.work, made, before == NULL || before->is_provisional);
+    node_fixture_bring(node, COIN_OWN, made, before == NULL || before->is_provisional);
     block_template_release(made);
 }
 
@@ -126,6 +126,7 @@ static void new_tip_has_empty_work_until_its_template_arrives(void **state)
     node_fixture_add_blocks(fixture, 1);
     const struct header_node *tip = best_header(node);
     work_tip_changed(&node->mining.work, &tip->id);
+    work_follow_sources(&node->mining.work);
     assert_true(node->mining.work.is_wanted);
     work_make(&node->mining.work);
     assert_int_equal(stratum_era(node->stratum), era + 1);
@@ -143,7 +144,9 @@ static void new_tip_has_empty_work_until_its_template_arrives(void **state)
                      chain_subsidy(node->pool->chain, tip->height + 1) + 1000);
 
     work_tip_changed(&node->mining.work, &tip->id);
+    work_follow_sources(&node->mining.work);
     work_tip_changed(&node->mining.work, &tip->parent->id);
+    work_follow_sources(&node->mining.work);
     assert_false(node->mining.work.is_wanted);
 }
 
@@ -155,51 +158,27 @@ static void header_of_a_new_tip_is_fetched_first(void **state)
     bring_template(fixture, best_header(node)->bits);
     work_make(&node->mining.work);
     work_tip_changed(&node->mining.work, &unknown);
+    work_follow_sources(&node->mining.work);
     assert_true(node->mining.work.is_fetching_headers);
     assert_false(node->mining.work.is_wanted);
     work_headers_finished(&node->mining.work, &unknown, HEADERS_NO_TIP);
+    work_follow_sources(&node->mining.work);
     assert_false(node->mining.work.is_wanted);
 
     node_fixture_add_blocks(fixture, 1);
     node->mining.work.new_tip = best_header(node)->id; // as if it had just arrived
     work_headers_finished(&node->mining.work, &best_header(node)->id, HEADERS_DONE);
+    work_follow_sources(&node->mining.work);
     assert_true(node->mining.work.is_wanted);
     work_make(&node->mining.work);
     assert_true(hash_equal(&node->mining.work.prev, &best_header(node)->id));
 }
 
-static void daemon_that_stays_behind_the_other_nodes_is_told(void **state)
+static void pause_work(struct node_work *work)
 {
-    struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
-    node_fixture_grow(fixture, 1, 1); // a block that it may not have yet
-    work_make(&node->mining.work);
-    assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
-    node_fixture_grow(fixture, 1, 1);
-    work_make(&node->mining.work);
-    assert_int_equal(node->mining.work.chain_log_again_at.ms, 0);
-    node->mining.work.short_chain_since.ms -= 600000;
-    work_make(&node->mining.work);
-    assert_true(node->mining.work.chain_log_again_at.ms > 0);
-    assert_true(is_served(node));
-    bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
-    work_make(&node->mining.work);
-    assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
-}
-
-static void headers_below_the_usual_difficulty_raise_no_warning(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    // As on testnet4, whose real headers are too hard for a test.
-    struct header_node *tip = (struct header_node *)(uintptr_t)best_header(node);
-    bring_template(fixture, tip->bits);
-    node_fixture_add_blocks(fixture, 6);
-    tip->usual_bits = 0x1d00ffff;
-    work_make(&node->mining.work);
-    assert_true(is_served(node));
-    assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
+    work_set_refused(work, COIN_OWN, true);
+    work_make(work);
+    work_set_refused(work, COIN_OWN, false);
 }
 
 // Miners come back with what they found meanwhile, and only a new block makes that worthless.
@@ -210,13 +189,13 @@ static void work_after_a_pause_is_of_the_same_block(void **state)
     bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
     work_make(&node->mining.work);
     uint64_t era = stratum_era(node->stratum);
-    work_stop(&node->mining.work, "the disk is full");
+    pause_work(&node->mining.work);
     assert_false(is_served(node));
     work_make(&node->mining.work);
     assert_true(is_served(node));
     assert_int_equal(stratum_era(node->stratum), era);
 
-    work_stop(&node->mining.work, "the disk is full");
+    pause_work(&node->mining.work);
     node_fixture_grow(fixture, 1, 1);
     bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
     work_make(&node->mining.work);
@@ -233,12 +212,15 @@ static void header_that_does_not_come_is_asked_for_once_a_second(void **state)
     work_make(&node->mining.work);
     assert_true(node->mining.work.is_fetching_headers);
     work_headers_finished(&node->mining.work, &missing, HEADERS_DONE);
+    work_follow_sources(&node->mining.work);
     assert_false(node->mining.work.is_fetching_headers);
     assert_false(node->mining.work.is_wanted); // work_make has set the timer
     work_headers_finished(&node->mining.work, &missing, HEADERS_NO_TIP);
+    work_follow_sources(&node->mining.work);
     assert_false(node->mining.work.is_wanted);
     // That of an earlier template came: the one that is needed now is asked for at once.
     work_headers_finished(&node->mining.work, &best_header(node)->id, HEADERS_DONE);
+    work_follow_sources(&node->mining.work);
     assert_true(node->mining.work.is_wanted);
 }
 
@@ -467,13 +449,16 @@ static void borrower_makes_no_provisional_template(void **state)
     bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
     node_fixture_add_blocks(fixture, 1);
     work_tip_changed(&mining->work, &best_header(&fixture->node)->id);
+    work_follow_sources(&mining->work);
     assert_true(mining->work.block_template->is_provisional);
 
     bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
     fixture->config.borrow_templates = true;
-    assert_true(borrower_takes_over(mining->borrower, COIN_OWN, "no answer"));
+    sources_template_expired(&mining->coins[COIN_OWN].sources, "no answer");
+    work_follow_sources(&mining->work);
     node_fixture_add_blocks(fixture, 1);
     work_tip_changed(&mining->work, &best_header(&fixture->node)->id);
+    work_follow_sources(&mining->work);
     assert_false(mining->work.block_template->is_provisional);
 }
 
@@ -491,10 +476,6 @@ int main(void)
         cmocka_unit_test_setup_teardown(header_of_a_new_tip_is_fetched_first, set_up,
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(work_after_a_pause_is_of_the_same_block, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(daemon_that_stays_behind_the_other_nodes_is_told, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(headers_below_the_usual_difficulty_raise_no_warning, set_up,
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(header_that_does_not_come_is_asked_for_once_a_second,
                                         set_up, node_fixture_tear_down),

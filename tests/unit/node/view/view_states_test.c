@@ -42,7 +42,7 @@ static void drained_node_names_that_as_the_reason_of_its_stop(void **state)
 {
     struct node_fixture *fixture = *state;
     struct view_sharechain chain;
-    fixture->node.mining.work.is_drained = true;
+    work_stay_drained(&fixture->node.mining.work);
     view_sharechain(fixture->node.view, &chain);
     assert_false(chain.may_mint);
     assert_non_null(strstr(chain.problem.text, "drained"));

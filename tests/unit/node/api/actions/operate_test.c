@@ -394,7 +394,7 @@ static void nothing_is_done_without_its_line(void **state)
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &none), 0);
     const char *answer = ask(test, "{\"command\":\"drain\"}");
     bool is_refused = strstr(answer, "audit.log") != NULL;
-    bool is_drained = test->fixture.node.mining.work.is_drained;
+    bool is_drained = test->fixture.node.mining.work.facts.is_drained;
     answer = ask(test, "{\"command\":\"log-level\",\"level\":\"error\"}");
     is_refused = is_refused && strstr(answer, "\"error\":\"Nothing was changed") != NULL;
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);

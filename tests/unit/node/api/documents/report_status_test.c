@@ -88,11 +88,12 @@ static void miners_without_work_wait_only_for_a_fall_back_pool(void **state)
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
     struct config_list *pools = &fixture->config.upstream_url;
-    work_stop(&node->mining.work, "no working coin daemon");
     assert_pause_effect(node, "switch to their backup pool");
     snprintf(pools->items[0], sizeof(pools->items[0]), "stratum+tcp://127.0.0.1:1");
     pools->count = 1;
     feeds_configure(node->mining.miners.feeds, node->config);
+    work_follow_sources(&node->mining.work);
+    work_make(&node->mining.work);
     const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}, .text = "192.0.2.1:7"};
     uint64_t session;
     struct now now = net_loop_now(node->loop);

@@ -147,6 +147,7 @@ void harness_start(struct harness *harness)
 {
     struct error error = {0};
     const struct backend_events events = {.context = harness,
+                                          .headers_context = harness,
                                           .tip_changed = harness->has_tips ? on_tip : NULL,
                                           .template_changed = on_template,
                                           .work_unsafe = on_unsafe,

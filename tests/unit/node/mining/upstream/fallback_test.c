@@ -120,8 +120,8 @@ static void miners_return_at_once_if_the_other_pool_fails(void **state)
 static void miners_move_in_groups(void **state)
 {
     (void)state;
-    assert_true(fallback_group(1) >= 1);
-    assert_true(fallback_group(5000) < 1000 && fallback_group(5000) * 16 >= 5000);
+    assert_true(fallback_batch(1) >= 1);
+    assert_true(fallback_batch(5000) < 1000 && fallback_batch(5000) * 16 >= 5000);
 }
 
 int main(void)

@@ -165,7 +165,7 @@ static bool find_node(void *context, char *host, uint16_t *port)
 static bool is_done(struct site *site)
 {
     struct upstreams_view view;
-    upstreams_take_miners(site->upstreams, CLIENTS);
+    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS);
     upstreams_view(site->upstreams, &view);
     struct stratum_session_view miner = rig_view(site->rig, site->miner);
     const char *url = upstreams_url_of(site->upstreams, &miner);
@@ -250,7 +250,7 @@ static uint64_t open_miner_at(struct site *site, const char *user, const char *a
     snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
              user);
     rig_send(site->rig, session, line);
-    assert_false(upstreams_take_miners(site->upstreams, CLIENTS));
+    assert_false(upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS));
     return session;
 }
 
@@ -361,7 +361,7 @@ static uint64_t open_more_miners_than_logins(struct site *site)
         last = open_miner_at(site, user, address);
     }
     upstreams_view(site->upstreams, &view);
-    assert_int_equal(view.miners, 1024);
+    assert_int_equal(view.group_miners[STRATUM_ONE_COIN], 1024);
     return last;
 }
 
@@ -374,7 +374,7 @@ static void miner_beyond_the_limit_of_logins_is_disconnected(void **state)
 static void miner_beyond_the_limit_of_logins_stays_out_of_a_split(void **state)
 {
     struct site *site = *state;
-    upstreams_set_use(site->upstreams, UPSTREAMS_SPLIT);
+    upstreams_set_use(site->upstreams, STRATUM_ONE_COIN, UPSTREAMS_SPLIT);
     uint64_t last = open_more_miners_than_logins(site);
     rig_assert_open(site->rig, last);
     struct stratum_session_view miner = rig_view(site->rig, last);

@@ -1,0 +1,217 @@
+// In each table, the first row that applies decides.
+//
+// 1. The source of each coin's template. The peers count only if the owner allows borrowing.
+//
+//   daemons               peers         source  seeks peers  may lend
+//   GOOD                  any           daemon  no           yes, unless it refuses the blocks
+//   TRAILING              AHEAD         peers   yes          no
+//   TRAILING              other         daemon  no           as GOOD
+//   BEHIND                AHEAD         peers   yes          no
+//   BEHIND                other         daemon  yes          no
+//   any other             LEVEL, AHEAD  peers   yes          no
+//   DOUBTED               other         daemon  yes          no
+//   EXPIRED               UNTRIED       daemon  yes          no
+//   STARTING              other         none    no           no
+//   LATE, NONE, EXPIRED   other         none    yes          no
+//
+// So a trailing daemon neither begins a loan nor ends one. A working daemon that refuses the node's
+// blocks begins none either: that fault may lie in the node's own coinbases.
+//
+// 2. The node's own jobs, and where miners work.
+//
+//   fact                                    own jobs      miners
+//   drained                                 none          disconnected
+//   the clock is wrong                      none          leave
+//   the daemon refuses the node's blocks    none          leave
+//   not synced, in a pool of a pool file    none          leave
+//   no source                               none          leave
+//   too much data waits for the disk        none          leave
+//   the template gives no jobs              none          leave
+//   the source is a daemon that is behind   pool or solo  prefer a fall-back pool
+//   not synced, without a split             solo          prefer a fall-back pool
+//   not synced, with a split                solo          stay
+//   otherwise                               pool          stay
+//
+// 3. With aux-required, the miners of both coins get the worse of that result and this one.
+//
+//   the auxiliary chain is not mined                      leave
+//   its source is a daemon that is behind                 prefer a fall-back pool
+//
+// Miners that *leave* get a fall-back pool, and are disconnected only if none works. Miners that
+// *prefer* one keep the own jobs until it serves them. Headers are no proof of valid blocks, so a
+// daemon that is behind never costs a miner its connection.
+#include "node/mining/work_choice.h"
+
+static const struct {
+    const char *code;
+    const char *text; // NULL: the facts have it
+} reasons[REASONS_COUNT] = {
+    [REASON_STARTING] = {"starting", "waiting for the first block template of a coin daemon"},
+    [REASON_DRAINED] = {"drained", "drained by the operator"},
+    [REASON_CLOCK] = {"clock", NULL},
+    [REASON_REFUSED] = {"work_refused", "the coin daemon refuses the blocks of this node"},
+    [REASON_NOT_SYNCED] = {"not_synced", NULL},
+    [REASON_NO_DAEMON] = {"no_daemon", "no working coin daemon"},
+    [REASON_NO_LENDER] = {"no_lender", "no working coin daemon, and no peer lends a template"},
+    [REASON_DISK] = {"disk", "the disk is full"},
+    [REASON_NO_JOBS] = {"no_jobs", NULL},
+    [REASON_BEHIND] = {"daemon_behind", "the coin daemon does not get new blocks"},
+    [REASON_ALONE] = {"alone", NULL},
+    [REASON_NO_AUX] = {"no_aux_work", "the daemon for merged mining provides no work"},
+    [REASON_AUX_BEHIND] = {"aux_daemon_behind",
+                           "the daemon for merged mining does not get new blocks"},
+    [REASON_BORROWING] = {"borrowing", "no coin daemon provides work, so the node uses its peers"},
+    [REASON_DOUBTED] = {"daemon_failed", "the coin daemon has just failed"},
+    [REASON_DAEMON] = {"daemon", "the coin daemon works"},
+};
+
+const char *work_reason_code(enum work_reason reason)
+{
+    return reasons[reason].code;
+}
+
+static enum work_source choose_source(const struct coin_facts *facts)
+{
+    bool has_loan = facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD;
+    switch (facts->daemon) {
+    case DAEMON_OFFER_GOOD:
+        return WORK_SOURCE_DAEMON;
+    case DAEMON_OFFER_TRAILING:
+    case DAEMON_OFFER_BEHIND:
+        return facts->peers == PEERS_OFFER_AHEAD ? WORK_SOURCE_PEERS : WORK_SOURCE_DAEMON;
+    case DAEMON_OFFER_DOUBTED:
+        return has_loan ? WORK_SOURCE_PEERS : WORK_SOURCE_DAEMON;
+    case DAEMON_OFFER_EXPIRED:
+        if (facts->peers == PEERS_OFFER_UNTRIED)
+            return WORK_SOURCE_DAEMON;
+        break;
+    case DAEMON_OFFER_STARTING:
+    case DAEMON_OFFER_LATE:
+    case DAEMON_OFFER_NONE:
+        break;
+    }
+    return has_loan ? WORK_SOURCE_PEERS : WORK_SOURCE_NONE;
+}
+
+static struct coin_plan choose_coin(const struct coin_facts *facts)
+{
+    enum work_source source = choose_source(facts);
+    bool is_content = source == WORK_SOURCE_DAEMON && (facts->daemon == DAEMON_OFFER_GOOD ||
+                                                       facts->daemon == DAEMON_OFFER_TRAILING);
+    bool is_starting = source == WORK_SOURCE_NONE && facts->daemon == DAEMON_OFFER_STARTING;
+    return (struct coin_plan){.source = source,
+                              .is_mined = source == WORK_SOURCE_PEERS ||
+                                          (source == WORK_SOURCE_DAEMON && !facts->is_refused),
+                              .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN && !is_content &&
+                                             !is_starting,
+                              .may_lend = is_content && !facts->is_refused};
+}
+
+static bool is_awaited(const struct coin_facts *facts)
+{
+    return facts->daemon == DAEMON_OFFER_STARTING || facts->daemon == DAEMON_OFFER_LATE;
+}
+
+static bool is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin)
+{
+    return facts->coins[coin].daemon == DAEMON_OFFER_BEHIND &&
+           plan->coins[coin].source == WORK_SOURCE_DAEMON;
+}
+
+// Why the node makes no jobs; REASONS_COUNT if it does.
+static enum work_reason find_stop(const struct work_facts *facts, const struct coin_plan *own)
+{
+    if (facts->is_drained)
+        return REASON_DRAINED;
+    if (facts->wrong_clock != NULL)
+        return REASON_CLOCK;
+    if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
+        return REASON_REFUSED;
+    if (facts->not_synced != NULL && !facts->is_built_in)
+        return REASON_NOT_SYNCED;
+    if (!own->is_mined && own->seeks_peers)
+        return REASON_NO_LENDER;
+    if (!own->is_mined)
+        return is_awaited(&facts->coins[COIN_OWN]) ? REASON_STARTING : REASON_NO_DAEMON;
+    if (facts->is_disk_full)
+        return REASON_DISK;
+    return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
+}
+
+static enum work_supply leave(const struct work_facts *facts)
+{
+    return facts->pools == POOLS_OFFER_USABLE && !facts->is_drained ? SUPPLY_FALL_BACK
+                                                                    : SUPPLY_NONE;
+}
+
+static enum work_supply prefer_pool(const struct work_facts *facts)
+{
+    return facts->pools == POOLS_OFFER_NONE ? SUPPLY_OWN : SUPPLY_RESERVE;
+}
+
+// The second table. Returns the supply of all miners.
+static enum work_supply choose_jobs(const struct work_facts *facts, struct work_plan *plan)
+{
+    const struct coin_plan *own = &plan->coins[COIN_OWN];
+    plan->reason = find_stop(facts, own);
+    plan->is_lasting = plan->reason == REASON_REFUSED || facts->is_sync_long;
+    if (plan->reason != REASONS_COUNT)
+        return leave(facts);
+    plan->jobs = facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
+    if (is_behind(facts, plan, COIN_OWN)) {
+        plan->reason = REASON_BEHIND;
+        plan->is_lasting = true;
+        return prefer_pool(facts);
+    }
+    if (plan->jobs == WORK_JOBS_SOLO) {
+        plan->reason = REASON_ALONE;
+        return facts->has_split ? SUPPLY_OWN : prefer_pool(facts);
+    }
+    if (own->source == WORK_SOURCE_PEERS)
+        plan->reason = REASON_BORROWING;
+    else
+        plan->reason = own->may_lend ? REASON_DAEMON : REASON_DOUBTED;
+    return SUPPLY_OWN;
+}
+
+// The third table. A reason that moves all miners stays the reason.
+static void choose_for_both_coins(const struct work_facts *facts, struct work_plan *plan)
+{
+    bool is_missing = !plan->coins[COIN_AUX].is_mined;
+    if (!facts->is_aux_required || plan->jobs == WORK_JOBS_NONE ||
+        (!is_missing && !is_behind(facts, plan, COIN_AUX)))
+        return;
+    plan->supply[STRATUM_BOTH_COINS] = is_missing ? leave(facts) : prefer_pool(facts);
+    if (plan->supply[STRATUM_ONE_COIN] != SUPPLY_OWN || plan->reason == REASON_BEHIND)
+        return;
+    plan->reason = is_missing ? REASON_NO_AUX : REASON_AUX_BEHIND;
+    plan->is_lasting = !is_awaited(&facts->coins[COIN_AUX]);
+}
+
+static const char *text_of(enum work_reason reason, const struct work_facts *facts)
+{
+    if (reasons[reason].text != NULL)
+        return reasons[reason].text;
+    if (reason == REASON_CLOCK)
+        return facts->wrong_clock;
+    return reason == REASON_NO_JOBS ? facts->no_jobs : facts->not_synced;
+}
+
+struct work_plan work_choose(const struct work_facts *facts)
+{
+    struct work_plan plan = {.jobs = WORK_JOBS_NONE};
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        plan.coins[coin] = choose_coin(&facts->coins[coin]);
+    plan.supply[STRATUM_ONE_COIN] = plan.supply[STRATUM_BOTH_COINS] = choose_jobs(facts, &plan);
+    choose_for_both_coins(facts, &plan);
+    plan.text = text_of(plan.reason, facts);
+    return plan;
+}
+
+bool work_plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
+{
+    return a->jobs == b->jobs && a->is_lasting == b->is_lasting &&
+           a->coins[COIN_AUX].is_mined == b->coins[COIN_AUX].is_mined &&
+           a->supply[STRATUM_ONE_COIN] == b->supply[STRATUM_ONE_COIN] &&
+           a->supply[STRATUM_BOTH_COINS] == b->supply[STRATUM_BOTH_COINS];
+}

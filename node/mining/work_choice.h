@@ -1,0 +1,115 @@
+// Chooses the work of the node's miners: facts in, plan and reason out. It has no state, clock or
+// I/O. work.c gathers the facts and follows the plan; work_choice.c begins with the tables.
+#ifndef SHOAL_NODE_MINING_WORK_CHOICE_H
+#define SHOAL_NODE_MINING_WORK_CHOICE_H
+
+#include <stdbool.h>
+#include "node/base/coin.h"
+#include "stratum/stratum.h"
+
+// What the owner's daemons of one coin offer.
+enum daemon_offer {
+    // Without a template:
+    DAEMON_OFFER_STARTING, // the node has just started
+    DAEMON_OFFER_LATE,     // they have not failed, but their template takes long
+    DAEMON_OFFER_NONE,     // there is no daemon, or all have failed or sync
+    // With one:
+    DAEMON_OFFER_EXPIRED,  // no daemon has confirmed it for too long
+    DAEMON_OFFER_DOUBTED,  // all have failed since it came
+    DAEMON_OFFER_BEHIND,   // its daemon does not get the coin's new blocks (chain_lag.h)
+    DAEMON_OFFER_TRAILING, // it may be behind: the node cannot be sure yet
+    DAEMON_OFFER_GOOD,
+};
+
+// What the peers offer: a lender's template, or an empty block on their best header.
+enum peers_offer {
+    PEERS_OFFER_FORBIDDEN, // the owner has not allowed borrowing
+    PEERS_OFFER_UNTRIED,   // the search has not begun, or only a moment ago
+    PEERS_OFFER_NONE,
+    PEERS_OFFER_LEVEL, // a template that is no higher than that of the daemons
+    PEERS_OFFER_AHEAD, // any other template
+};
+
+enum pools_offer {
+    POOLS_OFFER_NONE,   // the owner has named no fall-back pool
+    POOLS_OFFER_USABLE, // one works, or has not been tried for a minute yet
+    POOLS_OFFER_FAILED,
+};
+
+struct coin_facts {
+    enum daemon_offer daemon;
+    enum peers_offer peers;
+    bool is_refused; // the daemon refuses the node's blocks (self_check.h)
+};
+
+struct work_facts {
+    struct coin_facts coins[COINS_COUNT];
+    enum pools_offer pools;
+    bool has_split;
+    bool is_aux_required; // aux-required is set, and the owner has a daemon of that chain
+    bool is_drained;
+    bool is_disk_full;
+    bool is_built_in;  // the pool is, so a node that is not synced may mine solo
+    bool is_sync_long; // it will not end within the wait for a fall-back pool
+    // Each of these is the cause in words, or NULL if it does not apply.
+    const char *wrong_clock;
+    const char *not_synced;
+    const char *no_jobs; // the last attempt to make jobs of the chosen template has failed
+};
+
+enum work_source { WORK_SOURCE_NONE, WORK_SOURCE_DAEMON, WORK_SOURCE_PEERS };
+
+// The jobs that the node makes itself.
+enum work_jobs { WORK_JOBS_NONE, WORK_JOBS_POOL, WORK_JOBS_SOLO };
+
+// Where a group of miners gets its jobs, the best first.
+enum work_supply {
+    SUPPLY_OWN,       // from the node, apart from a split
+    SUPPLY_RESERVE,   // from a fall-back pool; from the node while no pool serves that miner
+    SUPPLY_FALL_BACK, // from a fall-back pool only
+    SUPPLY_NONE,      // the miners are disconnected, so that they use their backup pool
+};
+
+enum work_reason {
+    REASON_STARTING,
+    REASON_DRAINED,
+    REASON_CLOCK,
+    REASON_REFUSED,
+    REASON_NOT_SYNCED,
+    REASON_NO_DAEMON,
+    REASON_NO_LENDER,
+    REASON_DISK,
+    REASON_NO_JOBS,
+    REASON_BEHIND,
+    REASON_ALONE,
+    REASON_NO_AUX,
+    REASON_AUX_BEHIND,
+    REASON_BORROWING,
+    REASON_DOUBTED,
+    REASON_DAEMON,
+    REASONS_COUNT
+};
+
+struct coin_plan {
+    enum work_source source;
+    bool is_mined; // jobs may have a block of that source
+    bool seeks_peers;
+    bool may_lend;
+};
+
+struct work_plan {
+    struct coin_plan coins[COINS_COUNT];
+    enum work_jobs jobs;
+    enum work_supply supply[STRATUM_GROUPS_COUNT];
+    enum work_reason reason;
+    const char *text; // the reason in words: static, or borrowed from the facts
+    bool is_lasting;  // miners need not wait for the own work before they move
+};
+
+struct work_plan work_choose(const struct work_facts *facts);
+// True if the miners get the same under both plans, at the same time.
+bool work_plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
+// The public name of a reason: "daemon_behind". It never changes.
+const char *work_reason_code(enum work_reason reason);
+
+#endif
