@@ -1,15 +1,17 @@
-// Documents, commands and metrics count only the hashrate that works here.
+// Documents and commands count only the hashrate that works here.
 #include <math.h>
 #include <string.h>
 #include "node/base/text/units.h"
+#include "sharechain/pool_built_in.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 
-static struct scene begin(struct world *world, int split)
+static struct scene begin(struct scene scene, int split)
 {
-    struct scene scene = scene_prepare(world);
-    foreign_pool_settings(foreign_pool_new(world, "old"))->difficulty = 1e-9;
+    struct foreign_settings *settings = foreign_pool_settings(foreign_pool_new(scene.world, "old"));
+    settings->pow = scene.pool.chain->pow;
+    settings->difficulty = settings->pow == POW_SCRYPT ? 1e-4 : 1e-9;
     shoal_configure(scene.node, "upstream-url = old:3333\nupstream-share = %d", split);
     scene_start(&scene);
     return scene;
@@ -51,7 +53,7 @@ static void assert_percent_here(const struct scene *scene, int percent)
 
 static void assert_follows_a_fall_back(struct world *world, int split)
 {
-    struct scene scene = begin(world, split);
+    struct scene scene = begin(scene_prepare(world), split);
     assert_percent_here(&scene, 100 - split);
     coin_daemon_stop(scene.daemon);
     world_advance(world, 3 * MINUTE);
@@ -74,9 +76,40 @@ WORLD_TEST(income_leaves_out_a_split_and_its_fall_back)
     assert_follows_a_fall_back(world, 90);
 }
 
+WORLD_TEST(node_that_is_alone_counts_its_part_of_a_split_as_solo)
+{
+    struct scene scene = {.world = world};
+    assert_true(pool_built_in_find("regtest", &scene.pool));
+    scene.daemon = coin_daemon_new_built_in(world, "daemon", &scene.pool);
+    scene.node = scene_add_node(&scene, "node");
+    shoal_configure(scene.node, "first-node =\nrendezvous-node = 127.0.0.1:6881");
+    scene = begin(scene, 90);
+    world_advance(world, 7 * MINUTE);
+    assert_percent_here(&scene, 10);
+    assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_here",
+                100);
+}
+
+WORLD_TEST(miner_that_falls_back_alone_is_left_out_alone)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "aux-required = 1");
+    scene = begin(scene, 0);
+    struct rig *staying =
+        rig_new(scene.node, &(struct rig_options){.name = "ben.rig", .has_no_aux_address = true});
+    assert_true(rig_connect(staying));
+    coin_daemon_stop(scene.aux_daemon);
+    world_advance(world, 15 * MINUTE);
+    assert_percent_here(&scene, 0);
+    mine(&scene, staying);
+    struct json_value stratum = value_at(shoal_ask(scene.node, "status"), "stratum");
+    assert_true(number_at(stratum, "hashrate_here") > 0);
+    assert_true(number_at(stratum, "hashrate_here") < number_at(stratum, "hashrate_10m"));
+}
+
 WORLD_TEST(status_promises_solo_miners_nothing_from_the_pool)
 {
-    struct scene scene = begin(world, 90);
+    struct scene scene = begin(scene_prepare(world), 90);
     mine(&scene, rig_start_with(scene.node, "ben.rig", RIG_V1, "solo"));
     assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_10m",
                 10);
