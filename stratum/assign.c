@@ -415,6 +415,7 @@ void assign_rebalance(struct stratum *stratum)
     size_t count;
     struct channel **channels = rank_list_channels(stratum, &count);
     double sum = reset_rates(channels, count);
+    sum -= guests_limit_rates(stratum);
     if (sum > stratum->config.shares_per_second_max)
         lower_rates(stratum, channels, sum);
     free(channels);

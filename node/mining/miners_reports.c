@@ -15,7 +15,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
     if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest)
         net_connection_prefer(connection);
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
-        self_check_offer(miners->coins[i].check, checked->share);
+        self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
     core_publish(miners->core, &(struct event){.kind = EVENT_SHARE, .share = checked});
     if (log_wants(miners->core->log, LOG_DEBUG))
         log_event(miners->core->log, LOG_DEBUG, "stratum", "share judged",

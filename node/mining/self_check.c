@@ -62,6 +62,7 @@ struct self_check {
     struct mono_time rest_until; // after a slow call
     struct mono_time share_at[KINDS_COUNT];
     struct mono_time fresh_at;              // MONO_NEVER: no fresh job is wanted
+    struct mono_time guest_at;              // the next time at which a guest can ask for one
     int64_t retry_ms;                       // the last wait; 0 after a valid share
     char passed_over[SELF_CHECK_TEXT_SIZE]; // the last miner whose block was not valid
     // Verdicts, without counters
@@ -340,12 +341,18 @@ static void conclude(struct self_check *check, enum proposal_verdict verdict, co
 
 // Steps
 
-void self_check_offer(struct self_check *check, const struct stratum_share *share)
+void self_check_offer(struct self_check *check, const struct stratum_share *share, bool is_guest)
 {
     struct now now = net_loop_now(check->core->loop);
     enum coinbase_kind kind = kind_of(check, share);
     if (check->step != STEP_IDLE || !mono_is_due(check->share_at[kind], now) ||
         mono_is_due(check->fresh_at, now) || check->is_stopped || !is_current(check, share))
+        return;
+    if (is_guest && mono_is_due(check->guest_at, now)) {
+        check->guest_at = mono_after(now.mono, EVERY_MS);
+        check->fresh_at = mono_min(check->fresh_at, mono_after(now.mono, PATIENCE_MS));
+    }
+    if (is_guest)
         return;
     // A solo job without an address on the auxiliary chain has no block there.
     if (is_aux(check) && kind == KIND_SOLO && share->payee->aux.size == 0)

@@ -29,6 +29,7 @@
 // Invariants:
 // - Only the refusal of a fresh job stops the work. A miner has no say in that job.
 // - Refused shares open a refusal at most once a day, so a miner cannot raise alarms at will.
+// - A guest's share is never the sample. It only asks for a fresh job, once an hour.
 // - A block goes only to the daemon whose template it has.
 // - The path of a submit only copies a share. Blocks are built on the lane.
 #ifndef SHOAL_NODE_MINING_SELF_CHECK_H
@@ -45,7 +46,7 @@ struct self_check *self_check_new(struct node_work *work, struct node_daemons *d
                                   struct self_check_result *result);
 void self_check_free(struct self_check *check);
 // Offers an accepted share of the node's own work.
-void self_check_offer(struct self_check *check, const struct stratum_share *share);
+void self_check_offer(struct self_check *check, const struct stratum_share *share, bool is_guest);
 // The operator has configured other daemons, so a refusal by the former ones no longer counts.
 void self_check_daemons_changed(struct self_check *check);
 // Takes the next step. It may want new work, so call it before the work of the turn is made.

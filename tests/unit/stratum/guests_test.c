@@ -163,6 +163,21 @@ static void owner_gets_a_new_block_before_faster_guests(void **state)
     rig_free(rig);
 }
 
+static void guests_do_not_raise_the_difficulty_of_the_owner(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_new("regtest");
+    rig->config.shares_per_second_max = 1;
+    start(rig, 100);
+    const struct channel *owner = engine_channel(rig->stratum, log_in(rig, OWNER).session);
+    double wanted = owner->vardiff.rate_wanted;
+    for (int i = 0; i < 20; i++)
+        log_in(rig, GUEST);
+    rig_pass_ms(rig, HOUSEKEEPING_MS);
+    assert_true(owner->vardiff.rate_wanted == wanted);
+    rig_free(rig);
+}
+
 // The peer port looks only at the first 16 bytes.
 static void guest_gets_no_handshake(void **state)
 {
@@ -207,6 +222,7 @@ int main(void)
         cmocka_unit_test(lost_session_of_the_owner_outlasts_those_of_guests),
         cmocka_unit_test(guests_wait_once_half_of_the_hashes_are_pending),
         cmocka_unit_test(owner_gets_a_new_block_before_faster_guests),
+        cmocka_unit_test(guests_do_not_raise_the_difficulty_of_the_owner),
         cmocka_unit_test(guest_gets_no_handshake),
         cmocka_unit_test(refused_miner_of_the_owner_stays_listed),
     };

@@ -72,3 +72,21 @@ WORLD_TEST(guests_cannot_fill_the_log)
     rig_start(scene.node, "ana.latecomer");
     assert_int_equal(shoal_logged(scene.node, ".latecomer"), 1);
 }
+
+WORLD_TEST(share_of_a_guest_asks_only_for_a_check_of_the_nodes_own_job)
+{
+    inbox_new(world, "hook");
+    struct scene scene = begin(world, "");
+    struct rig *guest = new_guest(&scene, "ben.visitor");
+    assert_true(rig_connect(guest));
+    world_advance(world, MINUTE);
+    uint64_t before = coin_daemon_proposals(scene.daemon);
+    for (int i = 0; i < 3; i++) {
+        rig_submit(guest, SHARE_PLAIN);
+        world_advance(world, MINUTE);
+        assert_int_equal(coin_daemon_proposals(scene.daemon), before + 1);
+    }
+    rig_submit(scene.rig, SHARE_PLAIN); // the guest has not used up the owner's turn
+    world_advance(world, MINUTE);
+    assert_int_equal(coin_daemon_proposals(scene.daemon), before + 2);
+}
