@@ -192,6 +192,11 @@ void network_set_endpoint(struct network *network, const struct endpoint *endpoi
 // Borrowed templates (loans/loan.h). These functions may be called at any time, also by handlers:
 // they copy their arguments, and take effect like network_share_became_valid.
 //
+// Sets which peers may lend, from the borrower's next step on. At first all outbound peers may.
+void network_trust(struct network *network, const struct loan_trust *trust);
+// Offers an empty block to all present and later peers, until it is withdrawn.
+void network_offer_block(struct network *network, const struct loan_offer *offer);
+void network_withdraw_block(struct network *network, const struct hash256 *id);
 // Begins or ends the borrowing of a coin.
 void network_borrow(struct network *network, enum coin coin, bool is_wanted);
 // Sends a found block to the lender of its template, until that answers.

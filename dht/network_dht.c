@@ -42,6 +42,12 @@ static void find_records(struct network *network, const struct hash256 *key, uns
         *slot = dht_find(network->dht, DHT_SEARCH_RECORDS, key, paths, now);
 }
 
+void network_find_node(struct network *network, const struct node_id *id, struct now now)
+{
+    if (network->has_joined)
+        find_records(network, &id->hash, DHT_PATHS_CAREFUL, now);
+}
+
 static void discover(struct network *network, struct now now)
 {
     struct hash256 key;

@@ -1,6 +1,11 @@
 // Borrowed templates: joins the borrower and the lender of dht/loans/ with streams and peers.
 #include "dht/network_state.h"
 
+#define SEEDS_RETRY_MS 20000
+
+_Static_assert(PEER_BORROWER_PEERS_MAX >= SYNC_PEERS_MAX, "no peer can hide another one");
+_Static_assert(LOAN_BORROWERS_MAX >= SYNC_PEERS_MAX, "no peer can take the loan of another one");
+
 // A peer that was dialled by its key alone has no id until its record arrives.
 static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEERS_MAX])
 {
@@ -17,7 +22,8 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
         peers[count++] =
             (struct loan_peer){.number = stream->number,
                                .is_outbound = view.role != PEER_ROLE_NONE || stream->is_punch,
-                               .lender = {view.connection.id, view.connection.endpoint}};
+                               .lender = {view.connection.id, view.connection.endpoint},
+                               .takes_empty_blocks = stream->takes_empty_blocks};
     }
     return count;
 }
@@ -32,16 +38,32 @@ static void dial_lender(void *context, const struct node_id *id, struct now now)
 {
     struct network *network = context;
     struct peers_dial dial;
-    if (!network->is_stopped && peers_dial_node(network->peers, id, now, &dial))
+    if (network->is_stopped)
+        return;
+    if (peers_dial_node(network->peers, id, now, &dial))
         network_begin_dial(network, &dial, now);
+    network_find_node(network, id, now); // it may be unknown, or have moved
 }
 
-// In a small pool, every lender may have dialled this node first.
-static void find_more_peers(void *context, struct now now)
+static void retry_seeds(struct network *network, struct now now)
+{
+    if (!mono_is_due(network->seeds_retry_at, now))
+        return;
+    network->seeds_retry_at = mono_after(now.mono, SEEDS_RETRY_MS);
+    dht_query_seeds(network->dht, now);
+    peers_retry_fixed(network->peers, now);
+}
+
+static void find_more_peers(void *context, struct peers_wish wish, struct now now)
 {
     struct network *network = context;
     struct peers_dial dial;
     peers_add_more(network->peers, now);
+    if (wish.needs_seeds)
+        retry_seeds(network, now);
+    if (!wish.needs_outbound)
+        return;
+    // In a small pool, every lender may have dialled this node first.
     for (size_t i = 0; i < network->streams_count; i++) {
         const struct stream *stream = network->summaries[i].stream;
         if (stream->knows_loans && stream->end.reason == NULL &&
@@ -89,6 +111,22 @@ void network_loans_step(struct network *network, struct now now)
     if (peer_borrower_has_news(network->borrower))
         peer_borrower_step(network->borrower, now);
     peer_lender_flush(network->lender, now);
+}
+
+void network_trust(struct network *network, const struct loan_trust *trust)
+{
+    peer_borrower_trust(network->borrower, trust);
+}
+
+void network_offer_block(struct network *network, const struct loan_offer *offer)
+{
+    peer_borrower_offer(network->borrower, offer);
+    network->is_deadline_old = true;
+}
+
+void network_withdraw_block(struct network *network, const struct hash256 *id)
+{
+    peer_borrower_withdraw(network->borrower, id);
 }
 
 void network_borrow(struct network *network, enum coin coin, bool is_wanted)

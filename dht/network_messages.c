@@ -100,7 +100,9 @@ static enum arriving arriving_of(unsigned type)
         return ARRIVING_BLOCK;
     if (type == PEER_AUX_BLOCK)
         return ARRIVING_AUX_BLOCK;
-    return type == PEER_LINK || type == PEER_HAND_OVER ? ARRIVING_LINK : ARRIVING_ANSWER;
+    return type == PEER_LINK || type == PEER_HAND_OVER || type == PEER_EMPTY_BLOCK
+               ? ARRIVING_LINK
+               : ARRIVING_ANSWER;
 }
 
 static bool begin_arriving(struct stream *stream, enum arriving what, size_t size, struct now now)
@@ -139,11 +141,11 @@ static bool skip(struct stream *stream, const struct transport_announcement *ann
     return true;
 }
 
-// A block that is handed over uses the memory of a link, and displaces one.
+// A block without transactions uses the memory of a link, and displaces one.
 static bool admits_link(struct stream *stream, const struct transport_announcement *announcement,
                         struct now now)
 {
-    if (announcement->type == PEER_HAND_OVER && stream->arriving[ARRIVING_LINK] > 0)
+    if (announcement->type != PEER_LINK && stream->arriving[ARRIVING_LINK] > 0)
         drop_link(stream);
     if (stream->arriving[ARRIVING_LINK] > 0 ||
         stream->arriving[ARRIVING_ANSWER] + announcement->size > ARRIVING_BYTES_MAX)
@@ -300,10 +302,24 @@ static void receive_answer(struct stream *stream, const struct peer_message *mes
         sync_receive(network->sync, stream->number, message, now);
 }
 
+// A refused block is no fault: this node may lack its prev, or have a newer tip.
+static void receive_empty_block(struct stream *stream, const struct bytes_view *bytes,
+                                struct now now)
+{
+    const struct network_chain *chain = stream->network->config.chain;
+    const struct chain_block block = {COIN_OWN, bytes->data, bytes->size};
+    struct hash256 id;
+    if (chain->admit_empty_block != NULL &&
+        token_bucket_take(&stream->empty_blocks, &blocks_allowed, 1, now.mono) &&
+        chain->admit_empty_block(chain->context, &block, &id, now))
+        on_block(stream->network, &id, &block);
+}
+
 static void receive_hello(struct stream *stream, const struct peer_message *message, struct now now)
 {
     stream->tip = message->tip;
     stream->knows_loans = (message->capabilities & PEER_CAN_LOAN) != 0;
+    stream->takes_empty_blocks = (message->capabilities & PEER_CAN_EMPTY_BLOCK) != 0;
     network_receive_clock(stream, message->time, now);
     network_receive_switch(stream, message->switch_height, now);
     if (stream->phase == STREAM_GREETING)
@@ -364,6 +380,9 @@ static void dispatch(struct stream *stream, const struct peer_message *message,
     case PEER_HAND_OVER:
     case PEER_RECEIPT:
         network_receive_loan(stream, message, now);
+        return;
+    case PEER_EMPTY_BLOCK:
+        receive_empty_block(stream, &message->body, now);
         return;
     case PEER_PEERS:
         network_receive_records(stream, message, now);

@@ -149,7 +149,7 @@ void network_send_hello(struct stream *stream, struct now now)
     const struct network *network = stream->network;
     const struct peer_message hello = {.type = PEER_HELLO,
                                        .version = PEER_VERSION,
-                                       .capabilities = PEER_CAN_LOAN,
+                                       .capabilities = PEER_CAN_LOAN | PEER_CAN_EMPTY_BLOCK,
                                        .port = network->config.port,
                                        .time = (uint32_t)wall_seconds(now.wall),
                                        .switch_height = network->config.switch_height,
@@ -292,9 +292,10 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
         return;
     if (message->items.size == 0) // a request
         send_records(stream, now);
-    for (size_t offset = 0; peer_item_next(message, &offset, &item);) {
+    // The peer only passes on the records after the first, and any of them may claim its key.
+    for (size_t offset = 0, i = 0; peer_item_next(message, &offset, &item); i++) {
         struct node_record record;
-        if (network_receive_record(stream->network, item, &record, now))
+        if (network_receive_record(stream->network, item, &record, now) && i == 0)
             identify(stream, &record, now);
     }
 }

@@ -81,7 +81,7 @@ struct stream_opening {
 // Messages of several frames that a peer may be sending; one of each at a time.
 enum arriving {
     ARRIVING_ANSWER,
-    ARRIVING_LINK, // or a HAND_OVER
+    ARRIVING_LINK, // or a HAND_OVER or EMPTY_BLOCK
     ARRIVING_BLOCK,
     ARRIVING_AUX_BLOCK,
     ARRIVING_COUNT
@@ -105,13 +105,14 @@ struct stream {
     enum stream_phase phase;
     uint32_t round_trip_ms;
     struct stream_end end;
-    bool is_half_open;         // counted in network->half_open
-    bool is_admitted;          // known to network->peers
-    bool has_clock;            // the peer has sent its time
-    bool is_punch;             // dialled from the listening port, not for network->peers
-    bool lets_peer_begin;      // of such a stream: it waits PUNCH_LISTEN_MS for the first bytes
-    bool has_address;          // in the record that the peer sent about itself
-    bool knows_loans;          // by its HELLO
+    bool is_half_open;    // counted in network->half_open
+    bool is_admitted;     // known to network->peers
+    bool has_clock;       // the peer has sent its time
+    bool is_punch;        // dialled from the listening port, not for network->peers
+    bool lets_peer_begin; // of such a stream: it waits PUNCH_LISTEN_MS for the first bytes
+    bool has_address;     // in the record that the peer sent about itself
+    bool knows_loans;     // by its HELLO, like the next
+    bool takes_empty_blocks;
     size_t queued;             // bytes in the connection's queue, as last reported by the caller
     size_t answer_size;        // of the last answer, until the connection has taken all of it
     struct mono_time answered; // time of the last answer
@@ -137,6 +138,7 @@ struct stream {
     uint64_t record_seq; // of the record that the peer sent about itself; 0: none yet
     struct token_bucket blocks[COINS_COUNT];
     struct peer_lender_budget loan_budget;
+    struct token_bucket empty_blocks;
     struct pace pace; // of what we send
 
     struct stored_request *requests; // owned, oldest first
@@ -266,6 +268,7 @@ struct network {
     struct peers *peers;
     struct gossip *gossip;
     struct sync *sync;
+    struct mono_time seeds_retry_at; // for a borrower without a lender
     struct peer_borrower *borrower;
     struct peer_lender *lender;
     struct mainline *mainline; // NULL: no rendezvous
@@ -422,6 +425,8 @@ void network_requests_free(struct stream *stream);
 // network_dht.c.
 void network_make_dht(struct network *network, struct now now);
 // Searches soon: too few nodes are known, or this node became reachable.
+// Looks up the record of this node for the book.
+void network_find_node(struct network *network, const struct node_id *id, struct now now);
 void network_discover_soon(struct network *network, struct now now);
 // The time between two searches for nodes, once the first rounds are over.
 int64_t network_discovery_ms(const struct network *network);

@@ -125,6 +125,10 @@ struct network_chain {
     // to the transactions. Checked before megabytes are relayed and submitted.
     enum chain_copy (*check_block)(void *context, const struct hash256 *share_id,
                                    const struct chain_block *block);
+    // Whether a block without a share should go to our daemon now: it is empty, recent, has its
+    // work, and has not just gone there. *id is then its id. May be NULL.
+    bool (*admit_empty_block)(void *context, const struct chain_block *block, struct hash256 *id,
+                              struct now now);
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
     // received.
     MUST_USE enum found (*awaits_block)(void *context, const struct hash256 *share_id,

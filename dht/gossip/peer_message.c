@@ -191,6 +191,10 @@ static const struct shape shapes[PEER_TYPES_END] = {
                         .body_size_max = PEER_HAND_OVER_MAX,
                         .size_max = PEER_HAND_OVER_MAX},
     [PEER_RECEIPT] = {.label = "receipt", .elements = {ELEMENT_REQUEST, ELEMENT_RECEIPT}},
+    [PEER_EMPTY_BLOCK] = {.label = "empty_block",
+                          .elements = {ELEMENT_BODY},
+                          .body_size_max = PEER_HAND_OVER_MAX,
+                          .size_max = PEER_HAND_OVER_MAX},
 };
 
 _Static_assert(CHAIN_SHARE_MAX + PEER_BLOCK_SIZE_MAX + ENVELOPE_SIZE_MAX == TRANSPORT_MESSAGE_MAX,

@@ -19,6 +19,7 @@
 //   AUX_BLOCK   [bin share, bin transactions]
 //   BORROW      [coin, is_wanted]              TEMPLATE [coin, bin template, which may be empty]
 //   HAND_OVER   [request, coin, bin block]     RECEIPT  [request, receipt]
+//   EMPTY_BLOCK [bin block]
 //
 // wanted: the header at which the answer should end, on any branch; 32 zeros or left out: the best
 // chain. time: the sender's clock in seconds since 1970; 0 or left out: not given. steps: number of
@@ -49,6 +50,7 @@
 #define PEER_TEMPLATE_MAX     2048
 #define PEER_HAND_OVER_MAX    (128u << 10) // a found block without its transactions
 #define PEER_CAN_LOAN         1u           // a capability: the node knows BORROW to RECEIPT
+#define PEER_CAN_EMPTY_BLOCK  2u           // the node knows EMPTY_BLOCK
 
 struct shared_bytes;
 
@@ -78,6 +80,7 @@ enum peer_message_type {
     PEER_TEMPLATE,
     PEER_HAND_OVER,
     PEER_RECEIPT,
+    PEER_EMPTY_BLOCK,
     PEER_TYPES_END
 };
 // Label for logs and metrics, for instance "share".
@@ -113,7 +116,7 @@ struct peer_message {
     uint32_t request;       // of GET_, HAND_OVER and their answers: chosen by the requester
     uint32_t max;           // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
     uint32_t version;       // of HELLO, like the next five
-    uint32_t capabilities;  // PEER_CAN_LOAN; other bits are ignored
+    uint32_t capabilities;  // PEER_CAN_...; other bits are ignored
     uint16_t port;          // the sender's listening port; 0: none
     uint32_t time;          // the sender's clock, see above
     uint32_t switch_height; // of the newest change of rules that the sender knows; 0: none
@@ -124,7 +127,7 @@ struct peer_message {
     struct bytes_view ids;   // 32 bytes each; in GET_LINKS and GET_HEADERS the locator
     struct bytes_view share; // of SHARE, LINK, BLOCK, AUX_BLOCK
     uint32_t steps;          // of SHARE, LINK
-    struct bytes_view body;  // of LINK; the block of BLOCK and HAND_OVER; AUX_BLOCK: transactions
+    struct bytes_view body;  // of LINK; a block; of AUX_BLOCK only the transactions
     struct bytes_view items; // headers, skeletons, bodies, shares or records, well-formed
     uint32_t coin;      // of BORROW, TEMPLATE and HAND_OVER: enum coin, or one of a later version
     uint32_t is_wanted; // of BORROW; 0 ends the loan

@@ -21,7 +21,8 @@
 
 #define LOAN_TEMPLATE_MAX  PEER_TEMPLATE_MAX  // bytes
 #define LOAN_BLOCK_MAX     PEER_HAND_OVER_MAX // bytes of a found block without its transactions
-#define LOAN_BORROWERS_MAX 64                 // of one lender, for each coin
+#define LOAN_BORROWERS_MAX 96                 // of one lender, for each coin: all its peers
+#define LOAN_NAMED_MAX     8                  // lenders that the owner names
 #define LOAN_RENEW_MS      20000              // between two requests of a borrower
 #define LOAN_EXPIRY_MS     60000              // a loan ends this long after its last request
 #define LOAN_SILENT_MS     10000              // a lender has this long to answer a request
@@ -31,6 +32,31 @@
 #define LOAN_HAND_OVER_MS  120000 // a found block is repeated for this long
 #define LOAN_REST_MS       10000  // before a peer that had nothing to lend is asked again
 #define LOAN_AVOID_MS      600000 // the same after its first fault; it doubles with each one
+#define LOAN_OFFER_MS      10000  // shortest time between two offers of an empty block to one peer
+
+// The use of the templates of peers that are not trusted.
+enum loan_strangers {
+    LOAN_STRANGERS_LEND,  // those of outbound peers are mined
+    LOAN_STRANGERS_SCOUT, // they show the tips of daemons; for the pool's own coin only
+    LOAN_STRANGERS_UNUSED,
+};
+
+// A trusted peer may lend, whichever side has dialled.
+struct loan_trust {
+    bool trusts_all;
+    struct node_id named[LOAN_NAMED_MAX]; // trusted, and dialled when a lender is needed
+    size_t named_count;
+    enum loan_strangers strangers[COINS_COUNT];
+};
+
+static inline bool loan_trust_names(const struct loan_trust *trust, const struct hash256 *id)
+{
+    for (size_t i = 0; i < trust->named_count; i++) {
+        if (hash_equal(&trust->named[i].hash, id))
+            return true;
+    }
+    return false;
+}
 
 struct loan_lender {
     struct node_id id;
@@ -39,9 +65,9 @@ struct loan_lender {
 
 enum loan_verdict {
     LOAN_CURRENT,
-    // Usable if no lender has a better one: its prev has less work than the best header.
+    // Usable if no lender has a better one: its prev has less work than the best header, or
+    // an auxiliary one is lower than the template in use.
     LOAN_BEHIND,
-    LOAN_CONTRADICTED, // the same for an auxiliary tip that the pool's recent shares contradict
     LOAN_LACKS_HEADER, // its prev is unknown, and is fetched from the lender
     LOAN_UNUSABLE,     // not at present, and the cause may lie with this node
     LOAN_INVALID,      // no honest lender sends it
@@ -49,8 +75,8 @@ enum loan_verdict {
 
 struct loan_check {
     enum loan_verdict verdict;
-    struct hash256 prev; // of LOAN_LACKS_HEADER
-    // Of the first three verdicts: among templates that are not current, the highest rank is best.
+    struct hash256 prev; // of the pool's own coin, with the first three verdicts
+    // Of the first two verdicts: among templates that are not current, the highest rank is best.
     struct u256 rank;
 };
 
@@ -61,10 +87,10 @@ enum loan_end {
     LOAN_END_DISCONNECTED,
     LOAN_END_WITHDRAWN, // the lender has no template at present
     LOAN_END_UNUSABLE,  // for LOAN_BEHIND_MS
+    LOAN_END_UNTRUSTED, // the owner has changed the trusted lenders
     // Faults: the lender is avoided for a time. It gets no points and stays a peer.
     LOAN_END_SILENT,
     LOAN_END_BEHIND,
-    LOAN_END_CONTRADICTED,
     LOAN_END_INVALID,
     LOAN_END_UNDELIVERED,
 };
@@ -91,13 +117,26 @@ struct loan_block {
     struct bytes_view bytes; // 1 to LOAN_BLOCK_MAX
 };
 
+// An empty block that a miner of this node has found.
+struct loan_offer {
+    struct hash256 id, prev;
+    struct bytes_view block; // whole; 1 to LOAN_BLOCK_MAX bytes
+    struct bytes_view share; // empty for a solo block
+};
+
+// The header on which a peer's usable template builds.
+struct loan_tip {
+    struct hash256 prev;
+    bool takes_empty_blocks; // the peer accepts them without a share
+};
+
 // Needed only by a node that calls network_borrow.
 struct loan_borrower_events {
     void *context;
-    // Judges a template, and changes nothing. The question is repeated every second and after new
-    // headers, for the present lender and for candidates.
+    // Judges a template. The question is repeated every second and after new
+    // headers, for the present lender, candidates and scouts.
     struct loan_check (*check)(void *context, enum coin coin, const struct bytes_view *bytes);
-    // The template to mine on from now on. `check` has just given it one of the first three
+    // The template to mine on from now on. `check` has just given it one of the first two
     // verdicts. Its lender is the present one.
     void (*template_arrived)(void *context, enum coin coin, const struct loan_lender *lender,
                              const struct bytes_view *bytes);
@@ -107,6 +146,9 @@ struct loan_borrower_events {
                         enum loan_end end, bool is_lost);
     // Once for each network_hand_over; `block` has no bytes. A receipt is the lender's word only.
     void (*handed_over)(void *context, const struct loan_block *block, enum loan_receipt receipt);
+    // With LOAN_STRANGERS_SCOUT, while there is no lender: the tips of all peers that may not lend.
+    // It follows each change, and is repeated every second.
+    void (*tips_seen)(void *context, const struct loan_tip *tips, size_t count);
 };
 
 // Needed only by a node that calls network_lend.
@@ -123,8 +165,13 @@ struct loan_lender_events {
 // One coin's loans.
 struct loan_stats {
     size_t borrowers;
-    size_t candidates; // outbound peers that know loans and are not avoided, the lender included
-    size_t avoided;    // outbound peers
+    size_t candidates; // peers that may lend and are not avoided, the lender included
+    size_t avoided;    // peers that could lend otherwise
+    size_t named;      // named lenders that are connected
+    // The lender whose bar ends last. The time is past if none is barred.
+    struct loan_lender barred;
+    struct mono_time barred_until;
+    enum loan_end barred_for;
     bool lacks_header; // headers are being fetched for a template
 };
 

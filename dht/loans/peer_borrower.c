@@ -1,6 +1,7 @@
 // Chooses the lender of each coin. A loan is the *present* one, whose templates the node gets, or a
-// *candidate*. Candidates exist only during a *search*, which asks one more outbound peer each
-// second, drawn at random. So a fast peer gains nothing by its speed. There is a search while:
+// *candidate*. Candidates exist only during a *search*, which asks one more peer each second, drawn
+// at random from those that may lend (struct loan_trust). So a fast peer gains nothing by its
+// speed. There is a search while:
 //
 //   - there is no present loan;
 //   - the present loan has lasted LOAN_ROTATE_MS;
@@ -49,6 +50,10 @@ void peer_borrower_free(struct peer_borrower *borrower)
         free(borrower->coins[coin].standings);
         peer_borrower_free_blocks(&borrower->coins[coin]);
     }
+    for (size_t i = 0; i < borrower->scouts_count; i++)
+        free(borrower->scouts[i]);
+    peer_borrower_free_offers(borrower);
+    free(borrower->peers);
     buffer_clear(&borrower->bulk.held);
     free(borrower);
 }
@@ -91,17 +96,50 @@ static void avoid(struct standing *standing, enum loan_end end, struct now now)
     if (mono_is_due(is_barred ? standing->barred_until : standing->avoided_until, now))
         standing->avoided_ms = backoff_next(standing->avoided_ms, LOAN_AVOID_MS, AVOID_MAX_MS);
     standing->avoided_until = mono_after(now.mono, standing->avoided_ms);
-    if (is_barred)
-        standing->barred_until = standing->avoided_until;
+    if (!is_barred)
+        return;
+    standing->barred_for = end;
+    standing->barred_until = standing->avoided_until;
 }
 
-static struct loan *find_loan(const struct coin_loans *borrowing, uint32_t peer)
+static bool needs_outbound(const struct loan_trust *trust, enum coin coin)
+{
+    return !trust->trusts_all && trust->strangers[coin] == LOAN_STRANGERS_LEND;
+}
+
+static bool is_allowed(const struct loan_trust *trust, enum coin coin, const struct loan_peer *peer)
+{
+    return trust->trusts_all || loan_trust_names(trust, &peer->lender.id.hash) ||
+           (needs_outbound(trust, coin) && peer->is_outbound);
+}
+
+bool peer_borrower_may_lend(const struct peer_borrower *borrower, enum coin coin,
+                            const struct loan_peer *peer, struct now now)
+{
+    if (!is_allowed(&borrower->trust, coin, peer))
+        return false;
+    const struct standing *standing = find_standing(&borrower->coins[coin], &peer->lender.id);
+    return standing == NULL || mono_is_due(standing->barred_until, now);
+}
+
+uint32_t peer_borrower_peer_of(const struct peer_borrower *borrower, const struct node_id *id)
+{
+    for (size_t i = 0; i < borrower->peers_count; i++) {
+        if (hash_equal(&borrower->peers[i].lender.id.hash, &id->hash))
+            return borrower->peers[i].number;
+    }
+    return 0;
+}
+
+struct loan *peer_borrower_find_loan(const struct peer_borrower *borrower, enum coin coin,
+                                     uint32_t peer)
 {
     for (size_t i = 0; i < LOANS_MAX; i++) {
-        if (borrowing->loans[i] != NULL && borrowing->loans[i]->peer.number == peer)
-            return borrowing->loans[i];
+        struct loan *loan = borrower->coins[coin].loans[i];
+        if (loan != NULL && loan->peer.number == peer)
+            return loan;
     }
-    return NULL;
+    return coin == COIN_OWN ? peer_borrower_find_scout(borrower, peer) : NULL;
 }
 
 // The index of a loan; for NULL that of a free slot, or LOANS_MAX.
@@ -113,19 +151,32 @@ static size_t slot_of(const struct coin_loans *borrowing, const struct loan *loa
     return slot;
 }
 
-static void send_borrow(const struct peer_borrower *borrower, enum coin coin,
-                        const struct loan *loan, bool is_wanted)
+void peer_borrower_send_borrow(const struct peer_borrower *borrower, enum coin coin,
+                               const struct loan *loan, bool is_wanted)
 {
     const struct peer_message message = {.type = PEER_BORROW, .coin = coin, .is_wanted = is_wanted};
     peer_borrower_send(borrower, loan->peer.number, &message);
 }
 
-static void request(const struct peer_borrower *borrower, enum coin coin, struct loan *loan,
-                    struct now now)
+void peer_borrower_request(const struct peer_borrower *borrower, enum coin coin, struct loan *loan,
+                           struct now now)
 {
     loan->asked_at = now.mono;
     loan->silent_at = mono_min(loan->silent_at, mono_after(now.mono, LOAN_SILENT_MS));
-    send_borrow(borrower, coin, loan, true);
+    peer_borrower_send_borrow(borrower, coin, loan, true);
+}
+
+struct loan *peer_borrower_begin_loan(const struct peer_borrower *borrower, enum coin coin,
+                                      const struct loan_peer *peer, struct now now)
+{
+    struct loan *loan = memory_new(1, sizeof *loan);
+    loan->peer = *peer;
+    loan->check.verdict = LOAN_UNUSABLE;
+    loan->silent_at = MONO_NEVER;
+    loan->usable_at = now.mono;
+    loan->current_at = now.mono;
+    peer_borrower_request(borrower, coin, loan, now);
+    return loan;
 }
 
 // The node learns of the end of a candidate only after a fault.
@@ -140,7 +191,7 @@ static void end_loan(struct peer_borrower *borrower, struct coin_loans *borrowin
     if (loan_end_is_fault(end))
         avoid(standing, end, now);
     if (end != LOAN_END_DISCONNECTED && end != LOAN_END_WITHDRAWN)
-        send_borrow(borrower, borrowing->coin, loan, false);
+        peer_borrower_send_borrow(borrower, borrowing->coin, loan, false);
     borrowing->loans[slot_of(borrowing, loan)] = NULL;
     if (is_lost)
         borrowing->present = NULL;
@@ -152,24 +203,16 @@ static void end_loan(struct peer_borrower *borrower, struct coin_loans *borrowin
     free(loan);
 }
 
-static bool is_usable(const struct loan *loan)
-{
-    enum loan_verdict verdict = loan->check.verdict;
-    return verdict == LOAN_CURRENT || verdict == LOAN_BEHIND || verdict == LOAN_CONTRADICTED;
-}
-
-static bool has_passed(struct mono_time since, int64_t ms, struct now now)
-{
-    return mono_is_due(mono_after(since, ms), now);
-}
-
-static void judge(struct peer_borrower *borrower, enum coin coin, struct loan *loan, struct now now)
+void peer_borrower_judge(struct peer_borrower *borrower, enum coin coin, struct loan *loan,
+                         struct now now)
 {
     const struct loan_borrower_events *node = &borrower->config.node;
-    if (loan->size == 0)
+    if (loan->size == 0) {
+        peer_borrower_end_bulk(borrower, loan);
         return;
+    }
     loan->check = node->check(node->context, coin, &(struct bytes_view){loan->bytes, loan->size});
-    if (is_usable(loan))
+    if (loan_is_usable(loan))
         loan->usable_at = now.mono;
     if (loan->check.verdict == LOAN_CURRENT) {
         loan->current_at = now.mono;
@@ -183,12 +226,14 @@ static void judge(struct peer_borrower *borrower, enum coin coin, struct loan *l
 }
 
 // Whether the loan ends now, even without a successor.
-static bool is_over(const struct coin_loans *borrowing, const struct loan *loan, struct now now,
-                    enum loan_end *end)
+static bool is_over(const struct loan_trust *trust, const struct coin_loans *borrowing,
+                    const struct loan *loan, struct now now, enum loan_end *end)
 {
     bool is_present = loan == borrowing->present;
     if (!borrowing->is_wanted)
         *end = LOAN_END_NOT_NEEDED;
+    else if (!is_allowed(trust, borrowing->coin, &loan->peer))
+        *end = LOAN_END_UNTRUSTED;
     else if (loan->check.verdict == LOAN_INVALID)
         *end = LOAN_END_INVALID;
     else if (loan->is_closed)
@@ -230,7 +275,7 @@ static bool is_better(const struct coin_loans *borrowing, const struct loan *can
     const struct loan *present = borrowing->present;
     if (present == NULL || candidate->check.verdict == LOAN_CURRENT || is_failing(present, now))
         return true;
-    if (present->check.verdict == LOAN_CURRENT || !is_usable(present))
+    if (present->check.verdict == LOAN_CURRENT || !loan_is_usable(present))
         return false;
     int order = u256_compare(&candidate->check.rank, &present->check.rank);
     return order > 0 || (order == 0 && mono_is_due(borrowing->rotate_at, now));
@@ -240,11 +285,11 @@ static enum loan_end why_replaced(const struct loan *loan, struct now now)
 {
     if (mono_is_due(loan->silent_at, now))
         return LOAN_END_SILENT;
-    if (!is_usable(loan))
+    if (!loan_is_usable(loan))
         return is_failing(loan, now) ? LOAN_END_UNUSABLE : LOAN_END_ROTATED;
     if (loan->is_excused || !has_passed(loan->current_at, LOAN_BEHIND_MS, now))
         return LOAN_END_ROTATED;
-    return loan->check.verdict == LOAN_BEHIND ? LOAN_END_BEHIND : LOAN_END_CONTRADICTED;
+    return LOAN_END_BEHIND;
 }
 
 static void deliver(const struct peer_borrower *borrower, struct coin_loans *borrowing,
@@ -255,7 +300,7 @@ static void deliver(const struct peer_borrower *borrower, struct coin_loans *bor
     if (loan == NULL)
         return;
     config->hold(config->context, loan->peer.number, mono_after(now.mono, LOAN_KEPT_MS));
-    if (!loan->is_new || !is_usable(loan))
+    if (!loan->is_new || !loan_is_usable(loan))
         return;
     loan->is_new = false;
     loan->was_used = true;
@@ -271,11 +316,11 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
         end_loan(borrower, borrowing, candidate, LOAN_END_NOT_NEEDED, now);
         return;
     }
-    if (!is_usable(candidate))
+    if (!loan_is_usable(candidate))
         return;
     // If both are equally far behind, then so is the coin's network. The lender must not be blamed
     // when the next block reaches another one first.
-    if (present != NULL && is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
+    if (present != NULL && loan_is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
         u256_compare(&candidate->check.rank, &present->check.rank) == 0)
         present->is_excused = true;
     if (!is_better(borrowing, candidate, now)) {
@@ -291,65 +336,87 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
 
 enum choice { CHOICE_NEVER, CHOICE_AVOIDED, CHOICE_GOOD };
 
-static enum choice choice_of(const struct coin_loans *borrowing, const struct loan_peer *peer,
+static enum choice choice_of(const struct peer_borrower *borrower,
+                             const struct coin_loans *borrowing, const struct loan_peer *peer,
                              struct now now)
 {
-    const struct standing *standing = find_standing(borrowing, &peer->lender.id);
-    if (!peer->is_outbound || find_loan(borrowing, peer->number) != NULL)
+    if (!peer_borrower_may_lend(borrower, borrowing->coin, peer, now) ||
+        peer_borrower_find_loan(borrower, borrowing->coin, peer->number) != NULL)
         return CHOICE_NEVER;
+    const struct standing *standing = find_standing(borrowing, &peer->lender.id);
     if (standing == NULL)
         return CHOICE_GOOD;
-    if (!mono_is_due(standing->rests_until, now) || !mono_is_due(standing->barred_until, now))
+    if (!mono_is_due(standing->rests_until, now))
         return CHOICE_NEVER;
     if (mono_is_due(standing->avoided_until, now))
         return CHOICE_GOOD;
     return needs_lender(borrowing, now) ? CHOICE_AVOIDED : CHOICE_NEVER;
 }
 
-// Draws one of the best peers to ask. False if there is none.
-static bool draw(const struct peer_borrower *borrower, const struct coin_loans *borrowing,
-                 struct now now, struct loan_peer *drawn)
+// Draws one of the best peers to ask. NULL if there is none.
+static const struct loan_peer *draw(const struct peer_borrower *borrower,
+                                    const struct coin_loans *borrowing, struct now now)
 {
-    struct loan_peer peers[PEER_BORROWER_PEERS_MAX];
-    size_t count = borrower->config.list_peers(borrower->config.context, peers);
+    const struct loan_peer *best[PEER_BORROWER_PEERS_MAX];
     for (enum choice wanted = CHOICE_GOOD; wanted != CHOICE_NEVER; wanted--) {
         size_t found = 0;
-        for (size_t i = 0; i < count; i++) {
-            if (choice_of(borrowing, &peers[i], now) == wanted)
-                peers[found++] = peers[i];
+        for (size_t i = 0; i < borrower->peers_count; i++) {
+            if (choice_of(borrower, borrowing, &borrower->peers[i], now) == wanted)
+                best[found++] = &borrower->peers[i];
         }
-        if (found > 0) {
-            *drawn = peers[env_random_below(borrower->env, found)];
-            return true;
-        }
+        if (found > 0)
+            return best[env_random_below(borrower->env, found)];
     }
-    return false;
+    return NULL;
 }
 
-static void search(struct peer_borrower *borrower, struct coin_loans *borrowing, struct now now)
+// Keeps the connected ones, also while they have nothing to lend, and dials the others.
+static void seek_named(struct peer_borrower *borrower, bool is_needed, struct now now)
 {
-    struct loan_peer peer;
+    const struct peer_borrower_config *config = &borrower->config;
+    bool is_due = is_needed && mono_is_due(borrower->seek_at, now);
+    if (is_due)
+        borrower->seek_at = mono_after(now.mono, WANT_PEERS_MS);
+    for (size_t i = 0; i < borrower->trust.named_count; i++) {
+        uint32_t peer = peer_borrower_peer_of(borrower, &borrower->trust.named[i]);
+        if (peer != 0)
+            config->hold(config->context, peer, mono_after(now.mono, LOAN_KEPT_MS));
+        else if (is_due)
+            config->dial(config->context, &borrower->trust.named[i], now);
+    }
+}
+
+// has_tips: the node can mine empty blocks.
+static void search(struct peer_borrower *borrower, struct coin_loans *borrowing, bool has_tips,
+                   struct now now)
+{
+    const struct loan_trust *trust = &borrower->trust;
     const struct mono_time later = mono_after(now.mono, WANT_PEERS_MS);
     borrowing->want_peers_at = mono_min(borrowing->want_peers_at, later);
     if (mono_is_due(borrowing->want_peers_at, now)) {
+        const struct peers_wish wish = {.needs_outbound = needs_outbound(trust, borrowing->coin),
+                                        .needs_seeds = borrowing->present == NULL &&
+                                                       (!has_tips || trust->named_count > 0)};
         borrowing->want_peers_at = later;
-        borrower->config.peers_wanted(borrower->config.context, now);
+        borrower->config.peers_wanted(borrower->config.context, wish, now);
     }
     size_t slot = slot_of(borrowing, NULL);
-    if (!mono_is_due(borrowing->ask_at, now) || slot == LOANS_MAX ||
-        !draw(borrower, borrowing, now, &peer))
+    if (!mono_is_due(borrowing->ask_at, now) || slot == LOANS_MAX)
         return;
-    struct loan *loan = memory_new(1, sizeof *loan);
-    loan->peer = peer;
-    loan->check.verdict = LOAN_UNUSABLE;
-    loan->silent_at = MONO_NEVER;
-    loan->usable_at = now.mono;
-    loan->current_at = now.mono;
-    borrowing->loans[slot] = loan;
+    const struct loan_peer *peer = draw(borrower, borrowing, now);
+    if (peer == NULL)
+        return;
     borrowing->ask_at = mono_after(now.mono, ASK_MS);
     // The standing is needed from now on, as the node may accuse this lender.
-    get_standing(borrowing, &peer.lender)->rests_until = borrowing->ask_at;
-    request(borrower, borrowing->coin, loan, now);
+    get_standing(borrowing, &peer->lender)->rests_until = borrowing->ask_at;
+    borrowing->loans[slot] = peer_borrower_begin_loan(borrower, borrowing->coin, peer, now);
+}
+
+static bool wants_scouts(const struct peer_borrower *borrower)
+{
+    const struct coin_loans *own = &borrower->coins[COIN_OWN];
+    return own->is_wanted && borrower->trust.strangers[COIN_OWN] == LOAN_STRANGERS_SCOUT &&
+           own->present == NULL;
 }
 
 static void leave_accused(struct peer_borrower *borrower, struct coin_loans *borrowing,
@@ -374,11 +441,11 @@ static void step_loan(struct peer_borrower *borrower, struct coin_loans *borrowi
 {
     enum loan_end end;
     if (borrowing->is_wanted)
-        judge(borrower, borrowing->coin, loan, now);
-    if (is_over(borrowing, loan, now, &end))
+        peer_borrower_judge(borrower, borrowing->coin, loan, now);
+    if (is_over(&borrower->trust, borrowing, loan, now, &end))
         end_loan(borrower, borrowing, loan, end, now);
     else if (has_passed(loan->asked_at, LOAN_RENEW_MS, now))
-        request(borrower, borrowing->coin, loan, now);
+        peer_borrower_request(borrower, borrowing->coin, loan, now);
 }
 
 static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowing, struct now now)
@@ -396,18 +463,26 @@ static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowi
             consider(borrower, borrowing, borrowing->loans[i], now);
     }
     deliver(borrower, borrowing, now);
+    bool has_tips = borrowing->coin == COIN_OWN &&
+                    peer_borrower_step_scouts(borrower, wants_scouts(borrower), now);
     if (is_searching(borrowing, now))
-        search(borrower, borrowing, now);
+        search(borrower, borrowing, has_tips, now);
     else
         borrowing->want_peers_at = MONO_NEVER;
-    if (borrowing->is_wanted)
-        peer_borrower_wake(borrower, mono_after(now.mono, STEP_MS));
+    if (!borrowing->is_wanted)
+        return;
+    seek_named(borrower, needs_lender(borrowing, now), now);
+    peer_borrower_wake(borrower, mono_after(now.mono, STEP_MS));
 }
 
 void peer_borrower_step(struct peer_borrower *borrower, struct now now)
 {
     borrower->has_news = false;
     borrower->deadline = MONO_NEVER;
+    if (borrower->peers == NULL)
+        borrower->peers = memory_new(PEER_BORROWER_PEERS_MAX, sizeof *borrower->peers);
+    borrower->peers_count = borrower->config.list_peers(borrower->config.context, borrower->peers);
+    peer_borrower_send_offers(borrower, now);
     for (enum coin coin = 0; coin < COINS_COUNT; coin++)
         peer_borrower_send_blocks(borrower, &borrower->coins[coin], now);
     peer_borrower_add_held_headers(borrower, now);
@@ -442,11 +517,17 @@ void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
         return;
     }
     bool is_template = message->type == PEER_TEMPLATE;
-    struct loan *loan = find_loan(&borrower->coins[is_template ? message->coin : COIN_OWN], peer);
+    struct loan *loan =
+        peer_borrower_find_loan(borrower, is_template ? message->coin : COIN_OWN, peer);
     if (loan != NULL && is_template)
         receive_template(borrower, loan, &message->block_template, now);
     else if (loan != NULL)
         peer_borrower_receive_headers(borrower, loan, &message->items, now);
+}
+
+void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust)
+{
+    borrower->trust = *trust;
 }
 
 void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_wanted)
@@ -481,7 +562,7 @@ void peer_borrower_peer_opened(struct peer_borrower *borrower)
 void peer_borrower_peer_closed(struct peer_borrower *borrower, uint32_t peer)
 {
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
-        struct loan *loan = find_loan(&borrower->coins[coin], peer);
+        struct loan *loan = peer_borrower_find_loan(borrower, coin, peer);
         if (loan == NULL)
             continue;
         loan->is_closed = true;
@@ -508,8 +589,18 @@ void peer_borrower_stats(const struct peer_borrower *borrower, enum coin coin, s
     for (size_t i = 0; i < count; i++) {
         const struct standing *standing = find_standing(borrowing, &peers[i].lender.id);
         bool is_avoided = standing != NULL && !mono_is_due(standing->avoided_until, now);
-        stats->avoided += peers[i].is_outbound && is_avoided;
-        stats->candidates += peers[i].is_outbound && !is_avoided;
+        bool could_lend = is_allowed(&borrower->trust, coin, &peers[i]);
+        stats->avoided += could_lend && is_avoided;
+        stats->candidates += could_lend && !is_avoided;
+        stats->named += loan_trust_names(&borrower->trust, &peers[i].lender.id.hash);
+    }
+    for (size_t i = 0; borrowing->standings != NULL && i < STANDINGS_MAX; i++) {
+        const struct standing *standing = &borrowing->standings[i];
+        if (standing->barred_until.ms <= stats->barred_until.ms)
+            continue;
+        stats->barred = standing->lender;
+        stats->barred_for = standing->barred_for;
+        stats->barred_until = standing->barred_until;
     }
     for (size_t i = 0; i < LOANS_MAX; i++) {
         const struct loan *loan = borrowing->loans[i];

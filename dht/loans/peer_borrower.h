@@ -1,5 +1,5 @@
 // The borrower's side of loans: chooses a lender for each coin, changes and leaves it, fetches the
-// headers that its templates build on, and hands over found blocks. dht/network_loans.c calls it.
+// headers that its templates build on, and delivers found blocks. dht/network_loans.c calls it.
 // It does no I/O. peer_borrower.c begins with the states.
 #ifndef SHOAL_DHT_LOANS_PEER_BORROWER_H
 #define SHOAL_DHT_LOANS_PEER_BORROWER_H
@@ -19,6 +19,12 @@ struct loan_peer {
     uint32_t number;
     bool is_outbound;
     struct loan_lender lender;
+    bool takes_empty_blocks;
+};
+
+struct peers_wish {
+    bool needs_outbound; // an inbound peer could lend if this node dialled it
+    bool needs_seeds;    // there is no lender, and a seed that has failed may be one
 };
 
 struct peer_borrower_config {
@@ -32,10 +38,10 @@ struct peer_borrower_config {
     size_t (*list_peers)(void *context, struct loan_peer peers[PEER_BORROWER_PEERS_MAX]);
     // The peer must not be replaced by a better one until then.
     void (*hold)(void *context, uint32_t peer, struct mono_time until);
-    // A found block waits for this node, which is not connected.
+    // This node is not connected, and is a named lender, or a found block waits for it.
     void (*dial)(void *context, const struct node_id *id, struct now now);
-    // The outbound peers have no suitable lender. Repeated while this lasts.
-    void (*peers_wanted)(void *context, struct now now);
+    // The peers have no suitable lender. Repeated while this lasts.
+    void (*peers_wanted)(void *context, struct peers_wish wish, struct now now);
 };
 
 // env is borrowed.
@@ -44,7 +50,10 @@ struct peer_borrower *peer_borrower_new(const struct env *env,
 void peer_borrower_free(struct peer_borrower *borrower);
 
 // The functions up to peer_borrower_has_news only record what the next peer_borrower_step does, so
-// handlers may call them. The first three are those of network.h.
+// handlers may call them. The first six are those of network.h.
+void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust);
+void peer_borrower_offer(struct peer_borrower *borrower, const struct loan_offer *offer);
+void peer_borrower_withdraw(struct peer_borrower *borrower, const struct hash256 *id);
 void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_wanted);
 void peer_borrower_hand_over(struct peer_borrower *borrower, const struct loan_block *block);
 void peer_borrower_leave(struct peer_borrower *borrower, enum coin coin, const struct node_id *id);

@@ -52,24 +52,12 @@ static void finish(const struct peer_borrower *borrower, struct unanswered_block
     borrower->config.node.handed_over(borrower->config.node.context, &block, receipt);
 }
 
-// 0 if the node is not connected. An earlier release would ban the sender of a large block, so the
-// list has no such peers.
-static uint32_t peer_of(const struct peer_borrower *borrower, const struct node_id *id)
-{
-    struct loan_peer peers[PEER_BORROWER_PEERS_MAX];
-    size_t count = borrower->config.list_peers(borrower->config.context, peers);
-    for (size_t i = 0; i < count; i++) {
-        if (hash_equal(&peers[i].lender.id.hash, &id->hash))
-            return peers[i].number;
-    }
-    return 0;
-}
-
+// An earlier release would ban the sender of a large block, so it does not count as connected.
 static void attempt(const struct peer_borrower *borrower, struct unanswered_block *hand_over,
                     struct now now)
 {
     const struct peer_borrower_config *config = &borrower->config;
-    uint32_t peer = peer_of(borrower, &hand_over->block.lender);
+    uint32_t peer = peer_borrower_peer_of(borrower, &hand_over->block.lender);
     bool is_new_connection = peer != 0 && peer != hand_over->peer;
     if (!is_new_connection && !mono_is_due(hand_over->again_at, now))
         return;

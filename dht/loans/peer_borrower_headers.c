@@ -3,7 +3,8 @@
 //
 // Each loan requests a few at a time, so a silent peer delays no other. After a full answer with
 // new headers, one loan changes to large requests, whose hashes are computed beside the loop. The
-// candidates wait meanwhile, as they would bring the same headers.
+// candidates wait meanwhile, as they would bring the same headers. A scout may stall on purpose for
+// as long as it likes, so no loan waits for one.
 #include "dht/loans/peer_borrower_state.h"
 #include "node/coin/pow/sha256.h"
 
@@ -19,6 +20,14 @@ void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *l
     buffer_clear(&borrower->bulk.held);
 }
 
+static bool must_wait(const struct peer_borrower *borrower, const struct loan *loan)
+{
+    const struct bulk_headers *bulk = &borrower->bulk;
+    if (bulk->loan == loan)
+        return bulk->held.size > 0;
+    return bulk->loan != NULL && !bulk->loan->is_scout && loan != borrower->coins[COIN_OWN].present;
+}
+
 void peer_borrower_request_headers(struct peer_borrower *borrower, struct loan *loan,
                                    struct now now)
 {
@@ -26,10 +35,10 @@ void peer_borrower_request_headers(struct peer_borrower *borrower, struct loan *
     const struct bulk_headers *bulk = &borrower->bulk;
     struct header_fetch *fetch = &loan->fetch;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
-    bool is_present = loan == borrower->coins[COIN_OWN].present;
-    bool must_wait = bulk->loan == loan ? bulk->held.size > 0 : bulk->loan != NULL && !is_present;
-    if (must_wait || !mono_is_due(fetch->again_at, now))
+    if (must_wait(borrower, loan) || !mono_is_due(fetch->again_at, now))
         return;
+    if (loan->is_scout && fetch->requested > 0) // its last request has timed out
+        peer_borrower_end_bulk(borrower, loan);
     size_t count = chain->header_locator(chain->context, ids);
     if (!hash_is_zero(&fetch->last)) // it may be on a branch that the locator leaves out
         ids[0] = fetch->last;

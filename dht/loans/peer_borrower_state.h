@@ -1,7 +1,8 @@
 // Internals of the borrower, for peer_borrower*.c only.
 //
-// Files: choice of lenders (peer_borrower.c), headers for their templates
-// (peer_borrower_headers.c), found blocks (peer_borrower_blocks.c).
+// Files: choice of lenders (peer_borrower.c), tips of the other peers (peer_borrower_scouts.c),
+// headers for templates (peer_borrower_headers.c), found blocks for a lender
+// (peer_borrower_blocks.c) and for all peers (peer_borrower_offers.c).
 #ifndef SHOAL_DHT_LOANS_PEER_BORROWER_STATE_H
 #define SHOAL_DHT_LOANS_PEER_BORROWER_STATE_H
 
@@ -9,7 +10,7 @@
 #include "node/base/token_bucket.h"
 
 #define LOANS_MAX     12  // of one coin: the present one, and the candidates of LOAN_SILENT_MS
-#define STANDINGS_MAX 128 // of one coin; more than there are outbound peers
+#define STANDINGS_MAX 128 // of one coin; more than there are peers
 
 struct header_fetch {
     size_t requested;          // headers in the open request; 0: there is none
@@ -19,6 +20,7 @@ struct header_fetch {
 
 struct loan {
     struct loan_peer peer;
+    bool is_scout;
     bool is_closed;              // its connection has ended
     struct mono_time asked_at;   // of the last request
     struct mono_time silent_at;  // then an unanswered request is late; MONO_NEVER: there is none
@@ -42,8 +44,9 @@ struct standing {
     struct mono_time rests_until;
     struct mono_time avoided_until;
     struct mono_time barred_until; // like avoided_until, but also if there is no other lender
-    int64_t avoided_ms;            // after its last fault
-    bool is_accused;               // by peer_borrower_leave, since the last step
+    enum loan_end barred_for;
+    int64_t avoided_ms; // after its last fault
+    bool is_accused;    // by peer_borrower_leave, since the last step
 };
 
 struct unanswered_block {
@@ -85,7 +88,24 @@ struct peer_borrower {
     uint32_t last_request;
     struct bulk_headers bulk;
     struct coin_loans coins[COINS_COUNT];
+    struct loan_trust trust;
+    struct mono_time seek_at; // of the next dials to named lenders
+    struct loan_peer *peers;  // PEER_BORROWER_PEERS_MAX, as of this step; NULL before the first
+    size_t peers_count;
+    struct loan *scouts[PEER_BORROWER_PEERS_MAX]; // oldest first
+    size_t scouts_count;
+    struct offered_block *offers; // oldest first
 };
+
+static inline bool has_passed(struct mono_time since, int64_t ms, struct now now)
+{
+    return mono_is_due(mono_after(since, ms), now);
+}
+
+static inline bool loan_is_usable(const struct loan *loan)
+{
+    return loan->check.verdict == LOAN_CURRENT || loan->check.verdict == LOAN_BEHIND;
+}
 
 static inline void peer_borrower_wake(struct peer_borrower *borrower, struct mono_time when)
 {
@@ -100,6 +120,35 @@ static inline void peer_borrower_send(const struct peer_borrower *borrower, uint
                           bytes);
     shared_bytes_release(bytes);
 }
+
+// peer_borrower.c.
+// True if the node would mine the templates of this peer now.
+bool peer_borrower_may_lend(const struct peer_borrower *borrower, enum coin coin,
+                            const struct loan_peer *peer, struct now now);
+// The connection with this node; 0 if there is none.
+uint32_t peer_borrower_peer_of(const struct peer_borrower *borrower, const struct node_id *id);
+// A peer has at most one loan of a coin, which may be a scout.
+struct loan *peer_borrower_find_loan(const struct peer_borrower *borrower, enum coin coin,
+                                     uint32_t peer);
+// Sends the first request. The caller owns the loan.
+struct loan *peer_borrower_begin_loan(const struct peer_borrower *borrower, enum coin coin,
+                                      const struct loan_peer *peer, struct now now);
+void peer_borrower_request(const struct peer_borrower *borrower, enum coin coin, struct loan *loan,
+                           struct now now);
+void peer_borrower_send_borrow(const struct peer_borrower *borrower, enum coin coin,
+                               const struct loan *loan, bool is_wanted);
+// Renews the verdict on the loan's template, and requests the headers that it lacks.
+void peer_borrower_judge(struct peer_borrower *borrower, enum coin coin, struct loan *loan,
+                         struct now now);
+
+// peer_borrower_scouts.c.
+struct loan *peer_borrower_find_scout(const struct peer_borrower *borrower, uint32_t peer);
+// Returns whether any scout has a usable template.
+bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, struct now now);
+
+// peer_borrower_offers.c.
+void peer_borrower_send_offers(struct peer_borrower *borrower, struct now now);
+void peer_borrower_free_offers(struct peer_borrower *borrower);
 
 // peer_borrower_headers.c.
 // Call at each step for a loan whose template lacks its header.

@@ -191,7 +191,7 @@ static enum peers_admission admit(struct peers *peers, const struct peers_connec
     struct connected_peer *loser = NULL;
     enum peers_admission admission = PEERS_ADMITTED;
     if (connection->way == PEER_INBOUND)
-        admission = inbound_admit(peers, connection, &loser);
+        admission = inbound_admit(peers, connection, now, &loser);
     if (admission == PEERS_FULL)
         return PEERS_FULL;
     if (loser != NULL) {

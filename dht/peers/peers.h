@@ -131,9 +131,12 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
 bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now now,
                      struct peers_dial *dial);
 // A dial to an inbound peer, if an outbound slot is free and no other node can fill it. When it
-// succeeds, one of the two connections stays, and fills that slot.
+// succeeds, one of the two connections stays, and fills that slot. The first dial for each
+// connection ignores earlier failures, since the node has evidently returned.
 bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now,
                         struct peers_dial *dial);
+// Ends the back-off of the fixed peers.
+void peers_retry_fixed(struct peers *peers, struct now now);
 // Counts a connection that the caller has opened by itself as a dial in progress, unless there is
 // one to this node.
 void peers_adopt_dial(struct peers *peers, const struct peers_dial *dial);
@@ -188,7 +191,7 @@ void peers_delivered(struct peers *peers, uint32_t peer, struct now now);
 // No peer delivers shares: adds PEERS_EXTRA random outbound connections for PEERS_ROTATE_MS.
 // Afterwards, those with the most deliveries stay.
 void peers_add_more(struct peers *peers, struct now now);
-// Until then, peers_next_drop spares this connection. An earlier time changes nothing.
+// Until then, this connection is neither dropped nor evicted. An earlier time changes nothing.
 void peers_hold(struct peers *peers, uint32_t peer, struct mono_time until);
 // If this connection ends, the node is dialled again after PEERS_SOON_MS, whatever its failures.
 void peers_redial_soon(struct peers *peers, uint32_t peer);

@@ -108,12 +108,17 @@ static size_t work_slots(const struct peers *peers)
     return peers->config.inbound_max * PEERS_INBOUND_WORK / PEERS_INBOUND;
 }
 
-static struct connected_peer *choose_evicted(const struct peers *peers)
+static bool may_evict(const struct connected_peer *connection, struct now now)
+{
+    return connection->role == PEER_ROLE_NONE && mono_is_due(connection->held_until, now);
+}
+
+static struct connected_peer *choose_evicted(const struct peers *peers, struct now now)
 {
     struct eviction_candidates candidates = {.count = 0};
     for (size_t i = 0; i < peers->connections_count; i++) {
         struct connected_peer *connection = &peers->connections[i];
-        if (connection->role == PEER_ROLE_NONE && candidates.count < PEERS_INBOUND_LIMIT)
+        if (may_evict(connection, now) && candidates.count < PEERS_INBOUND_LIMIT)
             candidates.connections[candidates.count++] = connection;
     }
     protect(&candidates, PROTECTED_NETWORKS, rank_network);
@@ -144,12 +149,12 @@ bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
 }
 
 // With few slots, all peers are protected, and one of them holds a slot that is reserved for work.
-static struct connected_peer *choose_without_work(const struct peers *peers)
+static struct connected_peer *choose_without_work(const struct peers *peers, struct now now)
 {
     struct eviction_candidates candidates = {.count = 0};
     for (size_t i = 0; i < peers->connections_count; i++) {
         struct connected_peer *connection = &peers->connections[i];
-        if (connection->role == PEER_ROLE_NONE && !connection->connection.has_work &&
+        if (may_evict(connection, now) && !connection->connection.has_work &&
             candidates.count < PEERS_INBOUND_LIMIT)
             candidates.connections[candidates.count++] = connection;
     }
@@ -157,7 +162,7 @@ static struct connected_peer *choose_without_work(const struct peers *peers)
 }
 
 enum peers_admission inbound_admit(const struct peers *peers,
-                                   const struct peers_connection *connection,
+                                   const struct peers_connection *connection, struct now now,
                                    struct connected_peer **evicted)
 {
     size_t inbound = 0;
@@ -173,8 +178,8 @@ enum peers_admission inbound_admit(const struct peers *peers,
     // Few nodes prove work, so other peers may use the reserved slots until they are needed.
     if (inbound < peers->config.inbound_max)
         return PEERS_ADMITTED;
-    *evicted = choose_evicted(peers);
+    *evicted = choose_evicted(peers, now);
     if (*evicted == NULL && connection->has_work && with_work < work_slots(peers))
-        *evicted = choose_without_work(peers);
+        *evicted = choose_without_work(peers, now);
     return *evicted != NULL ? PEERS_ADMITTED_EVICTS : PEERS_FULL;
 }

@@ -394,26 +394,37 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
 // The peer would be dialled now if it had not connected first, so it gains nothing by that.
 bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now, struct peers_dial *dial)
 {
-    const struct connected_peer *connection = peers_find_connection(peers, peer);
+    struct connected_peer *connection = peers_find_connection(peers, peer);
     if (connection == NULL || connection->role != PEER_ROLE_NONE ||
         is_dialled(peers, &connection->connection.key))
         return false;
     struct fixed_peer *fixed = find_fixed(peers, &connection->connection.key);
-    if (fixed != NULL && mono_is_due(fixed->next_dial, now)) {
+    bool is_first = !connection->was_dialled_back;
+    if (fixed != NULL && (is_first || mono_is_due(fixed->next_dial, now))) {
+        connection->was_dialled_back = true;
         dial_seed(peers, fixed, dial);
         return true;
     }
     const struct outbound_counts counts = outbound_count(peers, now);
     const struct book_node *node = book_find(peers, &connection->connection.id);
-    if (node == NULL || !mono_is_due(node->next_dial, now) || counts.chosen >= counts.slots ||
+    if (node == NULL || !(is_first || mono_is_due(node->next_dial, now)) ||
+        counts.chosen >= counts.slots ||
         peers_is_network_taken(peers, &book_endpoint(node)->address))
         return false;
     struct dial_choice others;
     outbound_find(peers, WISH_RANDOM, NULL, now, &others);
     if (others.best != BOOK_NONE)
         return false;
+    connection->was_dialled_back = true;
     dial_node(peers, node, WISH_RANDOM, dial);
     return true;
+}
+
+void peers_retry_fixed(struct peers *peers, struct now now)
+{
+    for (size_t i = 0; i < peers->fixed_count; i++)
+        peers->fixed[i].next_dial = mono_min(peers->fixed[i].next_dial, now.mono);
+    peers_look_again(peers);
 }
 
 void peers_add_more(struct peers *peers, struct now now)

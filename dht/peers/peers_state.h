@@ -83,6 +83,7 @@ struct connected_peer {
     struct mono_time held_until;
     bool is_banned;
     bool is_redialled_soon;
+    bool was_dialled_back; // by peers_dial_inbound
 };
 
 struct peer_dial {
@@ -258,7 +259,7 @@ bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
                             const struct connected_peer *replaced);
 // Whether an inbound connection gets a slot, if necessary that of *evicted.
 enum peers_admission inbound_admit(const struct peers *peers,
-                                   const struct peers_connection *connection,
+                                   const struct peers_connection *connection, struct now now,
                                    struct connected_peer **evicted);
 
 // peers_bans.c.

@@ -3,27 +3,39 @@
 #include "node/coin/aux_check.h"
 #include "node/coin/tx.h"
 
-bool handed_block_decode(const uint8_t *bytes, size_t size, enum coin coin,
-                         struct handed_block *block)
+static bool read_coinbase(struct reader *reader, struct handed_block *block)
 {
-    struct reader reader = reader_init(bytes, size);
     struct tx_summary coinbase;
-    *block = (struct handed_block){.head = bytes, .proof = read_view(&reader, HEADER_SIZE)};
-    if (coin == COIN_AUX)
-        block->proof = aux_pow_read(&reader);
-    if (block->proof == NULL)
-        return false;
-    block->head_size = size - reader.left;
-    block->coinbase = reader.at;
+    block->coinbase = reader->at;
     // The txid covers neither a witness nor the MWEB flag, so they could spoil a good block.
-    if (!tx_read(&reader, &coinbase) || !reader_is_done(&reader) ||
+    if (!tx_read(reader, &coinbase) || !reader_is_done(reader) ||
         coinbase.size != coinbase.base_size)
         return false;
     block->coinbase_size = coinbase.size;
     block->coinbase_txid = coinbase.txid;
-    header_decode(bytes, &block->header);
-    header_id(bytes, &block->id);
+    header_decode(block->head, &block->header);
+    header_id(block->head, &block->id);
     return true;
+}
+
+bool handed_block_decode(const uint8_t *bytes, size_t size, enum coin coin,
+                         struct handed_block *block)
+{
+    struct reader reader = reader_init(bytes, size);
+    *block = (struct handed_block){.head = bytes, .proof = read_view(&reader, HEADER_SIZE)};
+    if (coin == COIN_AUX)
+        block->proof = aux_pow_read(&reader);
+    block->head_size = size - reader.left;
+    return block->proof != NULL && read_coinbase(&reader, block);
+}
+
+bool handed_block_decode_empty(const uint8_t *bytes, size_t size, struct handed_block *block)
+{
+    struct reader reader = reader_init(bytes, size);
+    *block = (struct handed_block){
+        .head = bytes, .head_size = HEADER_SIZE, .proof = read_view(&reader, HEADER_SIZE)};
+    return block->proof != NULL && read_u8(&reader) == 1 && read_coinbase(&reader, block) &&
+           hash_equal(&block->coinbase_txid, &block->header.merkle_root);
 }
 
 bool handed_block_complete(const struct handed_block *block,

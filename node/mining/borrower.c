@@ -1,36 +1,26 @@
 #include "node/mining/borrower.h"
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/log_limit.h"
 #include "node/base/memory.h"
-#include "node/mining/blocks.h"
+#include "node/config/lender_keys.h"
 #include "node/mining/borrower_check.h"
+#include "node/mining/borrower_empty.h"
+#include "node/mining/borrower_handed.h"
+#include "node/mining/borrower_offers.h"
 #include "node/mining/daemons.h"
 #include "node/mining/swarm/swarm.h"
 
-// A delivered block is in the jobs of all nodes after SPREAD_MS. The shares from then until
-// DELIVERY_MS show whether it is.
-#define SPREAD_MS   15000
-#define DELIVERY_MS 45000
-#define HANDED_MAX  16 // blocks that wait for that verdict
+#define SUCCESSOR_MS  3000 // for a connected peer to replace a template that must not serve on
+#define LOOK_MS       1000 // between two looks at the configuration and the network
+#define EMPTY_RENEW_S 30   // an empty block gets a new time as often as a daemon's template
+#define RESUMED_S     600  // a block of the last process is judged if it is this recent
+
+_Static_assert(CONFIG_LIST_MAX <= LOAN_NAMED_MAX, "the network takes all named lenders");
 
 // A new tip interrupts all miners. It costs a lender nothing unless it is a higher block of the
 // pool's own chain.
 static const struct token_limit tips_limit = {.count = 1, .per_ms = 2000, .burst = 20};
-
-// The evidence of the first template on another prev than that of a found block.
-enum next_tip {
-    NEXT_TIP_NONE,
-    NEXT_TIP_EXCUSES,    // it may be the block, follow it, or have won a race
-    NEXT_TIP_LATE_RIVAL, // the lender took another block of that height, too late for a race
-};
-
-struct handed_over {
-    struct hash256 id, prev;
-    int64_t height;
-    struct node_id lender;
-    struct mono_time at;
-    enum next_tip next_tip;
-};
 
 // The borrowing of one coin.
 struct coin_borrowing {
@@ -40,8 +30,10 @@ struct coin_borrowing {
     struct block_template *next;   // has arrived, and is not reported yet
     struct token_bucket tips;
     struct mono_time expires_at; // of the work's template; MONO_NEVER: not the borrower's concern
-    struct ring handed_ring;
-    struct handed_over handed[HANDED_MAX];
+    uint32_t loans_lost;
+    bool has_resumed; // the blocks of the last process
+    bool has_old_tip; // a template was refused for that, and none was taken since
+    struct borrower_handed handed;
 };
 
 struct node_borrower {
@@ -49,7 +41,11 @@ struct node_borrower {
     struct swarm *swarm;
     struct net_timer *timer;
     struct coin_borrowing coins[COINS_COUNT];
-    struct share_votes votes;
+    struct loan_trust trust;
+    struct mono_time look_at;
+    struct lent_aux_tips aux_tips;
+    struct empty_choice empty;
+    struct borrower_offers offers;
     struct log_budget lines;
 };
 
@@ -84,6 +80,29 @@ static bool is_in_demand(const struct node_borrower *borrower, enum coin coin)
     return state == BORROW_SEEKING || state == BORROW_ACTIVE;
 }
 
+static void read_trust(struct node_borrower *borrower)
+{
+    const struct node_core *core = borrower->core;
+    struct loan_trust *trust = &borrower->trust;
+    uint8_t ids[CONFIG_LIST_MAX][LENDER_KEY_SIZE];
+    trust->trusts_all = core->config->secret[0] != '\0';
+    trust->named_count = lender_keys_decode(core->config, ids);
+    for (size_t i = 0; i < trust->named_count; i++)
+        memcpy(trust->named[i].hash.bytes, ids[i], sizeof(ids[i]));
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        trust->strangers[coin] =
+            trust->named_count > 0 ? LOAN_STRANGERS_UNUSED : LOAN_STRANGERS_LEND;
+    if (chain_allows_empty_blocks(core->pool->chain))
+        trust->strangers[COIN_OWN] = LOAN_STRANGERS_SCOUT;
+    swarm_trust(borrower->swarm, trust);
+}
+
+static enum borrow_source source_of(const struct loan_trust *trust, const struct hash256 *lender)
+{
+    return trust->trusts_all || loan_trust_names(trust, lender) ? BORROW_FROM_TRUSTED
+                                                                : BORROW_FROM_STRANGER;
+}
+
 static void set_state(struct node_borrower *borrower, struct coin_borrowing *of,
                       enum borrow_state state)
 {
@@ -94,8 +113,10 @@ static void set_state(struct node_borrower *borrower, struct coin_borrowing *of,
     status->state = state;
     status->since = now_of(borrower).mono;
     bool is_needed = is_in_demand(borrower, of->coin);
-    if (is_needed != was_needed)
-        swarm_borrow(borrower->swarm, of->coin, is_needed);
+    if (is_needed == was_needed)
+        return;
+    read_trust(borrower);
+    swarm_borrow(borrower->swarm, of->coin, is_needed);
 }
 
 static void expire_like_daemon(struct node_borrower *borrower, struct coin_borrowing *of)
@@ -113,25 +134,15 @@ static void forget_templates(struct coin_borrowing *of)
     of->expires_at = MONO_NEVER;
 }
 
-// Only an unbroken loan shows when the lender has changed its tip.
-static bool is_late_rival(const struct coin_borrowing *of, const struct handed_over *handed,
-                          const struct block_template *next, struct now now)
+static const struct block_template *newest_of(const struct coin_borrowing *of)
 {
-    const struct borrow_status *status = of->parts.status;
-    return status->state == BORROW_ACTIVE && hash_equal(&status->lender, &handed->lender.hash) &&
-           hash_equal(&next->lender, &handed->lender.hash) && next->height == handed->height + 1 &&
-           !hash_equal(&next->prev, &handed->id) &&
-           mono_is_due(mono_after(handed->at, SPREAD_MS), now);
+    return of->next != NULL ? of->next : of->in_use;
 }
 
-static void note_tip(struct coin_borrowing *of, const struct block_template *next, struct now now)
+static bool mines_empty_blocks(const struct coin_borrowing *of)
 {
-    for (size_t i = 0; i < of->handed_ring.count; i++) {
-        struct handed_over *handed = &of->handed[ring_at(&of->handed_ring, i, HANDED_MAX)];
-        if (handed->next_tip == NEXT_TIP_NONE && !hash_equal(&handed->prev, &next->prev))
-            handed->next_tip =
-                is_late_rival(of, handed, next, now) ? NEXT_TIP_LATE_RIVAL : NEXT_TIP_EXCUSES;
-    }
+    return of->parts.status->state == BORROW_ACTIVE &&
+           of->parts.status->source == BORROW_EMPTY_BLOCKS;
 }
 
 void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wanted)
@@ -148,12 +159,7 @@ void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wante
                   "coin daemon works, no longer borrowing templates",
                   LOG_TEXT("chain", chain_name(borrower, coin)));
     forget_templates(of);
-    // The node will not see the lender's next tips.
-    for (size_t i = 0; i < of->handed_ring.count; i++) {
-        struct handed_over *handed = &of->handed[ring_at(&of->handed_ring, i, HANDED_MAX)];
-        if (handed->next_tip == NEXT_TIP_NONE)
-            handed->next_tip = NEXT_TIP_EXCUSES;
-    }
+    borrower_handed_clear(&of->handed); // the node will not see the lender's next tips
     set_state(borrower, of, is_allowed ? BORROW_STANDBY : BORROW_OFF);
 }
 
@@ -168,17 +174,33 @@ void borrower_continue(struct node_borrower *borrower, enum coin coin,
     struct coin_borrowing *of = &borrower->coins[coin];
     forget_templates(of);
     of->in_use = block_template_hold(block_template);
+    // Solo miners keep their jobs until the peers are back.
+    if (block_template_is_empty_block(block_template))
+        borrower->empty.solo_until = mono_after(now_of(borrower).mono, EMPTY_FOLLOWED_MS);
     expire_like_daemon(borrower, of);
     set_state(borrower, of, BORROW_SEEKING);
 }
 
+bool borrower_can_deliver_solo(const struct node_borrower *borrower)
+{
+    return !block_template_is_empty_block(borrower->coins[COIN_OWN].in_use) ||
+           !mono_is_due(borrower->empty.solo_until, now_of(borrower));
+}
+
 // Templates
+
+static struct borrower_evidence evidence_of(struct node_borrower *borrower)
+{
+    const struct block_template *aux = newest_of(&borrower->coins[COIN_AUX]);
+    return (struct borrower_evidence){.chain = borrower->core->sharechain,
+                                      .aux_tips = &borrower->aux_tips,
+                                      .aux_height = aux == NULL ? 0 : aux->height,
+                                      .now = now_of(borrower)};
+}
 
 static struct loan_check on_check(void *context, enum coin coin, const struct bytes_view *bytes)
 {
-    const struct node_borrower *borrower = context;
-    const struct borrower_evidence evidence = {borrower->core->sharechain, &borrower->votes,
-                                               now_of(borrower)};
+    const struct borrower_evidence evidence = evidence_of(context);
     struct block_template *lent =
         block_template_decode(bytes->data, bytes->size, &(struct hash256){{0}});
     struct loan_check check = {.verdict = LOAN_INVALID};
@@ -191,7 +213,7 @@ static struct loan_check on_check(void *context, enum coin coin, const struct by
 static void log_lender(struct node_borrower *borrower, const struct coin_borrowing *of,
                        const struct loan_lender *lender)
 {
-    bool is_rotation = of->parts.status->state == BORROW_ACTIVE;
+    bool is_rotation = of->parts.status->state == BORROW_ACTIVE && !mines_empty_blocks(of);
     if (is_rotation ? hash_equal(&of->parts.status->lender, &lender->id.hash) : !may_log(borrower))
         return;
     char address[ENDPOINT_TEXT_SIZE];
@@ -201,30 +223,90 @@ static void log_lender(struct node_borrower *borrower, const struct coin_borrowi
               LOG_TEXT("peer", address));
 }
 
+// Takes over the template. The lender is zeros for an empty block.
+static void take(struct node_borrower *borrower, struct coin_borrowing *of,
+                 struct block_template *next, const struct loan_lender *lender)
+{
+    struct borrow_status *status = of->parts.status;
+    struct now now = now_of(borrower);
+    block_template_release(of->next);
+    of->next = next;
+    next->loans_lost = of->loans_lost;
+    of->has_old_tip = false;
+    of->expires_at = MONO_NEVER;
+    borrower_handed_note_tip(&of->handed, next, now);
+    set_state(borrower, of, BORROW_ACTIVE);
+    status->source = block_template_is_empty_block(next)
+                         ? BORROW_EMPTY_BLOCKS
+                         : source_of(&borrower->trust, &next->lender);
+    status->lender = lender->id.hash;
+    status->lender_endpoint = lender->endpoint;
+    status->template_at = now.mono;
+    net_timer_start(borrower->timer, now.mono);
+}
+
 static void on_template(void *context, enum coin coin, const struct loan_lender *lender,
                         const struct bytes_view *bytes)
 {
     struct node_borrower *borrower = context;
-    struct coin_borrowing *of = &borrower->coins[coin];
-    struct borrow_status *status = of->parts.status;
-    struct now now = now_of(borrower);
+    int64_t clock = wall_seconds(now_of(borrower).wall);
     if (!is_in_demand(borrower, coin))
         return; // the network learns that at the end of the turn
-    block_template_release(of->next);
-    of->next = block_template_decode(bytes->data, bytes->size, &lender->id.hash);
-    assert(of->next != NULL); // on_check has decoded these bytes
+    struct block_template *lent = block_template_decode(bytes->data, bytes->size, &lender->id.hash);
+    assert(lent != NULL); // on_check has decoded these bytes
     // With a later minimum, the node would reject the shares of its miners. The headers give the
     // minimum that consensus needs.
-    if (of->next->min_time > wall_seconds(now.wall))
-        of->next->min_time = (uint32_t)wall_seconds(now.wall);
-    note_tip(of, of->next, now);
-    log_lender(borrower, of, lender);
-    set_state(borrower, of, BORROW_ACTIVE);
-    status->lender = lender->id.hash;
-    status->lender_endpoint = lender->endpoint;
-    status->template_at = now.mono;
-    of->expires_at = MONO_NEVER;
-    net_timer_start(borrower->timer, now.mono);
+    if (lent->min_time > clock)
+        lent->min_time = (uint32_t)clock;
+    log_lender(borrower, &borrower->coins[coin], lender);
+    take(borrower, &borrower->coins[coin], lent, lender);
+}
+
+// Ends the template in the next turn.
+static void leave_tip(struct node_borrower *borrower, struct coin_borrowing *of)
+{
+    if (may_log(borrower))
+        log_event(borrower->core->log, LOG_WARN, "borrow", "no peer has a recent tip",
+                  LOG_TEXT("chain", chain_name(borrower, of->coin)));
+    set_state(borrower, of, BORROW_SEEKING);
+    of->expires_at = now_of(borrower).mono;
+    net_timer_start(borrower->timer, of->expires_at);
+}
+
+static bool is_same_work(const struct block_template *a, const struct block_template *b)
+{
+    return hash_equal(&a->prev, &b->prev) && a->bits == b->bits &&
+           llabs((int64_t)a->time - b->time) < EMPTY_RENEW_S;
+}
+
+static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+{
+    struct node_borrower *borrower = context;
+    struct coin_borrowing *of = &borrower->coins[COIN_OWN];
+    const struct sharechain *chain = borrower->core->sharechain;
+    struct now now = now_of(borrower);
+    if (!is_in_demand(borrower, COIN_OWN))
+        return;
+    // The remembered header may be older than the template of a lender that was just lost.
+    if (!mines_empty_blocks(of))
+        borrower->empty = (struct empty_choice){.solo_until = borrower->empty.solo_until};
+    const struct header_node *prev =
+        borrower_empty_choose(&borrower->empty, chain, tips, count, now);
+    if (prev == NULL) {
+        of->has_old_tip = borrower->empty.has_old_tip;
+        if (mines_empty_blocks(of))
+            leave_tip(borrower, of);
+        return;
+    }
+    struct block_template *empty = borrower_empty_template(chain, prev, now);
+    if (mines_empty_blocks(of) && is_same_work(newest_of(of), empty)) {
+        block_template_release(empty);
+        return;
+    }
+    if (!mines_empty_blocks(of) && may_log(borrower))
+        log_event(borrower->core->log, LOG_INFO, "borrow", "no trusted lender, mining empty blocks",
+                  LOG_TEXT("chain", chain_name(borrower, COIN_OWN)));
+    take(borrower, of, empty, &(struct loan_lender){.id = {{{0}}}});
 }
 
 // Returns when to try again; MONO_NEVER if no template waits.
@@ -259,8 +341,8 @@ static const char *end_text(enum loan_end end)
         return "it does not answer";
     case LOAN_END_BEHIND:
         return "its template is behind the best header";
-    case LOAN_END_CONTRADICTED:
-        return "the pool's recent shares contradict its tip";
+    case LOAN_END_UNTRUSTED:
+        return "it is no longer trusted";
     case LOAN_END_INVALID:
         return "its template is invalid";
     case LOAN_END_UNDELIVERED:
@@ -286,109 +368,123 @@ static void on_lender_left(void *context, enum coin coin, const struct loan_lend
     }
     if (!is_lost || of->parts.status->state != BORROW_ACTIVE)
         return;
+    of->loans_lost++;
+    borrower_handed_excuse(&of->handed);
     set_state(borrower, of, BORROW_SEEKING);
     expire_like_daemon(borrower, of);
-    net_timer_start(borrower->timer, now_of(borrower).mono);
-}
-
-void borrower_share_became_valid(struct node_borrower *borrower, const struct new_share *share)
-{
-    if (share->is_own || share->is_announced || share->is_fetched ||
-        !(is_in_demand(borrower, COIN_OWN) || is_in_demand(borrower, COIN_AUX)))
-        return;
-    struct link_view tip;
-    sharechain_tip(borrower->core->sharechain, &tip);
-    share_votes_add(&borrower->votes, share->share, tip.link_bits, now_of(borrower));
+    if (end == LOAN_END_UNDELIVERED || end == LOAN_END_UNTRUSTED)
+        of->expires_at = mono_after(now_of(borrower).mono, SUCCESSOR_MS);
+    borrower->look_at = now_of(borrower).mono;
+    net_timer_start(borrower->timer, borrower->look_at);
 }
 
 // Found blocks
+
+static void await_verdict(struct coin_borrowing *of, struct handed_over block, struct now now)
+{
+    borrower_handed_add(&of->handed, block, now);
+    if (newest_of(of) != NULL)
+        borrower_handed_note_tip(&of->handed, newest_of(of), now);
+}
 
 void borrower_hand_over(struct node_borrower *borrower, const struct borrowed_block *block)
 {
     struct coin_borrowing *of = &borrower->coins[block->coin];
     const struct block_template *lent = block->block_template;
-    const struct block_template *newest = of->next != NULL ? of->next : of->in_use;
     const struct loan_block sent = {block->coin, {lent->lender}, block->id, block->bytes};
-    bool is_on_tip = newest != NULL && hash_equal(&newest->prev, &lent->prev);
     of->parts.status->blocks_handed_over++;
-    // Further blocks must not push out the verdict on the first.
-    if (of->handed_ring.count < HANDED_MAX)
-        of->handed[ring_push(&of->handed_ring, HANDED_MAX)] =
-            (struct handed_over){.id = block->id,
-                                 .prev = lent->prev,
-                                 .height = lent->height,
-                                 .lender = sent.lender,
-                                 .at = now_of(borrower).mono,
-                                 .next_tip = is_on_tip ? NEXT_TIP_NONE : NEXT_TIP_EXCUSES};
-    // The network may bring a template within this call, which frees `newest`.
+    if (block_template_is_empty_block(lent)) {
+        borrower_offers_add(&borrower->offers, &block->id, lent->height, block->bytes);
+        return;
+    }
+    bool is_unbroken =
+        of->parts.status->state == BORROW_ACTIVE && lent->loans_lost == of->loans_lost;
+    await_verdict(of,
+                  (struct handed_over){.id = block->id,
+                                       .height = lent->height,
+                                       .lender = sent.lender,
+                                       .is_excused = !is_unbroken},
+                  now_of(borrower));
     swarm_hand_over(borrower->swarm, &sent);
 }
 
 static void on_receipt(void *context, const struct loan_block *block, enum loan_receipt receipt)
 {
     struct node_borrower *borrower = context;
-    const char *failure = NULL;
-    switch (receipt) {
-    case LOAN_RECEIPT_SUBMITTED:
-    case LOAN_RECEIPT_KNOWN:
-        break;
-    case LOAN_RECEIPT_NO_TEMPLATE:
-        failure = "the lender no longer has its template";
-        break;
-    case LOAN_RECEIPT_INVALID:
-        failure = "the lender has refused it";
-        break;
-    case LOAN_RECEIPT_NONE:
-        failure = "the lender has not answered";
-        break;
-    }
-    blocks_lender_result(borrower->coins[block->coin].parts.blocks, &block->id, failure);
+    borrower_handed_note_receipt(&borrower->coins[block->coin].handed, &block->id, receipt);
 }
 
-// A block is undelivered if the coin's chain has not grown since, or only by a late rival. Shares
-// outweigh an excuse by templates: a lender can build on a withheld block.
-static bool is_undelivered(const struct node_borrower *borrower, const struct coin_borrowing *of,
-                           const struct handed_over *handed, struct now now)
+// Continues with the finds of earlier processes that no daemon has judged.
+static void resume_blocks(struct node_borrower *borrower, struct coin_borrowing *of, struct now now)
 {
-    if (handed->next_tip == NEXT_TIP_LATE_RIVAL)
-        return true;
-    const struct votes_question question = {of->coin, handed->prev,
-                                            mono_after(handed->at, SPREAD_MS)};
-    enum votes_result stays = share_votes_ask(&borrower->votes, &question, now);
-    if (stays != VOTES_TOO_FEW)
-        return stays == VOTES_MAJORITY;
-    // Without a lender, this node would not have learned of a new block.
-    return handed->next_tip == NEXT_TIP_NONE && of->parts.status->state == BORROW_ACTIVE;
-}
-
-// Returns when the next verdict is due.
-static struct mono_time judge_deliveries(struct node_borrower *borrower, struct coin_borrowing *of,
-                                         struct now now)
-{
-    while (of->handed_ring.count > 0) {
-        const struct handed_over *handed = &of->handed[ring_at(&of->handed_ring, 0, HANDED_MAX)];
-        struct mono_time due = mono_after(handed->at, DELIVERY_MS);
-        if (!mono_is_due(due, now))
-            return due;
-        if (is_undelivered(borrower, of, handed, now)) {
-            blocks_lender_result(of->parts.blocks, &handed->id,
-                                 "the coin's chain has not received it from the lender");
-            swarm_leave_lender(borrower->swarm, of->coin, &handed->lender);
-        }
-        ring_pop(&of->handed_ring, HANDED_MAX);
+    const struct ledger *ledger = of->parts.blocks->books->ledger;
+    if (of->has_resumed || ledger == NULL)
+        return;
+    of->has_resumed = true;
+    struct ledger_list found = ledger_found(ledger, of->coin);
+    for (size_t i = 0; i < found.count; i++) {
+        const struct ledger_block *block = found.items[i];
+        const struct block_find *find = &block->find;
+        bool is_recent = wall_seconds(now.wall) - find->found_at < RESUMED_S;
+        if (block->state != BLOCK_PENDING || block_is_refused(block) || find->found_ns != 0)
+            continue;
+        if (find->is_kept && borrower->trust.strangers[of->coin] == LOAN_STRANGERS_SCOUT)
+            borrower_offers_add(&borrower->offers, &block->id, block->height,
+                                (struct bytes_view){NULL, 0});
+        if (!find->is_kept && (!find->has_fate || (is_recent && block_is_taken(block))))
+            await_verdict(
+                of,
+                (struct handed_over){.id = block->id, .height = block->height, .is_excused = true},
+                now);
     }
-    return MONO_NEVER;
 }
 
 // Life cycle
 
+static void update_status(const struct node_borrower *borrower, const struct coin_borrowing *of)
+{
+    const struct loan_trust *trust = &borrower->trust;
+    const struct loan_stats stats = swarm_loans(borrower->swarm, of->coin);
+    struct borrow_status *status = of->parts.status;
+    if (status->source != BORROW_EMPTY_BLOCKS)
+        status->source = source_of(trust, &status->lender);
+    status->lack =
+        trust->named_count > 0 && stats.named == 0 ? BORROW_LACKS_CONNECTION : BORROW_LACKS_OFFER;
+    if (of->has_old_tip)
+        status->lack = BORROW_LACKS_NEW_BLOCK;
+    status->barred_until = stats.barred_until;
+    status->barred = stats.barred.id.hash;
+    status->has_spoiled_block = stats.barred_for == LOAN_END_UNDELIVERED;
+}
+
+// The network causes a turn each second while a coin is borrowed.
+static void look(struct node_borrower *borrower, struct now now)
+{
+    struct coin_borrowing *aux = &borrower->coins[COIN_AUX];
+    const struct borrower_evidence evidence = evidence_of(borrower);
+    borrower->look_at = mono_after(now.mono, LOOK_MS);
+    read_trust(borrower);
+    if (newest_of(aux) != NULL && borrower_check_is_stalled(&evidence, &newest_of(aux)->prev)) {
+        aux->has_old_tip = true;
+        leave_tip(borrower, aux);
+    }
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        if (!is_in_demand(borrower, coin))
+            continue;
+        resume_blocks(borrower, &borrower->coins[coin], now);
+        update_status(borrower, &borrower->coins[coin]);
+    }
+}
+
 void borrower_turn_ended(struct node_borrower *borrower, struct now now)
 {
-    struct mono_time next = MONO_NEVER;
+    if (mono_is_due(borrower->look_at, now))
+        look(borrower, now);
+    struct mono_time next = borrower_offers_step(&borrower->offers, now);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_borrowing *of = &borrower->coins[coin];
         next = mono_min(next, report_next(of, now));
-        next = mono_min(next, judge_deliveries(borrower, of, now));
+        next = mono_min(next, borrower_handed_judge(&of->handed, of->parts.status, now));
         if (mono_is_due(of->expires_at, now))
             forget_templates(of);
         next = mono_min(next, of->expires_at);
@@ -421,12 +517,19 @@ struct loan_borrower_events borrower_events(struct node_borrower *borrower)
                                          .check = on_check,
                                          .template_arrived = on_template,
                                          .lender_left = on_lender_left,
-                                         .handed_over = on_receipt};
+                                         .handed_over = on_receipt,
+                                         .tips_seen = on_tips};
 }
 
 void borrower_connect(struct node_borrower *borrower, struct swarm *swarm)
 {
     borrower->swarm = swarm;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_borrowing *of = &borrower->coins[coin];
+        of->handed = (struct borrower_handed){.blocks = of->parts.blocks, .swarm = swarm};
+    }
+    borrower->offers =
+        (struct borrower_offers){.blocks = borrower->coins[COIN_OWN].parts.blocks, .swarm = swarm};
 }
 
 void borrower_free(struct node_borrower *borrower)
@@ -435,6 +538,7 @@ void borrower_free(struct node_borrower *borrower)
         return;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         forget_templates(&borrower->coins[coin]);
+    borrower_offers_clear(&borrower->offers);
     net_timer_free(borrower->timer);
     free(borrower);
 }

@@ -1,14 +1,18 @@
 // Borrowed templates (docs/borrowing.md): a source of templates beside the daemons. work_choice.h
 // decides when a coin needs it, and the network chooses the lenders (dht/loans/loan.h). This part
-// gives the verdicts, keeps the newest template, and hands over found blocks.
+// sets whom to trust, and keeps the newest template: that of a lender (borrower_check.h), or else
+// an empty block (borrower_empty.h). Found blocks go to their lender (borrower_handed.h), empty
+// ones to all peers (borrower_offers.h).
 //
 // The states of a coin (enum borrow_state):
 //
 //   OFF -> STANDBY              borrow-templates is set
 //   STANDBY -> SEEKING          borrower_want
-//   SEEKING -> ACTIVE           a lender's template has passed borrower_check
+//   SEEKING -> ACTIVE           a lender's template has passed borrower_check, or there is a header
+//                               for an empty block
 //   ACTIVE -> SEEKING           the lender is lost. Its template serves as long as that of a
-//                               failed daemon, because shares on it still earn credit
+//                               failed daemon, because shares on it still earn credit. After a
+//                               spoiled block, or on an old tip, it ends within seconds
 //   SEEKING, ACTIVE -> STANDBY  borrower_want
 //   any -> OFF                  the key is cleared; a borrowed template ends at once
 //
@@ -49,7 +53,9 @@ struct block_template *borrower_template(const struct node_borrower *borrower, e
 // Takes a borrowed template of the process that this one continues.
 void borrower_continue(struct node_borrower *borrower, enum coin coin,
                        struct block_template *block_template);
-void borrower_share_became_valid(struct node_borrower *borrower, const struct new_share *share);
+// False while the template is an empty block, and no peer with a daemon accepts one without a
+// share.
+bool borrower_can_deliver_solo(const struct node_borrower *borrower);
 
 // A block on a borrowed template, as share_block_write makes it.
 struct borrowed_block {
@@ -58,7 +64,8 @@ struct borrowed_block {
     struct hash256 id;
     struct bytes_view bytes;
 };
-// Sends it to the lender of its template, and later judges whether that has delivered it.
+// Sends it to the lender of its template, or an empty block to all peers, and later reports its
+// fate. The caller adds it to the ledger in the same turn, with the bytes of an empty block.
 void borrower_hand_over(struct node_borrower *borrower, const struct borrowed_block *block);
 
 // Call at the end of each turn of the loop, before work is made.

@@ -49,6 +49,7 @@ static struct loan_check check_own(const struct borrower_evidence *evidence,
         return (struct loan_check){.verdict = LOAN_UNUSABLE};
     bool is_behind = u256_compare(&prev->chainwork, &best->chainwork) < 0;
     return (struct loan_check){.verdict = is_behind ? LOAN_BEHIND : LOAN_CURRENT,
+                               .prev = lent->prev,
                                .rank = prev->chainwork};
 }
 
@@ -62,6 +63,29 @@ static bool is_far_too_easy(const struct sharechain *chain, uint32_t aux_bits)
     return u256_compare(&aux, &own) > 0;
 }
 
+// A new tip replaces the one that no template has named for the longest time.
+static struct seen_tip *get_tip(struct lent_aux_tips *tips, const struct hash256 *prev,
+                                struct now now)
+{
+    struct seen_tip *oldest = &tips->seen[0];
+    for (size_t i = 0; i < AUX_TIPS_MAX; i++) {
+        if (hash_equal(&tips->seen[i].prev, prev))
+            return &tips->seen[i];
+        if (tips->seen[i].last_at.ms < oldest->last_at.ms)
+            oldest = &tips->seen[i];
+    }
+    *oldest = (struct seen_tip){.prev = *prev, .first_at = now.mono};
+    return oldest;
+}
+
+bool borrower_check_is_stalled(const struct borrower_evidence *evidence, const struct hash256 *prev)
+{
+    struct seen_tip *tip = get_tip(evidence->aux_tips, prev, evidence->now);
+    tip->last_at = evidence->now.mono;
+    return !chain_is_toy(sharechain_pool(evidence->chain)->chain) &&
+           mono_is_due(mono_after(tip->first_at, AUX_TIP_AGE_MAX_MS), evidence->now);
+}
+
 static enum loan_verdict check_aux(const struct borrower_evidence *evidence,
                                    const struct block_template *lent)
 {
@@ -71,10 +95,10 @@ static enum loan_verdict check_aux(const struct borrower_evidence *evidence,
         !share_value_is_valid(aux->nominal_value, lent->coinbase_value))
         return LOAN_INVALID;
     if (llabs(wall_seconds(evidence->now.wall) - lent->time) > AUX_TIME_OFF_S ||
-        is_far_too_easy(evidence->chain, lent->bits))
+        is_far_too_easy(evidence->chain, lent->bits) ||
+        borrower_check_is_stalled(evidence, &lent->prev))
         return LOAN_UNUSABLE;
-    return share_votes_contradict(evidence->votes, lent, evidence->now) ? LOAN_CONTRADICTED
-                                                                        : LOAN_CURRENT;
+    return lent->height < evidence->aux_height ? LOAN_BEHIND : LOAN_CURRENT;
 }
 
 struct loan_check borrower_check(const struct borrower_evidence *evidence, enum coin coin,
@@ -82,5 +106,6 @@ struct loan_check borrower_check(const struct borrower_evidence *evidence, enum 
 {
     if (coin == COIN_OWN)
         return check_own(evidence, block_template);
-    return (struct loan_check){.verdict = check_aux(evidence, block_template)};
+    return (struct loan_check){.verdict = check_aux(evidence, block_template),
+                               .rank = u256_from_u64((uint64_t)block_template->height)};
 }

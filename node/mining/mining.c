@@ -13,7 +13,6 @@ static void on_share_became_valid(void *context, const struct new_share *news)
     }
     swarm_share_became_valid(mining->swarm, news);
     chain_lag_note_share(&mining->coins[COIN_AUX].daemons.lag, news);
-    borrower_share_became_valid(mining->borrower, news);
     if (!news->is_announced)
         core_publish(mining->core, &(struct event){.kind = EVENT_GRAIN, .grain = news});
 }

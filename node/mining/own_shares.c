@@ -77,7 +77,7 @@ static bool submit(struct node_own_shares *own, const struct node_workbase *work
     header_id(bytes->data, &block.id);
     if (block_template_is_borrowed(block.block_template)) {
         borrower_hand_over(own->borrower, &block);
-        return false;
+        return !block_template_needs_lender(block.block_template);
     }
     daemons_submit_block(&own->coins[coin].daemons, &block.id, bytes->data, bytes->size);
     return true;
@@ -142,7 +142,7 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
     if (!is_written)
         log_plain(own->core->log, LOG_ERROR, "found", "found block is too large, not submitted");
     // The header has its proof of work, so the next work need not wait until the daemon announces
-    // it. A lender may withhold the block, and its header would make all honest lenders look
+    // it. Peers may withhold the block, and its header would make all honest ones look
     // behind.
     if (!block_template_is_borrowed(work->block_template))
         sharechain_add_header(own->core->sharechain, found->header);

@@ -27,6 +27,10 @@ static void complete(const uint8_t *data, size_t size, enum coin coin)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    struct handed_block empty;
+    if (handed_block_decode_empty(data, size, &empty) &&
+        HEADER_SIZE + 1 + empty.coinbase_size != size)
+        abort();
     complete(data, size, COIN_OWN);
     complete(data, size, COIN_AUX);
     return 0;

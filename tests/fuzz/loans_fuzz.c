@@ -1,5 +1,5 @@
 // Any sequence of peers that come and go, templates, headers, found blocks, receipts and time at a
-// borrower. The invariants: only outbound peers lend, the node gets only usable templates and a
+// borrower. The invariants: only allowed peers lend, the node gets only usable templates and a
 // consistent series of lenders, each found block ends once, and an idle borrower has no deadline.
 //
 // An operation is two bytes: its kind and the peer, then an argument.
@@ -24,6 +24,7 @@ struct trial {
     unsigned found, ended;
     bool has_header; // the last one of the answer
     bool is_ready;
+    struct loan_trust trust;
 };
 
 static struct node_id id_of(unsigned place)
@@ -43,7 +44,7 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
     for (unsigned i = 0; i < PEERS; i++) {
         if (trial->numbers[i] != 0)
             peers[count++] =
-                (struct loan_peer){trial->numbers[i], is_outbound(i), {.id = id_of(i)}};
+                (struct loan_peer){trial->numbers[i], is_outbound(i), {.id = id_of(i)}, i % 2 == 0};
     }
     return count;
 }
@@ -77,8 +78,9 @@ static void dial(void *context, const struct node_id *id, struct now now)
     assert(((struct trial *)context)->numbers[id->hash.bytes[0] - 1] == 0);
 }
 
-static void ignore_wish(void *context, struct now now)
+static void ignore_wish(void *context, struct peers_wish wish, struct now now)
 {
+    (void)wish;
     (void)context;
     (void)now;
 }
@@ -97,9 +99,18 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
 {
     struct trial *trial = context;
     unsigned place = lender->id.hash.bytes[0] - 1u;
-    assert(check(trial, coin, bytes).verdict <= LOAN_CONTRADICTED);
-    assert(is_outbound(place) && trial->numbers[place] != 0);
+    assert(check(trial, coin, bytes).verdict <= LOAN_BEHIND);
+    assert(trial->numbers[place] != 0);
+    assert(loan_trust_names(&trial->trust, &lender->id.hash) ||
+           (is_outbound(place) && trial->trust.strangers[coin] == LOAN_STRANGERS_LEND));
     trial->lenders[coin] = lender->id.hash.bytes[0];
+}
+
+static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+{
+    const struct trial *trial = context;
+    (void)tips;
+    assert(count <= PEERS && trial->lenders[COIN_OWN] == 0);
 }
 
 static void on_left(void *context, enum coin coin, const struct loan_lender *lender,
@@ -198,6 +209,10 @@ static void perform(struct trial *trial, enum operation operation, unsigned plac
         open_or_close(trial, place);
         return;
     case WANT:
+        trial->trust = (struct loan_trust){.named = {id},
+                                           .named_count = argument / 4 % 2,
+                                           .strangers = {[COIN_OWN] = argument / 8 % 3}};
+        peer_borrower_trust(trial->borrower, &trial->trust);
         peer_borrower_want(trial->borrower, coin, argument >= 2);
         return;
     case TEMPLATE:
@@ -253,7 +268,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                         .is_ready = is_ready};
     const struct peer_borrower_config config = {
         .chain = &chain,
-        .node = {&trial, check, on_template, on_left, on_handed_over},
+        .node = {&trial, check, on_template, on_left, on_handed_over, on_tips},
         .context = &trial,
         .send = take,
         .fault = ignore_fault,

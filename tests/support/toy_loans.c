@@ -162,7 +162,7 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
     struct toy_party *party = context;
     struct toy_borrowed *borrowed = &party->borrowed[coin];
     size_t index = index_of(party, lender);
-    assert(check(party, coin, bytes).verdict <= LOAN_CONTRADICTED);
+    assert(check(party, coin, bytes).verdict <= LOAN_BEHIND);
     borrowed->loans[index] += borrowed->lender != index;
     borrowed->lender = index;
     borrowed->templates++;
@@ -186,6 +186,15 @@ static void on_left(void *context, enum coin coin, const struct loan_lender *len
 static void on_handed_over(void *context, const struct loan_block *block, enum loan_receipt receipt)
 {
     ((struct toy_party *)context)->borrowed[block->coin].receipts[receipt]++;
+}
+
+static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+{
+    struct toy_party *party = context;
+    party->tips = count;
+    party->solo_tips = 0;
+    for (size_t i = 0; i < count; i++)
+        party->solo_tips += tips[i].takes_empty_blocks;
 }
 
 static void on_lent(void *context, enum coin coin)
@@ -218,7 +227,7 @@ struct toy_party *toy_party_add(struct network_toynet *toynet)
     table->hash_ahead = hash_ahead;
     table->is_ready = is_ready;
     node->config.borrower =
-        (struct loan_borrower_events){party, check, on_template, on_left, on_handed_over};
+        (struct loan_borrower_events){party, check, on_template, on_left, on_handed_over, on_tips};
     node->config.lender = (struct loan_lender_events){party, on_lent, on_block};
     return party;
 }

@@ -36,6 +36,7 @@ struct toy_party {
     struct mono_time ready_at;   // of hashes that are computed ahead
     unsigned hashed_ahead, header_answers;
     struct toy_borrowed borrowed[COINS_COUNT];
+    size_t tips, solo_tips; // in the last report of the scouts
     // As a lender
     enum loan_receipt receipt; // its answer to each block
     unsigned lent, blocks;

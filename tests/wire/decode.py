@@ -128,7 +128,7 @@ ELEMENTS: dict[str, Decoder] = {
     "blocks": uint(),
     "bodies": sequence(4),
     "body": blob(),
-    "capabilities": uint(0, 1),
+    "capabilities": uint(0, 3),
     "coin": uint(0, 1),
     "flags": uint(0, 15),
     "from": blob(32),
@@ -193,6 +193,7 @@ MESSAGES = {
     38: "TEMPLATE coin template",
     39: "HAND_OVER request coin block",
     40: "RECEIPT request receipt",
+    41: "EMPTY_BLOCK block",
 }
 DATAGRAMS = {
     1: "request method flags key port value",

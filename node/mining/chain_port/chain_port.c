@@ -477,6 +477,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .is_ready = port_is_ready,
         .proves_work = port_proves_work,
         .check_block = port_check_block,
+        .admit_empty_block = port_admit_empty_block,
         .awaits_block = port_awaits_block,
         .loose = port_loose,
         .lacking = port_lacking,

@@ -22,6 +22,8 @@
     SHARECHAIN_DEEP_FORK             // deeper forks are followed only if the local daemon agrees
 #define CHAIN_PORT_WORK_LINKS   2880 // a share credited within these links proves work
 #define CHAIN_PORT_HASHES_MAX   4096 // in progress
+#define CHAIN_PORT_EMPTY_BLOCKS 16   // without a share that go to the daemon within the next time
+#define CHAIN_PORT_EMPTY_MS     8000
 #define CHAIN_PORT_AUX_TIPS     3
 #define CHAIN_PORT_FAILURES_MAX 5 // starts that were too late; each one doubles the next
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/coin/handed_block.h"
 #include "node/coin/header.h"
 #include "node/coin/tx.h"
 #include "node/mining/chain_port/chain_port_state.h"
@@ -127,21 +128,63 @@ struct block_share {
     struct hash256 pow;
 };
 
-// A valid share has the bits that the coin requires and builds on a known block. Reject old blocks,
-// whose headers could be sent again to reuse their proof of work. The daemon's height counts, as
-// a peer can supply cheap headers above it on a test chain.
+// NULL for an old block, whose header could be sent again to reuse its proof of work. The daemon's
+// height counts, as a peer can supply cheap headers above it on a test chain.
+static const struct header_node *find_recent_parent(const struct chain_port *port,
+                                                    const struct header *header)
+{
+    const struct header_node *parent =
+        header_chain_find(sharechain_headers(port->chain), &header->prev);
+    return parent != NULL && parent->height + 1 >= sharechain_blocks(port->chain) ? parent : NULL;
+}
+
+// A valid share has the bits that the coin requires.
 static bool awaits_own_block(const struct chain_port *port, const struct block_share *found)
 {
     struct header header;
     header_decode(found->share.header, &header);
-    const struct header_chain *headers = sharechain_headers(port->chain);
-    const struct header_node *parent = header_chain_find(headers, &header.prev);
-    return parent != NULL && parent->height + 1 >= sharechain_blocks(port->chain) &&
+    return find_recent_parent(port, &header) != NULL &&
            target_bits_are_met(&found->pow, header.bits);
 }
 
-static enum chain_copy check_own_block(const struct chain_port *port,
-                                       const struct block_share *found,
+// Bounds the daemon's load from repeated blocks, and from the cheap ones of a test chain.
+static bool take_place(struct chain_port *port, const struct hash256 *id, struct now now)
+{
+    struct admitted_block *place = NULL;
+    for (size_t i = 0; i < CHAIN_PORT_EMPTY_BLOCKS; i++) {
+        if (mono_is_due(port->admitted[i].until, now))
+            place = &port->admitted[i];
+        else if (hash_equal(&port->admitted[i].id, id))
+            return false;
+    }
+    if (place != NULL)
+        *place = (struct admitted_block){*id, mono_after(now.mono, CHAIN_PORT_EMPTY_MS)};
+    return place != NULL;
+}
+
+// The header is not added: only the daemon can tell whether the coinbase is valid.
+bool port_admit_empty_block(void *context, const struct chain_block *block, struct hash256 *id,
+                            struct now now)
+{
+    struct chain_port *port = context;
+    struct handed_block empty;
+    if (port->pool->chain->pow != POW_SHA256D ||
+        !handed_block_decode_empty(block->data, block->size, &empty))
+        return false;
+    const struct header *header = &empty.header;
+    const struct header_node *parent = find_recent_parent(port, header);
+    *id = empty.id;
+    if (parent == NULL || hash_equal(id, &port->daemon_tip) ||
+        header->bits !=
+            header_chain_required_bits(sharechain_headers(port->chain), parent, header->time) ||
+        !target_bits_are_met(id, header->bits) || !take_place(port, id, now))
+        return false;
+    bool is_second_copy = hash_equal(id, &port->relayed);
+    port->relayed = (struct hash256){{0}};
+    return !is_second_copy;
+}
+
+static enum chain_copy check_own_block(struct chain_port *port, const struct block_share *found,
                                        const struct chain_block *block)
 {
     struct header header;
@@ -154,6 +197,8 @@ static enum chain_copy check_own_block(const struct chain_port *port,
     if (parts_read(block->data, block->size, &parts))
         copy = check_parts(port, &found->share, &parts);
     parts_clear(&parts);
+    if (copy == CHAIN_COPY_FINAL)
+        header_id(block->data, &port->relayed);
     return copy;
 }
 
@@ -218,7 +263,7 @@ enum found port_awaits_block(void *context, const struct hash256 *share_id, enum
 enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
                                  const struct chain_block *block)
 {
-    const struct chain_port *port = context;
+    struct chain_port *port = context;
     struct block_share found;
     enum found stored = sharechain_block_share(port->chain, share_id, &found.share, &found.pow);
     if (stored != FOUND_YES)

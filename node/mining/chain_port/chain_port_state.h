@@ -93,6 +93,11 @@ struct chain_port {
         uint32_t bits; // of the next block; 0: none
     } aux_tips[CHAIN_PORT_AUX_TIPS];
     struct ring aux_tips_ring;
+    struct admitted_block {
+        struct hash256 id;
+        struct mono_time until; // the place is free from then on
+    } admitted[CHAIN_PORT_EMPTY_BLOCKS];
+    struct hash256 relayed; // the last block that came with its share, until it comes without
     struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
     struct token_bucket waiting_hashes; // see may_hash
     struct header_budget header_budget;
@@ -132,6 +137,8 @@ void port_retry_headers(struct chain_port *port, struct now now);
 // chain_port_block.c.
 MUST_USE enum found port_awaits_block(void *context, const struct hash256 *share_id,
                                       enum coin coin);
+bool port_admit_empty_block(void *context, const struct chain_block *block, struct hash256 *id,
+                            struct now now);
 enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
                                  const struct chain_block *block);
 

@@ -127,11 +127,16 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
 // Borrowed templates. These are the functions of dht/network.h, for any time from swarm_new on.
 // A block is handed over at once, or when the network starts. The others take effect at the end of
 // the turn.
+void swarm_trust(struct swarm *swarm, const struct loan_trust *trust);
 void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted);
 void swarm_hand_over(struct swarm *swarm, const struct loan_block *block);
 void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id);
 void swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *bytes);
 struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin);
+// Offers a whole empty block, with its share if there is one. False while the network has not
+// started, or the share is being read.
+bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo);
+void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 
 struct swarm_view {
     struct network *network;         // NULL until it has started

@@ -2,6 +2,13 @@
 // started.
 #include "node/mining/swarm/swarm_state.h"
 
+void swarm_trust(struct swarm *swarm, const struct loan_trust *trust)
+{
+    swarm->trust = *trust;
+    if (swarm->network != NULL)
+        network_trust(swarm->network, trust);
+}
+
 void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted)
 {
     swarm->borrows[coin] = is_wanted;
@@ -32,6 +39,35 @@ void swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
     network_flush(swarm->network, net_loop_now(swarm->core->loop));
 }
 
+bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo)
+{
+    struct header header;
+    struct share share;
+    struct hash256 pow;
+    uint8_t bytes[SHARE_SIZE_MAX];
+    struct buffer encoded;
+    header_decode(block.data, &header);
+    struct loan_offer offer = {.prev = header.prev, .block = block};
+    header_id(block.data, &offer.id);
+    enum found stored =
+        is_solo ? FOUND_NO
+                : sharechain_block_share(swarm->core->sharechain, &offer.id, &share, &pow);
+    if (swarm->network == NULL || stored == FOUND_LATER)
+        return false;
+    buffer_init_fixed(&encoded, bytes, sizeof(bytes));
+    if (stored == FOUND_YES)
+        share_encode(&share, &encoded);
+    offer.share = (struct bytes_view){bytes, encoded.size};
+    network_offer_block(swarm->network, &offer);
+    return true;
+}
+
+void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id)
+{
+    if (swarm->network != NULL)
+        network_withdraw_block(swarm->network, id);
+}
+
 void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id)
 {
     if (swarm->network != NULL)
@@ -57,6 +93,7 @@ struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin)
 
 void swarm_loans_begin(struct swarm *swarm)
 {
+    network_trust(swarm->network, &swarm->trust);
     for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
         const struct shared_bytes *bytes = swarm->to_lend[coin];
         network_borrow(swarm->network, coin, swarm->borrows[coin]);

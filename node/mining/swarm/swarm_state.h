@@ -164,6 +164,7 @@ struct swarm {
     char refusal_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
     // Loans, for the start of the engine
+    struct loan_trust trust;
     bool borrows[COINS_COUNT];
     struct shared_bytes *to_lend[COINS_COUNT]; // NULL: no template
     struct swarm_early_block early_blocks[SWARM_EARLY_BLOCKS_MAX];

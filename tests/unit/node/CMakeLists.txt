@@ -63,6 +63,7 @@ shoal_test_folder(cli/show shoal_cli)
 
 target_sources(daemon_fixture PRIVATE ${support}/fake_daemon.c ${support}/simulated_time.c)
 target_sources(mining_borrower_test PRIVATE ${support}/simulated_time.c)
+target_link_options(mining_borrower_test PRIVATE -Wl,--wrap=swarm_leave_lender)
 target_sources(net_proxy_test PRIVATE ${support}/simulated_time.c)
 target_sources(net_tcp_test PRIVATE ${support}/simulated_time.c)
 target_link_libraries(documents_report_judged_test PRIVATE shoal_cli)

@@ -24,12 +24,15 @@ struct cheat {
     struct swarm *swarm;        // of the newest process
     struct swarm_events events; // as the node has passed them
     struct cheat_coin coins[COINS_COUNT];
-    bool holds_back;
+    bool holds_back, drops_blocks;
     uint64_t handed_count;
     size_t receipts[LOAN_RECEIPT_NONE + 1];
 };
 
 static LIST_HEAD(, cheat) cheats = LIST_HEAD_INITIALIZER(cheats);
+// The handler that all nodes have for blocks of peers.
+static void (*submit_block)(void *context, const struct hash256 *id,
+                            const struct chain_block *block);
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 struct swarm *__real_swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
@@ -156,6 +159,20 @@ static enum loan_receipt on_block(void *context, enum coin coin, const struct by
     return cheat->events.lender.block_handed_over(cheat->events.lender.context, coin, bytes);
 }
 
+// Its context is that of the node, which the other events of the swarm need.
+static void on_block_arrived(void *context, const struct hash256 *id,
+                             const struct chain_block *block)
+{
+    const struct cheat *cheat;
+    LIST_FOREACH(cheat, &cheats, link) {
+        if (cheat->events.context == context)
+            break;
+    }
+    if (cheat == NULL ||
+        !(cheat->drops_blocks || cheat->coins[block->coin].lending == KEEPS_BLOCKS))
+        submit_block(context, id, block);
+}
+
 static struct loan_check on_check(void *context, enum coin coin, const struct bytes_view *bytes)
 {
     const struct loan_borrower_events *events = &((struct cheat *)context)->events.borrower;
@@ -187,6 +204,12 @@ static void on_receipt(void *context, const struct loan_block *block, enum loan_
         cheat->events.borrower.handed_over(cheat->events.borrower.context, block, receipt);
 }
 
+static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+{
+    const struct cheat *cheat = context;
+    cheat->events.borrower.tips_seen(cheat->events.borrower.context, tips, count);
+}
+
 struct swarm *__wrap_swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
                                const struct swarm_events *events)
 {
@@ -195,12 +218,16 @@ struct swarm *__wrap_swarm_new(const struct node_core *core, struct stopwatch *s
     LIST_FOREACH(cheat, &cheats, link) {
         if (strcmp(core->config->data, shoal_data(cheat->node)) == 0)
             own = cheat;
+        if (cheat->events.context == events->context) // of a node that has ended
+            cheat->events.context = NULL;
     }
     if (own != NULL) {
         own->events = *events;
+        submit_block = events->block_arrived;
+        used.block_arrived = on_block_arrived;
         used.lender = (struct loan_lender_events){own, on_template_lent, on_block};
-        used.borrower =
-            (struct loan_borrower_events){own, on_check, on_template, on_lender_left, on_receipt};
+        used.borrower = (struct loan_borrower_events){
+            own, on_check, on_template, on_lender_left, on_receipt, on_tips};
     }
     struct swarm *swarm = __real_swarm_new(core, stopwatch, &used);
     struct cheat *former = find(swarm); // its node has ended, and the memory is used again
@@ -239,6 +266,11 @@ void cheat_stay_behind(struct cheat *cheat, enum coin coin)
 void cheat_keep_blocks(struct cheat *cheat, enum coin coin)
 {
     set_lending(cheat, coin, KEEPS_BLOCKS);
+}
+
+void cheat_drop_relayed(struct cheat *cheat)
+{
+    cheat->drops_blocks = true;
 }
 
 void cheat_borrow_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit)

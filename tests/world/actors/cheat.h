@@ -25,6 +25,9 @@ void cheat_stay_behind(struct cheat *cheat, enum coin coin);
 // Answers that it has submitted the blocks of this coin, and drops them.
 void cheat_keep_blocks(struct cheat *cheat, enum coin coin);
 
+// From now on, its daemons get none of the whole blocks that peers send.
+void cheat_drop_relayed(struct cheat *cheat);
+
 // As a borrower.
 
 // Mines on the next templates of this coin with a change; NULL: unchanged.

@@ -247,7 +247,8 @@ WORLD_TEST(change_of_the_lender_interrupts_no_miner_and_the_former_one_gets_its_
     shoal_seed(second, pair.scene.node);
     shoal_start(second);
     scene_await_work(second);
-    shoal_configure(pair.node, "log-level = debug");
+    shoal_configure(pair.node, "log-level = debug\nlender = %s\nlender = %s", loans_key(second),
+                    loans_key(pair.scene.node));
     start(&pair);
     uint64_t interruptions = rig_interruptions(pair.rig);
     struct rig_share block = rig_find(pair.rig, SHARE_BLOCK);

@@ -1,18 +1,17 @@
-// Lenders that alter a field of their templates, fall silent, stay behind or keep a block. Each is
-// the only lender at first; then an honest one joins.
+// Trusted lenders that alter a field of their templates, fall silent, stay behind or keep a block.
+// Each is the only lender at first; then an honest one joins.
 #include <string.h>
 #include "tests/world/actors/cheat.h"
 #include "tests/world/scenes/loans.h"
 
 #define BLAMED "leaving a faulty lender"
 // The reasons for which a borrower leaves a lender. The first is no blame.
-#define UNFIT        "does not fit the headers or the clock"
-#define BAD          "its template is invalid"
-#define SILENT       "it does not answer"
-#define BEHIND       "behind the best header"
-#define CONTRADICTED "shares contradict its tip"
-#define UNDELIVERED  "not delivered a found block"
-#define HARMLESS     "no reason"
+#define UNFIT       "does not fit the headers or the clock"
+#define BAD         "its template is invalid"
+#define SILENT      "it does not answer"
+#define BEHIND      "behind the best header"
+#define UNDELIVERED "not delivered a found block"
+#define HARMLESS    "no reason"
 
 struct trial {
     struct scene scene; // its node is the honest lender
@@ -101,7 +100,7 @@ static void judge(const struct trial *trial, const char *reason)
     loans_set_lending(scene->node, true);
     for (int64_t at_ms = 0; !has_logged(trial, trial->liar, reason) && at_ms < 100 * SECOND;
          at_ms += 4 * SECOND) {
-        if (is_one_of(reason, BEHIND, CONTRADICTED)) // the evidence, at the rate of a small pool
+        if (strcmp(reason, BEHIND) == 0) // the evidence, at the rate of a small pool
             rig_submit(scene->rig, SHARE_GRAIN);
         world_advance(scene->world, 4 * SECOND);
     }
@@ -134,7 +133,7 @@ LIE(one_block_ahead, (lent->height++, lent->prev.bytes[0] ^= 1))
 LIE(first_version, lent->version = 1)
 LIE(all_version_bits, lent->version = UINT32_MAX)
 LIE(easier, lent->bits = 0x207fffff)
-LIE(harder, lent->bits = 0x1d00ffff)
+LIE(harder, lent->bits--)
 LIE(no_target, lent->bits = 0x20800000)
 LIE(no_time, lent->time = 0)
 LIE(hours_ahead, lent->time += 3 * 3600)
@@ -157,15 +156,15 @@ static const struct {
     cheat_edit *edit;
     const char *reasons[COINS_COUNT]; // for which the borrower leaves the liar
 } lies[] = {
-    {NAMED(higher), {BAD, CONTRADICTED}},
+    {NAMED(higher), {BAD, UNDELIVERED}},
     {NAMED(no_height), {BAD, BAD}},
-    {NAMED(last_height), {BAD, CONTRADICTED}},
-    {NAMED(unknown_prev), {UNFIT, CONTRADICTED}},
-    {NAMED(one_block_ahead), {UNFIT, CONTRADICTED}},
+    {NAMED(last_height), {BAD, UNDELIVERED}},
+    {NAMED(unknown_prev), {UNFIT, UNDELIVERED}},
+    {NAMED(one_block_ahead), {UNFIT, UNDELIVERED}},
     {NAMED(first_version), {BAD, UNDELIVERED}},
     {NAMED(all_version_bits), {BAD, UNDELIVERED}},
     {NAMED(easier), {BAD, UNFIT}},
-    {NAMED(harder), {BAD, CONTRADICTED}},
+    {NAMED(harder), {BAD, UNDELIVERED}},
     {NAMED(no_target), {BAD, BAD}},
     {NAMED(no_time), {BAD, BAD}},
     {NAMED(hours_ahead), {HARMLESS, UNFIT}},
@@ -229,16 +228,22 @@ WORLD_TEST(lender_falls_silent)
 
 WORLD_TEST(lender_stays_behind)
 {
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct trial trial = begin(world, coin);
-        cheat_stay_behind(trial.cheat, coin);
-        next_block(&trial);
-        judge(&trial, coin == COIN_AUX ? CONTRADICTED : BEHIND);
-        world = world_begin_again(world);
-    }
+    struct trial trial = begin(world, COIN_OWN);
+    cheat_stay_behind(trial.cheat, COIN_OWN);
+    next_block(&trial);
+    judge(&trial, BEHIND);
 }
 
-// The lender has each block before the shares do. Blocks come three times as fast as Dogecoin's.
+WORLD_TEST(lender_that_stays_behind_on_the_auxiliary_chain_is_left_at_the_next_rotation)
+{
+    struct trial trial = begin(world, COIN_AUX);
+    cheat_stay_behind(trial.cheat, COIN_AUX);
+    next_block(&trial);
+    world_advance(world, LOAN_ROTATE_MS);
+    judge(&trial, HARMLESS);
+}
+
+// Blocks come three times as fast as Dogecoin's.
 WORLD_TEST(honest_lenders_are_not_blamed_for_fast_auxiliary_blocks)
 {
     struct trial trial = begin(world, COIN_AUX);

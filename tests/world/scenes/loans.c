@@ -1,11 +1,26 @@
 #include "tests/world/scenes/loans.h"
 #include <string.h>
 
-struct shoal *loans_add_borrower(const struct scene *scene, const char *name, struct shoal *seed)
+struct shoal *loans_add_newcomer(const struct scene *scene, const char *name, struct shoal *seed)
 {
     struct shoal *node = scene_add_node(scene, name);
     shoal_configure(node, "daemon =\naux-daemon =\nborrow-templates = 1");
     shoal_seed(node, seed);
+    return node;
+}
+
+const char *loans_key(struct shoal *lender)
+{
+    return text_at(shoal_ask(lender, "dht"), "own.node_id");
+}
+
+struct shoal *loans_add_borrower(const struct scene *scene, const char *name, struct shoal *seed)
+{
+    struct shoal *node = loans_add_newcomer(scene, name, seed);
+    const char *first = loans_key(seed);
+    bool has_second = scene->node != NULL && shoal_is_running(scene->node);
+    shoal_configure(node, "lender = %s\nlender = %s", first,
+                    has_second ? loans_key(scene->node) : first);
     return node;
 }
 

@@ -6,8 +6,15 @@
 
 // The lender's log line for each block that it completes.
 #define LOGGED_COMPLETED "block of a borrower completed"
+// In the finder's log line for a block that has not reached the chain.
+#define LOGGED_LOST "fate=\"not delivered\""
 
-// A node of the scene's pool without daemons, not started. It has `seed` as its seed.
+// A node of the scene's pool without daemons, not started. It has `seed` as its seed, and names
+// no lender.
+struct shoal *loans_add_newcomer(const struct scene *scene, const char *name, struct shoal *seed);
+// The value of the key `lender` that names this running node.
+const char *loans_key(struct shoal *lender);
+// A newcomer that names its seed as a lender, and the scene's node if that runs.
 struct shoal *loans_add_borrower(const struct scene *scene, const char *name, struct shoal *seed);
 // Changes lend-templates of a running node.
 void loans_set_lending(struct shoal *node, bool is_on);

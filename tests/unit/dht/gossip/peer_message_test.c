@@ -72,6 +72,7 @@ static void messages_are_the_arrays_of_the_layout(void **state)
           .body = {(const uint8_t *)"a", 1}},
          "930301c40161"},
         {{.type = PEER_RECEIPT, .request = 3, .receipt = 2}, "920302"},
+        {{.type = PEER_EMPTY_BLOCK, .body = {(const uint8_t *)"b", 1}}, "91c40162"},
         {{.type = PEER_GET_LOOSE, .request = 3}, "9103"},
         {{.type = PEER_LOOSE, .request = 3}, "9203c400"},
         {{.type = PEER_BODIES, .request = 200}, "93ccc8c400c400"},

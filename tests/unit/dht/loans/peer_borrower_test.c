@@ -162,29 +162,24 @@ static void only_lender_is_used_again_after_silence(void **state)
 static void lender_that_stays_behind_is_left_and_avoided(void **state)
 {
     (void)state;
-    static const enum loan_end ends[] = {LOAN_END_BEHIND, LOAN_END_CONTRADICTED};
-    for (size_t i = 0; i < 2; i++) {
-        struct loans loans = loans_open(2, 0);
-        loans_borrow(&loans, TRIP_MS);
-        struct toy_party *slow = loans_present(&loans);
-        size_t first = loans.own->lender;
-        loans.borrower->height = 1;
-        loans_move(toy_party(loans.toynet, 1 - first), 1);
-        if (ends[i] == LOAN_END_CONTRADICTED)
-            toy_lend(slow, COIN_OWN, (struct toy_template){1, 0, LOAN_CONTRADICTED});
-        net_run(loans.toynet, LOAN_BEHIND_MS - SOON_MS);
-        assert_int_equal(loans.own->lender, first);
-        net_run(loans.toynet, 2 * SOON_MS);
-        assert_int_equal(loans.own->ends[first][ends[i]], 1);
-        assert_int_equal(loan_stats_of(loans.borrower).avoided, 1);
-        loans_move(slow, 1);
-        net_run(loans.toynet, LOAN_AVOID_MS - 2 * SOON_MS);
-        assert_int_equal(loans.own->loans[first], 1);
-        net_run(loans.toynet, 3 * SOON_MS);
-        assert_int_equal(loans.own->lender, first);
-        assert_int_equal(loans.own->losses, 0);
-        loans_close(&loans);
-    }
+    struct loans loans = loans_open(2, 0);
+    loans_borrow(&loans, TRIP_MS);
+    struct toy_party *slow = loans_present(&loans);
+    size_t first = loans.own->lender;
+    loans.borrower->height = 1;
+    loans_move(toy_party(loans.toynet, 1 - first), 1);
+    net_run(loans.toynet, LOAN_BEHIND_MS - SOON_MS);
+    assert_int_equal(loans.own->lender, first);
+    net_run(loans.toynet, 2 * SOON_MS);
+    assert_int_equal(loans.own->ends[first][LOAN_END_BEHIND], 1);
+    assert_int_equal(loan_stats_of(loans.borrower).avoided, 1);
+    loans_move(slow, 1);
+    net_run(loans.toynet, LOAN_AVOID_MS - 2 * SOON_MS);
+    assert_int_equal(loans.own->loans[first], 1);
+    net_run(loans.toynet, 3 * SOON_MS);
+    assert_int_equal(loans.own->lender, first);
+    assert_int_equal(loans.own->losses, 0);
+    loans_close(&loans);
 }
 
 static void withheld_block_stops_no_work_and_blames_no_lender(void **state)

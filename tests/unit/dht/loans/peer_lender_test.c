@@ -37,26 +37,22 @@ static void loan_expires_unless_it_is_renewed(void **state)
     loans_close(&loans);
 }
 
-static void full_lender_refuses_until_a_borrower_leaves(void **state)
+static void other_peers_cannot_take_all_loans(void **state)
 {
     (void)state;
     struct loans loans = {.toynet = toy_loans_new(1)};
     struct toy_party *lender = toy_party_add(loans.toynet);
-    lender->node->config.inbound_max = LOAN_BORROWERS_MAX + 1;
+    lender->node->config.inbound_max = PEERS_INBOUND + 1;
     lender->node->config.is_crowded = true;
     net_start(lender->node);
     loans_move(lender, 0);
-    for (size_t i = 0; i < LOAN_BORROWERS_MAX; i++)
+    for (size_t i = 0; i < PEERS_INBOUND; i++)
         request(greeted(lender->node), COIN_OWN);
     loans.borrower = toy_party_add(loans.toynet);
     loans.own = &loans.borrower->borrowed[COIN_OWN];
     net_start(loans.borrower->node);
     loans_borrow(&loans, 3 * LOAN_REST_MS);
-    assert_int_equal(loan_stats_of(lender).borrowers, LOAN_BORROWERS_MAX);
-    assert_true(sent_by(loans.borrower, PEER_BORROW) > 0);
-    assert_int_equal(loans.own->templates + loans.own->faults, 0);
-    net_attacker_leave(loans.toynet->attackers[0]);
-    net_run(loans.toynet, LOAN_REST_MS + SOON_MS);
+    assert_int_equal(loan_stats_of(lender).borrowers, PEERS_INBOUND + 1);
     assert_int_equal(loans.own->lender, 0);
     loans_close(&loans);
 }
@@ -160,7 +156,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(loan_expires_unless_it_is_renewed),
-        cmocka_unit_test(full_lender_refuses_until_a_borrower_leaves),
+        cmocka_unit_test(other_peers_cannot_take_all_loans),
         cmocka_unit_test(floods_cost_little_and_keep_no_other_block_out),
         cmocka_unit_test(blocks_with_work_are_not_limited),
         cmocka_unit_test(unknown_coin_is_ignored_and_oversized_block_is_a_fault),

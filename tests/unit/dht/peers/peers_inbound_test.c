@@ -52,6 +52,21 @@ static void proof_of_work_after_the_handshake_protects(void **state)
     pool_close(&pool);
 }
 
+static void held_peer_is_not_evicted(void **state)
+{
+    (void)state;
+    struct pool pool;
+    uint32_t evicted = 0;
+    pool_open(&pool, NULL);
+    fill(&pool, PEERS_INBOUND);
+    for (uint32_t peer = 1; peer <= PEERS_INBOUND; peer++)
+        peers_hold(pool.peers, peer, mono_after(pool.now.mono, 1000));
+    assert_int_equal(worker_calls(&pool, 100, apart(100), &evicted), PEERS_FULL);
+    pool_wait(&pool, 1000);
+    assert_int_equal(call_us(&pool, 100, apart(100), &evicted), PEERS_ADMITTED_EVICTS);
+    pool_close(&pool);
+}
+
 static void those_without_work_never_displace_those_who_prove_it(void **state)
 {
     (void)state;
@@ -306,6 +321,7 @@ int main(void)
         cmocka_unit_test(peer_cannot_move_to_an_address_that_is_full),
         cmocka_unit_test(places_for_work_are_lent_until_nodes_that_prove_it_come),
         cmocka_unit_test(proof_of_work_after_the_handshake_protects),
+        cmocka_unit_test(held_peer_is_not_evicted),
         cmocka_unit_test(those_without_work_never_displace_those_who_prove_it),
         cmocka_unit_test(one_network_does_not_displace_others),
         cmocka_unit_test(network_that_came_first_gives_way_to_others),

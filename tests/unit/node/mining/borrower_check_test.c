@@ -20,7 +20,8 @@ struct headers {
     struct aux_chain aux_chain;
     struct pool pool;
     struct sharechain *chain;
-    struct share_votes votes;
+    struct lent_aux_tips aux_tips;
+    int64_t aux_height;
     const struct header_node *tip;
     int64_t clock_s;
     uint64_t salt;
@@ -78,11 +79,14 @@ static struct block_template good(const struct headers *headers, enum coin coin)
         .branch = {.count = is_aux ? AUX_BRANCH_MAX : MERKLE_BRANCH_MAX}};
 }
 
-static struct loan_check check(const struct headers *headers, enum coin coin,
+static struct loan_check check(struct headers *headers, enum coin coin,
                                const struct block_template *lent)
 {
     const struct borrower_evidence evidence = {
-        headers->chain, &headers->votes, {.wall = {1000 * headers->clock_s}}};
+        headers->chain,
+        &headers->aux_tips,
+        headers->aux_height,
+        {.mono = {1000 * headers->clock_s}, .wall = {1000 * headers->clock_s}}};
     return borrower_check(&evidence, coin, lent);
 }
 
@@ -189,17 +193,28 @@ static void auxiliary_time_and_bits_must_be_plausible(void **state)
     ASSERT_VERDICT(COIN_AUX, bits, 0x203fffc1, LOAN_UNUSABLE);
 }
 
-static void recent_shares_contradict_an_auxiliary_tip(void **state)
+static void auxiliary_tip_below_the_one_in_use_is_behind(void **state)
 {
     struct headers *headers = *state;
-    const struct share share = {
-        .aux_work = {.prev = {{2}}, .height = 5000, .bits = HARD_BITS},
-        .info = {.time = (uint32_t)headers->clock_s, .link_bits = EASY_BITS}};
-    for (int i = 0; i < SHARE_VOTES_GRAINS; i++)
-        share_votes_add(&headers->votes, &share, EASY_BITS,
-                        (struct now){.wall = {1000 * headers->clock_s}});
-    ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_CONTRADICTED);
-    ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 2, LOAN_CURRENT);
+    headers->aux_height = 5000;
+    ASSERT_VERDICT(COIN_AUX, height, 4999, LOAN_BEHIND);
+    ASSERT_VERDICT(COIN_AUX, height, 5000, LOAN_CURRENT);
+}
+
+// Another lender has a new tip every 20 s, more than the node remembers.
+static void auxiliary_tip_of_twenty_minutes_is_unusable_except_on_a_test_chain(void **state)
+{
+    struct headers *headers = *state;
+    for (uint8_t i = 0; i < 60; i++) {
+        ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_CURRENT);
+        ASSERT_VERDICT(COIN_AUX, prev.bytes[0], (uint8_t)(2 + i), LOAN_CURRENT);
+        headers->clock_s += 20;
+    }
+    ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_CURRENT);
+    headers->params = *chain_params_by_name("litecoin");
+    ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_UNUSABLE);
+    headers->clock_s--;
+    ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_CURRENT);
 }
 
 #define HEADERS_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -215,7 +230,8 @@ int main(void)
         HEADERS_TEST(bits_of_another_time_are_no_fault_on_testnet4),
         HEADERS_TEST(auxiliary_template_must_fit_into_a_share),
         HEADERS_TEST(auxiliary_time_and_bits_must_be_plausible),
-        HEADERS_TEST(recent_shares_contradict_an_auxiliary_tip),
+        HEADERS_TEST(auxiliary_tip_below_the_one_in_use_is_behind),
+        HEADERS_TEST(auxiliary_tip_of_twenty_minutes_is_unusable_except_on_a_test_chain),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

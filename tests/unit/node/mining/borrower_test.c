@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
+#include "node/mining/borrower_handed.h"
 #include "tests/support/simulated_time.h"
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/node_fixture.h"
@@ -24,6 +25,18 @@ struct loan {
     struct block_template newest;
     size_t new_blocks, expiries;
 };
+
+// A test fails if a lender is barred, unless it expects this call.
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's name
+void __wrap_swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id);
+void __wrap_swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id)
+{
+    (void)swarm;
+    (void)coin;
+    assert_memory_equal(id, &lender.id, sizeof(*id));
+    function_called();
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 static void advance(struct loan *loan, int64_t ms)
 {
@@ -172,19 +185,9 @@ static const struct block_find *find_block(struct loan *loan)
     return &block->find;
 }
 
-static void add_shares(struct loan *loan, uint8_t tip, struct new_share news)
-{
-    struct link_view best;
-    sharechain_tip(loan->core.sharechain, &best);
-    const struct share share = {.aux_work = {.prev = {{tip}}},
-                                .info = {.time = clock_of(loan), .link_bits = best.link_bits}};
-    news.share = &share;
-    for (int i = 0; i < 8; i++)
-        borrower_share_became_valid(loan->borrower, &news);
-}
-
 static void block_is_undelivered_if_the_lender_stays_on_its_prev(void **state)
 {
+    expect_function_call(__wrap_swarm_leave_lender);
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
     const struct block_find *find = find_block(loan);
@@ -192,18 +195,6 @@ static void block_is_undelivered_if_the_lender_stays_on_its_prev(void **state)
     advance(loan, DELIVERY_MS - 1000);
     assert_int_equal(find->fate, BLOCK_ACCEPTED);
     advance(loan, 1000);
-    assert_int_equal(find->fate, BLOCK_UNREACHABLE);
-}
-
-static void block_is_undelivered_if_the_pool_stays_on_its_prev(void **state)
-{
-    struct loan *loan = *state;
-    lend(loan, COIN_AUX, 1);
-    const struct block_find *find = find_block(loan);
-    lend(loan, COIN_AUX, 2);
-    advance(loan, DELIVERY_MS / 2);
-    add_shares(loan, 1, (struct new_share){.is_own = false});
-    advance(loan, DELIVERY_MS / 2);
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
@@ -222,12 +213,13 @@ static enum block_fate fate_after_tip(struct loan *loan, int64_t ms, int64_t hei
 
 static void block_is_undelivered_if_a_rival_comes_too_late_for_a_race(void **state)
 {
+    expect_function_call(__wrap_swarm_leave_lender);
     assert_int_equal(fate_after_tip(*state, 15000, 2, 2), BLOCK_UNREACHABLE);
 }
 
 static void rival_within_a_race_excuses_a_lender(void **state)
 {
-    assert_int_equal(fate_after_tip(*state, 14000, 2, 2), BLOCK_ACCEPTED);
+    assert_int_equal(fate_after_tip(*state, 14000, 2, 2), BLOCK_UNREACHABLE);
 }
 
 static void block_that_is_delivered_late_excuses_a_lender(void **state)
@@ -249,23 +241,7 @@ static void rival_after_a_break_of_the_loan_excuses_a_lender(void **state)
     advance(loan, 30000);
     lend(loan, COIN_AUX, 2);
     advance(loan, DELIVERY_MS);
-    assert_int_equal(find->fate, BLOCK_ACCEPTED);
-}
-
-static void early_tip_excuses_a_lender_and_only_later_shares_of_others_count(void **state)
-{
-    struct loan *loan = *state;
-    lend(loan, COIN_AUX, 1);
-    const struct block_find *find = find_block(loan);
-    lend(loan, COIN_AUX, 2);
-    advance(loan, 5000);
-    add_shares(loan, 1, (struct new_share){.is_own = false});
-    advance(loan, DELIVERY_MS / 2);
-    add_shares(loan, 1, (struct new_share){.is_own = true});
-    add_shares(loan, 1, (struct new_share){.is_fetched = true});
-    add_shares(loan, 1, (struct new_share){.is_announced = true});
-    advance(loan, DELIVERY_MS / 2 - 4000);
-    assert_int_equal(find->fate, BLOCK_ACCEPTED);
+    assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
 // The node borrows again when the verdict is due, and the lender is still on the block's prev.
@@ -300,11 +276,12 @@ static void block_on_a_tip_that_is_being_replaced_blames_no_lender(void **state)
                   &(struct block_template){.height = 2, .prev = {{2}}, .bits = NODE_FIXTURE_BITS});
     const struct block_find *find = find_block(loan);
     advance(loan, DELIVERY_MS);
-    assert_int_equal(find->fate, BLOCK_ACCEPTED);
+    assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
 static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state)
 {
+    expect_function_calls(__wrap_swarm_leave_lender, HANDED_MAX);
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
     const struct block_find *find = find_block(loan);
@@ -312,7 +289,7 @@ static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state
         borrower_hand_over(loan->borrower,
                            &(struct borrowed_block){
                                COIN_AUX, &loan->newest, {{i}}, {(const uint8_t *)"block", 5}});
-    advance(loan, DELIVERY_MS);
+    advance(loan, DELIVERY_MS + 1000);
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
@@ -322,6 +299,38 @@ static void late_template_of_a_lender_does_not_replace_that_of_a_daemon(void **s
     borrower_want(loan->borrower, COIN_OWN, false);
     lend(loan, COIN_OWN, 1);
     assert_int_equal(loan->new_blocks, 0);
+}
+
+static void solo_needs_a_peer_that_takes_a_block_without_a_share(void **state)
+{
+    struct loan *loan = *state;
+    struct loan_tip tip = {.prev =
+                               header_chain_best(sharechain_headers(loan->core.sharechain))->id};
+    loan->fixture.pool.genesis_time = clock_of(loan);
+    for (int step = 0; step < 4; step++) {
+        tip.takes_empty_blocks = step == 1;
+        loan->events.tips_seen(loan->events.context, &tip, 1);
+        advance(loan, 25000);
+        assert_true(block_template_is_empty_block(loan->seen[COIN_OWN]));
+        assert_int_equal(borrower_can_deliver_solo(loan->borrower), step == 1 || step == 2);
+    }
+    lend(loan, COIN_OWN, 1);
+    assert_true(borrower_can_deliver_solo(loan->borrower));
+}
+
+static void auxiliary_template_ends_when_its_tip_is_twenty_minutes_old(void **state)
+{
+    struct loan *loan = *state;
+    const struct chain_params *toy = loan->fixture.pool.chain;
+    loan->fixture.pool.chain = chain_params_by_name("litecoin");
+    for (int minute = 0; minute < 20; minute++) {
+        assert_int_equal(loan->expiries, 0);
+        lend(loan, COIN_AUX, 1);
+        advance(loan, 60000);
+    }
+    assert_null(loan->seen[COIN_AUX]);
+    assert_int_equal(loan->status[COIN_AUX].lack, BORROW_LACKS_NEW_BLOCK);
+    loan->fixture.pool.chain = toy;
 }
 
 #define LOAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -335,18 +344,18 @@ int main(void)
         LOAN_TEST(free_changes_of_the_tip_are_limited_and_the_last_one_counts),
         LOAN_TEST(template_of_a_lost_lender_serves_as_long_as_that_of_a_daemon),
         LOAN_TEST(block_is_undelivered_if_the_lender_stays_on_its_prev),
-        LOAN_TEST(block_is_undelivered_if_the_pool_stays_on_its_prev),
         LOAN_TEST(block_is_undelivered_if_a_rival_comes_too_late_for_a_race),
         LOAN_TEST(rival_within_a_race_excuses_a_lender),
         LOAN_TEST(block_that_is_delivered_late_excuses_a_lender),
         LOAN_TEST(late_tip_that_may_follow_the_block_excuses_a_lender),
         LOAN_TEST(rival_after_a_break_of_the_loan_excuses_a_lender),
-        LOAN_TEST(early_tip_excuses_a_lender_and_only_later_shares_of_others_count),
         LOAN_TEST(new_tip_of_a_daemon_excuses_a_lender),
         LOAN_TEST(node_without_a_lender_blames_none),
         LOAN_TEST(block_on_a_tip_that_is_being_replaced_blames_no_lender),
         LOAN_TEST(further_blocks_do_not_push_out_the_verdict_on_the_first),
         LOAN_TEST(late_template_of_a_lender_does_not_replace_that_of_a_daemon),
+        LOAN_TEST(solo_needs_a_peer_that_takes_a_block_without_a_share),
+        LOAN_TEST(auxiliary_template_ends_when_its_tip_is_twenty_minutes_old),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -393,6 +393,67 @@ static void witnesses_and_their_nonce_must_be_as_the_share_states(void **state)
     port_node_close(&scene.node);
 }
 
+static bool admits_empty(struct scene *scene, int64_t at_ms)
+{
+    const struct chain_block block = {COIN_OWN, scene->block, scene->block_size};
+    struct hash256 id;
+    return scene->node.table.admit_empty_block(scene->node.port, &block, &id,
+                                               (struct now){.mono = {at_ms}});
+}
+
+// Gives the block these bits, and the next nonce that meets or misses them.
+static void mine_again(struct scene *scene, uint32_t bits, bool has_work)
+{
+    struct header header;
+    header_decode(scene->block, &header);
+    header.bits = bits;
+    do {
+        header.nonce++;
+        header_encode(&header, scene->block);
+        header_id(scene->block, &scene->id);
+    } while (target_bits_are_met(&scene->id, bits) != has_work);
+}
+
+static void block_without_a_share_must_be_empty_and_have_the_required_work(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct header header;
+    scene_open(&scene, 1, false);
+    header_decode(scene.block, &header);
+    for (size_t i = HEADER_SIZE; i < scene.block_size; i++) {
+        scene.block[i] ^= 1;
+        assert_false(admits_empty(&scene, 0));
+        scene.block[i] ^= 1;
+    }
+    mine_again(&scene, header.bits, false);
+    assert_false(admits_empty(&scene, 0));
+    mine_again(&scene, header.bits - 1, true);
+    assert_false(admits_empty(&scene, 0));
+    mine_again(&scene, header.bits, true);
+    assert_true(admits_empty(&scene, 0));
+    scene.block[4] ^= 1; // its prev is unknown
+    mine_again(&scene, header.bits, true);
+    assert_false(admits_empty(&scene, 0));
+    port_node_close(&scene.node);
+}
+
+static void repeated_and_cheap_empty_blocks_are_limited(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct header header;
+    scene_open(&scene, 1, false);
+    header_decode(scene.block, &header);
+    for (size_t i = 0; i <= CHAIN_PORT_EMPTY_BLOCKS; i++) {
+        mine_again(&scene, header.bits, true);
+        assert_int_equal(admits_empty(&scene, 0), i < CHAIN_PORT_EMPTY_BLOCKS);
+        assert_false(admits_empty(&scene, CHAIN_PORT_EMPTY_MS - 1));
+    }
+    assert_true(admits_empty(&scene, CHAIN_PORT_EMPTY_MS));
+    port_node_close(&scene.node);
+}
+
 #define AUX_BITS 0x207fffffu
 
 // A share whose auxiliary block has three transactions behind its coinbase, and the tip {1}.
@@ -550,6 +611,8 @@ int main(void)
         cmocka_unit_test(new_block_is_checked_without_the_disk),
         cmocka_unit_test(whole_block_of_a_valid_share_is_one),
         cmocka_unit_test(changed_block_is_none),
+        cmocka_unit_test(block_without_a_share_must_be_empty_and_have_the_required_work),
+        cmocka_unit_test(repeated_and_cheap_empty_blocks_are_limited),
         cmocka_unit_test(block_with_a_repeated_end_is_none),
         cmocka_unit_test(flag_of_mweb_on_another_chain_is_an_alteration),
         cmocka_unit_test(only_the_mweb_data_of_a_litecoin_block_is_unchecked),

@@ -1,0 +1,130 @@
+// Strangers as scouts, named lenders, and the offers of empty blocks.
+#include "node/coin/pow/sha256.h"
+#include "tests/unit/dht/loans/loans_fixture.h"
+
+// named: NULL for no lender.
+static void scout(const struct loans *loans, const struct toy_party *named)
+{
+    struct loan_trust trust = {.strangers = {[COIN_OWN] = LOAN_STRANGERS_SCOUT}};
+    if (named != NULL)
+        trust.named[trust.named_count++] = named->node->identity.id;
+    network_trust(loans->borrower->node->network, &trust);
+}
+
+static void lend_as(struct net_attacker *peer, uint32_t height)
+{
+    const struct toy_template lent = {.height = height};
+    net_attacker_say(
+        peer, &(struct peer_message){.type = PEER_TEMPLATE,
+                                     .block_template = {(const uint8_t *)&lent, sizeof lent}});
+}
+
+// It knows loans, but not EMPTY_BLOCK.
+static struct net_attacker *add_earlier_release(const struct loans *loans)
+{
+    struct net_attacker *peer = greeted(loans->borrower->node);
+    say_hello_with_loans(peer);
+    net_run(loans->toynet, SOON_MS);
+    return peer;
+}
+
+static void every_stranger_is_asked_and_none_lends(void **state)
+{
+    (void)state;
+    struct loans loans = loans_open(3, 0);
+    scout(&loans, NULL);
+    loans_borrow(&loans, TRIP_MS);
+    lend_as(add_earlier_release(&loans), 0);
+    assert_int_equal(loans.borrower->tips, 4);
+    assert_int_equal(loans.borrower->solo_tips, 3);
+    // One falls silent, and one sends an invalid template.
+    toy_lend(toy_party(loans.toynet, 0), COIN_OWN, (struct toy_template){.verdict = LOAN_INVALID});
+    net_run(loans.toynet, LOAN_RENEW_MS + LOAN_SILENT_MS + SOON_MS);
+    assert_int_equal(loans.borrower->tips, 2);
+    assert_int_equal(loans.own->templates + loans.own->faults, 0);
+    loans_close(&loans);
+}
+
+static void scout_that_stalls_its_headers_delays_no_other(void **state)
+{
+    (void)state;
+    struct loans loans = loans_open(2, 0);
+    struct toy_party *slow = toy_party(loans.toynet, 0);
+    scout(&loans, NULL);
+    loans_borrow(&loans, TRIP_MS);
+    loans_move(slow, 100);
+    while (loans.borrower->height == 0)
+        net_run(loans.toynet, 1);
+    slow->answers_at = MONO_NEVER;
+    loans_move(toy_party(loans.toynet, 1), 40);
+    net_run(loans.toynet, TRIP_MS);
+    assert_int_equal(loans.borrower->height, 40);
+    loans_close(&loans);
+}
+
+static void named_lender_is_dialled_and_kept_and_ends_the_scouts(void **state)
+{
+    (void)state;
+    struct loans loans = loans_open(12, 2);
+    loans_run_with_shares(&loans, 60000);
+    size_t named = 0;
+    while (net_connections_between(loans.borrower->node, &loans.toynet->nodes[named]) > 0)
+        named++;
+    scout(&loans, toy_party(loans.toynet, named));
+    loans_borrow(&loans, SOON_MS);
+    assert_int_equal(loans.own->lender, named);
+    loans_run_with_shares(&loans, 2 * PEERS_ROTATE_MS);
+    assert_int_equal(loans.own->losses, 0);
+    for (size_t i = 0; i < loans.lenders; i++)
+        assert_int_equal(loan_stats_of(toy_party(loans.toynet, i)).borrowers, i == named);
+    loans_close(&loans);
+}
+
+static void block_is_repeated_often_only_to_peers_that_stay_on_its_prev(void **state)
+{
+    (void)state;
+    static const uint8_t bytes[LOAN_BLOCK_MAX];
+    struct loans loans = loans_open(1, 0);
+    struct network *network = loans.borrower->node->network;
+    struct loan_offer offer = {.id = {{1}}, .block = {bytes, sizeof bytes}};
+    sha256d_80(bytes, &offer.prev); // the toy header of height 0
+    scout(&loans, NULL);
+    network_offer_block(network, &offer);
+    loans_borrow(&loans, 5 * LOAN_OFFER_MS + SOON_MS * 2);
+    assert_int_equal(sent_by(loans.borrower, PEER_EMPTY_BLOCK), 6);
+    loans_move(toy_party(loans.toynet, 0), 1);
+    net_run(loans.toynet, 30 * LOAN_OFFER_MS);
+    assert_int_equal(sent_by(loans.borrower, PEER_EMPTY_BLOCK), 7);
+    network_withdraw_block(network, &offer.id);
+    net_run(loans.toynet, 100 * LOAN_OFFER_MS);
+    assert_int_equal(sent_by(loans.borrower, PEER_EMPTY_BLOCK), 7);
+    loans_close(&loans);
+}
+
+static void earlier_release_gets_a_block_only_with_its_share(void **state)
+{
+    (void)state;
+    static const uint8_t bytes[200];
+    const struct bytes_view some = {bytes, sizeof bytes};
+    struct loans loans = loans_open(0, 0);
+    struct network *network = loans.borrower->node->network;
+    network_offer_block(network, &(struct loan_offer){.id = {{1}}, .block = some});
+    network_offer_block(network, &(struct loan_offer){.id = {{2}}, .block = some, .share = some});
+    loans_borrow(&loans, 60000);
+    const struct net_attacker *later = add_earlier_release(&loans);
+    assert_int_equal(later->messages[PEER_BLOCK], 1);
+    assert_int_equal(later->messages[PEER_EMPTY_BLOCK], 0);
+    loans_close(&loans);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_stranger_is_asked_and_none_lends),
+        cmocka_unit_test(scout_that_stalls_its_headers_delays_no_other),
+        cmocka_unit_test(named_lender_is_dialled_and_kept_and_ends_the_scouts),
+        cmocka_unit_test(block_is_repeated_often_only_to_peers_that_stay_on_its_prev),
+        cmocka_unit_test(earlier_release_gets_a_block_only_with_its_share),
+    };
+    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+}
