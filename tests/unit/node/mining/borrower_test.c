@@ -288,8 +288,8 @@ static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state
     for (uint8_t i = 0; i < 100; i++)
         borrower_hand_over(loan->borrower,
                            &(struct borrowed_block){
-                               COIN_AUX, &loan->newest, {{i}}, {(const uint8_t *)"block", 5}});
-    advance(loan, DELIVERY_MS + 1000);
+                               COIN_AUX, &loan->newest, {{i, 1}}, {(const uint8_t *)"block", 5}});
+    advance(loan, DELIVERY_MS);
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
