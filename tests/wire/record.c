@@ -99,8 +99,12 @@ static void borrow(struct network_toynet *toynet, size_t index)
     network_borrow(borrower->node->network, COIN_OWN, true);
     net_run(toynet, 2000);
     toy_hand_over(borrower, &lender->node->identity.id, BLOCK_SIZE);
+    static const uint8_t empty[BLOCK_SIZE];
+    const struct loan_offer offer = {.block = {empty, sizeof empty}};
+    network_offer_block(borrower->node->network, &offer);
     network_borrow(borrower->node->network, COIN_OWN, false);
     net_run(toynet, 2000);
+    network_withdraw_block(borrower->node->network, &offer.id);
     if (borrower->borrowed[COIN_OWN].templates != 1 || lender->blocks != 1)
         abort();
 }
