@@ -27,8 +27,9 @@ struct notify_fact {
     bool is_repeated;         // that payment was listed for another miner; totals leave it out
     // Of a summary
     uint64_t workers, mining, payments;
-    bool is_borrowing; // for any coin, so that `payments` lacks the unconfirmed ones
-    uint64_t aux_sats; // in aux_coin
+    double foreign_hashrate; // the part of `value` that went to fall-back pools
+    bool is_borrowing;       // for any coin, so that `payments` lacks the unconfirmed ones
+    uint64_t aux_sats;       // in aux_coin
     char aux_coin[12];
 };
 

@@ -435,18 +435,23 @@ static void write_day(const struct draft *draft)
 {
     char rate[UNITS_TEXT_SIZE];
     uint64_t workers = 0, mining = 0, payments = 0;
-    double hashrate = 0;
+    double hashrate = 0, foreign = 0;
     for (size_t i = 0; i < draft->count; i++) {
         const struct notify_fact *fact = draft->facts[i];
         workers += fact->workers;
         mining += fact->mining;
         payments += fact->payments;
         hashrate += fact->value;
+        foreign += fact->foreign_hashrate;
     }
     units_hashrate(hashrate, rate);
     draft_title(draft, "%" PRIu64 " of %" PRIu64 " worker%s mining", mining, workers,
                 plural((size_t)workers));
     draft_text(draft, "Last 24 hours: %s, ", rate);
+    if (foreign > hashrate / 100) {
+        units_hashrate(hashrate > foreign ? hashrate - foreign : 0, rate);
+        draft_text(draft, "of which %s worked here, ", rate);
+    }
     if (payments == 0) {
         draft_text(draft, "no %spayment.", draft->facts[0]->is_borrowing ? "confirmed " : "");
         return;

@@ -210,7 +210,7 @@ static void see_best(void *context, const struct view_miner *miner)
     payee->look = check->watch->look;
     if (miner->book.figures.best_difficulty <= payee->best_difficulty)
         return;
-    bool is_record = payee->best_difficulty > 0 &&
+    bool is_record = !miner->book.is_guest && payee->best_difficulty > 0 &&
                      miner->book.figures.best_at.ms - payee->best_at.ms >= RECORD_MS;
     struct notify_fact *fact = is_record ? add_fact(&check->facts, &miner->book.payout) : NULL;
     if (fact != NULL) {
@@ -227,12 +227,13 @@ static void see_day(void *context, const struct view_miner *miner)
     struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
     uint64_t workers =
         miner->workers_mining + miner->workers.of[WORKER_SILENT] + miner->workers.of[WORKER_AWAY];
-    if (workers == 0 && payee->payments == 0)
+    if (miner->book.is_guest || (workers == 0 && payee->payments == 0))
         return;
     struct notify_fact *fact = add_fact(&check->facts, &miner->book.payout);
     fact->workers = workers;
     fact->mining = miner->workers_mining;
     fact->value = miner->book.figures.hashrates[RATE_1D];
+    fact->foreign_hashrate = miner->book.foreign_hashrate_1d;
     fact->payments = payee->payments;
     fact->is_borrowing = view_is_borrowing(check->look->view, COIN_OWN) ||
                          view_is_borrowing(check->look->view, COIN_AUX);

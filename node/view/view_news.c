@@ -50,6 +50,14 @@ struct news_walk {
     bool is_unconfirmed; // it visits those payments, and no confirmed ones
 };
 
+// A guest can log in with any address that the pool pays.
+static bool is_of_guest(const struct view *view, const struct script *payout)
+{
+    struct miner_view miner;
+    return miner_book_find(view->books->miner_book, payout, view_now(view), &miner) &&
+           miner.is_guest;
+}
+
 static void see_payment(void *context, const struct view_payment *payment)
 {
     const struct news_walk *walk = context;
@@ -65,7 +73,8 @@ static void see_payment(void *context, const struct view_payment *payment)
         .is_unconfirmed = walk->is_unconfirmed,
     };
     // With another kind of script, the finder has declined these coins.
-    if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER)
+    if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER &&
+        !is_of_guest(walk->view, payment->payout))
         walk->visit(walk->context, &news);
 }
 
