@@ -205,6 +205,8 @@ void network_hand_over(struct network *network, const struct loan_block *block);
 void network_leave_lender(struct network *network, enum coin coin, const struct node_id *id);
 // The template to lend from now on, of 1 to LOAN_TEMPLATE_MAX bytes. NULL ends all loans.
 void network_lend(struct network *network, enum coin coin, const struct bytes_view *bytes);
+// Asks the node again for the receipts that it has delayed by LOAN_RECEIPT_LATER.
+void network_send_receipts(struct network *network, struct now now);
 struct loan_stats network_loans(const struct network *network, enum coin coin, struct now now);
 
 // Bans an address on behalf of the operator and closes its connections. Returns how many were

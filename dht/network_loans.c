@@ -147,6 +147,12 @@ void network_leave_lender(struct network *network, enum coin coin, const struct 
     network->is_deadline_old = true;
 }
 
+void network_send_receipts(struct network *network, struct now now)
+{
+    if (!network->is_stopped)
+        peer_lender_send_receipts(network->lender, now);
+}
+
 void network_lend(struct network *network, enum coin coin, const struct bytes_view *bytes)
 {
     peer_lender_set(network->lender, coin, bytes);

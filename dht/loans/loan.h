@@ -102,11 +102,12 @@ static inline bool loan_end_is_fault(enum loan_end end)
 
 // The lender's answer to a found block. The numbers are those of docs/wire.md.
 enum loan_receipt {
-    LOAN_RECEIPT_SUBMITTED,   // completed and given to the daemon, whose answer is still open
+    LOAN_RECEIPT_SUBMITTED,   // completed, and stored or answered by a daemon
     LOAN_RECEIPT_KNOWN,       // it was handed over before
     LOAN_RECEIPT_NO_TEMPLATE, // the lender does not have its template
     LOAN_RECEIPT_INVALID,     // it does not match its template, or lacks the work
     LOAN_RECEIPT_NONE,        // never sent: no answer, or one of a later version
+    LOAN_RECEIPT_LATER,       // never sent: see block_handed_over
 };
 
 // A block that a miner of the borrower has found.
@@ -158,6 +159,8 @@ struct loan_lender_events {
     void (*template_lent)(void *context, enum coin coin);
     // A peer hands over a block. After LOAN_RECEIPT_NONE it gets no answer, and repeats the block.
     // Each peer causes one call a second, after a burst; submitted blocks do not count.
+    // LOAN_RECEIPT_LATER: the block is submitted, but not safe yet. For a short time, each
+    // network_send_receipts then repeats the call, until it gives a receipt.
     enum loan_receipt (*block_handed_over)(void *context, enum coin coin,
                                            const struct bytes_view *bytes);
 };

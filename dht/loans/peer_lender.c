@@ -10,6 +10,18 @@
 static const struct token_limit requests_allowed = {.count = 1, .per_ms = 1000, .burst = 16};
 static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 1000, .burst = 8};
 
+// A receipt that takes longer, or has no slot, answers the borrower's next repetition.
+#define OWED_MS  2000
+#define OWED_MAX 16
+
+struct owed_receipt {
+    struct shared_bytes *block; // NULL: a free slot
+    enum coin coin;
+    uint32_t peer;
+    uint32_t request;
+    struct mono_time until;
+};
+
 struct loan_slot {
     uint32_t peer;
     struct mono_time until; // the slot is free from then on
@@ -26,6 +38,7 @@ struct offer {
 struct peer_lender {
     struct peer_lender_config config;
     struct offer offers[COINS_COUNT];
+    struct owed_receipt owed[OWED_MAX];
 };
 
 static struct shared_bytes *pack_template(enum coin coin, const struct bytes_view *bytes)
@@ -51,6 +64,8 @@ void peer_lender_free(struct peer_lender *lender)
         return;
     for (enum coin coin = 0; coin < COINS_COUNT; coin++)
         shared_bytes_release(lender->offers[coin].message);
+    for (size_t i = 0; i < OWED_MAX; i++)
+        shared_bytes_release(lender->owed[i].block);
     free(lender);
 }
 
@@ -151,6 +166,48 @@ static void receive_borrow(struct peer_lender *lender, uint32_t peer, struct tok
         answer(lender, peer, &(struct peer_message){.type = PEER_TEMPLATE, .coin = message->coin});
 }
 
+static void send_receipt(const struct peer_lender *lender, uint32_t peer, uint32_t request,
+                         enum loan_receipt receipt)
+{
+    if (receipt < LOAN_RECEIPT_NONE)
+        answer(
+            lender, peer,
+            &(struct peer_message){.type = PEER_RECEIPT, .request = request, .receipt = receipt});
+}
+
+static void owe_receipt(struct peer_lender *lender, uint32_t peer,
+                        const struct peer_message *message, struct now now)
+{
+    for (size_t i = 0; i < OWED_MAX; i++) {
+        if (lender->owed[i].block != NULL)
+            continue;
+        lender->owed[i] =
+            (struct owed_receipt){.block = shared_bytes_new(message->body.data, message->body.size),
+                                  .coin = message->coin,
+                                  .peer = peer,
+                                  .request = message->request,
+                                  .until = mono_after(now.mono, OWED_MS)};
+        return;
+    }
+}
+
+void peer_lender_send_receipts(struct peer_lender *lender, struct now now)
+{
+    const struct loan_lender_events *node = &lender->config.node;
+    for (size_t i = 0; i < OWED_MAX; i++) {
+        struct owed_receipt *owed = &lender->owed[i];
+        if (owed->block == NULL)
+            continue;
+        const struct bytes_view bytes = {owed->block->data, owed->block->size};
+        enum loan_receipt receipt = node->block_handed_over(node->context, owed->coin, &bytes);
+        if (receipt >= LOAN_RECEIPT_NONE && !mono_is_due(owed->until, now))
+            continue;
+        shared_bytes_release(owed->block);
+        owed->block = NULL;
+        send_receipt(lender, owed->peer, owed->request, receipt);
+    }
+}
+
 // Any peer may hand over a block: its loan may have ended, or have used an earlier connection.
 static void receive_block(struct peer_lender *lender, uint32_t peer, struct token_bucket *blocks,
                           const struct peer_message *message, struct now now)
@@ -161,12 +218,12 @@ static void receive_block(struct peer_lender *lender, uint32_t peer, struct toke
         return;
     if (node->block_handed_over != NULL)
         receipt = node->block_handed_over(node->context, message->coin, &message->body);
-    if (receipt == LOAN_RECEIPT_SUBMITTED) // a miner has paid for it with work
+    // A miner has paid for such a block with work.
+    if (receipt == LOAN_RECEIPT_SUBMITTED || receipt == LOAN_RECEIPT_LATER)
         token_bucket_charge(blocks, &blocks_allowed, -1);
-    if (receipt != LOAN_RECEIPT_NONE)
-        answer(lender, peer,
-               &(struct peer_message){
-                   .type = PEER_RECEIPT, .request = message->request, .receipt = receipt});
+    if (receipt == LOAN_RECEIPT_LATER)
+        owe_receipt(lender, peer, message, now);
+    send_receipt(lender, peer, message->request, receipt);
 }
 
 void peer_lender_receive(struct peer_lender *lender, uint32_t peer,

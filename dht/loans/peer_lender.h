@@ -30,6 +30,8 @@ void peer_lender_free(struct peer_lender *lender);
 void peer_lender_set(struct peer_lender *lender, enum coin coin, const struct bytes_view *bytes);
 bool peer_lender_has_news(const struct peer_lender *lender);
 void peer_lender_flush(struct peer_lender *lender, struct now now);
+// Sends the receipts that the node has delayed, as far as it has them now.
+void peer_lender_send_receipts(struct peer_lender *lender, struct now now);
 // Accepts BORROW and HAND_OVER of a known coin.
 void peer_lender_receive(struct peer_lender *lender, uint32_t peer,
                          struct peer_lender_budget *budget, const struct peer_message *message,

@@ -45,6 +45,7 @@ static const char *failure_of(enum loan_receipt receipt)
     case LOAN_RECEIPT_INVALID:
         return "the lender has refused it";
     case LOAN_RECEIPT_NONE:
+    case LOAN_RECEIPT_LATER:
         return "the lender has not answered";
     }
     return NULL;

@@ -132,6 +132,7 @@ void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted);
 void swarm_hand_over(struct swarm *swarm, const struct loan_block *block);
 void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id);
 void swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *bytes);
+void swarm_send_receipts(struct swarm *swarm, struct now now);
 struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin);
 // Offers a whole empty block, with its share if there is one. False while the network has not
 // started, or the share is being read.

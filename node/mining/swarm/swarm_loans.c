@@ -84,6 +84,12 @@ void swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *by
     swarm->to_lend[coin] = bytes == NULL ? NULL : shared_bytes_new(bytes->data, bytes->size);
 }
 
+void swarm_send_receipts(struct swarm *swarm, struct now now)
+{
+    if (swarm->network != NULL)
+        network_send_receipts(swarm->network, now);
+}
+
 struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin)
 {
     if (swarm->network == NULL)
