@@ -41,6 +41,8 @@ enum record_kind {
     RECORD_COINBASE,        // books/payments/coinbases.h
     RECORD_COINBASE_SEARCH, // the same
     RECORD_UNREAD,          // books/payments/ledger_store.c
+    RECORD_LOSS,            // the same
+    RECORD_HANDED,          // mining/blocks_handed.c
     RECORD_RULES,           // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c

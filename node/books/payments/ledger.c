@@ -7,10 +7,13 @@
 #include "node/base/sorted.h"
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 
 // The most blocks of a coin that are only in memory. A share can claim any auxiliary block at no
 // cost, so such claims must neither fill the memory nor displace a real block.
 #define CLAIMS_MAX 500
+// The same for lost blocks of other nodes. Each has a block's work, so claims must not displace it.
+#define LOSSES_MAX 500
 // Pairs of addresses that are remembered as saved, so that not every share causes a put.
 #define PAIRS_MAX 4096
 // The most blocks of one request whose payments may have to be written. Each has up to a thousand,
@@ -99,6 +102,7 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
     block->upkeep.asked = 0;
     block->upkeep.checked = 0;
     block->upkeep.is_settled = false;
+    book->losses.has_news = true;
     book->has_questions = true;
 }
 
@@ -181,6 +185,20 @@ void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read)
     if (block->state == BLOCK_MATURE && !block->is_solo && block->outputs == NULL)
         block->upkeep.payments = PAYMENTS_CURRENT;
     list_found(&ledger->books[read->coin], block);
+}
+
+// The share may be pruned by now, so the record has all that the list of lost blocks shows.
+void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read)
+{
+    struct ledger_block *block = get_block(ledger, read->coin, &read->id, read->height);
+    block->loss = read->loss;
+    block->pow = read->pow;
+    if (block->upkeep.is_stored || block_is_found_here(block))
+        return;
+    block->time = read->time;
+    block->value_sats = read->value_sats;
+    block->share = read->share;
+    block->payout_script = read->payout_script;
 }
 
 int64_t ledger_last_time(const struct ledger *ledger)
@@ -300,6 +318,13 @@ static void copy_share(struct ledger_block *block, const struct ledger_block *fa
     block->work_done = facts->work_done;
 }
 
+static void keep_best_pow(struct ledger_block *block, const struct hash256 *pow)
+{
+    const struct u256 known = target_of_hash(&block->pow), offered = target_of_hash(pow);
+    if (!hash_is_zero(pow) && (hash_is_zero(&block->pow) || u256_compare(&offered, &known) < 0))
+        block->pow = *pow;
+}
+
 // Adds the facts that the record lacks, and sets *is_news if there were any. It does not use the
 // store, so that a found block reaches the peers before the disk is read.
 static struct ledger_block *merge(struct ledger *ledger, const struct ledger_block *facts,
@@ -319,6 +344,9 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
         set_outputs(block, facts->outputs, facts->outputs_count);
         doubt_payments(block);
     }
+    keep_best_pow(block, &facts->pow);
+    block->loss.signs |= facts->loss.signs;
+    ledger->books[facts->coin].losses.has_news = true;
     *is_news = has_outputs || has_share || has_txid;
     ledger->books[facts->coin].header = (struct hash256){{0}};
     return block;
@@ -490,6 +518,7 @@ static void check(struct ledger *ledger, struct ledger_block *block,
         doubt_mature_below(book, block->height);
     if (block->state != before)
         ledger_store_state(ledger, block);
+    book->losses.has_news |= block->state != before;
     book->wants_trim = true;
     if (block_is_found_here(block) && answer->checked != NULL)
         answer->checked(answer->context, block, before, answer->id == NULL);
@@ -529,6 +558,7 @@ static void forget_outputs(struct ledger *ledger, struct coin_book *book, size_t
     struct ledger_block *block = book->blocks.items[i];
     ledger_unstore_block(ledger, block);
     if (!block_is_found_here(block)) {
+        ledger_unstore_loss(ledger, block);
         remove_block(book, i);
         return;
     }
@@ -537,18 +567,29 @@ static void forget_outputs(struct ledger *ledger, struct coin_book *book, size_t
     block->outputs_count = 0;
 }
 
+static bool is_lesser_loss(const struct ledger_block *block, const struct ledger_block *other)
+{
+    if (block_is_lost_by_fault(block) != block_is_lost_by_fault(other))
+        return block_is_lost_by_fault(other);
+    return block->time < other->time;
+}
+
 bool ledger_trim(struct ledger *ledger, struct coin_book *book)
 {
     struct ledger_block *const *items = book->blocks.items;
     size_t stored_max = book->coin == COIN_AUX ? LEDGER_AUX_MAX : LEDGER_OWN_MAX;
-    size_t stored = 0, claims = 0, lowest = 0, oldest = 0;
+    size_t stored = 0, claims = 0, losses = 0, lowest = 0, oldest = 0, least = 0;
     if (!book->wants_trim)
         return false;
     for (size_t i = 0; i < book->blocks.count; i++) {
         const struct block_upkeep *upkeep = &items[i]->upkeep;
         if (upkeep->is_stored && stored++ == 0)
             lowest = i;
-        if (!upkeep->is_stored && !block_is_found_here(items[i]) &&
+        if (upkeep->is_stored || block_is_found_here(items[i]))
+            continue;
+        if (items[i]->loss.is_stored && (losses++ == 0 || is_lesser_loss(items[i], items[least])))
+            least = i;
+        if (!items[i]->loss.is_stored &&
             (claims++ == 0 || upkeep->arrival < items[oldest]->upkeep.arrival))
             oldest = i;
     }
@@ -561,6 +602,9 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
         // Without a daemon, no answer has separated the real blocks from the claims yet.
         book->has_dropped |= !book->has_tip;
         remove_block(book, oldest);
+    } else if (losses > LOSSES_MAX) {
+        ledger_unstore_loss(ledger, items[least]);
+        remove_block(book, least);
     } else {
         book->wants_trim = false;
     }

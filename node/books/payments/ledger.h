@@ -32,6 +32,8 @@
 //   - A block becomes final only after its payments agree with its state.
 //   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its
 //     outputs once it is final. Its payments then stay for good, whatever the chain does.
+//   - Of the lost blocks of other nodes that never were in the chain, 500 stay, faults before
+//   races.
 //
 // What happens after:
 //
@@ -62,7 +64,8 @@
 //                     chain, the newest 500 stay in memory. The first daemon decides all of them as
 //                     usual, and its scan goes back to a week before the first of them.
 //   a restart         The store has all finds, the blocks that were seen in the chain, their states
-//                     and payments, and the scan's position. Other blocks return with their shares.
+//                     and payments, the lost blocks, and the scan's position. Other blocks return
+//                     with their shares.
 //                     At the first tip, every block is checked, so a reorganisation during the
 //                     outage, or one whose check the stop has cut short, is handled as above.
 //   a crash           Finds and their fates are committed at once, the rest within 30 s. Lost work
@@ -138,6 +141,23 @@ struct ledger_answer {
     void *context;
 };
 void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer);
+
+// Lost blocks (ledger_losses.c)
+
+// What the node sees of a coin's chain, besides its headers.
+struct ledger_sight {
+    // That of a current daemon, else a borrowed one; NULL: none.
+    const struct block_template *block_template;
+    bool is_daemon_behind;
+    bool is_borrowing; // miners work on a borrowed template
+};
+// Renews the verdicts. Call it at every turn of the event loop, and at the time that it returns.
+struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
+                                    const struct ledger_sight *sight, struct now now);
+// Takes a daemon's result for a block that another node has found.
+void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report);
+// True if the block is lost by a fault, or if a further block has decided against it.
+bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_block *block);
 
 // The daemon's chain, block by block
 

@@ -69,6 +69,47 @@ struct block_upkeep {
     uint64_t missed_at; // serial number of the last of them
 };
 
+// Why a block pays nothing; ledger_losses.c has the rules. The numbers are stored.
+enum block_loss {
+    LOSS_NONE,
+    LOSS_FALSE_CLAIM, // its share lacks the work of an auxiliary block, so nothing was lost
+    LOSS_UNKNOWN,
+    LOSS_RACE,
+    // Faults
+    LOSS_REJECTED,
+    LOSS_UNDELIVERED,
+    LOSS_STALE,
+};
+// "race"; NULL for the first two.
+const char *block_loss_text(enum block_loss loss);
+
+// What this node has observed of a block. The numbers are stored.
+enum loss_sign {
+    SIGN_WORK = 1 << 0,     // its hash meets the bits of the own daemon
+    SIGN_HANDED = 1 << 1,   // a borrower has found it on a template of this node
+    SIGN_TAKEN = 1 << 2,    // an own daemon has taken a peer's copy
+    SIGN_REJECTED = 1 << 3, // or has rejected one
+    SIGN_WAS_IN_CHAIN = 1 << 4,
+    SIGN_REPLACED = 1 << 5,  // the chain has gone on without it
+    SIGN_CONTESTED = 1 << 6, // its rival came at about the same time
+    SIGN_OVERDUE = 1 << 7,   // it had no rival, and still did not arrive
+    SIGN_STALE = 1 << 8,     // it builds on a block that the chain had long left
+    SIGN_DEAD_TIP = 1 << 9,  // it was found here while the own daemon was behind
+};
+
+#define LOSS_REASON_SIZE 48
+
+struct loss_record {
+    enum block_loss verdict;
+    uint32_t signs;
+    int64_t fault_at;              // Unix time at which a fault became known
+    char reason[LOSS_REASON_SIZE]; // of SIGN_REJECTED
+    // Private to the ledger
+    bool is_watched, is_stored;
+    uint32_t stored_signs;
+    struct mono_time seen_at; // when it was found here, or first seen by this process
+};
+
 struct ledger_block {
     enum coin coin;
     struct hash256 id;
@@ -83,6 +124,7 @@ struct ledger_block {
 
     // From its share. A block that is known only from the daemon's chain has none.
     struct hash256 share;
+    struct hash256 pow;          // the lowest hash that proves the block; zero: unknown
     struct script payout_script; // of the miner that found it; size 0: unknown
     uint32_t link_height;        // 0: the share has not been read
     bool is_link;
@@ -92,6 +134,7 @@ struct ledger_block {
     double work_done;
 
     struct block_find find;
+    struct loss_record loss;
     struct block_upkeep upkeep;
 };
 
@@ -106,18 +149,45 @@ static inline bool block_is_found_here(const struct ledger_block *block)
     return block->find.number != 0;
 }
 
+// The header has the time of the job, which can be half a minute older.
+static inline int64_t block_found_at(const struct ledger_block *block)
+{
+    return block_is_found_here(block) ? block->find.found_at : (int64_t)block->time;
+}
+
+static inline bool block_is_lost(const struct ledger_block *block)
+{
+    return block->loss.verdict >= LOSS_UNKNOWN;
+}
+
+static inline bool block_is_lost_by_fault(const struct ledger_block *block)
+{
+    return block->loss.verdict >= LOSS_REJECTED;
+}
+
+static inline bool block_fate_is_taken(enum block_fate fate)
+{
+    return fate == BLOCK_ACCEPTED || fate == BLOCK_KNOWN || fate == BLOCK_INCONCLUSIVE;
+}
+
 // True if a daemon has the block found here, on its best chain or on a branch.
 static inline bool block_is_taken(const struct ledger_block *block)
 {
-    enum block_fate fate = block->find.fate;
-    return block->find.has_fate &&
-           (fate == BLOCK_ACCEPTED || fate == BLOCK_KNOWN || fate == BLOCK_INCONCLUSIVE);
+    return block->find.has_fate && block_fate_is_taken(block->find.fate);
 }
 
 static inline bool block_is_refused(const struct ledger_block *block)
 {
     return block->find.has_fate &&
            (block->find.fate == BLOCK_REJECTED || block->find.fate == BLOCK_STALE);
+}
+
+// The words of the daemon or lender that has not taken the block; empty if there are none.
+static inline const char *block_loss_reason(const struct ledger_block *block)
+{
+    if (!block_is_found_here(block))
+        return block->loss.verdict == LOSS_REJECTED ? block->loss.reason : "";
+    return block_is_taken(block) ? "" : block->find.reason;
 }
 
 #endif

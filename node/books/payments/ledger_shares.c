@@ -168,9 +168,8 @@ static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *bo
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct ledger_block facts = {.coin = book->coin, .share = *id, .outputs = outputs};
     struct share share;
-    struct hash256 pow;
     uint8_t header[HEADER_SIZE];
-    enum found found = sharechain_share_stored(ledger->chain, id, &share, &pow);
+    enum found found = sharechain_share_stored(ledger->chain, id, &share, &facts.pow);
     if (found != FOUND_YES)
         return found;
     if (!describe(ledger, &share, &facts) || is_known(book, &facts))

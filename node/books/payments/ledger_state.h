@@ -6,10 +6,12 @@
 #include "node/base/map.h"
 #include "node/books/payments/coinbases.h"
 #include "node/books/payments/ledger.h"
+#include "node/books/payments/tip_trail.h"
 #include "node/books/payments/unread.h"
 
 #define SCAN_MARKS     256 // the deepest reorganisation after which blocks are read again
 #define CANDIDATES_MAX 32
+#define REPORTS_MAX    32
 
 struct block_array {
     struct ledger_block **items;
@@ -35,6 +37,25 @@ struct txid_work {
     bool has_refusal;  // the work begins again at the next ledger_retry
 };
 
+enum chain_witness { WITNESS_NONE, WITNESS_DAEMON, WITNESS_HEADERS, WITNESS_LENDER };
+
+// The state of ledger_losses.c.
+struct loss_watch {
+    enum chain_witness witness;
+    struct tip_trail trail; // of that witness
+    bool is_daemon_behind;
+    bool has_news;             // a block has changed since the last pass
+    struct mono_time began_at; // of the first pass
+    struct mono_time pass_at;  // of the next pass without news
+    // A daemon may report on a peer's block before the ledger has read its share.
+    struct peer_block_report {
+        struct hash256 id;
+        bool is_rejected;
+        char reason[LOSS_REASON_SIZE];
+    } reports[REPORTS_MAX];
+    struct ring reports_ring;
+};
+
 // The blocks of one coin.
 struct coin_book {
     enum coin coin;
@@ -55,6 +76,7 @@ struct coin_book {
     bool has_dropped;      // ledger_trim has dropped a block while no daemon worked
     struct hash256 header; // the best one, with which all pending blocks are compared; zero: none
 
+    struct loss_watch losses;
     struct scan scan;
     struct unread unread;
     struct coinbase_search search;
@@ -92,9 +114,10 @@ struct ledger {
 size_t coin_book_index(const struct coin_book *book, int64_t height);
 // Asks the daemon about the block again, also if it is settled or was checked at this tip.
 void coin_book_recheck(struct coin_book *book, struct ledger_block *block);
-// Add a record from the store; all blocks come before the finds. The outputs are copied.
+// Add a record from the store; blocks come first, then finds, then losses. The outputs are copied.
 void ledger_restore_block(struct ledger *ledger, const struct ledger_block *read);
 void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read);
+void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read);
 // A time after everything that the node has seen so far, by the chains and not by its clock.
 int64_t ledger_last_time(const struct ledger *ledger);
 // Makes payments and gaps agree with the block's state. may_be_paid: the block has no record in the
@@ -116,6 +139,8 @@ bool ledger_load(struct ledger *ledger);
 bool ledger_load_progress(struct store *store, struct coin_book *book);
 void ledger_store_block(struct ledger *ledger, struct ledger_block *block);
 void ledger_unstore_block(struct ledger *ledger, struct ledger_block *block);
+void ledger_store_loss(struct ledger *ledger, struct ledger_block *block);
+void ledger_unstore_loss(struct ledger *ledger, struct ledger_block *block);
 // Saves the state wherever the block has a record, and all of its find.
 void ledger_store_state(struct ledger *ledger, struct ledger_block *block);
 void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part);

@@ -5,10 +5,12 @@
 //                                    the same || 0 -> its state
 //   RECORD_FIND                      number        -> a block found here, with fate and state
 //                                    the same || 0 -> its bytes
+//   RECORD_LOSS              coin || height || id  -> the verdict on a lost block, and its signs
 //   RECORD_SCAN                      coin          -> how far the daemon's chain has been read
 //   RECORD_UNREAD                    coin          -> the ranges that the scan has passed
 //   RECORD_GAPS                      coin          -> the gaps that no unread range explains
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/codec.h"
 #include "node/base/log.h"
 #include "node/base/memory.h"
@@ -27,6 +29,7 @@
 #define FLAG_SOLO    2
 #define FLAG_CARRIED 4
 
+#define LOSS_SIZE_MAX     256
 #define PROGRESS_SIZE_MAX 2048 // the unread ranges are the largest record, with 1,474 bytes
 
 static const enum record_kind block_kinds[COINS_COUNT] = {
@@ -200,6 +203,54 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
                (struct bytes_view){value.data, value.size});
 }
 
+static struct record_key loss_key(const struct ledger_block *block)
+{
+    const struct record_key rest = block_key(block);
+    struct record_key key = {{(uint8_t)block->coin}, 1 + rest.size};
+    memcpy(key.bytes + 1, rest.bytes, rest.size);
+    return key;
+}
+
+static void loss_fields(struct codec *codec, struct ledger_block *block)
+{
+    struct loss_record *loss = &block->loss;
+    codec_version(codec, VERSION);
+    loss->verdict = codec_enum(codec, "verdict", loss->verdict, LOSS_STALE + 1);
+    codec_u32(codec, "signs", &loss->signs);
+    codec_i64(codec, "fault_at", &loss->fault_at);
+    codec_require(codec, loss->fault_at >= 0 && loss->fault_at <= INT64_MAX / 1000);
+    codec_text(codec, "reason", loss->reason, sizeof(loss->reason));
+    codec_u32(codec, "time", &block->time);
+    codec_u64(codec, "value", &block->value_sats);
+    codec_hash(codec, "share", &block->share);
+    codec_hash(codec, "pow", &block->pow);
+    codec_script_or_none(codec, "payout", &block->payout_script);
+    loss->is_stored = true;
+    loss->stored_signs = loss->signs;
+}
+
+void ledger_store_loss(struct ledger *ledger, struct ledger_block *block)
+{
+    struct record_key key = loss_key(block);
+    uint8_t bytes[LOSS_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    loss_fields(&codec, block);
+    record_put(ledger->store, RECORD_LOSS, name_of(&key),
+               (struct bytes_view){value.data, value.size});
+    ledger->books[block->coin].wants_trim = true;
+}
+
+void ledger_unstore_loss(struct ledger *ledger, struct ledger_block *block)
+{
+    if (!block->loss.is_stored)
+        return;
+    struct record_key key = loss_key(block);
+    record_remove(ledger->store, RECORD_LOSS, name_of(&key));
+    block->loss.is_stored = false;
+}
+
 static void progress_fields(struct codec *codec, struct coin_book *book, enum progress_part part)
 {
     switch (part) {
@@ -241,6 +292,7 @@ void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block)
     struct record_key key = find_key(block);
     if (block->find.is_kept)
         record_remove(ledger->store, RECORD_FIND, name_after(&key));
+    ledger->books[block->coin].losses.has_news |= block->find.is_kept;
     block->find.is_kept = false;
 }
 
@@ -301,6 +353,19 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
         log_event(ledger->env->log, LOG_WARN, "blocks",
                   "record of a found block is damaged, skipped",
                   LOG_U64("number", read.find.number));
+    return true;
+}
+
+static bool load_loss(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct reader name = reader_init(key.data, key.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    struct ledger_block read = {.coin = read_u8(&name)};
+    read.height = read_u32_be(&name);
+    read_bytes(&name, read.id.bytes, sizeof(read.id.bytes));
+    loss_fields(&codec, &read);
+    if (read.coin < COINS_COUNT && reader_is_done(&name) && codec_is_done(&codec))
+        ledger_restore_loss(context, &read);
     return true;
 }
 
@@ -410,6 +475,7 @@ bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s)
 bool ledger_load(struct ledger *ledger)
 {
     const struct record_walk finds = {.kind = RECORD_FIND, .visitor = load_find, .context = ledger};
+    const struct record_walk lost = {.kind = RECORD_LOSS, .visitor = load_loss, .context = ledger};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_book *book = &ledger->books[coin];
         struct ledger_loading loading = {ledger, coin};
@@ -420,7 +486,8 @@ bool ledger_load(struct ledger *ledger)
             return false;
         ledger_scan_migrate(ledger, book);
     }
-    if (record_each(ledger->store, &finds) == FOUND_LATER)
+    if (record_each(ledger->store, &finds) == FOUND_LATER ||
+        record_each(ledger->store, &lost) == FOUND_LATER)
         return false;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct coin_book *book = &ledger->books[coin];

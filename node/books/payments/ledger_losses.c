@@ -1,0 +1,422 @@
+// Decides which blocks of the ledger are lost, and why (enum block_loss).
+//
+// A daemon cannot say why it lacks a block, and the times in headers are minutes off. So the node
+// watches: it compares when it learned of a block with when the chain reached that height. Each
+// observation sets a *sign* (enum loss_sign), and signs and fate give the verdict. The first row
+// that applies counts:
+//
+//   the chain has the block                                      none; this also ends a verdict
+//   the daemon has rejected it                                   rejected
+//   no other block has its height yet:
+//     it was found here, and its delivery has failed             undelivered
+//     otherwise                                                  none
+//   the chain had passed its height long before it was found     stale
+//   the chain had time to take it, or its delivery has failed    undelivered
+//   its rival came at about the same time, or replaced it        race
+//   the node did not watch at that time                          unknown
+//
+// The *witness* of the chain is the own daemon while that is current. Otherwise it is the best
+// header, and for the auxiliary chain the lender.
+//
+// Invariants:
+// - The block of another node is a fault only if its hash meets the bits of a recent template of
+//   the own daemon. A false alarm therefore costs the work of a real block.
+// - Without that work, an auxiliary block is a false claim, which is neither listed nor stored.
+// - A time without a witness gives no sign, so a first sync or a restart raises no alarm by itself.
+// - A verdict changes no state and no payment.
+#include <stdio.h>
+#include <stdlib.h>
+#include "node/base/log.h"
+#include "node/books/payments/ledger_state.h"
+
+// A block crosses the coin's network in seconds. A rival that comes later than this has won no
+// race.
+#define RACE_MS 30000
+// Miners leave a tip within this time, also behind a slow daemon.
+#define STALE_S INT64_C(120)
+// The same by the times in two headers, which come from different clocks.
+#define STALE_HEADER_S 1200
+// Daemons and lenders report the result of a find within this time, unless they are away.
+#define RESULT_MS 120000
+// By then every submission has ended. A find without a fate was interrupted by a restart.
+#define GIVEN_UP_MS 660000
+// An auxiliary block that stays above a growing chain for this long has a false height.
+#define ABOVE_MS 3600000
+#define NEWS_S   86400 // an older block that turns out to be lost is history
+
+enum block_place { PLACE_OPEN, PLACE_IN_CHAIN, PLACE_REPLACED };
+
+struct loss_pass {
+    struct ledger *ledger;
+    struct coin_book *book;
+    struct loss_watch *watch;
+    const struct header_node *best; // NULL with COIN_AUX
+    struct now now;
+    bool is_on_dead_tip; // miners work on the template of a daemon that is behind
+};
+
+const char *block_loss_text(enum block_loss loss)
+{
+    static const char *const texts[] = {[LOSS_UNKNOWN] = "unknown",
+                                        [LOSS_RACE] = "race",
+                                        [LOSS_REJECTED] = "rejected",
+                                        [LOSS_UNDELIVERED] = "undelivered",
+                                        [LOSS_STALE] = "stale"};
+    return texts[loss];
+}
+
+static bool has_sign(const struct ledger_block *block, unsigned signs)
+{
+    return (block->loss.signs & signs) != 0;
+}
+
+static bool has_fate(const struct ledger_block *block, enum block_fate fate)
+{
+    return block->find.has_fate && block->find.fate == fate;
+}
+
+// If that time has not passed yet, another pass follows when it has.
+static bool has_passed(const struct loss_pass *pass, struct mono_time since, int64_t ms)
+{
+    struct mono_time due = mono_after(since, ms);
+    if (mono_is_due(due, pass->now))
+        return true;
+    pass->watch->pass_at = mono_min(pass->watch->pass_at, due);
+    return false;
+}
+
+// On testnet4, anyone can make a block of the lowest difficulty by dating it ahead. Daemons hold
+// such blocks back, and most of them are replaced.
+static bool has_cheap_blocks(const struct loss_pass *pass)
+{
+    return sharechain_pool(pass->ledger->chain)->chain->bits_rule == BITS_RETARGET_TESTNET4;
+}
+
+// NULL unless the best headers have this height in memory.
+static const struct header_node *find_header(const struct loss_pass *pass, int64_t height)
+{
+    if (pass->best == NULL || height > pass->best->height ||
+        height < pass->best->height - HEADER_CHAIN_RECENT ||
+        height < (int64_t)sharechain_pool(pass->ledger->chain)->anchor_height)
+        return NULL;
+    return header_node_ancestor(pass->best, height);
+}
+
+// The finder adds the header of its own block, so only a header on top of it is evidence.
+static enum block_place place_by_headers(const struct loss_pass *pass,
+                                         const struct ledger_block *block)
+{
+    static const enum block_place of_old_headers[] = {[HEADERS_UNKNOWN] = PLACE_OPEN,
+                                                      [HEADERS_HAVE_IT] = PLACE_IN_CHAIN,
+                                                      [HEADERS_HAVE_OTHER] = PLACE_REPLACED};
+    const struct header_node *header = find_header(pass, block->height);
+    if (header == NULL)
+        return of_old_headers[ledger_header_evidence(pass->ledger, block)];
+    if (!hash_equal(&header->id, &block->id))
+        return PLACE_REPLACED;
+    return header == pass->best ? PLACE_OPEN : PLACE_IN_CHAIN;
+}
+
+static enum block_place place_by_lender(const struct loss_pass *pass,
+                                        const struct ledger_block *block)
+{
+    const struct trail_tip *tip = tip_trail_find(&pass->watch->trail, block->height);
+    if (tip == NULL || tip->height != block->height)
+        return PLACE_OPEN;
+    return hash_equal(&tip->id, &block->id) ? PLACE_IN_CHAIN : PLACE_REPLACED;
+}
+
+static enum block_place place_of(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    if (block->state == BLOCK_MATURE)
+        return PLACE_IN_CHAIN;
+    if (pass->watch->witness == WITNESS_HEADERS &&
+        (block->state == BLOCK_PENDING || pass->watch->is_daemon_behind))
+        return place_by_headers(pass, block);
+    if (block->state == BLOCK_PENDING)
+        return pass->watch->witness == WITNESS_LENDER ? place_by_lender(pass, block) : PLACE_OPEN;
+    if (pass->watch->witness != WITNESS_DAEMON)
+        return PLACE_OPEN;
+    // A daemon counts as behind only after some minutes. Until then, longer headers that contradict
+    // it leave the question open.
+    enum block_place place = block_is_paying(block) ? PLACE_IN_CHAIN : PLACE_REPLACED;
+    bool is_led = pass->best != NULL && pass->best->height > pass->book->tip.height;
+    enum block_place other = is_led ? place_by_headers(pass, block) : PLACE_OPEN;
+    return other == PLACE_OPEN || other == place ? place : PLACE_OPEN;
+}
+
+static void begin_watching(const struct loss_pass *pass, struct ledger_block *block)
+{
+    int64_t age_s =
+        block_is_found_here(block) ? wall_seconds(pass->now.wall) - block->find.found_at : 0;
+    age_s = age_s < 0 ? 0 : age_s > NEWS_S ? NEWS_S : age_s;
+    block->loss.is_watched = true;
+    block->loss.seen_at = mono_after(pass->now.mono, -1000 * age_s);
+    if (block_is_found_here(block) && pass->is_on_dead_tip && age_s < STALE_S)
+        block->loss.signs |= SIGN_DEAD_TIP;
+}
+
+static void read_reports(const struct loss_pass *pass)
+{
+    struct loss_watch *watch = pass->watch;
+    for (size_t i = 0; i < watch->reports_ring.count; i++) {
+        const struct peer_block_report *report = &watch->reports[i];
+        struct ledger_block *block = map_find(pass->book->by_id, &report->id);
+        if (block == NULL)
+            continue;
+        block->loss.signs |= report->is_rejected ? SIGN_REJECTED : SIGN_TAKEN;
+        if (report->is_rejected && block->loss.reason[0] == '\0')
+            snprintf(block->loss.reason, sizeof(block->loss.reason), "%s", report->reason);
+    }
+}
+
+static bool meets_templates(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    return !hash_is_zero(&block->pow) && tip_trail_is_met(&pass->watch->trail, &block->pow);
+}
+
+// The signs of a block above the chain.
+static unsigned observe_wait(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    const struct tip_trail *trail = &pass->watch->trail;
+    const struct trail_tip *tip = &trail->tips[trail->count - 1];
+    if (ledger_is_unseen(block) && has_passed(pass, block->loss.seen_at, ABOVE_MS) &&
+        tip->seen_at.ms - trail->tips[0].seen_at.ms >= ABOVE_MS)
+        return SIGN_OVERDUE | SIGN_REPLACED;
+    // If the headers have a rival, it is the daemon that is late.
+    bool is_overdue =
+        tip->height + 1 == block->height && place_by_headers(pass, block) == PLACE_OPEN &&
+        has_passed(pass, block->loss.seen_at, RACE_MS) && has_passed(pass, tip->seen_at, RACE_MS);
+    return is_overdue ? SIGN_OVERDUE : 0;
+}
+
+// The signs of a block whose height the chain has reached with this tip.
+static unsigned observe_rival(const struct loss_pass *pass, const struct ledger_block *block,
+                              const struct trail_tip *tip)
+{
+    int64_t late_ms = block->loss.seen_at.ms - tip->seen_at.ms;
+    bool is_own = block_is_found_here(block);
+    if (hash_equal(&tip->id, &block->id))
+        return 0;
+    // A peer's share may have been delayed, so its own time must be late, too.
+    if (late_ms > 1000 * STALE_S)
+        return is_own || (tip->time != 0 && block->time > tip->time + STALE_S) ? SIGN_STALE : 0;
+    // The first tip only shows when the node began to watch.
+    return tip != &pass->watch->trail.tips[0] && -late_ms <= RACE_MS ? SIGN_CONTESTED : 0;
+}
+
+static unsigned observe_replacement(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    const struct header_node *rival = find_header(pass, block->height);
+    bool is_late = rival != NULL && !has_cheap_blocks(pass) &&
+                   block->time > (int64_t)rival->time + STALE_HEADER_S;
+    bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) || block_is_paying(block);
+    return SIGN_REPLACED | (is_late || is_on_dead_tip ? SIGN_STALE : 0);
+}
+
+static unsigned observe(const struct loss_pass *pass, const struct ledger_block *block,
+                        enum block_place place)
+{
+    const struct loss_watch *watch = pass->watch;
+    const struct trail_tip *reached = tip_trail_find(&watch->trail, block->height);
+    bool is_own = block_is_found_here(block), has_daemon = watch->witness == WITNESS_DAEMON;
+    unsigned signs = place == PLACE_REPLACED ? observe_replacement(pass, block) : 0;
+    if (has_daemon && meets_templates(pass, block))
+        signs |= SIGN_WORK;
+    if (block_is_paying(block) || has_sign(block, SIGN_WAS_IN_CHAIN))
+        return signs | SIGN_WAS_IN_CHAIN;
+    if (is_own && !block->find.has_fate && has_passed(pass, block->loss.seen_at, RESULT_MS))
+        signs |= SIGN_OVERDUE;
+    if (watch->trail.count == 0 || !(is_own || has_daemon))
+        return signs;
+    return signs |
+           (reached == NULL ? observe_wait(pass, block) : observe_rival(pass, block, reached));
+}
+
+// The time counts anew after a restart, as the chain may have got the block from another node.
+static bool has_failed_delivery(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    int64_t wait_ms = block->find.has_fate ? RACE_MS : GIVEN_UP_MS;
+    if (has_sign(block, SIGN_WAS_IN_CHAIN) || block_is_taken(block) || block_is_refused(block))
+        return false;
+    return block_is_lost(block) || (has_passed(pass, block->loss.seen_at, wait_ms) &&
+                                    has_passed(pass, pass->watch->began_at, wait_ms));
+}
+
+static enum block_loss judge_find(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    const struct mono_time seen_at = block->loss.seen_at;
+    // The bytes are kept while another daemon may still accept the block.
+    if (has_fate(block, BLOCK_REJECTED))
+        return !block->find.is_kept || has_passed(pass, seen_at, RESULT_MS) ? LOSS_REJECTED
+                                                                            : LOSS_NONE;
+    bool has_failed = has_failed_delivery(pass, block);
+    if (!has_failed && !has_sign(block, SIGN_REPLACED) && !has_fate(block, BLOCK_STALE))
+        return LOSS_NONE;
+    if (has_sign(block, SIGN_STALE))
+        return LOSS_STALE;
+    if (has_sign(block, SIGN_CONTESTED | SIGN_WAS_IN_CHAIN))
+        return LOSS_RACE;
+    if (has_failed || has_sign(block, SIGN_OVERDUE))
+        return LOSS_UNDELIVERED;
+    return has_fate(block, BLOCK_STALE) || has_fate(block, BLOCK_INCONCLUSIVE) ? LOSS_RACE
+                                                                               : LOSS_UNKNOWN;
+}
+
+// Consensus checks the bits of the pool's own coin only. A lender's bits are enough to list a block
+// until a daemon has judged it.
+static bool is_false_claim(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    if (block->coin == COIN_OWN || block->upkeep.is_stored || meets_templates(pass, block))
+        return false;
+    return pass->watch->witness == WITNESS_DAEMON || !block_is_lost(block);
+}
+
+static enum block_loss judge_foreign(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    bool has_work = has_sign(block, SIGN_WORK | SIGN_HANDED);
+    bool is_valid = has_sign(block, SIGN_TAKEN | SIGN_WAS_IN_CHAIN);
+    // Another daemon may accept the block, or another copy of it.
+    if (has_work && has_sign(block, SIGN_REJECTED) && !is_valid)
+        return block->loss.verdict == LOSS_REJECTED ||
+                       has_passed(pass, block->loss.seen_at, RACE_MS)
+                   ? LOSS_REJECTED
+                   : LOSS_NONE;
+    if (!has_sign(block, SIGN_REPLACED))
+        return LOSS_NONE;
+    if (!has_work && is_false_claim(pass, block))
+        return LOSS_FALSE_CLAIM;
+    if (has_work && has_sign(block, SIGN_STALE))
+        return LOSS_STALE;
+    if (is_valid || has_sign(block, SIGN_CONTESTED))
+        return LOSS_RACE;
+    return has_work && has_sign(block, SIGN_OVERDUE) ? LOSS_UNDELIVERED : LOSS_UNKNOWN;
+}
+
+static void set_verdict(const struct loss_pass *pass, struct ledger_block *block,
+                        enum block_loss verdict)
+{
+    int64_t now_s = wall_seconds(pass->now.wall), found_s = block_found_at(block);
+    // A daemon may stay on a dead tip for days.
+    bool is_news = llabs(now_s - found_s) < NEWS_S ||
+                   has_sign(block, SIGN_WAS_IN_CHAIN | SIGN_REJECTED) ||
+                   (has_sign(block, SIGN_OVERDUE) && !block_is_found_here(block));
+    bool was_fault = block_is_lost_by_fault(block);
+    block->loss.verdict = verdict;
+    if (was_fault || !block_is_lost_by_fault(block))
+        return;
+    char hash[65];
+    hash_to_display(&block->id, hash);
+    block->loss.fault_at = is_news ? now_s : found_s;
+    log_event(pass->ledger->env->log, is_news ? LOG_WARN : LOG_DEBUG, "blocks", "block lost",
+              LOG_I64("height", block->height), LOG_TEXT("hash", hash),
+              LOG_TEXT("loss", block_loss_text(verdict)));
+}
+
+// Signs for or against a fault are stored without a verdict, too: they cannot be observed again.
+static bool needs_record(const struct ledger_block *block)
+{
+    bool is_cleared = block_is_found_here(block) && block->state == BLOCK_PENDING &&
+                      !block_is_taken(block) && has_sign(block, SIGN_WAS_IN_CHAIN);
+    return block_is_lost(block) || is_cleared ||
+           (has_sign(block, SIGN_OVERDUE | SIGN_REJECTED | SIGN_DEAD_TIP) &&
+            (block_is_found_here(block) || has_sign(block, SIGN_WORK | SIGN_HANDED)));
+}
+
+static void examine(const struct loss_pass *pass, struct ledger_block *block)
+{
+    struct loss_record *loss = &block->loss;
+    enum block_loss verdict = LOSS_NONE;
+    enum block_place place = place_of(pass, block);
+    if (!loss->is_watched)
+        begin_watching(pass, block);
+    if (place == PLACE_IN_CHAIN) {
+        loss->signs &= block->state == BLOCK_MATURE ? 0 : SIGN_DEAD_TIP;
+        loss->signs |= SIGN_WAS_IN_CHAIN;
+    } else {
+        loss->signs |= observe(pass, block, place);
+        verdict = block_is_found_here(block) ? judge_find(pass, block) : judge_foreign(pass, block);
+    }
+    bool has_changed = verdict != loss->verdict || loss->signs != loss->stored_signs;
+    set_verdict(pass, block, verdict);
+    if (!needs_record(block))
+        ledger_unstore_loss(pass->ledger, block);
+    else if (has_changed || !loss->is_stored)
+        ledger_store_loss(pass->ledger, block);
+}
+
+// True if the witness or its tip is new.
+static bool follow_witness(const struct loss_pass *pass, const struct ledger_sight *sight)
+{
+    struct loss_watch *watch = pass->watch;
+    const struct block_template *block_template = sight->block_template;
+    enum chain_witness witness = pass->best != NULL ? WITNESS_HEADERS : WITNESS_NONE;
+    struct trail_tip tip = {.seen_at = pass->now.mono};
+    if (block_template != NULL && !block_template_is_borrowed(block_template))
+        witness = WITNESS_DAEMON;
+    else if (block_template != NULL && pass->best == NULL)
+        witness = WITNESS_LENDER;
+    bool is_new = witness != watch->witness || sight->is_daemon_behind != watch->is_daemon_behind;
+    if (witness != watch->witness)
+        watch->trail = (struct tip_trail){.count = 0};
+    watch->witness = witness;
+    watch->is_daemon_behind = sight->is_daemon_behind;
+    if (witness == WITNESS_NONE)
+        return is_new;
+    if (witness == WITNESS_HEADERS) {
+        tip.id = pass->best->id;
+        tip.height = pass->best->height;
+    } else {
+        uint32_t lowest_bits = sharechain_pool(pass->ledger->chain)->chain->bits_limit;
+        bool is_cheap = has_cheap_blocks(pass) && block_template->bits == lowest_bits;
+        tip.id = block_template->prev;
+        tip.height = block_template->height - 1;
+        tip.bits = is_cheap ? 0 : block_template->bits;
+        tip.time = block_template->time;
+    }
+    return tip_trail_add(&watch->trail, &tip) || is_new;
+}
+
+struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
+                                    const struct ledger_sight *sight, struct now now)
+{
+    struct coin_book *book = &ledger->books[coin];
+    struct loss_watch *watch = &book->losses;
+    const struct header_node *best = header_chain_best(sharechain_headers(ledger->chain));
+    const struct loss_pass pass = {.ledger = ledger,
+                                   .book = book,
+                                   .watch = watch,
+                                   .best = coin == COIN_OWN ? best : NULL,
+                                   .now = now,
+                                   .is_on_dead_tip =
+                                       sight->is_daemon_behind && !sight->is_borrowing};
+    if (!follow_witness(&pass, sight) && !watch->has_news && !mono_is_due(watch->pass_at, now))
+        return watch->pass_at;
+    if (watch->began_at.ms == 0)
+        watch->began_at = now.mono;
+    watch->has_news = false;
+    watch->pass_at = MONO_NEVER;
+    read_reports(&pass);
+    for (size_t i = 0; i < book->blocks.count; i++)
+        examine(&pass, book->blocks.items[i]);
+    return watch->pass_at;
+}
+
+void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report)
+{
+    struct loss_watch *watch = &ledger->books[coin].losses;
+    if (report->fate != BLOCK_REJECTED && !block_fate_is_taken(report->fate))
+        return;
+    struct peer_block_report *noted = &watch->reports[ring_push(&watch->reports_ring, REPORTS_MAX)];
+    noted->id = report->hash;
+    noted->is_rejected = report->fate == BLOCK_REJECTED;
+    snprintf(noted->reason, sizeof(noted->reason), "%s", report->reason);
+    watch->has_news = true;
+}
+
+bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_block *block)
+{
+    const struct tip_trail *trail = &ledger->books[block->coin].losses.trail;
+    return block_is_lost_by_fault(block) ||
+           (block->loss.verdict != LOSS_NONE && tip_trail_find(trail, block->height + 1) != NULL);
+}

@@ -1,0 +1,116 @@
+// What strangers' shares can make the ledger list and store as lost.
+// tests/world/scenes/lost_blocks_test.c has the verdicts of whole nodes.
+#include "tests/unit/node/books/payments/ledger_cases.h"
+
+#define BITS      0x2000ffffu
+#define EASY_BITS 0x2003ffffu
+
+static const struct hash256 enough = {{1}}, too_little = {.bytes[31] = 2};
+
+// The daemon has this tip, so many seconds after the pool's beginning.
+static void see(struct test *test, int64_t height, uint32_t at_s, uint32_t bits)
+{
+    const struct block_template next = {.prev = id_at(test, height),
+                                        .height = height + 1,
+                                        .bits = bits,
+                                        .time = test->pool.genesis_time + at_s};
+    const struct now now = {.mono = {INT64_C(1000) * (1 + at_s)},
+                            .wall = {INT64_C(1000) * next.time}};
+    ask(test, COIN_AUX, height);
+    ledger_find_losses(test->ledger, COIN_AUX, &(struct ledger_sight){.block_template = &next},
+                       now);
+    answer_at(test, height);
+}
+
+static struct hash256 claim(struct test *test, int64_t height, uint32_t at_s, struct hash256 pow)
+{
+    const struct ledger_block facts = {.coin = COIN_AUX,
+                                       .id = {{(uint8_t)at_s, (uint8_t)(at_s >> 8), 0, 2}},
+                                       .height = height,
+                                       .time = test->pool.genesis_time + at_s,
+                                       .pow = pow};
+    return ledger_add(test->ledger, &facts)->id;
+}
+
+static enum block_loss loss_of(const struct test *test, struct hash256 id)
+{
+    return ledger_find(test->ledger, COIN_AUX, &id)->loss.verdict;
+}
+
+static void delayed_share_is_no_stale_block(void **state)
+{
+    struct test *test = *state;
+    see(test, 9, 0, BITS);
+    see(test, 10, 60, BITS);
+    struct hash256 delayed = claim(test, 10, 59, enough), stale = claim(test, 10, 600, enough);
+    see(test, 11, 600, BITS);
+    assert_int_equal(loss_of(test, delayed), LOSS_UNKNOWN);
+    assert_int_equal(loss_of(test, stale), LOSS_STALE);
+}
+
+static void bits_of_an_old_tip_do_not_count(void **state)
+{
+    struct test *test = *state;
+    for (uint32_t i = 0; i < TIP_TRAIL_MAX; i++)
+        see(test, 1 + i, i, i == 0 ? EASY_BITS : BITS);
+    struct hash256 first = claim(test, 2, 1000, too_little);
+    see(test, TIP_TRAIL_MAX, 1000, BITS);
+    struct hash256 second = claim(test, 2, 1001, too_little);
+    see(test, TIP_TRAIL_MAX + 1, 1001, BITS);
+    assert_int_equal(loss_of(test, first), LOSS_STALE);
+    assert_int_equal(loss_of(test, second), LOSS_FALSE_CLAIM);
+    reopen(test);
+    assert_null(ledger_find(test->ledger, COIN_AUX, &second));
+}
+
+static void block_with_a_false_height_is_lost_after_an_hour(void **state)
+{
+    struct test *test = *state;
+    struct hash256 id = claim(test, 1000000, 0, enough);
+    for (uint32_t minute = 0; minute <= 60; minute++) {
+        assert_int_equal(loss_of(test, id), LOSS_NONE);
+        see(test, minute, 60 * minute, BITS);
+    }
+    assert_int_equal(loss_of(test, id), LOSS_UNDELIVERED);
+}
+
+static void one_daemon_that_takes_a_block_outweighs_a_rejection(void **state)
+{
+    struct test *test = *state;
+    struct block_report report = {
+        .hash = claim(test, 10, 0, enough), .fate = BLOCK_REJECTED, .reason = "bad"};
+    ledger_note_report(test->ledger, COIN_AUX, &report);
+    see(test, 9, 0, BITS);
+    assert_int_equal(loss_of(test, report.hash), LOSS_NONE);
+    report.fate = BLOCK_INCONCLUSIVE;
+    ledger_note_report(test->ledger, COIN_AUX, &report);
+    see(test, 9, 40, BITS);
+    see(test, 10, 60, BITS);
+    assert_int_equal(loss_of(test, report.hash), LOSS_RACE);
+}
+
+static void neither_claims_nor_races_displace_a_fault(void **state)
+{
+    struct test *test = *state;
+    see(test, 10, 0, BITS);
+    struct hash256 fault = claim(test, 10, 600, enough);
+    see(test, 11, 600, BITS);
+    for (uint32_t i = 0; i < 1200; i++)
+        claim(test, 12, 601 + i, i % 2 == 0 ? enough : too_little);
+    see(test, 12, 601, BITS);
+    reopen(test);
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, 500);
+    assert_int_equal(loss_of(test, fault), LOSS_STALE);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        LEDGER_TEST(delayed_share_is_no_stale_block),
+        LEDGER_TEST(bits_of_an_old_tip_do_not_count),
+        LEDGER_TEST(block_with_a_false_height_is_lost_after_an_hour),
+        LEDGER_TEST(one_daemon_that_takes_a_block_outweighs_a_rejection),
+        LEDGER_TEST(neither_claims_nor_races_displace_a_fault),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
