@@ -212,6 +212,15 @@ groups:
           summary: "A block of node {{ $labels.instance }} was lost: {{ $labels.fate }}"
           description: "Run `shoal blocks` for the daemon's reason."
 
+      - alert: ShoalPoolBlockLost
+        expr: |
+          delta(shoal_blocks_lost{loss=~"rejected|undelivered|stale"}[30m]) > 0
+            or delta(shoal_aux_blocks_lost{loss=~"rejected|undelivered|stale"}[30m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} reports a block that the pool lost by a fault: {{ $labels.loss }}"
+          description: "Run `shoal blocks` for the cause and the finder."
+
       - alert: ShoalWorkRefused
         expr: shoal_self_check{state="stopped"} == 1 or shoal_aux_self_check{state="stopped"} == 1
         labels: {severity: critical}

@@ -509,6 +509,21 @@ tests:
         eval_time: 8m
         exp_samples: [{value: 1}]
 
+  - name: the pool loses races, and then a block by a fault
+    interval: 1m
+    input_series:
+      - series: 'shoal_blocks_lost{loss="race",instance="a:1",job="shoal"}'
+        values: 0+1x15
+      - series: 'shoal_aux_blocks_lost{loss="stale",instance="a:1",job="shoal"}'
+        values: 0x5 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalPoolBlockLost",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalPoolBlockLost",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{value: 1}]
+
   - name: the self-check stops the own work
     interval: 1m
     input_series:

@@ -93,6 +93,18 @@ bool view_is_mature(struct view_maturity maturity)
     return maturity.state != NULL && strcmp(maturity.state, "mature") == 0;
 }
 
+const char *view_loss_sentence(enum block_loss loss)
+{
+    static const char *const sentences[] = {
+        [LOSS_FALSE_CLAIM] = "It lacks the work that the chain requires.",
+        [LOSS_UNKNOWN] = "The chain has another block in its place.",
+        [LOSS_RACE] = "It lost the race against another block, which happens now and then.",
+        [LOSS_REJECTED] = "The daemon of this node rejected it.",
+        [LOSS_UNDELIVERED] = "It did not reach the chain, although no other block came first.",
+        [LOSS_STALE] = "It was mined on an outdated block."};
+    return sentences[loss];
+}
+
 // A share can claim an auxiliary block with any bits, and without a daemon nothing refutes it. A
 // claim that is far easier than the block in work would show a payment that anyone can invent.
 static bool is_cheap_claim(const struct view *view, const struct ledger_block *block)
@@ -110,9 +122,13 @@ static struct view_maturity outside_chain(const struct view *view, const struct 
                          ? !ledger_is_unseen(block)
                          : ledger_header_evidence(ledger, block) == HEADERS_HAVE_OTHER &&
                                !block_is_refused(block);
-    bool is_open = block->state == BLOCK_PENDING && !is_orphan && !block_is_refused(block);
+    // A daemon that is behind may still have a block that the coin's chain has replaced.
+    is_orphan |= block_is_paying(block);
+    bool is_open = block->state == BLOCK_PENDING && !is_orphan && !block_is_refused(block) &&
+                   block->loss.verdict == LOSS_NONE;
     return (struct view_maturity){.state = is_orphan ? "orphaned" : NULL,
                                   .spendable_in_s = -1,
+                                  .loss = block_loss_text(block->loss.verdict),
                                   .is_unconfirmed = is_open &&
                                                     !ledger_has_tip(ledger, block->coin) &&
                                                     !is_cheap_claim(view, block)};
@@ -120,7 +136,7 @@ static struct view_maturity outside_chain(const struct view *view, const struct 
 
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block)
 {
-    if (!block_is_paying(block))
+    if (!block_is_paying(block) || block_is_lost(block))
         return outside_chain(view, block);
     struct view_maturity maturity = by_depth(view, block->coin, block->height);
     // The tip of a daemon that has not answered yet, or is catching up, is too low.

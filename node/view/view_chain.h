@@ -25,11 +25,14 @@ struct view_maturity {
     int64_t spendable_in_s; // -1 unless the block is in the chain
     // The state is unknown, and no daemon of the coin works. The block may be invalid or withheld.
     bool is_unconfirmed;
+    const char *loss; // block_loss_text; NULL unless the block is lost
 };
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
 // The same for a block of the coin's chain that the ledger no longer has.
 struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height);
 bool view_is_mature(struct view_maturity maturity);
+// The cause of a loss as a sentence about the block; NULL for LOSS_NONE.
+const char *view_loss_sentence(enum block_loss loss);
 
 // The link whose window the next block pays (E in docs/protocol.md); the pool's id without work.
 struct hash256 view_epoch(const struct view *view);

@@ -48,6 +48,7 @@ struct news_walk {
     view_news_visit *visit;
     void *context;
     bool is_unconfirmed; // it visits those payments, and no confirmed ones
+    const char *loss;    // of the block whose payments it visits
 };
 
 // A guest can log in with any address that the pool pays.
@@ -71,6 +72,8 @@ static void see_payment(void *context, const struct view_payment *payment)
         .is_solo = payment->is_solo,
         .is_repeated = payment->is_repeated,
         .is_unconfirmed = walk->is_unconfirmed,
+        .id = payment->id,
+        .loss = walk->loss,
     };
     // With another kind of script, the finder has declined these coins.
     if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER &&
@@ -81,7 +84,7 @@ static void see_payment(void *context, const struct view_payment *payment)
 static bool is_wanted(const struct news_walk *walk, const struct ledger_block *block)
 {
     return walk->is_unconfirmed ? view_maturity(walk->view, block).is_unconfirmed
-                                : block_is_paying(block);
+                                : block_is_paying(block) && !block_is_lost(block);
 }
 
 // Visits the payments of the blocks above one height, up to the other. Returns the new mark.
@@ -122,7 +125,7 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
         return -1;
     if (is_far_ahead(view, coin, above, deep))
         return deep > 0 ? deep : 0;
-    return walk_payments((struct news_walk){view, coin, visit, context, false}, above,
+    return walk_payments((struct news_walk){view, coin, visit, context, false, NULL}, above,
                          deep < complete ? deep : complete);
 }
 
@@ -135,7 +138,7 @@ static const struct block_template *find_borrowed(const struct view *view, enum 
 static bool is_undecided(const struct view *view, const struct ledger_block *block)
 {
     int64_t now_s = wall_seconds(book_clock_now(&view->books->clock, view_now(view)).wall);
-    return block_is_found_here(block) && !block->find.has_fate &&
+    return block_is_found_here(block) && !block->find.has_fate && !block_is_lost(block) &&
            now_s - block->find.found_at < UNDECIDED_S;
 }
 
@@ -176,7 +179,7 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
     const struct block_template *borrowed = find_borrowed(view, coin);
     if (borrowed == NULL)
         return -1;
-    struct news_walk walk = {view, coin, visit, context, true};
+    struct news_walk walk = {view, coin, visit, context, true, NULL};
     if (coin == COIN_AUX)
         return walk_aux_claims(walk, above);
     int64_t deep = borrowed->height - PAYMENT_DEPTH; // the headers prove this height
@@ -192,6 +195,31 @@ static const char *worker_of(const struct ledger_block *block)
     return point == NULL ? "" : point + 1;
 }
 
+static const char *settled_loss(const struct view *view, const struct ledger_block *block)
+{
+    return ledger_loss_is_settled(view->books->ledger, block)
+               ? view_loss_sentence(block->loss.verdict)
+               : NULL;
+}
+
+static void visit_find(const struct view *view, const struct ledger_block *block,
+                       view_news_visit *visit, void *context)
+{
+    const struct view_news news = {
+        .payout = &block->payout_script,
+        .coin = coin_name(view, block->coin),
+        .height = block->height,
+        .sats = block->value_sats,
+        .at_s = block->find.found_at,
+        .user = worker_of(block),
+        .is_solo = block->is_solo,
+        .is_unconfirmed = !block_is_paying(block) && view_lacks_own_work(view, block->coin),
+        .id = block->id,
+        .loss = settled_loss(view, block),
+    };
+    visit(context, &news);
+}
+
 uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
                              view_news_visit *visit, void *context)
 {
@@ -200,23 +228,50 @@ uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t a
         return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
     for (size_t i = 0; i < found.count; i++) {
         const struct ledger_block *block = found.items[i];
-        struct view_news payment = {
-            .payout = &block->payout_script,
-            .coin = coin_name(view, coin),
-            .height = block->height,
-            .sats = block->value_sats,
-            .at_s = block->find.found_at,
-            .user = worker_of(block),
-            .is_solo = block->is_solo,
-            .is_unconfirmed = !block_is_paying(block) && view_lacks_own_work(view, coin),
-        };
         if (block->find.number <= after)
             continue;
         if (is_undecided(view, block))
             break;
-        if (block_is_taken(block) && !block->find.is_carried)
-            visit(context, &payment);
+        if (block_is_taken(block) && !block->find.is_carried && settled_loss(view, block) == NULL)
+            visit_find(view, block, visit, context);
         after = block->find.number;
     }
     return after;
+}
+
+uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
+                        view_news_visit *visit, void *context)
+{
+    struct ledger_list found = ledger_found(view->books->ledger, coin);
+    for (size_t i = 0; i < found.count; i++) {
+        const struct ledger_block *block = found.items[i];
+        bool is_open = block->state != BLOCK_ORPHANED && block->state != BLOCK_MATURE &&
+                       !block_is_refused(block) && !block_is_lost(block);
+        if (after == UINT64_MAX ? is_open : block->find.number > after)
+            visit_find(view, block, visit, context);
+    }
+    return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+}
+
+bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,
+                        view_news_visit *visit, void *context)
+{
+    const struct ledger_block *block = ledger_find(view->books->ledger, coin, id);
+    // After a restart, blocks and their outputs return with their shares.
+    if (ledger_last_arrival(view->books->ledger, coin) < 0 ||
+        (coin == COIN_AUX && !aux_book_is_current(view->books->aux_book)))
+        return false;
+    if (block == NULL || block->state == BLOCK_MATURE)
+        return true;
+    struct news_walk walk = {view, coin, visit, context, false, settled_loss(view, block)};
+    if (walk.loss == NULL)
+        return false;
+    if (block_is_found_here(block))
+        visit_find(view, block, visit, context);
+    size_t pairs_count = 0;
+    struct aux_pair *pairs = coin == COIN_AUX ? list_pairs(view, &pairs_count) : NULL;
+    const struct view_payment_filter filter = {coin, NULL, pairs, pairs_count};
+    view_each_block_payment(view, block, &filter, see_payment, &walk);
+    free(pairs);
+    return true;
 }

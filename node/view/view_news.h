@@ -4,6 +4,7 @@
 #define SHOAL_NODE_VIEW_VIEW_NEWS_H
 
 #include "node/base/coin.h"
+#include "node/base/hash.h"
 #include "node/coin/script.h"
 #include "node/view/view.h"
 
@@ -19,6 +20,8 @@ struct view_news {
     bool is_solo;        // the block pays this miner alone
     bool is_repeated;    // the previous payment again, for another miner with the same aux_script
     bool is_unconfirmed; // the node borrows, and no daemon of its own has the block
+    struct hash256 id;   // of the block
+    const char *loss;    // a sentence on why it pays nothing; NULL: it may still pay
 };
 typedef void view_news_visit(void *context, const struct view_news *news);
 
@@ -35,5 +38,13 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
 // the last one that is decided. UINT64_MAX visits none, and returns the mark to begin with.
 uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
                              view_news_visit *visit, void *context);
+// Visits all blocks found here after this number, whatever their fate. Returns the last number.
+// UINT64_MAX visits those that may still be lost.
+uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
+                        view_news_visit *visit, void *context);
+// True if no more news can come of this block: it is mature, forgotten or lost. For a lost one, it
+// visits the block if that was found here, and the payments that it would have made.
+bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,
+                        view_news_visit *visit, void *context);
 
 #endif

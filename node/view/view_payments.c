@@ -111,6 +111,8 @@ static bool is_listed(const struct view *view, const struct ledger_block *block)
         return true;
     if (block->is_solo)
         return false;
+    if (block_is_lost_by_fault(block))
+        return true;
     if (block->coin == COIN_OWN)
         return ledger_is_pool_block(block);
     // A borrower has compared the claim with its template, and has found it too cheap.

@@ -1,12 +1,14 @@
-// The problems of found blocks that pay nothing.
+// The problems of blocks that pay nothing: those of this node that its daemon has rejected, and all
+// others that were lost by a fault (node/books/payments/ledger_losses.c).
 #include <inttypes.h>
 #include <stdlib.h>
 #include "node/view/problem_search.h"
+#include "node/view/view_chain.h"
 #include "node/view/view_daemons.h"
 
-// A rejected block is a problem for this long. The next block may be years away, so it cannot end
+// Such a block is a problem for this long. The next block may be years away, so it cannot end
 // the problem. Neither can the self-check, which leaves out the proof of work.
-#define REJECTED_S 86400
+#define SHOWN_S 86400
 // One daemon may reject a block that another one accepts. The others get this long to answer.
 #define OTHER_DAEMONS_S 60
 
@@ -31,11 +33,11 @@ uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo)
 static bool is_alarming(const struct ledger_block *block, int64_t now_s)
 {
     int64_t age_s = llabs(now_s - block->find.found_at);
-    return is_rejected(block) && age_s < REJECTED_S &&
+    return is_rejected(block) && age_s < SHOWN_S &&
            (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
 }
 
-void problem_find_failed_blocks(struct problem_search *search, enum coin coin)
+static void find_rejected(struct problem_search *search, enum coin coin)
 {
     struct ledger_list found = ledger_found(search->view->books->ledger, coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
@@ -62,4 +64,72 @@ void problem_find_failed_blocks(struct problem_search *search, enum coin coin)
                                               .coin = coin,
                                               .is_error = true,
                                               .happened_at = {1000 * newest->find.found_at}});
+}
+
+static bool is_handed(const struct ledger_block *block)
+{
+    return (block->loss.signs & SIGN_HANDED) != 0;
+}
+
+static const char *advice_for(const struct ledger_block *block)
+{
+    if (is_handed(block))
+        return "The template of this node or the borrower is at fault. If the self-check passes, "
+               "it is the borrower.";
+    if (!block_is_found_here(block))
+        return "The finder's node, daemon or lender is at fault. If more blocks are lost, tell the "
+               "finder or change the pool.";
+    if (block->loss.verdict == LOSS_STALE)
+        return "Check that the daemon or lender of this node receives new blocks.";
+    return "Check the daemon of this node. Without one, add one or choose another lender.";
+}
+
+static void word_loss(struct problem_search *search, const struct ledger_block *block, size_t count)
+{
+    const char *whose = block_is_found_here(block) ? "this node"
+                        : is_handed(block)         ? "a borrower"
+                                                   : "the pool";
+    write_format(&search->text, "The %s %sblock %" PRId64 " of %s is lost. %s",
+                 problem_coin_title(search, block->coin), block->is_solo ? "solo " : "",
+                 block->height, whose, view_loss_sentence(block->loss.verdict));
+    if (count > 1)
+        write_format(&search->text, " Faults have cost %zu blocks within a day.", count);
+    // The reason of a failed submission may name the daemon's address, which visitors must not see.
+    if (block->loss.verdict == LOSS_REJECTED)
+        write_format(&search->advice, "Reason: %s. ", view_quote(block_loss_reason(block)).text);
+    write_format(&search->advice, "The block pays nothing. %s This problem is shown for a day.",
+                 advice_for(block));
+}
+
+// It is an error only if the operator can act: a stranger must not make the node's checks fail.
+static void find_lost(struct problem_search *search, enum coin coin)
+{
+    struct ledger_list blocks = ledger_blocks(search->view->books->ledger, coin);
+    int64_t now_s = wall_seconds(view_now(search->view).wall);
+    const struct ledger_block *newest = NULL;
+    size_t count = 0;
+    bool has_own = false;
+    for (size_t i = 0; i < blocks.count; i++) {
+        const struct ledger_block *block = blocks.items[i];
+        if (!block_is_lost_by_fault(block) || is_rejected(block) ||
+            llabs(now_s - block->loss.fault_at) >= SHOWN_S)
+            continue;
+        if (newest == NULL || block->loss.fault_at >= newest->loss.fault_at)
+            newest = block;
+        has_own |= block_is_found_here(block);
+        count++;
+    }
+    if (newest == NULL)
+        return;
+    word_loss(search, newest, count);
+    problem_add(search, (struct view_problem){.kind = PROBLEM_BLOCK_LOST,
+                                              .coin = coin,
+                                              .is_error = has_own,
+                                              .happened_at = {1000 * newest->loss.fault_at}});
+}
+
+void problem_find_failed_blocks(struct problem_search *search, enum coin coin)
+{
+    find_rejected(search, coin);
+    find_lost(search, coin);
 }

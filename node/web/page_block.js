@@ -100,7 +100,8 @@ export const block = {
             fillFacts(facts, isKnown ? factsOf(documents.block, context.now()) : []);
             const money = moneyOf(documents.block);
             setLead(outputs, (found ?? pool)?.place === 'orphaned' ?
-                'An orphaned block pays nothing. It would have paid:' : '');
+                'An orphaned block pays nothing. It would have paid:' :
+                (found ?? pool)?.loss ? 'A lost block pays nothing. It would have paid:' : '');
             fillPlace(place, (documents.block.outputs ?? []).map((each) => ({ ...each, money })), {
                 key: (output) => output.script, shownMax: ROWS_SHOWN,
                 empty: 'The payouts are no longer stored.' });

@@ -1,8 +1,9 @@
-// Blocks: luck, the block being mined, blocks found here and blocks of the whole pool.
+// Blocks: luck, the block being mined, blocks found here, blocks of the whole pool, lost blocks.
 import { setText } from './dom.js';
 import { fillPager, makePager, pathAt } from './pager.js';
-import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, makeCard,
-         makeFacts, makeFigures, makeFold, payeeCell, setTitle, showProblem } from './parts.js';
+import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
+         makeCard, makeFacts, makeFigures, makeFold, payeeCell, setTitle,
+         showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, amount, AUX_MONEY, average, bytes, count, counted, difficulty, OWN_MONEY, percent,
          since } from './units.js';
@@ -48,12 +49,13 @@ const WEIGHT_MAX = 4000000;
 
 /**
  * @param {NonNullable<Api['Template']['template']>} template
- * @param {number | null} networkDifficulty
+ * @param {Api['Status']} status
  * @returns {Fact[]}
  */
-function templateRows(template, networkDifficulty) {
+function templateRows(template, { borrowing, network_difficulty: networkDifficulty }) {
     const { coinbase } = template;
-    const contents = template.is_borrowed ?
+    const isEmpty = borrowing.source === 'empty';
+    const contents = isEmpty ? { words: 'none', note: 'an empty block' } : template.is_borrowed ?
         { words: 'chosen by the lender', note: 'this node borrows the template' } :
         { words: count(template.transactions),
           note: !template.has_weight_limit ? `${bytes(template.size)} in all` :
@@ -64,7 +66,7 @@ function templateRows(template, networkDifficulty) {
         { label: 'Difficulty', words: difficulty(networkDifficulty ?? 0),
           note: 'that a share must reach to be a block' },
         { label: 'Value', words: amount(template.value_sats),
-          note: template.is_borrowed ? 'including fees' :
+          note: isEmpty ? 'without fees' : template.is_borrowed ? 'including fees' :
               `including ${amount(template.fees_sats)} in fees` },
         { label: 'Transactions', ...contents },
         { label: 'Coinbase', words: counted(coinbase.outputs, 'output'),
@@ -94,7 +96,7 @@ function poolColumnsOf(money) {
             note: block.is_found_here ? 'at this node' : 'at another node' }) },
         { label: 'State', kind: 'text', cell: fateOf },
         { label: 'Paid', kind: 'number', cell: (block) => (
-            block.place === 'orphaned' ? { main: 'nothing' } :
+            block.place === 'orphaned' || block.loss ? { main: 'nothing' } :
             block.outputs === null ? { main: 'no longer stored' } :
             { main: money.amount(block.value_sats ?? '0'),
               note: `to ${counted(block.outputs.length, 'address', 'addresses')}` +
@@ -117,6 +119,47 @@ function makeAuxPool(root) {
         fillPlace(place, history.blocks.map((block) => ({ ...block, now: context.now() })), {
             key: (block) => block.id, empty: 'None yet.' });
         fillPager(pager, context.places, history.next);
+    };
+}
+
+/**
+ * @param {import('./units.js').Money} money - Of the coin.
+ * @returns {Column<Api['LostBlock'] & Now>[]}
+ */
+function lostColumnsOf(money) {
+    return [
+        { label: 'Block', kind: 'number', cell: (block) => ({
+            main: count(block.height), href: block.finder ? blockLink(block.id) : undefined,
+            note: ago(block.found_at, block.now), noteTime: block.found_at }) },
+        { label: 'Found by', kind: 'wide', isMinor: true, cell: (block) => ({
+            ...(block.finder ? payeeCell(block.finder) : { main: 'unknown' }),
+            note: block.is_found_here ? 'at this node' : 'at another node' }) },
+        { label: 'Cause', kind: 'text', cell: ({ loss, reason, is_fault: isFault }) => ({
+            main: isFault ? 'fault' : loss, tone: isFault ? 'bad' : 'idle',
+            note: lossWords(loss, reason) }) },
+        { label: 'Value', kind: 'number', cell: ({ value_sats: sats }) => ({
+            main: sats === null ? 'unknown' : money.amount(sats) }) },
+    ];
+}
+
+/**
+ * @param {HTMLElement} root
+ * @param {string} id - Of the card.
+ * @param {import('./units.js').Money} money - Of the coin.
+ * @returns {(losses: Pick<Api['Blocks'], 'lost' | 'lost_total'> | null, now: number) => void}
+ */
+function makeLost(root, id, money) {
+    const card = makeCard(id, '', 'These blocks are not in the chain, and pay nothing. Every ' +
+        'pool loses a race now and then. A fault lies with the finder’s node, full node or lender.');
+    const place = makeTablePlace(card.body, 'Lost blocks', lostColumnsOf(money));
+    root.append(card.card);
+    return (losses, now) => {
+        card.card.hidden = !losses?.lost_total;
+        if (!losses?.lost_total)
+            return;
+        setTitle(card, counted(losses.lost_total, `lost ${money.chain()} block`));
+        fillPlace(place, losses.lost.map((block) => ({ ...block, now })), {
+            key: (block) => block.id, empty: '' });
     };
 }
 
@@ -192,6 +235,8 @@ export const blocks = {
         next.body.append(facts);
         root.append(figures, pool.card);
         const showAuxPool = makeAuxPool(root);
+        const showLost = makeLost(root, 'lost-blocks', OWN_MONEY);
+        const showAuxLost = makeLost(root, 'aux-lost-blocks', AUX_MONEY);
         root.append(list.card);
         const showAux = makeAux(root);
         root.append(next.card);
@@ -205,6 +250,8 @@ export const blocks = {
             const now = context.now();
             showAux(documents, context);
             showAuxPool(documents, context);
+            showLost(documents.blocks, now);
+            showAuxLost(documents.blocks?.aux ?? null, now);
             showProblem(list, context.problem(foundAt(context.places)));
             setTitle(pool, `${OWN_MONEY.chain()} blocks of the whole pool`);
             setTitle(list, `${OWN_MONEY.chain()} blocks found here`);
@@ -215,7 +262,7 @@ export const blocks = {
             const template = documents.template?.template ?? null;
             fillFacts(facts, template === null ? [{ label: 'Block', tone: 'idle',
                 words: 'no work yet' }] :
-                templateRows(template, documents.status.network_difficulty));
+                templateRows(template, documents.status));
             showProblem(pool, context.problem(pathAt(HISTORY, context.places, 'pool')));
             if (documents.history !== null) {
                 fillPlace(poolPlace, documents.history.blocks.map((block) => ({ ...block, now })), {

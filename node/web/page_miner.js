@@ -76,7 +76,8 @@ function amountCell(paid) {
     const amount = paid.money.amount(paid.amount_sats);
     if (isPaid(paid))
         return paidCell(paid.money, paid);
-    return paid.place === 'orphaned' ? { main: 'nothing', note: 'orphaned block' } :
+    return paid.place === 'orphaned' || paid.loss ?
+        { main: 'nothing', note: `${paid.place ?? 'lost'} block` } :
         { main: amount, note: paid.is_unconfirmed ? 'unconfirmed' : 'not paid yet' };
 }
 

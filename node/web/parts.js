@@ -282,7 +282,7 @@ export function reversedId(id) {
 /**
  * The state of a block in the documents that have blocks.
  * @typedef {Pick<Api['FoundBlock'], 'confirmations' | 'is_unconfirmed' | 'place' | 'spendable_in_s'> &
- *     Partial<Pick<Api['FoundBlock'], 'fate' | 'reason'>>} Fate
+ *     Partial<Pick<Api['FoundBlock'], 'fate' | 'loss' | 'reason'>>} Fate
  */
 
 /**
@@ -303,6 +303,15 @@ export function paidCell(money, { amount_sats: sats, is_solo: isSolo }) {
              note: [money.worth(sats), isSolo ? 'solo block' : ''].filter(Boolean).join(', ') };
 }
 
+const LOSSES = { race: 'another block came at the same time', unknown: 'replaced by another block',
+                 rejected: 'rejected by the full node', undelivered: 'never reached the chain',
+                 stale: 'mined on an outdated block' };
+
+/** @param {Api['LostBlock']['loss']} loss @param {string | null} [reason] */
+export function lossWords(loss, reason) {
+    return reason ? `${LOSSES[loss]}: ${reason}` : LOSSES[loss];
+}
+
 /** @param {Fate} block @returns {Cell} */
 export function fateOf(block) {
     const deep = counted(block.confirmations, 'confirmation');
@@ -312,7 +321,10 @@ export function fateOf(block) {
         return { main: 'in the chain', tone: 'ok',
                  note: `spendable in ${duration(block.spendable_in_s ?? 0)}` };
     if (block.place === 'orphaned')
-        return { main: 'orphaned', tone: 'bad', note: 'replaced by another block' };
+        return { main: 'orphaned', tone: 'bad', note: lossWords(block.loss ?? 'unknown') };
+    if (block.loss && block.fate !== 'rejected')
+        return { main: 'lost', tone: 'bad',
+                 note: lossWords(block.loss, block.fate === 'accepted' ? null : block.reason) };
     if (block.is_unconfirmed)
         return { main: 'unconfirmed', tone: 'warn', note: block.fate === 'not delivered' ?
             `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no daemon of this node has checked it' };

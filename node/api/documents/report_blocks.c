@@ -3,10 +3,12 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
+#include "node/view/view_daemons.h"
 
-#define LUCK_DOC    "Expected work divided by the credited work; above 1 is lucky; null: unknown."
-#define SHARE_DOC   "Share that proves a block of the auxiliary chain; otherwise missing."
-#define IS_LINK_DOC "True if the share also extends the share-chain as a link."
+#define LUCK_DOC     "Expected work divided by the credited work; above 1 is lucky; null: unknown."
+#define SHARE_DOC    "Share that proves a block of the auxiliary chain; otherwise missing."
+#define FOUND_AT_DOC "When it was found; by another node: the time in the header."
+#define IS_LINK_DOC  "True if the share also extends the share-chain as a link."
 
 static double luck_of(const struct ledger_block *block)
 {
@@ -86,8 +88,7 @@ static const struct column pool_block_columns[] = {
     COLUMN("id", block_row, paid.id, BLOCK_ID, NULL),
     COLUMN("share", block_row, share, ID, SHARE_DOC, .omit = IF_ZERO),
     COLUMN("height", block_row, paid.height, COUNT, NULL),
-    COLUMN("found_at", block_row, found_at, TIME,
-           "When it was found; by another node: the time in the header."),
+    COLUMN("found_at", block_row, found_at, TIME, FOUND_AT_DOC),
     INLINE(block_row, paid.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
     COLUMN("link_height", block_row, paid.link_height, COUNT,
            "Height that its share has, or would have, as a link."),
@@ -107,13 +108,11 @@ static const struct schema pool_block_schema =
 static struct block_row make_pool_block(const struct report_sources *sources,
                                         const struct ledger_block *paid)
 {
-    bool is_found_here = block_is_found_here(paid);
     return (struct block_row){
         .paid = *paid,
         .share = paid->coin == COIN_AUX ? paid->share : (struct hash256){{0}},
-        // The header has the time of the job, which can be half a minute older.
-        .found_at = is_found_here ? paid->find.found_at : (int64_t)paid->time,
-        .is_found_here = is_found_here,
+        .found_at = block_found_at(paid),
+        .is_found_here = block_is_found_here(paid),
         .has_value = paid->outputs_count > 0,
         .maturity = view_maturity(sources->view, paid),
         .luck = luck_of(paid),
@@ -133,11 +132,18 @@ static void put_page_found(struct sink *sink, const void *parent)
         put_found_block(sink, page->block);
 }
 
+static bool is_known_to_pool(const struct ledger_block *block)
+{
+    if (block_is_lost(block) && !block_is_found_here(block))
+        return block->payout_script.size > 0;
+    return block->link_height != 0 &&
+           (block->coin == COIN_AUX ? !block_is_found_here(block) : ledger_is_pool_block(block));
+}
+
 static void put_page_pool(struct sink *sink, const void *parent)
 {
     const struct ledger_block *block = ((const struct block_page *)parent)->block;
-    if (block == NULL || block->link_height == 0 ||
-        (block->coin == COIN_AUX ? block_is_found_here(block) : !ledger_is_pool_block(block)))
+    if (block == NULL || !is_known_to_pool(block))
         return;
     struct block_row row = make_pool_block(sink->context, block);
     SINK_PUT(sink, &row);
@@ -205,15 +211,23 @@ const struct report_document report_block_document = {
 
 // A page of the blocks of one coin that were found here.
 struct found_page {
+    enum coin coin;
+    uint64_t limit;
+    size_t lost_total;
     struct ledger_list blocks;
     size_t total, begin, end; // it is listed from the end
     uint64_t next;
 };
 
 // from: number of the first block; 0: the newest.
-static struct found_page make_found_page(struct ledger_list blocks, uint64_t from, uint64_t limit)
+static struct found_page make_found_page(const struct ledger *ledger, enum coin coin, uint64_t from,
+                                         uint64_t limit)
 {
-    struct found_page page = {.blocks = blocks, .total = blocks.count, .end = blocks.count};
+    struct ledger_list blocks = ledger_found(ledger, coin), all = ledger_blocks(ledger, coin);
+    struct found_page page = {
+        .coin = coin, .limit = limit, .blocks = blocks, .total = blocks.count, .end = blocks.count};
+    for (size_t i = 0; i < all.count; i++)
+        page.lost_total += block_is_lost(all.items[i]) ? 1 : 0;
     while (from != 0 && page.end > 0 && blocks.items[page.end - 1]->find.number > from)
         page.end--;
     page.begin = page.end > limit ? page.end - (size_t)limit : 0;
@@ -275,10 +289,86 @@ static void put_unseen(struct sink *sink, const void *parent)
     free(blocks);
 }
 
+struct lost_row {
+    struct ledger_block block;
+    int64_t found_at;
+    const char *loss;
+    struct view_quote reason;
+    bool is_fault, is_found_here, has_finder, has_value;
+};
+
+static const struct column lost_columns[] = {
+    COLUMN("id", lost_row, block.id, BLOCK_ID, NULL, .head = "hash"),
+    COLUMN("height", lost_row, block.height, COUNT, NULL, .head = "height"),
+    COLUMN("found_at", lost_row, found_at, TIME, FOUND_AT_DOC, .head = "found"),
+    COLUMN("value_sats", lost_row, block.value_sats, SATS,
+           "Value that its coinbase claims; null: unknown.", .null = UNLESS(lost_row, has_value),
+           .head = "COIN"),
+    NESTED("finder", lost_row, block.payout_script, report_payee_schema,
+           "The miner that found it; null: the block has no share.",
+           .null = UNLESS(lost_row, has_finder)),
+    COLUMN("is_found_here", lost_row, is_found_here, BOOL,
+           "True if a miner of this node found it."),
+    COLUMN("loss", lost_row, loss, TEXT,
+           "race: another block came at about the same time; unknown: this node did not watch the "
+           "chain then; rejected: by the daemon of this node; undelivered: it had no rival, and "
+           "still did not reach the chain; stale: it was mined on an outdated block.",
+           .words = REPORT_LOSSES),
+    COLUMN("is_fault", lost_row, is_fault, BOOL, "True unless `loss` is race or unknown."),
+    COLUMN("reason", lost_row, reason.text, TEXT,
+           "Why the daemon or lender has not taken it; null: unknown.", .null = IF_ZERO),
+};
+static const struct schema lost_schema =
+    SCHEMA(lost_row, lost_columns, .name = "LostBlock",
+           .doc = "A block of the pool, of this node or of its borrower that is not in the chain.");
+
+// Races must not push a fault off the page.
+static int compare_losses(const void *a, const void *b)
+{
+    const struct ledger_block *left = *(const struct ledger_block *const *)a;
+    const struct ledger_block *right = *(const struct ledger_block *const *)b;
+    if (block_is_lost_by_fault(left) != block_is_lost_by_fault(right))
+        return block_is_lost_by_fault(left) ? -1 : 1;
+    if (block_found_at(left) != block_found_at(right))
+        return block_found_at(left) > block_found_at(right) ? -1 : 1;
+    return hash_compare(&left->id, &right->id);
+}
+
+static void put_lost(struct sink *sink, const void *parent)
+{
+    const struct found_page *page = parent;
+    size_t count;
+    const struct ledger_block **blocks =
+        select_blocks(sink->context, page->coin, block_is_lost, &count);
+    if (count > 0)
+        qsort(blocks, count, sizeof(struct ledger_block *), compare_losses);
+    for (size_t i = 0; i < count && i < page->limit; i++) {
+        const struct ledger_block *block = blocks[i];
+        struct lost_row row = {.block = *block,
+                               .found_at = block_found_at(block),
+                               .loss = block_loss_text(block->loss.verdict),
+                               .reason = view_quote(block_loss_reason(block)),
+                               .is_fault = block_is_lost_by_fault(block),
+                               .is_found_here = block_is_found_here(block),
+                               .has_finder = block->payout_script.size > 0,
+                               .has_value = block->value_sats > 0};
+        SINK_PUT(sink, &row);
+    }
+    free(blocks);
+}
+
+static const struct column losses_columns[] = {
+    COLUMN("lost_total", found_page, lost_total, COUNT, "Lost blocks that this node remembers."),
+    LIST("lost", put_lost, lost_schema,
+         "Up to `limit` of them, whichever node found them: faults first, then the newest first."),
+};
+static const struct schema losses_schema = SCHEMA(found_page, losses_columns);
+
 static const struct column own_columns[] = {
     COLUMN("total", found_page, total, COUNT, "Blocks that miners of this node have found."),
     LIST("blocks", put_found_blocks, found_schema, "The newest first."),
     COLUMN_NEXT(found_page, next),
+    INLINE_SELF(found_page, losses_schema),
 };
 static const struct schema own_schema = SCHEMA(found_page, own_columns);
 
@@ -290,6 +380,7 @@ static const struct column aux_columns[] = {
     LIST("unseen", put_unseen, unseen_schema,
          "Payout addresses whose shares prove blocks that the auxiliary daemon of this node never "
          "received."),
+    INLINE_SELF(found_page, losses_schema),
 };
 static const struct schema aux_schema = SCHEMA(found_page, aux_columns);
 
@@ -311,10 +402,10 @@ static void put_blocks(const struct report_sources *sources, struct report_call 
 {
     uint64_t limit = report_number(call, "limit");
     struct blocks_row row = {
-        .own = make_found_page(ledger_found(sources->books->ledger, COIN_OWN),
-                               report_number(call, "from"), limit),
-        .aux = make_found_page(ledger_found(sources->books->ledger, COIN_AUX),
-                               report_number(call, "aux_from"), limit),
+        .own =
+            make_found_page(sources->books->ledger, COIN_OWN, report_number(call, "from"), limit),
+        .aux = make_found_page(sources->books->ledger, COIN_AUX, report_number(call, "aux_from"),
+                               limit),
         .has_aux = sources->pool->aux_chain != NULL,
     };
     SINK_PUT(sink, &row);
@@ -329,7 +420,7 @@ static const struct api_parameter blocks_parameters[] = {
 const struct report_document report_blocks_document = {
     .route = {.name = "blocks",
               .path = "blocks",
-              .summary = "Blocks found by miners of this node, the newest first.",
+              .summary = "Blocks found by miners of this node, the newest first, and lost blocks.",
               API_PARAMETERS(blocks_parameters),
               .schema = &blocks_schema},
     .life_ms = 250,

@@ -178,5 +178,8 @@ static const struct column maturity_columns[] = {
            "Expected seconds until the coins of the block can be spent; null: unknown.",
            .null = IF_NEGATIVE, .ref = "SpendableIn"),
     COLUMN_IS_UNCONFIRMED(view_maturity, is_unconfirmed),
+    COLUMN("loss", view_maturity, loss, TEXT,
+           "Why the block pays nothing (see LostBlock); null: it is not lost.", .null = IF_UNSET,
+           .words = REPORT_LOSSES, .ref = "Loss"),
 };
 const struct schema report_maturity_schema = SCHEMA(view_maturity, maturity_columns);

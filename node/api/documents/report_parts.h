@@ -74,6 +74,7 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
 #define COLUMN_IDLE(word, row, counts, state, whose) \
     COLUMN("workers_" word, row, counts.of[state], COUNT, \
            "Workers in the state " word " (see Worker)" whose ".")
+#define REPORT_LOSSES "race unknown rejected undelivered stale"
 // The column "place" of a block.
 #define COLUMN_BLOCK_STATE(row, member) \
     COLUMN("place", row, member, TEXT, \

@@ -154,7 +154,7 @@ static void write_daemons(const struct backend_view *view, struct metrics_text *
 
 // Found blocks of one coin by fate, and accepted ones by state.
 static void write_blocks(const struct report_sources *sources, enum coin coin,
-                         const char *const metrics[2][2], struct metrics_text *text)
+                         const char *const metrics[3][2], struct metrics_text *text)
 {
     // Blocks without an answer follow after the fates.
     static const char *const fates[] = {
@@ -182,6 +182,13 @@ static void write_blocks(const struct report_sources *sources, enum coin coin,
     metrics_begin(text, metrics[1][0], metrics[1][1], "place");
     for (unsigned i = 0; i <= BLOCK_PENDING; i++)
         metrics_add(text, states[i], by_state[i]);
+    unsigned by_loss[LOSS_STALE + 1] = {0};
+    blocks = ledger_blocks(sources->books->ledger, coin);
+    for (size_t i = 0; i < blocks.count; i++)
+        by_loss[blocks.items[i]->loss.verdict]++;
+    metrics_begin(text, metrics[2][0], metrics[2][1], "loss");
+    for (enum block_loss loss = LOSS_UNKNOWN; loss <= LOSS_STALE; loss++)
+        metrics_add(text, block_loss_text(loss), by_loss[loss]);
 }
 
 // `metrics` has name and help of the state, the age and the answers.
@@ -204,10 +211,11 @@ static void write_self_check(const struct report_sources *sources, enum coin coi
 
 static void write_work(const struct meter *meter, struct metrics_text *text)
 {
-    static const char *const metrics[2][2] = {
+    static const char *const metrics[3][2] = {
         {"shoal_blocks",
          "Blocks found by this node's miners by the daemons' answer; open: no answer yet."},
-        {"shoal_blocks_placed", "Accepted blocks by their current place in the coin's chain."}};
+        {"shoal_blocks_placed", "Accepted blocks by their current place in the coin's chain."},
+        {"shoal_blocks_lost", "Lost blocks of the whole pool by their cause."}};
     static const char *const checks[3][2] = {
         {"shoal_self_check", "1 for the state of the self-check, 0 for the others."},
         {"shoal_self_check_age_seconds", "Time since its last result; NaN before the first."},
@@ -223,10 +231,10 @@ static void write_work(const struct meter *meter, struct metrics_text *text)
 // Only in pools with an auxiliary chain.
 static void write_aux(const struct report_sources *sources, struct metrics_text *text)
 {
-    static const char *const metrics[2][2] = {
+    static const char *const metrics[3][2] = {
         {"shoal_aux_blocks", "The same by the daemons' answer; open: no answer yet."},
-        {"shoal_aux_blocks_placed",
-         "Accepted ones by their current place in the auxiliary chain."}};
+        {"shoal_aux_blocks_placed", "Accepted ones by their current place in the auxiliary chain."},
+        {"shoal_aux_blocks_lost", "Lost auxiliary blocks of the whole pool by their cause."}};
     static const char *const checks[3][2] = {
         {"shoal_aux_self_check", "1 for the state of the auxiliary chain's self-check."},
         {"shoal_aux_self_check_age_seconds", "Time since its last result; NaN before the first."},

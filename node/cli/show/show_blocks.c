@@ -8,7 +8,7 @@ static struct show_text block_state(struct json_value block)
 {
     struct show_text fate = show_get_text(block, "fate"),
                      chain_state = show_get_text(block, "place"), state;
-    struct show_text reason = show_get_text(block, "reason");
+    struct show_text reason = show_get_text(block, "reason"), loss = show_get_text(block, "loss");
     if (strcmp(chain_state.value, "in_chain") == 0)
         return show_get_depth(block, show_get_count(block, "confirmations", "confirmation").value);
     if (show_get_bool(block, "is_unconfirmed"))
@@ -16,6 +16,8 @@ static struct show_text block_state(struct json_value block)
                  fate.value[0] != '\0' ? ", " : "", fate.value);
     else if (chain_state.value[0] != '\0')
         snprintf(state.value, sizeof(state.value), "%.100s", chain_state.value);
+    else if (loss.value[0] != '\0' && strcmp(loss.value, fate.value) != 0)
+        snprintf(state.value, sizeof(state.value), "lost: %.100s", loss.value);
     else if (fate.value[0] != '\0')
         snprintf(state.value, sizeof(state.value), "%.100s%s%.100s", fate.value,
                  reason.value[0] != '\0' ? ": " : "", reason.value);
@@ -62,6 +64,46 @@ struct text_table *show_blocks_table(struct json_value document, bool is_aux, co
     return show_list_table(show_schema("blocks", "blocks"), blocks_layout, &rows);
 }
 
+static void add_loss(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    struct show_text reason = show_get_text(row, "reason");
+    text_table_add_format(table, "%s%s%s%s", show_get_bool(row, "is_fault") ? "fault, " : "",
+                          show_get_text(row, "loss").value, reason.value[0] != '\0' ? ": " : "",
+                          reason.value);
+}
+
+static void add_finder(struct text_table *table, struct json_value row,
+                       const struct show_rows *rows)
+{
+    (void)rows;
+    struct json_value finder = json_get(row, "finder");
+    text_table_add(table, json_is_object(finder) ? show_get_payee(finder).value : "-");
+}
+
+static const struct show_cell lost_layout[] = {
+    {.member = "height"},
+    {.member = "found_at"},
+    {.member = "value_sats"},
+    {.member = "loss", .head = "cause", .add = add_loss},
+    {.member = "finder", .fit = "~=", .head = "by", .add = add_finder},
+    {.member = "id", .fit = "="},
+    {.member = NULL},
+};
+
+static void show_lost(struct json_value document, bool is_aux, struct show_out *out)
+{
+    struct json_value of_coin = is_aux ? json_get(document, "aux") : document;
+    struct show_rows rows = {.list = json_get(of_coin, "lost"),
+                             .now = show_get_number(document, "now"),
+                             .coin = is_aux ? out->aux_coin : out->coin};
+    if (!json_exists(json_first(rows.list)))
+        return;
+    write_format(out->text, "\nLost blocks of the whole pool (%" PRId64 "):\n",
+                 show_get_number(of_coin, "lost_total"));
+    show_table(out, show_list_table(show_schema("blocks", "lost"), lost_layout, &rows), NULL);
+}
+
 void show_blocks(struct json_value document, struct show_out *out)
 {
     // Rows may be wider than the terminal, so that the whole hash can be copied.
@@ -69,6 +111,7 @@ void show_blocks(struct json_value document, struct show_out *out)
     whole.width = 0;
     show_table(&whole, show_blocks_table(document, false, out->coin), "No blocks found yet.\n");
     show_more(out, document, "blocks", "older");
+    show_lost(document, false, &whole);
     struct json_value aux = json_get(document, "aux");
     if (!json_is_object(aux))
         return;
@@ -80,6 +123,7 @@ void show_blocks(struct json_value document, struct show_out *out)
         show_line(out, "never seen", "%s found by %s: not received by this node's %s daemon",
                   show_get_count(v, "blocks", "block").value, show_get_payee(v).value,
                   out->aux_name);
+    show_lost(document, true, &whole);
 }
 
 // The addresses of the other chain beside that of a payee.
