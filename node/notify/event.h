@@ -22,6 +22,7 @@ struct notify_fact {
     int64_t height;
     uint64_t links_left; // of the old share-chain
     bool is_solo;        // a block that pays its miner alone
+    const char *loss;    // a constant sentence on why a block pays nothing
     char coin[12];
     struct script aux_script; // what a payment of the auxiliary chain went to
     bool is_repeated;         // that payment was listed for another miner; totals leave it out

@@ -248,7 +248,7 @@ static const char *good_news_of(enum problem_kind kind)
     case PROBLEM_BLOCK_REJECTED:
         return "A day has passed without a rejected block";
     case PROBLEM_BLOCK_LOST:
-        return "A day has passed without a lost block";
+        return "No block of the last day is lost by a fault";
     case PROBLEM_DAEMON_REFUSES:
     case PROBLEM_SHARE_REFUSED:
         return "The self-check passes again";
@@ -295,6 +295,11 @@ static void write_solved(const struct draft *draft)
     if (kind == PROBLEM_BLOCK_REJECTED)
         draft_text(draft, "The node no longer shows \"%.*s\". A rejected block pays nothing.", size,
                    event->text);
+    else if (kind == PROBLEM_BLOCK_LOST)
+        draft_text(
+            draft,
+            "The node no longer shows \"%.*s\". The Blocks page lists the blocks that remain lost.",
+            size, event->text);
     else
         draft_text(draft, "The problem \"%.*s\" lasted %s.", size, event->text, duration);
 }
@@ -340,7 +345,7 @@ static void write_block(const struct draft *draft)
 // Only the operator can add a daemon, so the owner of an address gets no such advice.
 static void write_unconfirmed(const struct draft *draft)
 {
-    draft_text(draft, "The node borrows its templates, and has no coin daemon to confirm this.");
+    draft_text(draft, "The node has no coin daemon to confirm this.");
     if (draft->message->address[0] == '\0')
         draft_text(draft, " Add one, or let it finish its sync.");
 }
@@ -359,6 +364,25 @@ static void write_unconfirmed_block(const struct draft *draft)
         draft_text(draft, "Together they are worth %s. ", amount);
     }
     write_unconfirmed(draft);
+}
+
+static void write_lost_block(const struct draft *draft)
+{
+    char name[DRAFT_NAME_SIZE], amount[UNITS_TEXT_SIZE + 12];
+    const struct notify_fact *last = draft->facts[draft->count - 1];
+    draft_worker_name(draft, last, name);
+    write_coins(draft_sats(draft), last->coin, amount);
+    if (draft->count == 1) {
+        draft_title(draft, "Block lost");
+        draft_text(draft, "Block %" PRId64 " of %s, worth %s, pays nothing.", last->height, name,
+                   amount);
+    } else {
+        draft_title(draft, "%zu blocks lost", draft->count);
+        draft_text(draft, "They were worth %s, and pay nothing. The last is block %" PRId64 ".",
+                   amount, last->height);
+    }
+    if (last->loss != NULL)
+        draft_text(draft, " %s", last->loss);
 }
 
 static const struct script *paid_script(const struct notify_fact *fact)
@@ -413,6 +437,12 @@ static void write_unconfirmed_payment(const struct draft *draft)
 {
     write_paid(draft, "Unconfirmed payment");
     write_unconfirmed(draft);
+}
+
+static void write_lost_payment(const struct draft *draft)
+{
+    write_paid(draft, "Payment lost");
+    draft_text(draft, "It was reported earlier, but its block is not in the chain.");
 }
 
 static void write_best_share(const struct draft *draft)
@@ -526,6 +556,9 @@ static const struct notify_kind kinds[] = {
     {"payment", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_payment},
     {"unconfirmed_block", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_unconfirmed_block},
     {"unconfirmed_payment", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_unconfirmed_payment},
+    // A lost race is no trouble. A fault has a message of the kind "problem", too.
+    {"lost_block", NOTIFY_INFO, NOTIFY_OF_COINS, .write = write_lost_block},
+    {"lost_payment", NOTIFY_INFO, NOTIFY_OF_COINS, .write = write_lost_payment},
     {"best_share", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_best_share},
     {"summary", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_summary},
     {"test", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_test},

@@ -5,6 +5,7 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
+#include "node/notify/open_news.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_news.h"
@@ -43,6 +44,8 @@ struct coin_progress {
     bool is_borrowing;
     int64_t unconfirmed_mark;
     struct mono_time unconfirmed_from;
+    struct open_news open;
+    struct mono_time losses_from;
 };
 
 struct watch_money {
@@ -60,6 +63,7 @@ struct money_check {
     struct watch_money *watch;
     struct facts facts, unconfirmed;
     const struct look *look;
+    enum coin coin; // whose news is visited
 };
 
 struct watch_money *watch_money_new(const struct env *env, notify_happened *happened, void *context)
@@ -116,11 +120,10 @@ static void notify(struct money_check *check, struct facts *facts, const char *k
     *facts = (struct facts){.items = NULL};
 }
 
-static void see_payment(void *context, const struct view_news *payment)
+static void add_news(struct facts *facts, const struct view_news *payment)
 {
-    struct money_check *check = context;
-    struct notify_fact *fact =
-        add_fact(payment->is_unconfirmed ? &check->unconfirmed : &check->facts, payment->payout);
+    struct notify_fact *fact = add_fact(facts, payment->payout);
+    fact->loss = payment->loss;
     fact->sats = payment->sats;
     fact->height = payment->height;
     fact->is_solo = payment->is_solo;
@@ -129,6 +132,20 @@ static void see_payment(void *context, const struct view_news *payment)
         fact->aux_script = *payment->aux_script;
     snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
     snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
+}
+
+static struct open_block *follow(const struct money_check *check, const struct view_news *news)
+{
+    check->watch->has_changed = true;
+    return open_news_get(&check->watch->progress[check->coin].open, &news->id);
+}
+
+static void see_payment(void *context, const struct view_news *payment)
+{
+    struct money_check *check = context;
+    add_news(payment->is_unconfirmed ? &check->unconfirmed : &check->facts, payment);
+    if (payment->user == NULL)
+        follow(check, payment)->is_payment_reported = true;
 }
 
 static void look_for_payments(struct money_check *check, enum coin coin)
@@ -203,6 +220,56 @@ static void look_for_blocks(struct money_check *check, enum coin coin)
     notify(check, &check->unconfirmed, "unconfirmed_block");
 }
 
+static void see_find(void *context, const struct view_news *block)
+{
+    follow(context, block)->is_found_here = true;
+}
+
+// The blocks that were lost before the first look are history.
+static void follow_finds(struct money_check *check, enum coin coin)
+{
+    struct open_news *open = &check->watch->progress[coin].open;
+    uint64_t after = open->has_begun ? open->find_number : UINT64_MAX;
+    open->find_number = view_each_find(check->look->view, coin, after, see_find, check);
+    check->watch->has_changed |= !open->has_begun;
+    open->has_begun = true;
+}
+
+struct loss_check {
+    const struct open_block *block;
+    struct facts blocks, payments;
+};
+
+static void see_loss(void *context, const struct view_news *news)
+{
+    struct loss_check *lost = context;
+    if (news->user != NULL && lost->block->is_found_here)
+        add_news(&lost->blocks, news);
+    if (news->user == NULL && lost->block->is_payment_reported)
+        add_news(&lost->payments, news);
+}
+
+static void look_for_losses(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->watch->progress[coin];
+    struct open_news *open = &progress->open;
+    struct loss_check lost = {.block = NULL};
+    size_t kept = 0;
+    if (!mono_is_due(progress->losses_from, check->look->now))
+        return;
+    for (size_t i = 0; i < open->count; i++) {
+        lost.block = &open->blocks[i];
+        if (!view_block_outcome(check->look->view, coin, &lost.block->id, see_loss, &lost))
+            open->blocks[kept++] = *lost.block;
+    }
+    check->watch->has_changed |= kept < open->count;
+    open->count = kept;
+    if (lost.blocks.count + lost.payments.count > 0)
+        progress->losses_from = mono_after(check->look->now.mono, PAUSE_MS);
+    notify(check, &lost.blocks, "lost_block");
+    notify(check, &lost.payments, "lost_payment");
+}
+
 static void see_best(void *context, const struct view_miner *miner)
 {
     struct money_check *check = context;
@@ -266,6 +333,9 @@ void watch_money_look(struct watch_money *watch, const struct look *look, int64_
     struct money_check check = {.watch = watch, .look = look};
     watch->look++;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        check.coin = coin;
+        follow_finds(&check, coin);
+        look_for_losses(&check, coin);
         look_for_unconfirmed(&check, coin);
         if (!watch->progress[coin].has_begun) {
             begin(&check, coin);
@@ -345,4 +415,10 @@ void watch_money_load(struct watch_money *watch, struct codec *codec)
         saved.key = payee->key;
         *payee = saved;
     }
+}
+
+void watch_money_open_fields(struct codec *codec, struct watch_money *watch)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        open_news_fields(codec, &watch->progress[coin].open);
 }

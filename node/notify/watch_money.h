@@ -18,5 +18,7 @@ void watch_money_look(struct watch_money *watch, const struct look *look, int64_
 bool watch_money_has_changed(struct watch_money *watch);
 void watch_money_save(struct watch_money *watch, struct codec *codec);
 void watch_money_load(struct watch_money *watch, struct codec *codec);
+// The blocks whose loss would be news. They end the saved state, as earlier releases lack them.
+void watch_money_open_fields(struct codec *codec, struct watch_money *watch);
 
 #endif

@@ -66,6 +66,7 @@ bool watches_save(struct watches *watches, struct buffer *out)
     watch_node_save(&watches->node, &codec);
     watch_money_save(watches->money, &codec);
     watch_workers_save(watches->workers, &codec);
+    watch_money_open_fields(&codec, watches->money);
     return codec_is_ok(&codec);
 }
 
@@ -79,4 +80,6 @@ void watches_load(struct watches *watches, const void *record, size_t size, stru
     watch_node_load(&watches->node, &codec, now);
     watch_money_load(watches->money, &codec);
     watch_workers_load(watches->workers, &codec, version == VERSION_WITH_BITS, now);
+    if (codec_has_more(&codec))
+        watch_money_open_fields(&codec, watches->money);
 }

@@ -172,6 +172,24 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
                                          : -1;
 }
 
+// A farm loses no blocks; tests/world/scenes/lost_blocks_test.c does.
+uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
+                        view_news_visit *visit, void *context)
+{
+    return view_each_new_block(view, coin, after, visit, context);
+}
+
+bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,
+                        view_news_visit *visit, void *context)
+{
+    (void)view;
+    (void)coin;
+    (void)id;
+    (void)visit;
+    (void)context;
+    return false;
+}
+
 uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
                              view_news_visit *visit, void *context)
 {

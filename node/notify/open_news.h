@@ -1,0 +1,29 @@
+// The blocks of one coin whose loss would be news: those found here, and those whose payments were
+// reported. watch_money.c follows each until it is mature or lost.
+#ifndef SHOAL_NODE_NOTIFY_OPEN_NEWS_H
+#define SHOAL_NODE_NOTIFY_OPEN_NEWS_H
+
+#include "node/base/codec.h"
+#include "node/base/hash.h"
+
+// No block becomes mature without a daemon. The oldest then gives way, which is the deepest.
+#define OPEN_NEWS_MAX 512
+
+struct open_block {
+    struct hash256 id;
+    bool is_found_here, is_payment_reported;
+};
+
+// A zeroed struct is empty.
+struct open_news {
+    bool has_begun;
+    uint64_t find_number;                    // of the last find that was considered
+    struct open_block blocks[OPEN_NEWS_MAX]; // oldest first
+    size_t count;
+};
+
+// The entry of this block, which is added if there is none.
+struct open_block *open_news_get(struct open_news *news, const struct hash256 *id);
+void open_news_fields(struct codec *codec, struct open_news *news);
+
+#endif
