@@ -90,6 +90,7 @@ void blocks_resume(struct node_blocks *blocks)
     if (ledger == NULL || blocks->daemons->backend == NULL)
         return;
     chain_reader_restart(&blocks->reader);
+    blocks_handed_resume(&blocks->handed);
     struct ledger_list found = ledger_found(ledger, blocks->coin);
     for (size_t i = 0; i < found.count; i++) {
         if (found.items[i]->find.is_kept && !block_is_taken(found.items[i]))
@@ -116,6 +117,28 @@ static void set_fate(struct node_blocks *blocks, struct ledger_block *block, enu
     ledger_save_fate(blocks->books->ledger, block);
 }
 
+static void note_peer_result(struct node_blocks *blocks, const struct block_report *report)
+{
+    const struct kept_block *handed = blocks_handed_find(&blocks->handed, &report->hash);
+    // A solo block has no share that would bring it into the ledger.
+    if (handed != NULL && !handed->is_taken && report->fate == BLOCK_REJECTED) {
+        ledger_add(blocks->books->ledger, &(struct ledger_block){.coin = blocks->coin,
+                                                                 .id = handed->id,
+                                                                 .height = handed->height,
+                                                                 .time = handed->time,
+                                                                 .loss.signs = SIGN_HANDED});
+        blocks->has_rejection = true;
+    }
+    ledger_note_report(blocks->books->ledger, blocks->coin, report);
+}
+
+bool blocks_take_rejection(struct node_blocks *blocks)
+{
+    bool has_rejection = blocks->has_rejection;
+    blocks->has_rejection = false;
+    return has_rejection;
+}
+
 void blocks_result(void *context, const struct block_report *report)
 {
     struct node_blocks *blocks = context;
@@ -129,6 +152,9 @@ void blocks_result(void *context, const struct block_report *report)
               LOG_TEXT("chain", chain_reader_name(&blocks->reader)), LOG_TEXT("hash", hash),
               LOG_U64("daemon", report->daemon + 1),
               LOG_TEXT("fate", block_fate_text(report->fate)), LOG_TEXT("reason", report->reason));
+    if (!is_ours)
+        note_peer_result(blocks, report);
+    blocks_handed_result(&blocks->handed, report);
     if (!is_ours)
         return;
     struct block_find *find = &block->find;
@@ -203,6 +229,13 @@ static void on_checked(void *context, struct ledger_block *block, enum block_sta
         offer_again(blocks, block, OFFER_DUE_MISSING);
 }
 
+// The timer only causes a turn of the loop.
+static void on_timer(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+}
+
 void blocks_open(struct node_blocks *blocks)
 {
     blocks->reader = (struct chain_reader){.core = blocks->core,
@@ -212,11 +245,14 @@ void blocks_open(struct node_blocks *blocks)
                                            .checked = on_checked,
                                            .context = blocks};
     chain_reader_open(&blocks->reader);
+    blocks->handed.daemons = blocks->daemons;
+    blocks->timer = net_timer_new(blocks->core->loop, on_timer, NULL);
 }
 
 void blocks_close(struct node_blocks *blocks)
 {
     chain_reader_close(&blocks->reader);
+    net_timer_free(blocks->timer);
 }
 
 void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now now)
@@ -224,4 +260,22 @@ void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now no
     if (blocks->has_due && blocks->daemons->backend != NULL)
         offer_due(blocks);
     chain_reader_turn_ended(&blocks->reader, is_synced, now);
+    const struct ledger *ledger = blocks->books->ledger;
+    if (ledger_has_tip(ledger, blocks->coin))
+        blocks_handed_follow(&blocks->handed, ledger_tip_height(ledger, blocks->coin), now);
+}
+
+void blocks_find_losses(struct node_blocks *blocks, const struct block_template *in_work,
+                        struct now now)
+{
+    const struct node_daemons *daemons = blocks->daemons;
+    bool has_daemon = daemons->backend != NULL && !daemons_fail(daemons);
+    struct ledger_sight sight = {.is_daemon_behind = has_daemon && daemons->lag.state == LAG_BEHIND,
+                                 .is_borrowing = block_template_is_borrowed(in_work)};
+    if (has_daemon && !sight.is_daemon_behind)
+        sight.block_template = watch_template(daemons->backend);
+    if (sight.block_template == NULL && sight.is_borrowing)
+        sight.block_template = in_work;
+    net_timer_start(blocks->timer,
+                    ledger_find_losses(blocks->books->ledger, blocks->coin, &sight, now));
 }

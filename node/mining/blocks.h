@@ -15,10 +15,14 @@
 // If the read of the bytes is late, it is repeated at each turn of the loop.
 //
 // A block on a borrowed template has no bytes here. Its fate is "accepted" or "unreachable", as the
-// borrower reports it.
+// borrower reports it. At the lender, blocks_handed.h keeps it.
+//
+// The ledger decides which blocks are lost. For that it also gets the daemons' results for the
+// blocks of peers.
 #ifndef SHOAL_NODE_MINING_BLOCKS_H
 #define SHOAL_NODE_MINING_BLOCKS_H
 
+#include "node/mining/blocks_handed.h"
 #include "node/mining/chain_reader.h"
 
 struct stopwatch;
@@ -32,8 +36,11 @@ struct node_blocks {
     const struct node_daemons *daemons; // of the same coin
     enum coin coin;
     // State
-    bool has_due; // at least one offer waits for the disk
+    bool has_due;       // at least one offer waits for the disk
+    bool has_rejection; // for blocks_take_rejection
     struct chain_reader reader;
+    struct blocks_handed handed;
+    struct net_timer *timer; // for the next verdict on a lost block
 };
 
 void blocks_open(struct node_blocks *blocks);
@@ -56,6 +63,11 @@ void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
 void blocks_resume(struct node_blocks *blocks);
 // Call at the end of each turn of the loop. is_synced: the share-chain has the pool's shares.
 void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now now);
+// Call after it. in_work: the coin's template that miners work on; NULL: none.
+void blocks_find_losses(struct node_blocks *blocks, const struct block_template *in_work,
+                        struct now now);
+// True once after a daemon has rejected a borrower's block, which has a template of this node.
+bool blocks_take_rejection(struct node_blocks *blocks);
 // Records the result of a block that was handed over, unless the own daemon's chain has it.
 // failure: why it was not delivered; NULL if the lender reports that it has submitted the block.
 void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id,

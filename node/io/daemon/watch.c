@@ -18,12 +18,18 @@
 
 _Static_assert(WATCH_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the anchor fits, too");
 
-bool watch_tip(const struct backend *backend, struct watch_tip *tip)
+const struct block_template *watch_template(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;
-    if (backend->active == NO_DAEMON || templates->current == NULL || templates->is_doubted)
+    return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
+}
+
+bool watch_tip(const struct backend *backend, struct watch_tip *tip)
+{
+    const struct block_template *current = watch_template(backend);
+    if (current == NULL)
         return false;
-    *tip = (struct watch_tip){templates->current->prev, templates->current->height - 1};
+    *tip = (struct watch_tip){current->prev, current->height - 1};
     return true;
 }
 

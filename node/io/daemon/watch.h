@@ -33,8 +33,9 @@ struct watch_events {
     void (*block_arrived)(void *context, const uint8_t *bytes, size_t size, const char *error);
 };
 
-// The block that the current template builds on. False while no daemon works, or if the template
-// may be of another chain.
+// The current template. NULL while no daemon works, or if the template may be of another chain.
+const struct block_template *watch_template(const struct backend *backend);
+// The block that it builds on; false without one.
 bool watch_tip(const struct backend *backend, struct watch_tip *tip);
 bool watch_is_busy(const struct backend *backend);
 // These need a tip and a backend that is not busy. count: 1 to WATCH_QUESTIONS_MAX.
