@@ -124,9 +124,9 @@ static const struct config_row rows[] = {
     DAEMON_ROWS("aux-daemon", "aux", aux_daemon, CONFIG_AUX_DAEMONS),
     {"aux-required", "aux", CONFIG_SWITCH, FIELD(aux_required), "1", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
-     .help = "Disconnect miners with a Dogecoin address while the Dogecoin daemons have had "
-             "no template for ten minutes, so that the miners fail over. 0: they continue and earn "
-             "the pool's own coin only",
+     .help = "Miners with a Dogecoin address leave while your Dogecoin daemons have had no "
+             "template for ten minutes: they get a fall-back pool, or are disconnected and fail "
+             "over. 0: they continue and earn the pool's own coin only",
      .reload = CONFIG_AT_ONCE},
     {"borrow-templates", "", CONFIG_SWITCH, FIELD(borrow_templates), "0", NO_RANGE,
      .value_name = "0|1", .range = "0 or 1",

@@ -112,7 +112,14 @@ static bool is_awaited(const struct coin_facts *facts)
     return facts->daemon == DAEMON_OFFER_STARTING || facts->daemon == DAEMON_OFFER_LATE;
 }
 
-static bool is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin)
+// Miners that have left stay away for minutes, so the peers get their seconds first.
+static bool awaits_peers(const struct coin_facts *facts)
+{
+    return facts->peers == PEERS_OFFER_UNTRIED;
+}
+
+bool work_plan_is_behind(const struct work_facts *facts, const struct work_plan *plan,
+                         enum coin coin)
 {
     return facts->coins[coin].daemon == DAEMON_OFFER_BEHIND &&
            plan->coins[coin].source == WORK_SOURCE_DAEMON;
@@ -158,9 +165,9 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
     plan->jobs = facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
-    if (is_behind(facts, plan, COIN_OWN)) {
+    if (work_plan_is_behind(facts, plan, COIN_OWN)) {
         plan->reason = REASON_BEHIND;
-        plan->is_lasting = true;
+        plan->is_lasting = !awaits_peers(&facts->coins[COIN_OWN]);
         return prefer_pool(facts);
     }
     if (plan->jobs == WORK_JOBS_SOLO) {
@@ -179,16 +186,17 @@ static void choose_for_both_coins(const struct work_facts *facts, struct work_pl
 {
     bool is_missing = !plan->coins[COIN_AUX].is_mined;
     if (!facts->is_aux_required || plan->jobs == WORK_JOBS_NONE ||
-        (!is_missing && !is_behind(facts, plan, COIN_AUX)))
+        (!is_missing && !work_plan_is_behind(facts, plan, COIN_AUX)))
         return;
     plan->supply[STRATUM_BOTH_COINS] = is_missing ? leave(facts) : prefer_pool(facts);
     if (plan->supply[STRATUM_ONE_COIN] != SUPPLY_OWN || plan->reason == REASON_BEHIND)
         return;
     plan->reason = is_missing ? REASON_NO_AUX : REASON_AUX_BEHIND;
-    plan->is_lasting = !is_awaited(&facts->coins[COIN_AUX]);
+    plan->is_lasting =
+        !is_awaited(&facts->coins[COIN_AUX]) && !awaits_peers(&facts->coins[COIN_AUX]);
 }
 
-static const char *text_of(enum work_reason reason, const struct work_facts *facts)
+const char *work_reason_text(enum work_reason reason, const struct work_facts *facts)
 {
     if (reasons[reason].text != NULL)
         return reasons[reason].text;
@@ -204,7 +212,7 @@ struct work_plan work_choose(const struct work_facts *facts)
         plan.coins[coin] = choose_coin(&facts->coins[coin]);
     plan.supply[STRATUM_ONE_COIN] = plan.supply[STRATUM_BOTH_COINS] = choose_jobs(facts, &plan);
     choose_for_both_coins(facts, &plan);
-    plan.text = text_of(plan.reason, facts);
+    plan.text = work_reason_text(plan.reason, facts);
     return plan;
 }
 

@@ -107,9 +107,13 @@ struct work_plan {
 };
 
 struct work_plan work_choose(const struct work_facts *facts);
+// True if the source of this coin is a daemon that is behind.
+bool work_plan_is_behind(const struct work_facts *facts, const struct work_plan *plan,
+                         enum coin coin);
 // True if the miners get the same under both plans, at the same time.
 bool work_plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.
 const char *work_reason_code(enum work_reason reason);
+const char *work_reason_text(enum work_reason reason, const struct work_facts *facts);
 
 #endif

@@ -29,7 +29,10 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
     daemons->active = daemons->warning = daemons->notice = NULL;
     backend_get_view(backend_of(view, coin), &daemons->backend);
     for (size_t i = 0; i < daemons->backend.daemons_count; i++) {
-        const struct daemon_view *daemon = &daemons->backend.daemons[i];
+        struct daemon_view *daemon = &daemons->backend.daemons[i];
+        if (daemon->is_active && view->mining->work.facts.coins[coin].daemon == DAEMON_OFFER_BEHIND)
+            error_set(&daemon->error,
+                      "it does not get new blocks: check its peers and its version");
         if (daemon->is_active)
             daemons->active = daemon->url;
         if (daemons->warning == NULL && error_is_set(&daemon->warning))

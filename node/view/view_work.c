@@ -8,6 +8,7 @@
 #include "node/coin/pow/target.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_chain.h"
+#include "node/view/view_choice.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_state.h"
 
@@ -161,18 +162,20 @@ static double expected_s(const struct view *view, uint32_t bits)
     return work > 0 ? work / view_forecast_hashrate(view) : NAN;
 }
 
-static bool are_failing(const struct view *view, enum coin coin)
+static bool is_outdated(const struct view *view, enum coin coin)
 {
     struct view_daemons daemons;
     view_daemons(view, coin, &daemons);
-    return daemons.backend.is_failing && !view_is_borrowing(view, coin);
+    const struct node_work *work = &view->mining->work;
+    return work_plan_is_behind(&work->facts, &work->plan, coin) ||
+           (daemons.backend.is_failing && !view_is_borrowing(view, coin));
 }
 
 static struct view_aux_job make_aux_job(const struct view *view, const struct mint *mint)
 {
     return (struct view_aux_job){
         .height = mint->aux_work.height,
-        .is_stale = mint->aux_work.height > 0 && are_failing(view, COIN_AUX),
+        .is_stale = mint->aux_work.height > 0 && is_outdated(view, COIN_AUX),
         .value_sats = mint->aux_work.value,
         .outputs = count_outputs(mint, COIN_AUX),
         .is_solo = mint->is_aux_solo,
@@ -184,12 +187,13 @@ bool view_job(const struct view *view, struct view_job *job)
 {
     const struct block_template *block_template = view->mining->work.block_template;
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL || hash_is_zero(&view->mining->work.prev))
+    if (mint == NULL || hash_is_zero(&view->mining->work.prev) ||
+        view_choice_is_in_reserve(view, COIN_OWN))
         return false;
     *job = (struct view_job){
         .height = mint->height,
         .prev = mint->prev,
-        .is_stale = are_failing(view, COIN_OWN),
+        .is_stale = is_outdated(view, COIN_OWN),
         .value_sats = mint->coinbase_value,
         .link_height = mint->info.link_height,
         .grains = mint->grains_count,

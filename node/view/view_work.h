@@ -40,7 +40,7 @@ struct view_job {
     uint64_t value_sats;
     uint32_t link_height;
     size_t grains, outputs;
-    bool is_stale; // all daemons have failed, and the node does not borrow
+    bool is_stale; // the daemons have failed or are behind, and the node does not borrow
     bool is_solo, is_detached, is_alone;
     bool has_blocks_left;
     int64_t solo_blocks_left; // until credits are paid; -1 while nothing is credited

@@ -4,6 +4,7 @@
 #include "node/coin/chain_names.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_connect.h"
+#include "node/view/view_choice.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_node.h"
@@ -244,6 +245,7 @@ struct status_page {
     struct view_daemons daemons, aux_daemons;
     struct view_borrowing borrowing, aux_borrowing;
     struct view_lending lending;
+    struct view_choice choice;
     struct view_job job;
     struct view_income income;
     struct view_prices prices;
@@ -288,6 +290,8 @@ static const struct column status_columns[] = {
                             "Hashrate of the whole pool, from the newest links.")),
     NESTED("counts", status_page, counts, counts_schema, "Size of the share-chain here."),
     NESTED("found", status_page, found, found_schema, "What miners of this node found."),
+    NESTED("choice", status_page, choice, report_choice_schema,
+           "The work that miners get, and why."),
     NESTED("job", status_page, job, report_job_schema, "What miners work on; null: no work yet.",
            .null = UNLESS(status_page, has_job)),
     COLUMN("network_difficulty", status_page, network_difficulty, NUMBER,
@@ -364,6 +368,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .network_difficulty = view_network_difficulty(view),
         .self_check = view_self_check(view, COIN_OWN),
         .has_aux_daemon = view_has_daemon(view, COIN_AUX),
+        .choice = view_choice(view),
         .lending = view_lending(view),
         .income = view_income(view),
         .prices = view_prices(view),

@@ -21,6 +21,7 @@
 #include "node/api/documents/report_parts.h"
 #include "stratum/stratum.h"
 #include "node/view/view_stratum.h"
+#include "node/view/view_choice.h"
 
 struct web_server {
     struct node_dashboard *dashboard;
@@ -155,14 +156,15 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
 {
     struct json_writer writer;
     struct view_readiness readiness = view_readiness(dashboard->sources->view);
-    const char *reason = readiness.is_ready ? NULL : readiness.reason;
+    const char *reason =
+        readiness.is_ready ? view_choice_waste(dashboard->sources->view) : readiness.reason;
     reply->status = reason == NULL ? 200 : 503;
     reply->content_type = "application/json";
     json_writer_init(&writer, reply->text);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "status", reason == NULL ? "ok" : "failing");
     json_write_bool(&writer, "is_live", true);
-    json_write_bool(&writer, "is_ready", reason == NULL);
+    json_write_bool(&writer, "is_ready", readiness.is_ready);
     json_begin_array(&writer, "reasons");
     if (reason != NULL)
         json_write_text(&writer, NULL, reason);

@@ -180,7 +180,9 @@ static bool fails_check(struct json_value status)
     struct json_value aux_state = json_get(json_get(status, "aux_borrowing"), "state");
     bool lacks_aux = json_text_equals(aux_state, "seeking") ||
                      (is_aux_failing && !json_text_equals(aux_state, "active"));
-    return is_paused || is_stale || lacks_aux || has_block_error(status);
+    bool is_aux_stale = false;
+    json_to_bool(json_get(json_get(json_get(status, "job"), "aux"), "is_stale"), &is_aux_stale);
+    return is_paused || is_stale || is_aux_stale || lacks_aux || has_block_error(status);
 }
 
 // A negative answer: an unknown block, or with --check a node that fails the check.

@@ -380,6 +380,7 @@ void show_overview(struct json_value document, struct show_out *out)
     show_miners_summary(document, out);
     show_earnings(document, out);
     show_blocks_summary(document, out);
+    show_problem_of(out, "work", "", json_get(document, "choice"), "reason");
     show_daemons_summary(document, out);
     show_lender(json_get(document, "borrowing"), "templates", out);
     show_lender(json_get(document, "aux_borrowing"), out->aux_name, out);

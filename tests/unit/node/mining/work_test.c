@@ -9,6 +9,7 @@
 #include "node/base/json.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/jobs.h"
+#include "node/mining/swarm/swarm_state.h"
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/stratum_era.h"
@@ -462,6 +463,20 @@ static void borrower_makes_no_provisional_template(void **state)
     assert_false(mining->work.block_template->is_provisional);
 }
 
+static void best_header_replaces_the_daemons_tip_while_the_node_seeks_peers(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    fixture->config.borrow_templates = true;
+    node_fixture_add_blocks(fixture, 3);
+    node->mining.swarm->port = chain_port_new(&node->env, node->sharechain); // the swarm frees it
+    bring_template_on(fixture, &best_header(node)->parent->id, NODE_FIXTURE_BITS);
+    assert_int_equal(sharechain_blocks(node->sharechain), best_header(node)->height - 1);
+    sources_template_expired(&node->mining.coins[COIN_OWN].sources, "no answer");
+    work_follow_sources(&node->mining.work);
+    assert_int_equal(sharechain_blocks(node->sharechain), best_header(node)->height);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -496,6 +511,9 @@ int main(void)
                                         set_up, node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(short_wait_for_a_fall_back_pool_needs_frequent_polls,
                                         set_up, node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(
+            best_header_replaces_the_daemons_tip_while_the_node_seeks_peers, set_up,
+            node_fixture_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

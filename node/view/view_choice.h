@@ -1,0 +1,24 @@
+// The work that the node has chosen for its miners, and why (node/mining/work_choice.h).
+#ifndef SHOAL_NODE_VIEW_VIEW_CHOICE_H
+#define SHOAL_NODE_VIEW_VIEW_CHOICE_H
+
+#include "node/base/error.h"
+#include "node/view/view.h"
+
+// The short texts are the words of the API.
+struct view_choice {
+    const char *source, *aux_source;
+    const char *jobs;
+    const char *supply, *merged_supply;
+    const char *code;
+    bool has_aux;
+    bool is_behind, is_aux_behind; // the daemon, whether it is in use or not
+    struct error reason;           // one sentence: where miners work, and why
+};
+struct view_choice view_choice(const struct view *view);
+// True if the own jobs with this coin are only a reserve, and a fall-back pool serves the miners.
+bool view_choice_is_in_reserve(const struct view *view, enum coin coin);
+// Why a block that a served miner finds now would be lost; NULL if the node knows no such reason.
+const char *view_choice_waste(const struct view *view);
+
+#endif

@@ -1,0 +1,76 @@
+// The rules of chains whose real blocks are too hard for a test. tests/world has the others.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "tests/unit/node/node_fixture.h"
+
+#define MINUTE_MS INT64_C(60000)
+
+struct look {
+    enum coin coin;
+    struct block_template newest;
+    struct chain_lag lag;
+};
+
+// The pool claims to be on Litecoin's main chain.
+static enum lag_state judge(struct node_fixture *fixture, struct look *look, int64_t minute)
+{
+    struct idle_node *node = &fixture->node;
+    struct pool pool = fixture->pool;
+    struct node_core core = node->core;
+    pool.chain = chain_params_by_name("litecoin");
+    core.pool = &pool;
+    const struct lag_evidence evidence = {&core, node->books.ledger,
+                                          node->mining.coins[COIN_OWN].daemons.backend, look->coin,
+                                          &look->newest};
+    chain_lag_judge(&look->lag, &evidence, (struct now){.mono = {minute * MINUTE_MS}});
+    return look->lag.state;
+}
+
+static void headers_below_the_usual_difficulty_do_not_lead(void **state)
+{
+    struct node_fixture *fixture = *state;
+    const struct header_chain *headers = sharechain_headers(fixture->node.sharechain);
+    struct header_node *tip = (struct header_node *)(uintptr_t)header_chain_best(headers);
+    struct look look = {.newest = {.prev = tip->id, .height = tip->height + 1}};
+    node_fixture_add_blocks(fixture, 6);
+    assert_int_equal(judge(fixture, &look, 0), LAG_SUSPECTED);
+    assert_int_equal(judge(fixture, &look, 60), LAG_SUSPECTED); // the daemon has not been asked
+    tip->usual_bits = 0x1d00ffff;                               // as on testnet4
+    assert_int_equal(judge(fixture, &look, 60), LAG_NONE);
+}
+
+static void auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share(void **state)
+{
+    struct look look = {.coin = COIN_AUX,
+                        .newest = {.prev = {{1}}, .time = 1360, .min_time = 1000}};
+    assert_int_equal(judge(*state, &look, 0), LAG_UNKNOWN);
+    assert_int_equal(judge(*state, &look, 19), LAG_UNKNOWN);
+    assert_int_equal(judge(*state, &look, 20), LAG_BEHIND);
+    look.newest.prev.bytes[0]++;
+    assert_int_equal(judge(*state, &look, 30), LAG_NONE);
+    assert_int_equal(judge(*state, &look, 49), LAG_NONE);
+    assert_int_equal(judge(*state, &look, 50), LAG_BEHIND);
+}
+
+static void old_auxiliary_tip_counts_from_before_the_start(void **state)
+{
+    struct look look = {.coin = COIN_AUX,
+                        .newest = {.prev = {{1}}, .time = 3400, .min_time = 1000}};
+    assert_int_equal(judge(*state, &look, 0), LAG_BEHIND);
+}
+
+#define LAG_TEST(name)                                                                             \
+    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        LAG_TEST(headers_below_the_usual_difficulty_do_not_lead),
+        LAG_TEST(auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share),
+        LAG_TEST(old_auxiliary_tip_counts_from_before_the_start),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
