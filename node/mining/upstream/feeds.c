@@ -141,11 +141,12 @@ static bool has_only_pools(const struct feeds *feeds, enum stratum_group group)
 static void give_up_idle(struct feeds *feeds, enum stratum_group group,
                          const struct upstreams_view *pools)
 {
-    if (!feeds->groups[group].is_away || !has_only_pools(feeds, group) ||
-        !upstreams_has_idle_miners(feeds->upstreams, group))
+    if (!feeds->groups[group].is_away || !has_only_pools(feeds, group))
         return;
-    feeds->have_pools_failed = !is_any_pool_alive(pools);
-    upstreams_set_probing(feeds->upstreams, feeds->have_pools_failed);
+    if (upstreams_has_idle_miners(feeds->upstreams, group)) { // guests do not count
+        feeds->have_pools_failed = !is_any_pool_alive(pools);
+        upstreams_set_probing(feeds->upstreams, feeds->have_pools_failed);
+    }
     upstreams_disconnect_idle(feeds->upstreams, group);
 }
 

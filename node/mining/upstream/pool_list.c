@@ -86,12 +86,10 @@ bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *f
 }
 
 bool pool_list_note_answer(struct pool_list *list, size_t pool,
-                           const struct upstream_answer *answer, bool is_sent, struct now now)
+                           const struct upstream_answer *answer, struct now now)
 {
     struct listed_pool *state = &list->items[pool];
     bool is_rejected = answer->rejection != NULL;
-    if (is_sent)
-        *(is_rejected ? &state->rejected : &state->accepted) += 1;
     // A good pool rejects a stale share, too, so that answer says nothing about the pool.
     if (is_rejected && answer->was_stale)
         return false;

@@ -71,10 +71,9 @@ struct pool_failure {
 bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
                             struct now now);
 
-// The answer to a share of this miner. `is_sent` false: the node knows that the pool would reject
-// the share. Returns true if pool_list_judge is due.
+// The answer to a share of this miner. Returns true if pool_list_judge is due.
 bool pool_list_note_answer(struct pool_list *list, size_t pool,
-                           const struct upstream_answer *answer, bool is_sent, struct now now);
+                           const struct upstream_answer *answer, struct now now);
 // The ids of all miners that work for a pool, and the name of the one whose share it has rejected.
 struct pool_witnesses {
     uint64_t *ids;

@@ -30,6 +30,7 @@
 // - `connecting` counts the connections in CONNECTING, and a pool's `connections` those in SERVING
 //   and LEAVING.
 // - A suspended pool has only retired connections.
+// - Guests cannot take a pool from the owner's miners, by rejected shares or by failed connections.
 #include "node/mining/upstream/pool_logins.h"
 #include <assert.h>
 #include <stdlib.h>
@@ -74,6 +75,7 @@ struct pool_connection {
     struct mono_time quiet_since; // its last share, or else its first job
     unsigned redirects;           // requests to connect again that led to it, in quick succession
     uint32_t version_mask;        // of its last job
+    bool is_guest;                // its names are those of a guest
     uint64_t unanswered;          // shares
     struct pool_connection *next_retired;
 };
@@ -447,6 +449,15 @@ static bool is_quiet_in_split(const struct pool_connection *connection)
            mono_is_due(mono_after(connection->quiet_since, QUIET_MS), now_of(logins));
 }
 
+// The number of the first login of the owner's miners; the count if there is none.
+static size_t find_owner(const struct pool_logins *logins)
+{
+    size_t number = 0;
+    while (number < logins->count && logins->items[number]->profile.is_guest)
+        number++;
+    return number;
+}
+
 static void fail(struct pool_connection *connection, enum upstream_end end, const char *reason)
 {
     struct pool_logins *logins = connection->logins;
@@ -468,7 +479,10 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     if (login != NULL && login->current == connection)
         login->wait_until = now.mono;
     drop(connection);
-    bool must_wait = pool_list_note_failure(logins->pools, &failure, now);
+    bool is_ignored =
+        login != NULL && login->profile.is_guest && find_owner(logins) < logins->count;
+    bool must_wait =
+        is_ignored ? !failure.is_steady : pool_list_note_failure(logins->pools, &failure, now);
     if (login != NULL && must_wait)
         delay(login, failure.pool, mono_after(now.mono, RETRY_MS));
     if (login != NULL && end == UPSTREAM_REFUSED) {
@@ -500,7 +514,7 @@ static void add_witness(void *context, const struct stratum_session_line *miner)
 {
     struct witness_search *search = context;
     struct pool_witnesses *found = &search->found;
-    if (pool_logins_pool_of(miner->feed, search->now) != search->pool)
+    if (miner->peer->is_guest || pool_logins_pool_of(miner->feed, search->now) != search->pool)
         return;
     found->ids = memory_grow(found->ids, found->count, &search->capacity, sizeof(*found->ids));
     found->ids[found->count++] = miner->session;
@@ -514,7 +528,11 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
     const struct stratum *stratum = logins->options->stratum;
     struct witness_search search = {.pool = connection->pool, .now = now_of(logins)};
     struct stratum_session_view suspect = {.user = ""};
-    if (!pool_list_note_answer(logins->pools, search.pool, answer, is_sent, search.now))
+    if (is_sent)
+        *(answer->rejection != NULL ? &pool_of(connection)->rejected
+                                    : &pool_of(connection)->accepted) += 1;
+    if (connection->is_guest ||
+        !pool_list_note_answer(logins->pools, search.pool, answer, search.now))
         return;
     stratum_each_line(stratum, search.now, add_witness, &search);
     stratum_find_session(stratum, answer->miner, search.now, &suspect);
@@ -606,8 +624,9 @@ static struct pool_connection *open_connection(struct pool_logins *logins,
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 static void test_pool(struct pool_logins *logins, const struct pool_route *route)
 {
+    size_t first = find_owner(logins);
     for (size_t i = 0; i < logins->count && logins->tests[route->pool] == NULL; i++) {
-        const struct pool_login *login = logins->items[i];
+        const struct pool_login *login = logins->items[(first + i) % logins->count];
         if ((login->refusing >> route->pool & 1) != 0)
             continue;
         logins->tests[route->pool] = open_connection(logins, route, login);
@@ -669,6 +688,7 @@ static struct pool_connection *open_connection(struct pool_logins *logins,
                                            .pool = route->pool,
                                            .url = route->url,
                                            .opened_at = now_of(logins).mono,
+                                           .is_guest = names->profile.is_guest,
                                            .redirects = route->redirects};
     struct pool_url *url = &connection->url;
     // For the own pool, this is another node each time. It never gets the configured password.
@@ -722,7 +742,8 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
     bool is_waiting = login->wait_pool == pool && !mono_is_due(login->wait_until, now);
     bool is_connected = login->next != NULL || (current != NULL && current->pool == pool &&
                                                 current->state == CONNECTION_SERVING);
-    if (is_connected || is_waiting || logins->connecting >= CONNECTING_MAX)
+    size_t most = login->profile.is_guest ? CONNECTING_MAX / 2 : CONNECTING_MAX;
+    if (is_connected || is_waiting || logins->connecting >= most)
         return true;
     struct pool_route route =
         login->redirect.redirects > 0 ? login->redirect : route_to(logins, pool);
@@ -824,9 +845,37 @@ size_t pool_logins_count(const struct pool_logins *logins)
     return logins->count;
 }
 
+// The time of the login's last share; the earliest time if it has sent none.
+static int64_t last_share_ms(const struct pool_login *login)
+{
+    const struct pool_connection *current = login->current;
+    bool has_share = current != NULL && current->quiet_since.ms != current->job_since.ms;
+    return has_share ? current->quiet_since.ms : INT64_MIN;
+}
+
+static bool make_room(struct pool_logins *logins, bool is_guest)
+{
+    size_t guests = 0, idlest = 0;
+    for (size_t i = 0; i < logins->count; i++) {
+        const struct pool_login *login = logins->items[i];
+        if (!login->profile.is_guest)
+            continue;
+        if (guests++ == 0 || last_share_ms(login) < last_share_ms(logins->items[idlest]))
+            idlest = i;
+    }
+    if (logins->count < POOL_LOGINS_MAX)
+        return !is_guest || guests < POOL_LOGINS_MAX / 2;
+    if (is_guest || guests == 0)
+        return false;
+    stratum_feed_disconnect(logins->options->stratum, login_feed(logins->items[idlest]),
+                            now_of(logins));
+    remove_login(logins, idlest);
+    return true;
+}
+
 bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile)
 {
-    if (logins->count == POOL_LOGINS_MAX)
+    if (!make_room(logins, profile->is_guest))
         return false;
     struct pool_login *login = memory_new(1, sizeof(*login));
     login->profile = *profile;
@@ -897,6 +946,12 @@ void pool_logins_set_probing(struct pool_logins *logins, bool is_probing)
     if (logins->is_probing != is_probing)
         wake(logins);
     logins->is_probing = is_probing;
+    size_t owner = find_owner(logins);
+    if (is_probing && owner < logins->count) { // a guest's name may be one that no pool answers
+        struct pool_login *first = logins->items[0];
+        logins->items[0] = logins->items[owner];
+        logins->items[owner] = first;
+    }
     // The remaining login asks on behalf of all miners, so any extranonce must do.
     if (is_probing && logins->count > 0)
         logins->items[0]->profile.room_min = STRATUM_EXTRANONCE_MIN;

@@ -35,13 +35,15 @@ struct login_profile {
     struct script payout;
     enum stratum_group group;
     struct credentials credentials; // for all pools but the node's own
+    bool is_guest;                  // guests share no login with the owner's miners
     size_t room_min;                // bytes of extranonce that it needs
     uint32_t version_mask;          // bits that it may roll; in a login, those of all its miners
 };
 
 // Logins have the numbers below this count, which stay valid until the next turn of the loop.
 size_t pool_logins_count(const struct pool_logins *logins);
-// Adds a login without miners, with the next number. False if there are POOL_LOGINS_MAX already.
+// Adds a login without miners, with the last number. False if there is no room. Guests get half
+// of POOL_LOGINS_MAX, and give way to the owner's miners, which changes the numbers.
 bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile);
 // Moves the miner, which may roll these version bits, to the login.
 void pool_logins_join(struct pool_logins *logins, size_t number, uint64_t miner,

@@ -26,6 +26,7 @@ struct upstreams {
     struct pool_list pools;
     struct upstreams_shares shares;
     struct pool_logins *logins;
+    struct mono_time full_until; // see upstreams_is_full
 };
 
 static struct now now_of(const struct upstreams *upstreams)
@@ -96,7 +97,8 @@ static enum stratum_group group_of(const struct stratum_session_view *miner)
 static bool is_alike(const struct login_profile *a, const struct login_profile *b)
 {
     return strcmp(a->miner.options, b->miner.options) == 0 && a->group == b->group &&
-           a->room_min == b->room_min && (a->version_mask != 0) == (b->version_mask != 0);
+           a->is_guest == b->is_guest && a->room_min == b->room_min &&
+           (a->version_mask != 0) == (b->version_mask != 0);
 }
 
 // The number of a login that the miner can share: one with its credentials, or one of its address
@@ -134,13 +136,17 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
     struct pool_logins *logins = upstreams->logins;
     struct login_profile wanted = {.payout = *miner->payout,
                                    .group = group_of(miner),
+                                   .is_guest = miner->is_guest,
                                    .room_min = miner->extranonce_min,
                                    .version_mask = miner->version_mask};
     credentials_read_miner(&wanted.miner, miner, upstreams->options.aux_chain);
     credentials_write(&upstreams->pools.patterns, &wanted.miner, &wanted.credentials);
     size_t number = find_shared(upstreams, miner->session, &wanted);
-    if (number == pool_logins_count(logins) && !pool_logins_add(logins, &wanted))
-        return false;
+    if (number == pool_logins_count(logins)) {
+        if (!pool_logins_add(logins, &wanted))
+            return false;
+        number = pool_logins_count(logins) - 1;
+    }
     pool_logins_join(logins, number, miner->session, wanted.version_mask);
     return true;
 }
@@ -172,6 +178,8 @@ static bool place(struct upstreams *upstreams, uint64_t session, bool is_split)
         return true;
     if (is_split)
         return false;
+    if (!miner.is_guest && !is_node(miner.user_agent))
+        upstreams->full_until = mono_after(now.mono, STRATUM_REFUSING_MS);
     stratum_disconnect(stratum, session, now); // The miner then looks for work elsewhere.
     return true;
 }
@@ -229,7 +237,8 @@ bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_g
 {
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (login.group == group && login.is_idle)
+        if (login.group == group && login.is_idle &&
+            !pool_logins_profile(upstreams->logins, i)->is_guest)
             return true;
     }
     return false;
@@ -259,6 +268,11 @@ static size_t pool_in_use(const struct pool_list *pools)
             return i;
     }
     return chosen;
+}
+
+bool upstreams_is_full(const struct upstreams *upstreams)
+{
+    return !mono_is_due(upstreams->full_until, now_of(upstreams));
 }
 
 bool upstreams_is_own_pool(const struct upstreams *upstreams)

@@ -107,6 +107,8 @@ struct upstreams_view {
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view);
 // True if the pool in use is the node's own, at another of its nodes.
 bool upstreams_is_own_pool(const struct upstreams *upstreams);
+// True if one of the owner's miners was lately disconnected because no further login is allowed.
+bool upstreams_is_full(const struct upstreams *upstreams);
 // The URL of the pool that a miner works for; NULL if there is none.
 const char *upstreams_url_of(const struct upstreams *upstreams,
                              const struct stratum_session_view *miner);

@@ -90,3 +90,57 @@ WORLD_TEST(share_of_a_guest_asks_only_for_a_check_of_the_nodes_own_job)
     world_advance(world, MINUTE);
     assert_int_equal(coin_daemon_proposals(scene.daemon), before + 2);
 }
+
+WORLD_TEST(rejected_shares_of_a_guest_do_not_take_the_fall_back_pool_from_the_owner)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct foreign_pool *pool = foreign_pool_new(world, "old");
+    foreign_pool_settings(pool)->difficulty = 1e-9;
+    foreign_pool_settings(pool)->fault = FOREIGN_REJECTS;
+    struct scene scene = begin(world, "upstream-url = old:3333");
+    struct rig *guest = new_guest(&scene, "ben.visitor");
+    assert_true(rig_connect(guest));
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 3 * MINUTE);
+    for (int i = 0; i < 60; i++) {
+        struct rig_share share = rig_find_difficulty(guest, 1.001e-9);
+        assert_string_equal(rig_send(guest, &share), "accepted");
+        world_advance(world, 10 * SECOND);
+    }
+    assert_int_equal(foreign_pool_counts(pool).rejected, 60);
+    assert_true(rig_is_connected(scene.rig));
+    assert_int_equal(inbox_count(hook, "upstream_rejects"), 0);
+}
+
+static void add_miners(const struct scene *scene, const char *prefix, int count, uint16_t port)
+{
+    for (int i = 0; i < count; i++) {
+        const char *name = world_text(scene->world, "%s%d.rig", prefix, i);
+        rig_connect(rig_new(scene->node, &(struct rig_options){.name = name, .port = port}));
+    }
+    world_advance(scene->world, 10 * SECOND);
+}
+
+static int64_t count_guests(const struct scene *scene)
+{
+    return integer_at(shoal_ask(scene->node, "status"), "stratum.sessions_of_guests");
+}
+
+WORLD_TEST(guests_get_half_of_the_logins_at_a_fall_back_pool_and_give_way)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    foreign_pool_new(world, "old");
+    struct scene scene =
+        begin(world, "upstream-url = old:3333\nstratum-connections-per-address = 2000\n"
+                     "log-level = warn");
+    add_miners(&scene, "guest", 513, SHOAL_PEER_PORT);
+    add_miners(&scene, "early", 500, 0);
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 3 * MINUTE);
+    assert_int_equal(count_guests(&scene), 512);
+    add_miners(&scene, "own", 523, 0);
+    assert_int_equal(count_guests(&scene), 0);
+    assert_int_equal(inbox_count(hook, "miners_refused"), 0);
+    add_miners(&scene, "late", 1, 0);
+    world_until(world, inbox_count(hook, "miners_refused") == 1, MINUTE);
+}
