@@ -16,7 +16,7 @@ struct view_choice {
     struct error reason;           // one sentence: where miners work, and why
 };
 struct view_choice view_choice(const struct view *view);
-// True if the own jobs with this coin are only a reserve, and a fall-back pool serves the miners.
+// True if the own jobs with this coin are only a reserve, and a fall-back pool serves all miners.
 bool view_choice_is_in_reserve(const struct view *view, enum coin coin);
 // Why a block that a served miner finds now would be lost; NULL if the node knows no such reason.
 const char *view_choice_waste(const struct view *view);
