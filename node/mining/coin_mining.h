@@ -5,7 +5,7 @@
 
 #include "node/mining/blocks.h"
 #include "node/mining/borrow_status.h"
-#include "node/mining/self_check_result.h"
+#include "node/mining/check_result.h"
 #include "node/mining/sources.h"
 
 struct lender;

@@ -35,7 +35,7 @@
 #ifndef SHOAL_NODE_MINING_SELF_CHECK_H
 #define SHOAL_NODE_MINING_SELF_CHECK_H
 
-#include "node/mining/self_check_result.h"
+#include "node/mining/check_result.h"
 #include "node/mining/work.h"
 
 struct node_daemons;

@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_MINING_SELF_CHECK_SAMPLE_H
 #define SHOAL_NODE_MINING_SELF_CHECK_SAMPLE_H
 
-#include "node/mining/self_check_result.h"
+#include "node/mining/check_result.h"
 #include "node/mining/work.h"
 
 struct self_check_sample {

@@ -1,10 +1,10 @@
 // The two sources of one coin's templates: the owner's daemons, and the peers (borrower.h). Each
-// keeps its own newest template. Events only change the facts here; work_choose picks the source.
+// keeps its own newest template. Events only change the facts here; plan_choose picks the source.
 #ifndef SHOAL_NODE_MINING_SOURCES_H
 #define SHOAL_NODE_MINING_SOURCES_H
 
 #include "node/mining/daemons.h"
-#include "node/mining/work_choice.h"
+#include "node/mining/plan.h"
 
 struct books;
 struct node_borrower;
@@ -36,7 +36,7 @@ void sources_template_expired(void *context, const char *reason);
 // Gives a template of the process that this one continues to its source. False if that is gone.
 bool sources_continue(struct coin_sources *sources, struct block_template *block_template);
 
-// Call these two at each turn of the loop, before and after work_choose.
+// Call these two at each turn of the loop, before and after plan_choose.
 struct coin_facts sources_look(struct coin_sources *sources, struct now now);
 struct chosen_template {
     struct block_template *block_template; // borrowed; NULL: none

@@ -54,7 +54,7 @@ void work_open(struct node_work *work)
     work->timer = net_timer_new(work->core->loop, on_timer, work);
     work->facts_timer = net_timer_new(work->core->loop, on_facts_due, NULL);
     work->facts.pools = feeds_offer(work->feeds);
-    work->plan = work_choose(&work->facts);
+    work->plan = plan_choose(&work->facts);
     feeds_follow(work->feeds, &work->plan);
     work_want(work);
 }
@@ -126,14 +126,14 @@ void work_drain(struct node_work *work)
 void work_undrain(struct node_work *work)
 {
     work->facts.is_drained = false;
-    work->plan = work_choose(&work->facts);
+    work->plan = plan_choose(&work->facts);
     work_want(work);
 }
 
 void work_stay_drained(struct node_work *work)
 {
     work->facts.is_drained = true;
-    work->plan = work_choose(&work->facts);
+    work->plan = plan_choose(&work->facts);
 }
 
 static void name_daemon(struct node_workbase *base, const struct node_daemons *daemons,
@@ -354,7 +354,7 @@ static struct node_workbase *try_plan(struct node_work *work)
 {
     struct work_facts hoped = work->facts;
     hoped.no_jobs = NULL;
-    const struct work_plan plan = work_choose(&hoped);
+    const struct work_plan plan = plan_choose(&hoped);
     struct node_workbase *base = NULL;
     struct mint *mint = NULL;
     if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !merged_is_awaited(work->merged)))
@@ -408,7 +408,7 @@ void work_make(struct node_work *work)
     work_fetch_lost_header(work, now);
     look_at_node(work);
     struct node_workbase *base = try_plan(work);
-    work->plan = work_choose(&work->facts);
+    work->plan = plan_choose(&work->facts);
     log_plan(work);
     feeds_follow(work->feeds, &work->plan);
     // A template expires only after it has been of doubtful use for this long.

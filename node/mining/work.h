@@ -6,7 +6,7 @@
 //   work_make            on a new block, link or plan, and every 30 s: moves the miners as the plan
 //                        says, and makes their jobs. Without jobs, it runs every second
 //
-// Only work_choice.h decides. If no jobs can be made of a new template, miners keep their last ones
+// Only plan.h decides. If no jobs can be made of a new template, miners keep their last ones
 // for up to a minute; then that failure becomes a fact.
 #ifndef SHOAL_NODE_MINING_WORK_H
 #define SHOAL_NODE_MINING_WORK_H
@@ -17,7 +17,7 @@
 #include "node/mining/core.h"
 #include "node/mining/grain_shift.h"
 #include "node/mining/surge.h"
-#include "node/mining/work_choice.h"
+#include "node/mining/plan.h"
 
 struct coin_mining;
 struct feeds;

@@ -1,4 +1,4 @@
-// Asks work_choose for the source of each coin at each turn of the loop, and makes the template of
+// Asks plan_choose for the source of each coin at each turn of the loop, and makes the template of
 // that source the one of new jobs.
 #include "node/mining/coin_mining.h"
 #include "node/mining/merged.h"
@@ -130,8 +130,8 @@ void work_follow_sources(struct node_work *work)
     work->facts.pools = feeds_offer(work->feeds);
     work->facts.has_split = work->core->config->upstream_share > 0;
     work->facts.is_aux_required = merged_is_required(work->merged);
-    work->plan = work_choose(&work->facts);
-    if (!work_plan_moves_alike(&before, &work->plan))
+    work->plan = plan_choose(&work->facts);
+    if (!plan_moves_alike(&before, &work->plan))
         work_want(work);
     bool has_sought = own->seeks_peers;
     bool has_new_tip = follow_coin(work, COIN_OWN, now) && own->own != NULL;

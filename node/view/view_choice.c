@@ -40,7 +40,7 @@ struct view_choice view_choice(const struct view *view)
         .jobs = jobs[plan->jobs],
         .supply = supplies[plan->supply[STRATUM_ONE_COIN]],
         .merged_supply = supplies[plan->supply[STRATUM_BOTH_COINS]],
-        .code = work_reason_code(plan->reason),
+        .code = plan_reason_code(plan->reason),
         .has_aux = view->pool->aux_chain != NULL,
         .is_behind = work->facts.coins[COIN_OWN].daemon == DAEMON_OFFER_BEHIND,
         .is_aux_behind = work->facts.coins[COIN_AUX].daemon == DAEMON_OFFER_BEHIND};
@@ -66,9 +66,9 @@ const char *view_choice_waste(const struct view *view)
     const struct node_work *work = &view->mining->work;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT && work->plan.jobs != WORK_JOBS_NONE;
          coin++) {
-        if (work_plan_is_behind(&work->facts, &work->plan, coin) &&
+        if (plan_is_behind(&work->facts, &work->plan, coin) &&
             !view_choice_is_in_reserve(view, coin))
-            return work_reason_text(coin == COIN_AUX ? REASON_AUX_BEHIND : REASON_BEHIND,
+            return plan_reason_text(coin == COIN_AUX ? REASON_AUX_BEHIND : REASON_BEHIND,
                                     &work->facts);
     }
     return NULL;

@@ -1,4 +1,4 @@
-// The work that the node has chosen for its miners, and why (node/mining/work_choice.h).
+// The work that the node has chosen for its miners, and why (node/mining/plan.h).
 #ifndef SHOAL_NODE_VIEW_VIEW_CHOICE_H
 #define SHOAL_NODE_VIEW_VIEW_CHOICE_H
 

@@ -1,11 +1,11 @@
-// The finders of most problems (problem_search.h). `find_all` has the order of importance.
+// The finders of most problems (view_problems_search.h). `find_all` has the order of importance.
 #include "node/view/view_problems.h"
 #include <inttypes.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 #include "node/mining/upstream/feeds.h"
-#include "node/view/problem_search.h"
+#include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_certificate.h"
 #include "node/view/view_daemons.h"

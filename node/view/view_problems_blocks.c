@@ -2,7 +2,7 @@
 // others that were lost by a fault (node/books/payments/ledger_losses.c).
 #include <inttypes.h>
 #include <stdlib.h>
-#include "node/view/problem_search.h"
+#include "node/view/view_problems_search.h"
 #include "node/view/view_chain.h"
 #include "node/view/view_daemons.h"
 

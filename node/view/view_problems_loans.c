@@ -1,5 +1,5 @@
 // The problems of a node that borrows templates.
-#include "node/view/problem_search.h"
+#include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
 
 static void add_borrowing(struct problem_search *search, enum borrow_state state,

@@ -1,6 +1,6 @@
 // The problems of a node that has reached a limit on miners.
 #include "node/mining/upstream/feeds.h"
-#include "node/view/problem_search.h"
+#include "node/view/view_problems_search.h"
 #include "node/view/view_stratum.h"
 
 // Guests give way first, so the owner's own miners have filled the limit.

@@ -167,7 +167,7 @@ static bool is_outdated(const struct view *view, enum coin coin)
     struct view_daemons daemons;
     view_daemons(view, coin, &daemons);
     const struct node_work *work = &view->mining->work;
-    return work_plan_is_behind(&work->facts, &work->plan, coin) ||
+    return plan_is_behind(&work->facts, &work->plan, coin) ||
            (daemons.backend.is_failing && !view_is_borrowing(view, coin));
 }
 

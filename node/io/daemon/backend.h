@@ -159,7 +159,7 @@ void backend_check_tip(struct backend *backend, const struct hash256 *reported);
 #define REFUSED_BRANCHES_MAX 8
 // The highest branches that a daemon calls invalid or parked.
 struct refused_branches {
-    struct refused_tip {
+    struct branch_tip {
         int64_t height;
         struct hash256 id;
     } tips[REFUSED_BRANCHES_MAX];

@@ -6,9 +6,9 @@
 #define VALID_MS     (3 * ASK_AGAIN_MS)
 
 // Keeps the highest tips: a chain's old forks say nothing about its present one.
-static void add_refused(struct refused_branches *refused, const struct refused_tip *tip)
+static void add_refused(struct refused_branches *refused, const struct branch_tip *tip)
 {
-    struct refused_tip *lowest = &refused->tips[0];
+    struct branch_tip *lowest = &refused->tips[0];
     if (refused->count < REFUSED_BRANCHES_MAX) {
         refused->tips[refused->count++] = *tip;
         return;
@@ -30,7 +30,7 @@ static bool may_have_parked_headers(const struct coin_daemon *daemon)
 static void read_tip(struct coin_daemon *daemon, struct json_value value)
 {
     char id[65];
-    struct refused_tip tip;
+    struct branch_tip tip;
     bool is_parked = json_text_equals(json_get(value, "status"), "parked");
     if ((!is_parked && !json_text_equals(json_get(value, "status"), "invalid")) ||
         !json_to_i64(json_get(value, "height"), &tip.height))

@@ -194,7 +194,7 @@ void feeds_follow(struct feeds *feeds, const struct work_plan *plan)
 {
     struct now now = now_of(feeds);
     bool is_drained = plan->reason == REASON_DRAINED; // The operator wants no fall-back.
-    if (!work_plan_moves_alike(&feeds->plan, plan))
+    if (!plan_moves_alike(&feeds->plan, plan))
         wake(feeds);
     else if (plan->reason == REASON_STARTING && feeds->plan.reason == REASON_STARTING)
         return; // A live upgrade may have brought miners without their jobs, which follow at once.

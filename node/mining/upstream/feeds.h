@@ -1,5 +1,5 @@
 // Moves miners between the node's own work and the fall-back pools (section [upstream] of the
-// configuration), as the plan of work_choice.h says. Miners stay connected: they keep their last
+// configuration), as the plan of plan.h says. Miners stay connected: they keep their last
 // job until a pool provides another one, and return some time after the node has work again
 // (fallback.h). With a split (upstream-share), they also work for such a pool for a part of their
 // time while the node has work.
@@ -9,7 +9,7 @@
 #define SHOAL_NODE_MINING_UPSTREAM_FEEDS_H
 
 #include "node/mining/upstream/upstreams.h"
-#include "node/mining/work_choice.h"
+#include "node/mining/plan.h"
 
 struct feeds;
 

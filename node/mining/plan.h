@@ -1,7 +1,7 @@
 // Chooses the work of the node's miners: facts in, plan and reason out. It has no state, clock or
-// I/O. work.c gathers the facts and follows the plan; work_choice.c begins with the tables.
-#ifndef SHOAL_NODE_MINING_WORK_CHOICE_H
-#define SHOAL_NODE_MINING_WORK_CHOICE_H
+// I/O. work.c gathers the facts and follows the plan; plan.c begins with the tables.
+#ifndef SHOAL_NODE_MINING_PLAN_H
+#define SHOAL_NODE_MINING_PLAN_H
 
 #include <stdbool.h>
 #include "node/base/coin.h"
@@ -106,14 +106,13 @@ struct work_plan {
     bool is_lasting;  // miners need not wait for the own work before they move
 };
 
-struct work_plan work_choose(const struct work_facts *facts);
+struct work_plan plan_choose(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
-bool work_plan_is_behind(const struct work_facts *facts, const struct work_plan *plan,
-                         enum coin coin);
+bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);
 // True if the miners get the same under both plans, at the same time.
-bool work_plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
+bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.
-const char *work_reason_code(enum work_reason reason);
-const char *work_reason_text(enum work_reason reason, const struct work_facts *facts);
+const char *plan_reason_code(enum work_reason reason);
+const char *plan_reason_text(enum work_reason reason, const struct work_facts *facts);
 
 #endif

@@ -1,6 +1,6 @@
 // The result of the self-check of one coin (docs/daemons.md, The self-check), as plain data.
-#ifndef SHOAL_NODE_MINING_SELF_CHECK_RESULT_H
-#define SHOAL_NODE_MINING_SELF_CHECK_RESULT_H
+#ifndef SHOAL_NODE_MINING_CHECK_RESULT_H
+#define SHOAL_NODE_MINING_CHECK_RESULT_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -40,7 +40,7 @@
 // Miners that *leave* get a fall-back pool, and are disconnected only if none works. Miners that
 // *prefer* one keep the own jobs until it serves them. Headers are no proof of valid blocks, so a
 // daemon that is behind never costs a miner its connection.
-#include "node/mining/work_choice.h"
+#include "node/mining/plan.h"
 
 static const struct {
     const char *code;
@@ -65,7 +65,7 @@ static const struct {
     [REASON_DAEMON] = {"daemon", "the coin daemon works"},
 };
 
-const char *work_reason_code(enum work_reason reason)
+const char *plan_reason_code(enum work_reason reason)
 {
     return reasons[reason].code;
 }
@@ -118,8 +118,7 @@ static bool awaits_peers(const struct coin_facts *facts)
     return facts->peers == PEERS_OFFER_UNTRIED;
 }
 
-bool work_plan_is_behind(const struct work_facts *facts, const struct work_plan *plan,
-                         enum coin coin)
+bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin)
 {
     return facts->coins[coin].daemon == DAEMON_OFFER_BEHIND &&
            plan->coins[coin].source == WORK_SOURCE_DAEMON;
@@ -165,7 +164,7 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
     plan->jobs = facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
-    if (work_plan_is_behind(facts, plan, COIN_OWN)) {
+    if (plan_is_behind(facts, plan, COIN_OWN)) {
         plan->reason = REASON_BEHIND;
         plan->is_lasting = !awaits_peers(&facts->coins[COIN_OWN]);
         return prefer_pool(facts);
@@ -186,7 +185,7 @@ static void choose_for_both_coins(const struct work_facts *facts, struct work_pl
 {
     bool is_missing = !plan->coins[COIN_AUX].is_mined;
     if (!facts->is_aux_required || plan->jobs == WORK_JOBS_NONE ||
-        (!is_missing && !work_plan_is_behind(facts, plan, COIN_AUX)))
+        (!is_missing && !plan_is_behind(facts, plan, COIN_AUX)))
         return;
     plan->supply[STRATUM_BOTH_COINS] = is_missing ? leave(facts) : prefer_pool(facts);
     if (plan->supply[STRATUM_ONE_COIN] != SUPPLY_OWN || plan->reason == REASON_BEHIND)
@@ -196,7 +195,7 @@ static void choose_for_both_coins(const struct work_facts *facts, struct work_pl
         !is_awaited(&facts->coins[COIN_AUX]) && !awaits_peers(&facts->coins[COIN_AUX]);
 }
 
-const char *work_reason_text(enum work_reason reason, const struct work_facts *facts)
+const char *plan_reason_text(enum work_reason reason, const struct work_facts *facts)
 {
     if (reasons[reason].text != NULL)
         return reasons[reason].text;
@@ -205,18 +204,18 @@ const char *work_reason_text(enum work_reason reason, const struct work_facts *f
     return reason == REASON_NO_JOBS ? facts->no_jobs : facts->not_synced;
 }
 
-struct work_plan work_choose(const struct work_facts *facts)
+struct work_plan plan_choose(const struct work_facts *facts)
 {
     struct work_plan plan = {.jobs = WORK_JOBS_NONE};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         plan.coins[coin] = choose_coin(&facts->coins[coin]);
     plan.supply[STRATUM_ONE_COIN] = plan.supply[STRATUM_BOTH_COINS] = choose_jobs(facts, &plan);
     choose_for_both_coins(facts, &plan);
-    plan.text = work_reason_text(plan.reason, facts);
+    plan.text = plan_reason_text(plan.reason, facts);
     return plan;
 }
 
-bool work_plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
+bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
 {
     return a->jobs == b->jobs && a->is_lasting == b->is_lasting &&
            a->coins[COIN_AUX].is_mined == b->coins[COIN_AUX].is_mined &&

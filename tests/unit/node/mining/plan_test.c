@@ -1,10 +1,10 @@
-// The promises of work_choose, for every combination of facts.
+// The promises of plan_choose, for every combination of facts.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "node/mining/work_choice.h"
+#include "node/mining/plan.h"
 
 static unsigned take(uint64_t *number, unsigned count)
 {
@@ -62,10 +62,10 @@ static void miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected
     (void)state;
     struct work_facts facts;
     for (uint64_t number = 0; make_facts(number, &facts); number++) {
-        const struct work_plan plan = work_choose(&facts);
+        const struct work_plan plan = plan_choose(&facts);
         enum work_supply one = plan.supply[STRATUM_ONE_COIN],
                          both = plan.supply[STRATUM_BOTH_COINS];
-        assert_true(plan.text != NULL && work_reason_code(plan.reason) != NULL);
+        assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
         assert_true(facts.is_aux_required ? both >= one : both == one);
         assert_true(plan.jobs != WORK_JOBS_POOL || facts.not_synced == NULL);
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
@@ -86,7 +86,7 @@ static void expired_template_serves_only_until_the_peers_have_had_their_chance(v
     for (enum peers_offer peers = 0; peers <= PEERS_OFFER_AHEAD; peers++) {
         const struct work_facts facts = {
             .coins = {{.daemon = DAEMON_OFFER_EXPIRED, .peers = peers}}};
-        assert_int_equal(work_choose(&facts).coins[COIN_OWN].source, sources[peers]);
+        assert_int_equal(plan_choose(&facts).coins[COIN_OWN].source, sources[peers]);
     }
 }
 
@@ -96,7 +96,7 @@ static void lender_that_is_as_far_behind_as_the_daemon_is_no_way_out(void **stat
     const struct work_facts facts = {
         .coins = {{.daemon = DAEMON_OFFER_BEHIND, .peers = PEERS_OFFER_LEVEL}},
         .pools = POOLS_OFFER_USABLE};
-    const struct work_plan plan = work_choose(&facts);
+    const struct work_plan plan = plan_choose(&facts);
     assert_int_equal(plan.reason, REASON_BEHIND);
     assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
 }

@@ -1,7 +1,7 @@
 // The search for problems, which view_problems.c runs. Each finder examines one part of the node.
 // If it finds a problem, it writes text and advice into the search, and calls problem_add.
-#ifndef SHOAL_NODE_VIEW_PROBLEM_SEARCH_H
-#define SHOAL_NODE_VIEW_PROBLEM_SEARCH_H
+#ifndef SHOAL_NODE_VIEW_VIEW_PROBLEMS_SEARCH_H
+#define SHOAL_NODE_VIEW_VIEW_PROBLEMS_SEARCH_H
 
 #include "node/view/view_problems.h"
 #include "node/view/view_state.h"

@@ -1,4 +1,4 @@
-#include "node/view/problem_search.h"
+#include "node/view/view_problems_search.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
 
