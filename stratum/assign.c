@@ -94,6 +94,8 @@ static struct job *make_job(struct channel *channel, double wanted, double *ceil
                                           .is_solo = slice_solo_of(channel).is_apart,
                                           .hashrate = channel_hashrate(channel),
                                           .difficulty_min = channel->difficulty_min};
+    request.needs_solo =
+        request.is_solo && !channel->is_device_overridden && !device_fits_work(channel, work);
     if (channel->v2 != NULL)
         v2_group_raise(channel, &request);
     buffer_init_fixed(&own_prefix, own_prefix_bytes, sizeof(own_prefix_bytes));

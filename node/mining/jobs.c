@@ -52,7 +52,11 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
         return false;
     }
     const struct payee paid = jobs_payee(base, request->payee);
-    if (request->is_solo || mint->is_alone) {
+    bool is_denied = request->is_solo && !work->plan.allows_solo;
+    work->has_denied_solo |= is_denied;
+    if (is_denied && request->needs_solo)
+        return false;
+    if ((request->is_solo && !is_denied) || mint->is_alone) {
         solo_commitment(base, &paid, commitment, own_prefix);
         return !own_prefix->failed;
     }

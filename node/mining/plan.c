@@ -24,6 +24,7 @@
 //   the clock is wrong                      none          leave
 //   the daemon refuses the node's blocks    none          leave
 //   not synced, in a pool of a pool file    none          leave
+//   not synced, and no peer for solo blocks none          leave
 //   no source                               none          leave
 //   too much data waits for the disk        none          leave
 //   the template gives no jobs              none          leave
@@ -125,15 +126,16 @@ bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan
 }
 
 // Why the node makes no jobs; REASONS_COUNT if it does.
-static enum work_reason find_stop(const struct work_facts *facts, const struct coin_plan *own)
+static enum work_reason find_stop(const struct work_facts *facts, const struct work_plan *plan)
 {
+    const struct coin_plan *own = &plan->coins[COIN_OWN];
     if (facts->is_drained)
         return REASON_DRAINED;
     if (facts->wrong_clock != NULL)
         return REASON_CLOCK;
     if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
         return REASON_REFUSED;
-    if (facts->not_synced != NULL && !facts->is_built_in)
+    if (facts->not_synced != NULL && !(facts->is_built_in && plan->allows_solo))
         return REASON_NOT_SYNCED;
     if (!own->is_mined && own->seeks_peers)
         return REASON_NO_LENDER;
@@ -159,7 +161,8 @@ static enum work_supply prefer_pool(const struct work_facts *facts)
 static enum work_supply choose_jobs(const struct work_facts *facts, struct work_plan *plan)
 {
     const struct coin_plan *own = &plan->coins[COIN_OWN];
-    plan->reason = find_stop(facts, own);
+    plan->allows_solo = own->source != WORK_SOURCE_PEERS || !facts->lacks_solo_peer;
+    plan->reason = find_stop(facts, plan);
     plan->is_lasting = plan->reason == REASON_REFUSED || facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
@@ -217,7 +220,8 @@ struct work_plan plan_choose(const struct work_facts *facts)
 
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
 {
-    return a->jobs == b->jobs && a->is_lasting == b->is_lasting &&
+    return a->jobs == b->jobs && a->allows_solo == b->allows_solo &&
+           a->is_lasting == b->is_lasting &&
            a->coins[COIN_AUX].is_mined == b->coins[COIN_AUX].is_mined &&
            a->supply[STRATUM_ONE_COIN] == b->supply[STRATUM_ONE_COIN] &&
            a->supply[STRATUM_BOTH_COINS] == b->supply[STRATUM_BOTH_COINS];

@@ -47,6 +47,7 @@ struct work_facts {
     enum pools_offer pools;
     bool has_split;
     bool is_aux_required; // aux-required is set, and the owner has a daemon of that chain
+    bool lacks_solo_peer; // no peer accepts an empty block without a share
     bool is_drained;
     bool is_disk_full;
     bool is_built_in;  // the pool is, so a node that is not synced may mine solo
@@ -100,6 +101,7 @@ struct coin_plan {
 struct work_plan {
     struct coin_plan coins[COINS_COUNT];
     enum work_jobs jobs;
+    bool allows_solo; // else miners that ask for solo jobs get those of the pool
     enum work_supply supply[STRATUM_GROUPS_COUNT];
     enum work_reason reason;
     const char *text; // the reason in words: static, or borrowed from the facts

@@ -62,6 +62,7 @@ struct node_work {
     struct net_timer *timer;    // next renewal or retry
     struct mono_time renew_at;  // of the work that is served
     bool is_wanted;             // create new work at the end of this turn
+    bool has_denied_solo;       // to a miner, since the plan has forbidden solo jobs
     bool is_loan_broken;        // a lender may have forgotten the templates of the present jobs
     struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;

@@ -243,6 +243,8 @@ static const char *good_news_of(enum problem_kind kind)
         return "The trouble with the split is over";
     case PROBLEM_SOLO:
         return "Solo mining has ended";
+    case PROBLEM_NO_SOLO:
+        return "Miners get solo jobs again";
     case PROBLEM_PAUSED:
         return "Miners get work again";
     case PROBLEM_BLOCK_REJECTED:

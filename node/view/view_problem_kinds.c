@@ -23,6 +23,7 @@ static const struct {
     [PROBLEM_UPSTREAM] = {.code = "upstream"},
     [PROBLEM_SPLIT] = {.code = "split"},
     [PROBLEM_SOLO] = {.code = "solo"},
+    [PROBLEM_NO_SOLO] = {.code = "no_solo"},
     [PROBLEM_PAUSED] = {.code = "paused"},
     [PROBLEM_BLOCK_REJECTED] = {"block_rejected", "aux_block_rejected", .is_verdict = true},
     [PROBLEM_BLOCK_LOST] = {"block_lost", "aux_block_lost", .is_verdict = true},

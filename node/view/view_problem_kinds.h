@@ -23,6 +23,7 @@ enum problem_kind {
     PROBLEM_UPSTREAM, // miners work for a fall-back pool
     PROBLEM_SPLIT,    // a fall-back pool does not get its part
     PROBLEM_SOLO,
+    PROBLEM_NO_SOLO, // a miner asks for solo jobs, and no peer would accept their blocks
     PROBLEM_PAUSED,
     PROBLEM_BLOCK_REJECTED, // a daemon has rejected a found block
     PROBLEM_BLOCK_LOST,     // a block has not reached the coin's chain, and has lost no race

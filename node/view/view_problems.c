@@ -376,6 +376,18 @@ static void find_solo(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_SOLO});
 }
 
+static void find_denied_solo(struct problem_search *search)
+{
+    if (!search->mining->work.has_denied_solo)
+        return;
+    write_text(&search->text,
+               "Miners get no solo jobs, because no peer would accept a solo block of this node.");
+    write_text(&search->advice,
+               "They work for the pool meanwhile, if its coinbase fits their firmware. Add a "
+               "daemon, or ask a member with a daemon to update shoal.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_NO_SOLO});
+}
+
 struct view_readiness view_readiness(const struct view *view)
 {
     struct stratum_totals totals = view_stratum_totals(view);
@@ -579,6 +591,7 @@ static void find_all(struct problem_search *search)
     find_idle_split(search);
     find_partial_split(search);
     find_solo(search);
+    find_denied_solo(search);
     if (has_begun)
         find_pause(search);
     find_verdicts_beside_work(search);

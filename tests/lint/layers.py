@@ -60,7 +60,7 @@ LIBRARIES = {
 PURE_SYSTEM = set(
     "arm_neon.h asm/hwcap.h assert.h cpuid.h ctype.h endian.h errno.h float.h immintrin.h "
     "inttypes.h limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h "
-    "stdio.h stdlib.h string.h strings.h sys/auxv.h time.h".split()
+    "stdio.h stdlib.h string.h strings.h sys/auxv.h sys/queue.h time.h".split()
 )
 IMPURE = re.compile(r"^(sharechain/store/lmdb\w*\.[ch]|node/base/(ip\.c|thread\.[ch]))$")
 # Private headers of a folder; tests may include them.

@@ -299,7 +299,7 @@ void feeds_view(const struct feeds *feeds, struct feeds_view *view)
         .is_configured = upstreams_is_configured(feeds->upstreams),
         .reason = fallback->has_work ? NULL : feeds->plan.text,
         .pool = "",
-        .is_name_refused = !fallback->has_work && pools.is_refusing,
+        .is_name_refused = !fallback->has_work && pools.is_owner_refused,
         .split_percent = feeds->split_configured,
         .shares = pools.shares,
         .back_ms = back.ms == MONO_NEVER.ms ? -1 : back.ms - now_of(feeds).mono.ms,

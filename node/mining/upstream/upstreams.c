@@ -289,8 +289,9 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
         view->group_miners[login.group] += login.yields ? 0 : login.miners;
-        view->is_yielding |= login.yields && login.miners > 0 &&
-                             !pool_logins_profile(upstreams->logins, i)->is_guest;
+        bool is_owners = !pool_logins_profile(upstreams->logins, i)->is_guest;
+        view->is_yielding |= is_owners && login.yields && login.miners > 0;
+        view->is_owner_refused |= is_owners && login.is_refused;
         view->is_refusing = view->is_refusing || login.is_refused;
         view->is_serving = view->is_serving || login.is_served;
         view->is_waiting = view->is_waiting || !login.has_work;

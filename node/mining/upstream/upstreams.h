@@ -99,8 +99,9 @@ struct upstreams_view {
     size_t group_miners[STRATUM_GROUPS_COUNT]; // with a login that does not yield to the own work
     bool is_yielding; // a miner of the owner has the node's own jobs, because no pool serves it
     bool is_refusing; // a login has no work, and a pool has refused its user name lately
-    bool is_serving;  // a login has work, or has had some a moment ago
-    bool is_waiting;  // a login has no connection with work
+    bool is_owner_refused; // that login is not of guests
+    bool is_serving;       // a login has work, or has had some a moment ago
+    bool is_waiting;       // a login has no connection with work
     struct upstreams_shares shares;
     size_t pools_count;
     struct upstreams_pool pools[CONFIG_LIST_MAX]; // in the order of the configuration

@@ -22,6 +22,7 @@ static bool make_facts(uint64_t number, struct work_facts *facts)
         facts->coins[coin].peers = take(&number, PEERS_OFFER_AHEAD + 1);
         facts->coins[coin].is_refused = take(&number, 2);
     }
+    facts->lacks_solo_peer = take(&number, 2);
     facts->has_split = take(&number, 2);
     facts->is_aux_required = take(&number, 2);
     facts->not_synced = take(&number, 2) ? "not synced" : NULL;
@@ -67,6 +68,8 @@ static void miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected
                          both = plan.supply[STRATUM_BOTH_COINS];
         assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
         assert_true(facts.is_aux_required ? both >= one : both == one);
+        if (facts.lacks_solo_peer && plan.coins[COIN_OWN].source == WORK_SOURCE_PEERS)
+            assert_false(plan.allows_solo || plan.jobs == WORK_JOBS_SOLO);
         assert_true(plan.jobs != WORK_JOBS_POOL || facts.not_synced == NULL);
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
             check_coin(&facts.coins[coin], &plan.coins[coin]);
