@@ -20,12 +20,14 @@ struct completed_block {
     struct hash256 share; // the id that its share has, if it has one
     struct buffer handed; // its bytes as they were handed over; empty once no relay is due
     struct mono_time wait_until;
+    bool has_receipt;
 };
 
 struct lender {
     const struct node_core *core;
     struct swarm *swarm;
     const struct node_daemons *daemons;
+    struct blocks_handed *handed;
     enum coin coin;
     struct block_template *newest; // of the last offer; NULL: none
     struct lent_templates lent;
@@ -37,13 +39,14 @@ struct lender {
 };
 
 struct lender *lender_new(const struct node_core *core, struct swarm *swarm,
-                          const struct node_daemons *daemons)
+                          struct node_blocks *blocks)
 {
     struct lender *lender = memory_new(1, sizeof(*lender));
     lender->core = core;
     lender->swarm = swarm;
-    lender->daemons = daemons;
-    lender->coin = daemons->coin;
+    lender->daemons = blocks->daemons;
+    lender->handed = &blocks->handed;
+    lender->coin = blocks->coin;
     return lender;
 }
 
@@ -169,18 +172,19 @@ static void relay_due(struct lender *lender, struct now now)
 
 void lender_turn_ended(struct lender *lender, struct block_template *newest, struct now now)
 {
+    swarm_send_receipts(lender->swarm, now);
     relay_due(lender, now);
     follow_template(lender, newest, now.mono);
     lent_templates_expire(&lender->lent, now.mono);
 }
 
-static bool is_completed(const struct lender *lender, const struct hash256 *id)
+static struct completed_block *find_completed(struct lender *lender, const struct hash256 *id)
 {
     for (size_t i = 0; i < lender->completed_ring.count; i++) {
         if (hash_equal(&lender->completed[i].id, id))
-            return true;
+            return &lender->completed[i];
     }
-    return false;
+    return NULL;
 }
 
 static size_t count_on_tip(const struct lender *lender, const struct hash256 *prev)
@@ -212,7 +216,8 @@ static bool submit(const struct lender *lender, const struct handed_block *block
     buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
     bool is_written = handed_block_complete(block, block_template, &whole);
     if (is_written) {
-        daemons_submit_block(lender->daemons, &block->id, whole.data, whole.size);
+        blocks_handed_add(lender->handed, block_template->height,
+                          (struct bytes_view){whole.data, whole.size});
         hash_to_display(&block->id, hash);
         log_event(lender->core->log, LOG_INFO, "lender",
                   "block of a borrower completed, submitting to daemons",
@@ -230,6 +235,7 @@ static void remember(struct lender *lender, const struct handed_block *block,
         &lender->completed[ring_push(&lender->completed_ring, COMPLETED_MAX)];
     end_wait(lender, completed);
     completed->id = block->id;
+    completed->has_receipt = false;
     completed->prev = block->header.prev;
     header_id(block->proof, &completed->share);
     buffer_init(&completed->handed, bytes->size);
@@ -239,20 +245,33 @@ static void remember(struct lender *lender, const struct handed_block *block,
     lender->completed_count++;
 }
 
+// A borrower repeats its block until it has a receipt.
+static enum loan_receipt acknowledge(struct lender *lender, const struct hash256 *id)
+{
+    struct completed_block *completed = find_completed(lender, id);
+    if (blocks_handed_is_at_risk(lender->handed, id))
+        return LOAN_RECEIPT_NONE;
+    if (completed == NULL || completed->has_receipt)
+        return LOAN_RECEIPT_KNOWN;
+    completed->has_receipt = true;
+    return LOAN_RECEIPT_SUBMITTED;
+}
+
 enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view *bytes)
 {
     struct handed_block block;
     if (!handed_block_decode(bytes->data, bytes->size, lender->coin, &block))
         return LOAN_RECEIPT_INVALID;
-    if (is_completed(lender, &block.id))
-        return LOAN_RECEIPT_KNOWN;
+    if (find_completed(lender, &block.id) != NULL ||
+        blocks_handed_find(lender->handed, &block.id) != NULL)
+        return acknowledge(lender, &block.id);
     const struct block_template *block_template = lent_templates_find(&lender->lent, &block);
     if (block_template == NULL || count_on_tip(lender, &block.header.prev) >= LENDER_BLOCKS_PER_TIP)
         return LOAN_RECEIPT_NO_TEMPLATE;
     if (!has_work(lender, &block) || !submit(lender, &block, block_template))
         return LOAN_RECEIPT_INVALID;
     remember(lender, &block, bytes);
-    return LOAN_RECEIPT_SUBMITTED;
+    return LOAN_RECEIPT_LATER;
 }
 
 struct lender_view lender_view(const struct lender *lender)

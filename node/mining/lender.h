@@ -5,13 +5,14 @@
 //
 //   decoded    It is malformed, or known, or a lent template gives its merkle root.
 //   proven     Its header meets the bits of that template. This may cost one scrypt hash.
-//   submitted  The daemons have the whole block.
+//   submitted  The whole block is on its way to the daemons and to the disk (blocks_handed.h).
+//   safe       One of them has it. Only now does the borrower get its receipt.
 //   relayed    The peers have it, once its share is valid here. A solo block has no share.
 //
 // Invariants:
 // - Only the templates of a working own daemon are lent, and none while the self-check stops their
 //   work. The header of their prev can be served.
-// - A block is submitted once. Each tip takes at most LENDER_BLOCKS_PER_TIP blocks.
+// - A block is completed once. Each tip takes at most LENDER_BLOCKS_PER_TIP blocks.
 // - The lender does not judge a coinbase: its daemon does. The block is no find of this node, and
 //   it is relayed only if peers will accept it as the block of its share.
 #ifndef SHOAL_NODE_MINING_LENDER_H
@@ -25,7 +26,7 @@
 
 struct block_template;
 struct lender;
-struct node_daemons;
+struct node_blocks;
 struct swarm;
 
 struct lender_view {
@@ -34,9 +35,9 @@ struct lender_view {
     uint64_t blocks_completed; // since the start
 };
 
-// Borrows its arguments, and lends for the coin of the daemons.
+// Borrows its arguments, and lends for the coin of the blocks.
 struct lender *lender_new(const struct node_core *core, struct swarm *swarm,
-                          const struct node_daemons *daemons);
+                          struct node_blocks *blocks);
 void lender_free(struct lender *lender);
 // Call at the end of each turn of the loop with the node's newest template of this coin; NULL if
 // there is none, or if the daemon refuses its blocks.

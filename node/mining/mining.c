@@ -132,7 +132,7 @@ static void init_coin(struct mining *mining, enum coin coin)
                                       .coin = coin};
     sources_open(&of->sources);
     blocks_open(&of->blocks);
-    of->lender = lender_new(mining->core, mining->swarm, &of->daemons);
+    of->lender = lender_new(mining->core, mining->swarm, &of->blocks);
 }
 
 static struct node_borrower *make_borrower(struct mining *mining)
@@ -266,6 +266,8 @@ static void follow_plan(struct mining *mining, struct now now)
     work_follow_sources(work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_mining *of = &mining->coins[coin];
+        if (blocks_take_rejection(&of->blocks))
+            self_check_soon(of->check, now);
         self_check_turn_ended(of->check, now);
         lender_turn_ended(of->lender, work->plan.coins[coin].may_lend ? of->sources.own : NULL,
                           now);
@@ -287,6 +289,9 @@ void mining_turn_ended(struct mining *mining, struct now now)
     follow_books(mining, now);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         blocks_turn_ended(&mining->coins[coin].blocks, mining->chain_watch.is_synced, now);
+        blocks_find_losses(
+            &mining->coins[coin].blocks,
+            coin == COIN_AUX ? mining->merged.block_template : mining->work.block_template, now);
         daemons_turn_ended(&mining->coins[coin].daemons, now);
     }
     swarm_turn_ended(mining->swarm, now);

@@ -515,6 +515,11 @@ void self_check_turn_ended(struct self_check *check, struct now now)
     net_timer_start(check->timer, next_deadline(check, now));
 }
 
+void self_check_soon(struct self_check *check, struct now now)
+{
+    check->fresh_at = now.mono;
+}
+
 void self_check_daemons_changed(struct self_check *check)
 {
     struct now now = net_loop_now(check->core->loop);

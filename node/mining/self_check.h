@@ -49,6 +49,8 @@ void self_check_free(struct self_check *check);
 void self_check_offer(struct self_check *check, const struct stratum_share *share, bool is_guest);
 // The operator has configured other daemons, so a refusal by the former ones no longer counts.
 void self_check_daemons_changed(struct self_check *check);
+// Checks a fresh job as soon as the daemon is quiet.
+void self_check_soon(struct self_check *check, struct now now);
 // Takes the next step. It may want new work, so call it before the work of the turn is made.
 void self_check_turn_ended(struct self_check *check, struct now now);
 

@@ -137,20 +137,26 @@ WORLD_TEST(borrowed_template_is_not_lent_again)
     assert_no_work(second);
 }
 
+static struct shoal *join_stopped_lender(const struct scene *scene, const char *state)
+{
+    struct world *world = scene->world;
+    shoal_configure(scene->node, "lend-templates = 1");
+    shoal_start(scene->node);
+    world_until(world,
+                json_text_equals(value_at(shoal_ask(scene->node, "status"), state), "stopped"),
+                10 * MINUTE);
+    struct shoal *borrower = loans_add_borrower(scene, "borrower", scene->node);
+    shoal_start(borrower);
+    world_advance(world, MINUTE);
+    return borrower;
+}
+
 WORLD_TEST(template_is_not_lent_while_the_daemon_refuses_its_blocks)
 {
     struct scene scene = scene_prepare(world);
     coin_daemon_script_proposals(scene.daemon,
                                  (struct proposal_script){.count = 100, .text = "bad-txns"});
-    shoal_configure(scene.node, "lend-templates = 1");
-    shoal_start(scene.node);
-    world_until(
-        world,
-        json_text_equals(value_at(shoal_ask(scene.node, "status"), "self_check.state"), "stopped"),
-        10 * MINUTE);
-    struct shoal *borrower = loans_add_borrower(&scene, "borrower", scene.node);
-    shoal_start(borrower);
-    world_advance(world, MINUTE);
+    struct shoal *borrower = join_stopped_lender(&scene, "self_check.state");
     assert_no_work(borrower);
     coin_daemon_script_proposals(scene.daemon, (struct proposal_script){0});
     world_until(world, loans_is_current(&scene, borrower), 3 * MINUTE);
@@ -166,4 +172,88 @@ WORLD_TEST(template_of_a_failed_daemon_is_withdrawn)
     coin_daemon_start(loan.scene.aux_daemon);
     coin_daemon_mine(loan.scene.aux_daemon, 1);
     world_until(world, loans_is_current(&loan.scene, loan.borrower), MINUTE);
+}
+
+WORLD_TEST(auxiliary_template_is_not_lent_while_the_daemon_refuses_its_blocks)
+{
+    struct scene scene = scene_prepare_merged(world);
+    coin_daemon_script_proposals(scene.aux_daemon,
+                                 (struct proposal_script){.count = 100, .text = "bad-txns"});
+    struct shoal *borrower = join_stopped_lender(&scene, "aux_self_check.state");
+    struct json_value status = shoal_ask(borrower, "status");
+    assert_string_equal(text_at(status, "borrowing.state"), "active");
+    assert_string_equal(text_at(status, "aux_borrowing.state"), "seeking");
+    coin_daemon_script_proposals(scene.aux_daemon, (struct proposal_script){0});
+    world_until(world, loans_is_current(&scene, borrower), 3 * MINUTE);
+}
+
+static bool has_receipts(const struct loan *loan)
+{
+    struct json_value blocks = shoal_ask(loan->borrower, "blocks");
+    return json_text_equals(value_at(blocks, "blocks.0.fate"), "accepted") &&
+           json_text_equals(value_at(blocks, "aux.blocks.0.fate"), "accepted");
+}
+
+static void find_while_daemons_are_away(const struct loan *loan)
+{
+    coin_daemon_stop(loan->scene.daemon);
+    coin_daemon_stop(loan->scene.aux_daemon);
+    rig_submit(loan->rig, SHARE_BLOCK);
+}
+
+static void await_delivery(const struct scene *scene)
+{
+    coin_daemon_start(scene->daemon);
+    coin_daemon_start(scene->aux_daemon);
+    world_until(scene->world,
+                coin_daemon_height(scene->daemon) == 1 &&
+                    coin_daemon_height(scene->aux_daemon) == 1,
+                MINUTE);
+}
+
+WORLD_TEST(block_is_acknowledged_only_when_it_survives_a_kill)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    shoal_hold_disk(loan.scene.node, true);
+    find_while_daemons_are_away(&loan);
+    world_advance(world, 10 * SECOND);
+    assert_false(has_receipts(&loan));
+    shoal_hold_disk(loan.scene.node, false);
+    world_until(world, has_receipts(&loan), 10 * SECOND);
+    shoal_kill(loan.scene.node);
+    shoal_delay_reads(loan.scene.node, SHOAL_ALL_LATE);
+    shoal_start(loan.scene.node);
+    await_delivery(&loan.scene);
+}
+
+WORLD_TEST(block_that_a_daemon_has_taken_is_acknowledged_without_the_disk)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    shoal_hold_disk(loan.scene.node, true);
+    rig_submit(loan.rig, SHARE_BLOCK);
+    world_until(world, has_receipts(&loan), SECOND); // before the borrower repeats it
+    shoal_hold_disk(loan.scene.node, false);
+}
+
+WORLD_TEST(block_survives_an_upgrade_and_leaves_the_store_once_it_is_buried)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    find_while_daemons_are_away(&loan);
+    assert_true(shoal_upgrade(loan.scene.node));
+    await_delivery(&loan.scene);
+    coin_daemon_mine(loan.scene.daemon, 3);
+    coin_daemon_mine(loan.scene.aux_daemon, 3);
+    world_advance(world, 10 * SECOND);
+    shoal_stop(loan.scene.node);
+    shoal_start(loan.scene.node);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(shoal_logged(loan.scene.node, "submitting a borrower's block again"), 2);
+}
+
+WORLD_TEST(block_outlasts_a_submission_that_was_given_up)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    find_while_daemons_are_away(&loan);
+    world_advance(world, 11 * MINUTE);
+    await_delivery(&loan.scene);
 }
