@@ -204,80 +204,44 @@ static void write_problem(const struct draft *draft)
 // A phone may show only the title, so it states what is true now and does not repeat the problem.
 static const char *good_news_of(enum problem_kind kind)
 {
-    switch (kind) {
-    case PROBLEM_STOPPING:
-        return "The node runs again";
-    case PROBLEM_DISK:
-        return "The disk works again";
-    case PROBLEM_CLOCK:
-        return "The clock is right again";
-    case PROBLEM_NO_DAEMON:
-        return "A coin daemon is ready again";
-    case PROBLEM_DAEMON_BEHIND:
-        return "The coin daemon gets new blocks again";
-    case PROBLEM_UNTRUSTED_LENDER:
-        return "The node no longer mines on templates of strangers";
-    case PROBLEM_NO_LENDER:
-        return "The node has templates again";
-    case PROBLEM_BORROWING:
-        return "The node no longer borrows templates";
-    case PROBLEM_WORK_REFUSED:
-        return "The daemon accepts the blocks of this node again";
-    case PROBLEM_HEADERS:
-        return "The node has all block headers";
-    case PROBLEM_DAEMON_SLOW:
-        return "The coin daemon is fast enough again";
-    case PROBLEM_DRAINED:
-        return "The node accepts miners again";
-    case PROBLEM_PROXY:
-        return "The proxy works again";
-    case PROBLEM_TWIN:
-        return "This node has its identity to itself again";
-    case PROBLEM_NETWORK:
-        return "The wait for other nodes is over";
-    case PROBLEM_UPSTREAM_REJECTS:
-        return "The trouble with the fall-back pool is over";
-    case PROBLEM_UPSTREAM:
-        return "Miners have left the fall-back pool";
-    case PROBLEM_SPLIT:
-        return "The trouble with the split is over";
-    case PROBLEM_SOLO:
-        return "Solo mining has ended";
-    case PROBLEM_NO_SOLO:
-        return "Miners get solo jobs again";
-    case PROBLEM_PAUSED:
-        return "Miners get work again";
-    case PROBLEM_BLOCK_REJECTED:
-        return "A day has passed without a rejected block";
-    case PROBLEM_BLOCK_LOST:
-        return "No block of the last day is lost by a fault";
-    case PROBLEM_DAEMON_REFUSES:
-    case PROBLEM_SHARE_REFUSED:
-        return "The self-check passes again";
-    case PROBLEM_CERTIFICATE:
-        return "The certificate for Stratum V2 is current";
-    case PROBLEM_V2_FILES:
-        return "The files for Stratum V2 are usable again";
-    case PROBLEM_AUTHORITY_KEY:
-        return "The node has no unused authority key";
-    case PROBLEM_RULE_CHANGE:
-        return "This node has the same rules as its peers";
-    case PROBLEM_DAEMON_VERSION:
-        return "The coin daemons are recent enough";
-    case PROBLEM_TEMPLATE_SIZE:
-        return "Block templates fit again";
-    case PROBLEM_DAEMON_WARNING:
-        return "The coin daemons report no warning";
-    case PROBLEM_MINERS_REFUSED:
-        return "The node has room for your miners again";
-    case PROBLEM_BOOK_FULL:
-        return "The node can list all workers again";
-    case PROBLEM_RECEIVER:
-        return "Notifications arrive again";
-    case PROBLEM_KINDS_COUNT:
-        break;
-    }
-    return "The problem is over";
+    static const char *const news[PROBLEM_KINDS_COUNT + 1] = {
+        [PROBLEM_STOPPING] = "The node runs again",
+        [PROBLEM_DISK] = "The disk works again",
+        [PROBLEM_CLOCK] = "The clock is right again",
+        [PROBLEM_NO_DAEMON] = "A coin daemon is ready again",
+        [PROBLEM_DAEMON_BEHIND] = "The coin daemon gets new blocks again",
+        [PROBLEM_UNTRUSTED_LENDER] = "The node no longer mines on templates of strangers",
+        [PROBLEM_NO_LENDER] = "The node has templates again",
+        [PROBLEM_BORROWING] = "The node no longer borrows templates",
+        [PROBLEM_WORK_REFUSED] = "The daemon accepts the blocks of this node again",
+        [PROBLEM_HEADERS] = "The node has all block headers",
+        [PROBLEM_DAEMON_SLOW] = "The coin daemon is fast enough again",
+        [PROBLEM_DRAINED] = "The node accepts miners again",
+        [PROBLEM_PROXY] = "The proxy works again",
+        [PROBLEM_TWIN] = "This node has its identity to itself again",
+        [PROBLEM_NETWORK] = "The wait for other nodes is over",
+        [PROBLEM_UPSTREAM_REJECTS] = "The trouble with the fall-back pool is over",
+        [PROBLEM_UPSTREAM] = "Miners have left the fall-back pool",
+        [PROBLEM_SPLIT] = "The trouble with the split is over",
+        [PROBLEM_SOLO] = "Solo mining has ended",
+        [PROBLEM_NO_SOLO] = "Miners get solo jobs again",
+        [PROBLEM_PAUSED] = "Miners get work again",
+        [PROBLEM_BLOCK_REJECTED] = "A day has passed without a rejected block",
+        [PROBLEM_BLOCK_LOST] = "No block of the last day is lost by a fault",
+        [PROBLEM_DAEMON_REFUSES] = "The self-check passes again",
+        [PROBLEM_SHARE_REFUSED] = "The self-check passes again",
+        [PROBLEM_CERTIFICATE] = "The certificate for Stratum V2 is current",
+        [PROBLEM_V2_FILES] = "The files for Stratum V2 are usable again",
+        [PROBLEM_AUTHORITY_KEY] = "The node has no unused authority key",
+        [PROBLEM_RULE_CHANGE] = "This node has the same rules as its peers",
+        [PROBLEM_DAEMON_VERSION] = "The coin daemons are recent enough",
+        [PROBLEM_TEMPLATE_SIZE] = "Block templates fit again",
+        [PROBLEM_DAEMON_WARNING] = "The coin daemons report no warning",
+        [PROBLEM_MINERS_REFUSED] = "The node has room for your miners again",
+        [PROBLEM_BOOK_FULL] = "The node can list all workers again",
+        [PROBLEM_RECEIVER] = "Notifications arrive again",
+    };
+    return news[kind] != NULL ? news[kind] : "The problem is over";
 }
 
 static void write_solved(const struct draft *draft)

@@ -2,6 +2,7 @@
 #include "node/notify/compose.h"
 #include "node/notify/backlog.h"
 #include "node/notify/history.h"
+#include "node/view/view_problem_kinds.h"
 #include "tests/support/raw_store.h"
 #include "tests/unit/node/notify/small_farm.h"
 
@@ -214,6 +215,11 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
     pool.aux_chain = aux_chain_by_name("dogecoin");
     assert_true(compose_message(&event, &pool, NULL, &message));
     assert_string_equal(message.title, "Solved for Dogecoin: A coin daemon is ready again");
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
+        event.code = view_problem_code(kind, COIN_OWN);
+        assert_true(compose_message(&event, &pool, NULL, &message));
+        assert_string_not_equal(message.title, "Solved: The problem is over");
+    }
 }
 
 static void change_of_the_chain_is_for_the_operator_only(void **state)

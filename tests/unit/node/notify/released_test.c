@@ -94,12 +94,16 @@ static void codes_of_problems_stay(void **state)
     }
     write_u8(&codes, 0);
     assert_string_equal((const char *)codes.data,
-                        "stopping disk clock daemon aux_daemon no_lender aux_no_lender "
+                        "stopping disk clock daemon aux_daemon daemon_behind aux_daemon_behind "
+                        "no_lender aux_no_lender "
                         "work_refused aux_work_refused headers daemon_slow drained proxy identity "
-                        "network upstream_rejects upstream split solo paused block_rejected "
-                        "aux_block_rejected daemon_refuses aux_daemon_refuses share_refused "
+                        "network upstream_rejects upstream split solo no_solo paused "
+                        "block_rejected "
+                        "aux_block_rejected block_lost aux_block_lost "
+                        "daemon_refuses aux_daemon_refuses share_refused "
                         "aux_share_refused certificate certificate_files authority_key "
-                        "rule_change daemon_version template_size daemon_warning workers "
+                        "rule_change daemon_version template_size daemon_warning "
+                        "miners_refused workers untrusted_lender aux_untrusted_lender "
                         "borrowing aux_borrowing notify ");
     buffer_clear(&codes);
 }
