@@ -48,6 +48,13 @@ groups:
           summary: "A coin daemon of node {{ $labels.instance }} is too old"
           description: "The network may reject its blocks. Run `shoal daemons` for the version, and upgrade the daemon."
 
+      - alert: ShoalDaemonBehind
+        expr: shoal_daemon_behind == 1 or shoal_aux_daemon_behind == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "A coin daemon of node {{ $labels.instance }} gets no new blocks"
+          description: "Blocks on its templates pay nothing. Run `shoal status`, and check the daemon's peers and log."
+
       - alert: ShoalDaemonDown
         expr: |
           shoal_daemon_ready == 0

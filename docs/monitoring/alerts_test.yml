@@ -524,6 +524,21 @@ tests:
         eval_time: 8m
         exp_samples: [{value: 1}]
 
+  - name: daemons of two nodes get no new blocks
+    interval: 1m
+    input_series:
+      - series: 'shoal_daemon_behind{instance="a:1",job="shoal"}'
+        values: 0x5 1x10
+      - series: 'shoal_aux_daemon_behind{instance="b:1",job="shoal"}'
+        values: 0x5 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalDaemonBehind",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalDaemonBehind",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{value: 2}]
+
   - name: the self-check stops the own work
     interval: 1m
     input_series:
