@@ -85,6 +85,12 @@ static bool has_passed(const struct loss_pass *pass, struct mono_time since, int
     return false;
 }
 
+// The wait for the result of a find begins anew after a restart, which submits the block again.
+static bool has_waited(const struct loss_pass *pass, const struct ledger_block *block, int64_t ms)
+{
+    return has_passed(pass, block->loss.seen_at, ms) && has_passed(pass, pass->watch->began_at, ms);
+}
+
 // On testnet4, anyone can make a block of the lowest difficulty by dating it ahead. Daemons hold
 // such blocks back, and most of them are replaced.
 static bool has_cheap_blocks(const struct loss_pass *pass)
@@ -225,7 +231,7 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
         signs |= SIGN_WORK;
     if (block_is_paying(block) || has_sign(block, SIGN_WAS_IN_CHAIN))
         return signs | SIGN_WAS_IN_CHAIN;
-    if (is_own && !block->find.has_fate && has_passed(pass, block->loss.seen_at, RESULT_MS))
+    if (is_own && !block->find.has_fate && has_waited(pass, block, RESULT_MS))
         signs |= SIGN_OVERDUE;
     if (watch->trail.count == 0 || !(is_own || has_daemon))
         return signs;
@@ -233,14 +239,14 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
            (reached == NULL ? observe_wait(pass, block) : observe_rival(pass, block, reached));
 }
 
-// The time counts anew after a restart, as the chain may have got the block from another node.
 static bool has_failed_delivery(const struct loss_pass *pass, const struct ledger_block *block)
 {
     int64_t wait_ms = block->find.has_fate ? RACE_MS : GIVEN_UP_MS;
     if (has_sign(block, SIGN_WAS_IN_CHAIN) || block_is_taken(block) || block_is_refused(block))
         return false;
-    return block_is_lost(block) || (has_passed(pass, block->loss.seen_at, wait_ms) &&
-                                    has_passed(pass, pass->watch->began_at, wait_ms));
+    // A verdict that rests on the failure outlasts a restart.
+    return block_is_lost_by_fault(block) || block->loss.verdict == LOSS_RACE ||
+           has_waited(pass, block, wait_ms);
 }
 
 static enum block_loss judge_find(const struct loss_pass *pass, const struct ledger_block *block)

@@ -365,15 +365,21 @@ WORLD_TEST(races_of_a_chain_with_cheap_blocks_raise_no_alarm)
     scene_start(&scene);
     struct member second = join(&scene, "second");
     struct rig *rigs[] = {scene.rig, rig_start(second.node, "ben")};
+    const char *saved = world_text(world, "%s/saved", world_folder(world));
     for (int i = 0; i < 20; i++) {
         struct scan_hits hits = {0};
         const struct client_task task = rig_take(rigs[i % 2], 64);
         rig_hash(rigs[i % 2], &task, &hits);
+        if (i == 9) // its newest blocks are still under way
+            shoal_run(second.node, "backup %s", saved);
         world_advance(world, i % 2 * SECOND);
     }
+    world_advance(world, 5 * MINUTE);
     struct member newcomer = join(&scene, "newcomer");
-    restart(second);
-    world_advance(world, 2 * MINUTE);
+    shoal_stop(second.node);
+    shoal_run(second.node, "restore %s --replace", saved);
+    shoal_start(second.node);
+    world_advance(world, 12 * MINUTE);
     assert_true(count_at(lost_of(first, COIN_OWN), "") >= 10);
     assert_calm(first);
     assert_calm(second);

@@ -103,6 +103,42 @@ static void neither_claims_nor_races_displace_a_fault(void **state)
     assert_int_equal(loss_of(test, fault), LOSS_STALE);
 }
 
+// Earlier releases stored fates, but no verdicts.
+static void old_find_without_a_verdict_is_history(void **state)
+{
+    struct test *test = *state;
+    const uint32_t month_s = 30 * 86400;
+    const struct ledger_block facts = {
+        .coin = COIN_AUX,
+        .id = {{7}},
+        .height = 5,
+        .payout_script = maker_script(1),
+        .find = {.found_at = test->pool.genesis_time, .has_fate = true, .fate = BLOCK_UNREACHABLE}};
+    ledger_add_found(test->ledger, &facts);
+    reopen(test);
+    see(test, 1000, month_s, BITS);
+    see(test, 1001, month_s + 60, BITS);
+    assert_int_equal(loss_of(test, facts.id), LOSS_UNDELIVERED);
+    assert_int_equal(ledger_find(test->ledger, COIN_AUX, &facts.id)->loss.fault_at,
+                     facts.find.found_at);
+}
+
+// The node may have stopped before the daemon's answer.
+static void restart_makes_no_fault_of_a_find_without_a_fate(void **state)
+{
+    struct test *test = *state;
+    const struct ledger_block facts = {.coin = COIN_AUX,
+                                       .id = {{7}},
+                                       .height = 5,
+                                       .payout_script = maker_script(1),
+                                       .find.found_at = test->pool.genesis_time};
+    ledger_add_found(test->ledger, &facts);
+    reopen(test);
+    see(test, 10, 300, BITS);
+    see(test, 11, 310, BITS);
+    assert_int_equal(loss_of(test, facts.id), LOSS_UNKNOWN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -110,6 +146,8 @@ int main(void)
         LEDGER_TEST(bits_of_an_old_tip_do_not_count),
         LEDGER_TEST(block_with_a_false_height_is_lost_after_an_hour),
         LEDGER_TEST(one_daemon_that_takes_a_block_outweighs_a_rejection),
+        LEDGER_TEST(old_find_without_a_verdict_is_history),
+        LEDGER_TEST(restart_makes_no_fault_of_a_find_without_a_fate),
         LEDGER_TEST(neither_claims_nor_races_displace_a_fault),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
