@@ -49,11 +49,16 @@ static const struct {
 };
 #define KINDS_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
+// Problems that begin together share one message, which has the code of the first. So a word of its
+// text shows whether it tells of a trouble.
+enum trouble { TROUBLE_DAEMON, TROUBLE_AUX_DAEMON, TROUBLE_DISK, TROUBLE_LOSS, TROUBLES_COUNT };
+
 struct site_problems {
     struct spell causes[COINS_COUNT][CAUSES_COUNT];
-    size_t messages_count;                  // that the judge has read
-    bool is_open[COINS_COUNT][KINDS_COUNT]; // notified, and not solved since
-    struct spell is_untold;
+    struct spell shows_loss; // in its banner
+    size_t messages_count;   // that the judge has read
+    bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
+    struct spell is_untold[TROUBLES_COUNT];
     unsigned uncredited;
 };
 
@@ -122,40 +127,34 @@ static void check_cause(struct judge *judge, const struct site *site,
                    "node %s reports \"%s\"", site->name, text);
 }
 
+static bool reports_loss(const char *code)
+{
+    enum coin coin;
+    size_t kind = kind_of(code, &coin);
+    return kind < KINDS_COUNT && !kinds[kind].is_standing;
+}
+
+static void read_message(struct judge *judge, const struct site *site, struct site_problems *problems, struct json_value body)
+{
+    const char *code = text_at(body, "code"), *text = text_at(body, "message");
+    bool names_source = strstr(text, "daemon") != NULL || strstr(text, "template") != NULL || strstr(text, "empty block") != NULL;
+    check_cause(judge, site, problems, code, text_at(body, "title"));
+    problems->is_notified[TROUBLE_DAEMON] |= names_source;
+    problems->is_notified[TROUBLE_AUX_DAEMON] |= names_source;
+    problems->is_notified[TROUBLE_DISK] |= strstr(text, "disk is full") != NULL;
+    problems->is_notified[TROUBLE_LOSS] |= reports_loss(code) || problems->shows_loss.is_on;
+}
+
 static void read_inbox(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
     if (inbox_attempts(site->inbox) == problems->messages_count)
         return;
     struct json_value message = json_first(inbox_messages(site->inbox, ""));
     for (size_t i = 0; json_exists(message); i++, message = json_next(message)) {
-        if (i < problems->messages_count || !json_is_present(value_at(message, "body.code")))
-            continue;
-        enum coin coin;
-        const char *code = text_at(message, "body.code");
-        size_t kind = kind_of(code, &coin);
-        bool is_problem = json_text_equals(value_at(message, "body.event"), "problem");
-        if (is_problem)
-            check_cause(judge, site, problems, code, text_at(message, "body.title"));
-        if (kind < KINDS_COUNT)
-            problems->is_open[coin][kind] = is_problem;
+        if (i >= problems->messages_count && json_text_equals(value_at(message, "body.event"), "problem"))
+            read_message(judge, site, problems, json_get(message, "body"));
     }
     problems->messages_count = inbox_attempts(site->inbox);
-}
-
-static bool is_open(const struct site_problems *problems, enum coin coin, const char *code)
-{
-    enum coin ignored;
-    return problems->is_open[coin][kind_of(code, &ignored)];
-}
-
-static bool reports_a_loss(const struct site_problems *problems)
-{
-    for (size_t i = 0; i < KINDS_COUNT; i++) {
-        if (!kinds[i].is_standing &&
-            (problems->is_open[COIN_OWN][i] || problems->is_open[COIN_AUX][i]))
-            return true;
-    }
-    return false;
 }
 
 // A loss of work or credit that any problem may report; NULL if there is none.
@@ -178,42 +177,42 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
     return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;
 }
 
-// A trouble that lacks its banner or its notification; NULL if there is none.
-static const char *find_untold(const struct judge *judge, const struct site *site,
-                               const struct site_problems *problems)
+// NULL if the site does not have this trouble.
+static const char *find_trouble(const struct judge *judge, const struct site *site, const struct site_problems *problems, enum trouble trouble)
 {
-    bool has_banner = judge_banner(judge, site, "code")[0] != '\0';
-    if (problems->causes[COIN_OWN][CAUSE_DISK].is_on &&
-        integer_at(judge->statuses[site->number], "store.pending_bytes") > 0 &&
-        !(has_banner && is_open(problems, COIN_OWN, "disk")))
-        return "its disk is full";
-    for (enum coin coin = 0; coin < judge->stage->coins; coin++) {
-        const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
-        // A borrower's problem has the state of a daemon that starts or syncs in its text.
-        bool is_told =
-            is_open(problems, coin, "daemon") || is_open(problems, COIN_OWN, "daemon_slow") ||
-            is_open(problems, coin, "daemon_behind") || is_open(problems, coin, "borrowing") ||
-            is_open(problems, coin, "no_lender") || is_open(problems, coin, "untrusted_lender");
-        if ((own->is_down.is_on || own->is_behind.is_on) && !(has_banner && is_told))
-            return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
-                                    : "its daemon is down or behind";
+    if (trouble == TROUBLE_LOSS)
+        return find_loss(judge, site, problems);
+    if (trouble == TROUBLE_DISK) {
+        bool has_unsaved = integer_at(judge->statuses[site->number], "store.pending_bytes") > 0;
+        return problems->causes[COIN_OWN][CAUSE_DISK].is_on && has_unsaved ? "its disk is full" : NULL;
     }
-    return has_banner && reports_a_loss(problems) ? NULL : find_loss(judge, site, problems);
+    enum coin coin = trouble == TROUBLE_AUX_DAEMON ? COIN_AUX : COIN_OWN;
+    const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
+    if (!own->is_down.is_on && !own->is_behind.is_on)
+        return NULL;
+    return coin == COIN_AUX ? "its Dogecoin daemon is down or behind" : "its daemon is down or behind";
 }
 
 static void check_site(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
-    bool serves =
-        spell_has_lasted(&judge->sources.sites[site->number].runs, DELAY_LOOK) && !site->is_drained;
+    // While these last, a trouble that comes and goes needs only one message.
+    const struct spell *const episodes[TROUBLES_COUNT] = {&problems->causes[COIN_OWN][CAUSE_DAEMON], &problems->causes[COIN_AUX][CAUSE_DAEMON], &problems->causes[COIN_OWN][CAUSE_DISK], &problems->shows_loss};
+    const struct spell *runs = &judge->sources.sites[site->number].runs;
+    const char *code = judge_banner(judge, site, "code"), *text = judge_banner(judge, site, "text");
+    bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
+    spell_set(&problems->shows_loss, reports_loss(code), stage_now(judge->stage));
     read_inbox(judge, site, problems);
-    if (serves && judge_banner(judge, site, "code")[0] != '\0')
-        check_cause(judge, site, problems, judge_banner(judge, site, "code"),
-                    judge_banner(judge, site, "text"));
-    const char *untold = serves ? find_untold(judge, site, problems) : NULL;
-    spell_set(&problems->is_untold, untold != NULL, stage_now(judge->stage));
-    if (spell_has_lasted(&problems->is_untold, NOTICE_MS))
-        judge_fail(judge, "untold loss", "node %s does not report that %s. The banner: \"%s\"",
-                   site->name, untold, judge_banner(judge, site, "text"));
+    if (code[0] != '\0')
+        check_cause(judge, site, problems, code, text);
+    for (enum trouble trouble = 0; trouble < TROUBLES_COUNT; trouble++) {
+        if (spell_has_lasted(runs, NOTICE_MS) && !spell_is_recent(episodes[trouble], NOTICE_MS))
+            problems->is_notified[trouble] = false;
+        const char *what = serves ? find_trouble(judge, site, problems, trouble) : NULL;
+        bool is_shown = trouble == TROUBLE_LOSS ? reports_loss(code) : code[0] != '\0';
+        spell_set(&problems->is_untold[trouble], what != NULL && !(is_shown && problems->is_notified[trouble]), stage_now(judge->stage));
+        if (spell_has_lasted(&problems->is_untold[trouble], NOTICE_MS))
+            judge_fail(judge, is_shown ? "no notification" : "no banner", "node %s does not report that %s. The banner: \"%s\"", site->name, what, text);
+    }
 }
 
 static bool mentions(struct json_value document, const char *id)
