@@ -71,7 +71,10 @@ static void end_turn(struct judge *judge, const struct device *device,
     unsigned here = figures->looks[JOB_HERE], all = here + figures->looks[JOB_ELSEWHERE];
     double part = all == TURN_LOOKS ? (double)here / all : NAN;
     // Failures can divide a turn, too, but the figures tell the present.
-    bool is_split = spell_has_lasted(&judge->sources.sites[device->site->number].has_work, DELAY_SPLIT_TURN) && sources_have_fall_back(&judge->sources, device, DELAY_SPLIT_TURN) && fabs(1 - part - device->site->settings.split_percent / 100.0) < PRECISION / 2;
+    bool is_split =
+        spell_has_lasted(&judge->sources.sites[device->site->number].has_work, DELAY_SPLIT_TURN) &&
+        sources_have_fall_back(&judge->sources, device, DELAY_SPLIT_TURN) &&
+        fabs(1 - part - device->site->settings.split_percent / 100.0) < PRECISION / 2;
     if (here > 0 && here < all && !is_split)
         part = NAN;
     if (figures->wrong != NULL && fabs(part - figures->part) < PRECISION / 2)

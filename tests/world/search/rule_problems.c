@@ -16,8 +16,9 @@ enum cause {
     CAUSE_NO_LOAN, // nor a good loan
     CAUSE_BLOCK,   // a block that any site has found is not in the chain
     CAUSE_NO_WORK,
-    CAUSE_AWAY, // the devices may be at a fall-back pool
-    CAUSE_FALL_BACK,
+    CAUSE_AWAY,    // the devices may be at a fall-back pool
+    CAUSE_SPLIT,   // a device cannot take part in it
+    CAUSE_REFUSAL, // by a fall-back pool
     CAUSE_PEER,
     CAUSE_DISK,
     CAUSE_DRAIN,
@@ -41,7 +42,8 @@ static const struct {
     {"paused", CAUSE_NO_WORK, false},
     {"miners_refused", CAUSE_NO_WORK, false},
     {"upstream", CAUSE_AWAY, false},
-    {"split", CAUSE_FALL_BACK, false},
+    {"split", CAUSE_SPLIT, false},
+    {"upstream_rejects", CAUSE_REFUSAL, false},
     {"network", CAUSE_PEER, false},
     {"solo", CAUSE_PEER, false},
     {"disk", CAUSE_DISK, false},
@@ -55,8 +57,8 @@ enum trouble { TROUBLE_DAEMON, TROUBLE_AUX_DAEMON, TROUBLE_DISK, TROUBLE_LOSS, T
 
 struct site_problems {
     struct spell causes[COINS_COUNT][CAUSES_COUNT];
-    struct spell shows_loss; // in its banner
-    size_t messages_count;   // that the judge has read
+    struct spell shows_loss;          // in its banner
+    size_t messages_count;            // that the judge has read
     bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
     struct spell is_untold[TROUBLES_COUNT];
     unsigned uncredited;
@@ -102,10 +104,14 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_PEER] = !own->has_peer.is_on,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_DRAIN] = site->is_drained};
-    for (const struct device *device = stage->devices;
-         device < stage->devices + stage->devices_count; device++)
-        causes[CAUSE_FALL_BACK] |= device->site == site && site->settings.split_percent > 0 &&
-                                   may_miss_split(judge, device);
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site != site)
+            continue;
+        causes[CAUSE_SPLIT] |=
+            site->settings.split_percent > 0 && may_miss_split(judge, &stage->devices[i]);
+        for (size_t pool = 0; pool < site->settings.fall_backs; pool++)
+            causes[CAUSE_REFUSAL] |= !judge->sources.serves[i][pool].is_on;
+    }
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !own->coins[coin].is_current.is_on;
         causes[CAUSE_ASTRAY] = site->settings.has_daemon[coin] && causes[CAUSE_DAEMON];
@@ -134,10 +140,12 @@ static bool reports_loss(const char *code)
     return kind < KINDS_COUNT && !kinds[kind].is_standing;
 }
 
-static void read_message(struct judge *judge, const struct site *site, struct site_problems *problems, struct json_value body)
+static void read_message(struct judge *judge, const struct site *site,
+                         struct site_problems *problems, struct json_value body)
 {
     const char *code = text_at(body, "code"), *text = text_at(body, "message");
-    bool names_source = strstr(text, "daemon") != NULL || strstr(text, "template") != NULL || strstr(text, "empty block") != NULL;
+    bool names_source = strstr(text, "daemon") != NULL || strstr(text, "template") != NULL ||
+                        strstr(text, "empty block") != NULL;
     check_cause(judge, site, problems, code, text_at(body, "title"));
     problems->is_notified[TROUBLE_DAEMON] |= names_source;
     problems->is_notified[TROUBLE_AUX_DAEMON] |= names_source;
@@ -151,7 +159,8 @@ static void read_inbox(struct judge *judge, const struct site *site, struct site
         return;
     struct json_value message = json_first(inbox_messages(site->inbox, ""));
     for (size_t i = 0; json_exists(message); i++, message = json_next(message)) {
-        if (i >= problems->messages_count && json_text_equals(value_at(message, "body.event"), "problem"))
+        if (i >= problems->messages_count &&
+            json_text_equals(value_at(message, "body.event"), "problem"))
             read_message(judge, site, problems, json_get(message, "body"));
     }
     problems->messages_count = inbox_attempts(site->inbox);
@@ -178,25 +187,30 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
 }
 
 // NULL if the site does not have this trouble.
-static const char *find_trouble(const struct judge *judge, const struct site *site, const struct site_problems *problems, enum trouble trouble)
+static const char *find_trouble(const struct judge *judge, const struct site *site,
+                                const struct site_problems *problems, enum trouble trouble)
 {
     if (trouble == TROUBLE_LOSS)
         return find_loss(judge, site, problems);
     if (trouble == TROUBLE_DISK) {
         bool has_unsaved = integer_at(judge->statuses[site->number], "store.pending_bytes") > 0;
-        return problems->causes[COIN_OWN][CAUSE_DISK].is_on && has_unsaved ? "its disk is full" : NULL;
+        return problems->causes[COIN_OWN][CAUSE_DISK].is_on && has_unsaved ? "its disk is full"
+                                                                           : NULL;
     }
     enum coin coin = trouble == TROUBLE_AUX_DAEMON ? COIN_AUX : COIN_OWN;
     const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
     if (!own->is_down.is_on && !own->is_behind.is_on)
         return NULL;
-    return coin == COIN_AUX ? "its Dogecoin daemon is down or behind" : "its daemon is down or behind";
+    return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
+                            : "its daemon is down or behind";
 }
 
 static void check_site(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
     // While these last, a trouble that comes and goes needs only one message.
-    const struct spell *const episodes[TROUBLES_COUNT] = {&problems->causes[COIN_OWN][CAUSE_DAEMON], &problems->causes[COIN_AUX][CAUSE_DAEMON], &problems->causes[COIN_OWN][CAUSE_DISK], &problems->shows_loss};
+    const struct spell *const episodes[TROUBLES_COUNT] = {
+        &problems->causes[COIN_OWN][CAUSE_DAEMON], &problems->causes[COIN_AUX][CAUSE_DAEMON],
+        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->shows_loss};
     const struct spell *runs = &judge->sources.sites[site->number].runs;
     const char *code = judge_banner(judge, site, "code"), *text = judge_banner(judge, site, "text");
     bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
@@ -209,9 +223,13 @@ static void check_site(struct judge *judge, const struct site *site, struct site
             problems->is_notified[trouble] = false;
         const char *what = serves ? find_trouble(judge, site, problems, trouble) : NULL;
         bool is_shown = trouble == TROUBLE_LOSS ? reports_loss(code) : code[0] != '\0';
-        spell_set(&problems->is_untold[trouble], what != NULL && !(is_shown && problems->is_notified[trouble]), stage_now(judge->stage));
+        spell_set(&problems->is_untold[trouble],
+                  what != NULL && !(is_shown && problems->is_notified[trouble]),
+                  stage_now(judge->stage));
         if (spell_has_lasted(&problems->is_untold[trouble], NOTICE_MS))
-            judge_fail(judge, is_shown ? "no notification" : "no banner", "node %s does not report that %s. The banner: \"%s\"", site->name, what, text);
+            judge_fail(judge, is_shown ? "no notification" : "no banner",
+                       "node %s does not report that %s. The banner: \"%s\"", site->name, what,
+                       text);
     }
 }
 
