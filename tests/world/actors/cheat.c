@@ -21,18 +21,24 @@ struct cheat_coin {
 struct cheat {
     LIST_ENTRY(cheat) link;
     struct shoal *node;
-    struct swarm *swarm;        // of the newest process
-    struct swarm_events events; // as the node has passed them
+    struct swarm *swarm; // of the newest process
     struct cheat_coin coins[COINS_COUNT];
     bool holds_back, drops_blocks;
     uint64_t handed_count;
     size_t receipts[LOAN_RECEIPT_NONE + 1];
 };
 
+// A node has two processes during a live upgrade, and either may survive it.
+struct cheat_process {
+    LIST_ENTRY(cheat_process) link;
+    struct cheat *cheat; // NULL for an honest node
+    struct swarm *swarm;
+    struct swarm_events events; // as the node has passed them
+};
+
 static LIST_HEAD(, cheat) cheats = LIST_HEAD_INITIALIZER(cheats);
-// The handler that all nodes have for blocks of peers.
-static void (*submit_block)(void *context, const struct hash256 *id,
-                            const struct chain_block *block);
+// The newest first, because a process can get the memory of one that has ended.
+static LIST_HEAD(, cheat_process) processes = LIST_HEAD_INITIALIZER(processes);
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 struct swarm *__real_swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
@@ -73,12 +79,12 @@ struct cheat *cheat_new(struct shoal *node)
 
 static struct cheat *find(const struct swarm *swarm)
 {
-    struct cheat *cheat;
-    LIST_FOREACH(cheat, &cheats, link) {
-        if (cheat->swarm == swarm)
-            break;
+    const struct cheat_process *process;
+    LIST_FOREACH(process, &processes, link) {
+        if (process->swarm == swarm)
+            return process->cheat;
     }
-    return cheat;
+    return NULL;
 }
 
 static struct bytes_view view_of(const struct buffer *buffer)
@@ -147,95 +153,97 @@ void __wrap_swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
 
 static void on_template_lent(void *context, enum coin coin)
 {
-    const struct loan_lender_events *events = &((struct cheat *)context)->events.lender;
+    const struct loan_lender_events *events = &((struct cheat_process *)context)->events.lender;
     events->template_lent(events->context, coin);
 }
 
 static enum loan_receipt on_block(void *context, enum coin coin, const struct bytes_view *bytes)
 {
-    const struct cheat *cheat = context;
-    if (cheat->coins[coin].lending == KEEPS_BLOCKS)
+    const struct cheat_process *process = context;
+    if (process->cheat->coins[coin].lending == KEEPS_BLOCKS)
         return LOAN_RECEIPT_SUBMITTED;
-    return cheat->events.lender.block_handed_over(cheat->events.lender.context, coin, bytes);
+    return process->events.lender.block_handed_over(process->events.lender.context, coin, bytes);
 }
 
 // Its context is that of the node, which the other events of the swarm need.
 static void on_block_arrived(void *context, const struct hash256 *id,
                              const struct chain_block *block)
 {
-    const struct cheat *cheat;
-    LIST_FOREACH(cheat, &cheats, link) {
-        if (cheat->events.context == context)
-            break;
-    }
-    if (cheat == NULL ||
-        !(cheat->drops_blocks || cheat->coins[block->coin].lending == KEEPS_BLOCKS))
-        submit_block(context, id, block);
+    const struct cheat_process *process = LIST_FIRST(&processes);
+    while (process->events.context != context)
+        process = LIST_NEXT(process, link);
+    if (!process->cheat->drops_blocks && process->cheat->coins[block->coin].lending != KEEPS_BLOCKS)
+        process->events.block_arrived(context, id, block);
 }
 
 static struct loan_check on_check(void *context, enum coin coin, const struct bytes_view *bytes)
 {
-    const struct loan_borrower_events *events = &((struct cheat *)context)->events.borrower;
+    const struct loan_borrower_events *events = &((struct cheat_process *)context)->events.borrower;
     return events->check(events->context, coin, bytes);
 }
 
 static void on_template(void *context, enum coin coin, const struct loan_lender *lender,
                         const struct bytes_view *bytes)
 {
-    struct cheat *cheat = context;
-    struct cheat_coin *state = &cheat->coins[coin];
+    const struct cheat_process *process = context;
+    struct cheat_coin *state = &process->cheat->coins[coin];
     const struct bytes_view used = edited(*bytes, state->borrowed_edit, &state->borrowed);
     state->lender = lender->id;
-    cheat->events.borrower.template_arrived(cheat->events.borrower.context, coin, lender, &used);
+    process->events.borrower.template_arrived(process->events.borrower.context, coin, lender,
+                                              &used);
 }
 
 static void on_lender_left(void *context, enum coin coin, const struct loan_lender *lender,
                            enum loan_end how, bool is_lost)
 {
-    const struct loan_borrower_events *events = &((struct cheat *)context)->events.borrower;
+    const struct loan_borrower_events *events = &((struct cheat_process *)context)->events.borrower;
     events->lender_left(events->context, coin, lender, how, is_lost);
 }
 
 static void on_receipt(void *context, const struct loan_block *block, enum loan_receipt receipt)
 {
-    struct cheat *cheat = context;
-    cheat->receipts[receipt]++;
-    if (!cheat->holds_back)
-        cheat->events.borrower.handed_over(cheat->events.borrower.context, block, receipt);
+    const struct cheat_process *process = context;
+    process->cheat->receipts[receipt]++;
+    if (!process->cheat->holds_back)
+        process->events.borrower.handed_over(process->events.borrower.context, block, receipt);
 }
 
 static void on_tips(void *context, const struct loan_tip *tips, size_t count)
 {
-    const struct cheat *cheat = context;
-    cheat->events.borrower.tips_seen(cheat->events.borrower.context, tips, count);
+    const struct cheat_process *process = context;
+    process->events.borrower.tips_seen(process->events.borrower.context, tips, count);
+}
+
+static void end_process(void *context)
+{
+    struct cheat_process *process = context;
+    LIST_REMOVE(process, link);
+    free(process);
 }
 
 struct swarm *__wrap_swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
                                const struct swarm_events *events)
 {
-    struct cheat *cheat, *own = NULL;
-    struct swarm_events used = *events;
-    LIST_FOREACH(cheat, &cheats, link) {
-        if (strcmp(core->config->data, shoal_data(cheat->node)) == 0)
-            own = cheat;
-        if (cheat->events.context == events->context) // of a node that has ended
-            cheat->events.context = NULL;
+    if (LIST_EMPTY(&cheats))
+        return __real_swarm_new(core, stopwatch, events);
+    struct cheat_process *process = memory_new(1, sizeof(*process));
+    struct swarm_events used = process->events = *events;
+    LIST_INSERT_HEAD(&processes, process, link);
+    world_at_end(shoal_world(LIST_FIRST(&cheats)->node), end_process, process);
+    LIST_FOREACH(process->cheat, &cheats, link) {
+        if (strcmp(core->config->data, shoal_data(process->cheat->node)) == 0)
+            break;
     }
-    if (own != NULL) {
-        own->events = *events;
-        submit_block = events->block_arrived;
+    if (process->cheat != NULL) {
         used.block_arrived = on_block_arrived;
-        used.lender = (struct loan_lender_events){own, on_template_lent, on_block};
-        used.borrower = (struct loan_borrower_events){
-            own, on_check, on_template, on_lender_left, on_receipt, on_tips};
+        used.lender = (struct loan_lender_events){process, on_template_lent, on_block};
+        used.borrower = (struct loan_borrower_events){process,        on_check,   on_template,
+                                                      on_lender_left, on_receipt, on_tips};
     }
-    struct swarm *swarm = __real_swarm_new(core, stopwatch, &used);
-    struct cheat *former = find(swarm); // its node has ended, and the memory is used again
-    if (former != NULL)
-        former->swarm = NULL;
-    if (own != NULL)
-        own->swarm = swarm;
-    return swarm;
+    process->swarm = __real_swarm_new(core, stopwatch, &used);
+    if (process->cheat != NULL)
+        process->cheat->swarm = process->swarm;
+    return process->swarm;
 }
 
 static struct cheat_coin *set_lending(struct cheat *cheat, enum coin coin, enum lending lending)
