@@ -18,6 +18,8 @@
 // borrowing.md
 #define DELAY_LENDER_RETURN MINUTE
 #define DELAY_LENDER_LOST   MINUTE // its template, or a header that no peer follows, serves on
+// p2p.md, "Borrowed templates"
+#define DELAY_LENDER_BAR (10 * MINUTE) // after a lost block; it doubles with each
 
 // fall-back.md, "Switching"
 #define DELAY_FALL_BACK_AFTER (20 * SECOND)

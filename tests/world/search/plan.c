@@ -144,7 +144,7 @@ struct plan plan_draw(uint64_t seed)
     plan.coin = PICK(&rng, coins);
     plan.pool = PICK(&rng, pools);
     if (chance(&rng, 50))
-        plan.age_ms = chance(&rng, 90) ? 25 * MINUTE : 9 * HOUR;
+        plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
     unsigned sites = PICK(&rng, counts);
     for (unsigned i = 0; i < sites; i++)
         draw_site(&rng, &plan, i, sites);

@@ -101,7 +101,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
             !spell_has_lasted(&own->has_work, return_ms) ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on || own->coins[COIN_AUX].is_down.is_on,
-        [CAUSE_PEER] = !own->has_peer.is_on,
+        [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK),
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_DRAIN] = site->is_drained};
     for (size_t i = 0; i < stage->devices_count; i++) {
@@ -113,7 +113,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
             causes[CAUSE_REFUSAL] |= !judge->sources.serves[i][pool].is_on;
     }
     for (enum coin coin = 0; coin < stage->coins; coin++) {
-        causes[CAUSE_DAEMON] = !own->coins[coin].is_current.is_on;
+        causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
         causes[CAUSE_ASTRAY] = site->settings.has_daemon[coin] && causes[CAUSE_DAEMON];
         causes[CAUSE_NO_LOAN] = !own->coins[coin].is_good.is_on;
         causes[CAUSE_BLOCK] = memory->has_lost_block[coin];

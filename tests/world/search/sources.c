@@ -69,19 +69,44 @@ static bool are_peers(const struct sources *sources, const struct site *a, const
 }
 
 // Litecoin has no empty blocks, so a node that names no lender takes the transactions of any.
-static bool trusts(const struct stage *stage, const struct site *site, const struct site *lender)
+static bool takes_any(const struct stage *stage, const struct site *site)
 {
     unsigned named = 0;
     for (size_t i = 0; i < stage->sites_count; i++)
         named |= site->settings.lenders & 1u << stage->sites[i].number;
-    return stage->plan->pool == PLAN_PRIVATE || (named >> lender->number & 1) != 0 ||
-           (named == 0 && stage->plan->coin == PLAN_LITECOIN);
+    return named == 0 && stage->plan->coin == PLAN_LITECOIN && stage->plan->pool != PLAN_PRIVATE;
+}
+
+static bool trusts(const struct stage *stage, const struct site *site, const struct site *lender)
+{
+    return stage->plan->pool == PLAN_PRIVATE ||
+           (site->settings.lenders >> lender->number & 1) != 0 || takes_any(stage, site);
+}
+
+// A header proves work, but not that the coin's network has its block.
+static bool has_rival_tip(const struct stage *stage, const struct site *site)
+{
+    const struct coin_daemon *daemon = site->daemons[COIN_OWN],
+                             *network = stage->networks[COIN_OWN];
+    return coin_daemon_height(daemon) >= coin_daemon_height(network) &&
+           !hash_equal(stage_tip(daemon), stage_tip(network));
+}
+
+static bool has_new_block(const struct sources *sources, const struct stage *stage,
+                          const struct site *site, enum coin coin)
+{
+    for (size_t i = sources->finds_count; i < stage->finds_count; i++) {
+        if (stage->finds[i].device->site == site && stage->finds[i].is_block[coin])
+            return true;
+    }
+    return false;
 }
 
 static void update_loan(struct sources *sources, const struct stage *stage, const struct site *site,
                         enum coin coin)
 {
     struct coin_sources *own = &sources->sites[site->number].coins[coin];
+    int64_t now = stage_now(stage);
     bool has_good = false, trusts_bad = false, has_bad = false;
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
         const struct coin_sources *lent = &sources->sites[peer->number].coins[coin];
@@ -91,11 +116,18 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
             continue;
         bool cheats = stage_find_event(stage, LENDER_CHEATS, peer->number, coin) != NULL;
         bool is_bad = daemon_deceives(lent) || (cheats && lent->is_current.is_on);
-        has_good |= !cheats && spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
+        // A stranger's transactions come only over a connection that the borrower has dialled.
+        bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
+        struct lender_bar *bar = &own->bars[peer->number];
+        if (is_bad && !own->is_current.is_on && has_new_block(sources, stage, site, coin))
+            bar->until_ms = now + DELAY_LENDER_LOST + (DELAY_LENDER_BAR << bar->count++);
+        // A barred lender still serves for empty blocks.
+        bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
+        has_good |= !cheats && is_reached && !is_barred &&
+                    spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
         has_bad |= is_bad;
-        trusts_bad |= is_bad && is_trusted;
+        trusts_bad |= is_bad && (is_trusted || has_rival_tip(stage, peer));
     }
-    int64_t now = stage_now(stage);
     bool loan_deceives = trusts_bad || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);
     spell_set(&own->is_deceived, daemon_deceives(own) || (!own->is_current.is_on && loan_deceives),
@@ -164,6 +196,7 @@ void sources_update(struct sources *sources, const struct stage *stage,
     }
     for (unsigned pool = 0; pool < PLAN_FALL_BACKS; pool++)
         update_fall_back(sources, stage, pool);
+    sources->finds_count = stage->finds_count;
 }
 
 bool sources_have_fall_back(const struct sources *sources, const struct device *device, int64_t ms)

@@ -10,6 +10,12 @@
 #include "tests/world/search/spell.h"
 #include "tests/world/search/stage.h"
 
+// A borrower may refuse a lender that has lost its blocks.
+struct lender_bar {
+    unsigned count;
+    int64_t until_ms;
+};
+
 struct coin_sources {
     // The site's own daemon is in one of these states, if the node uses it.
     struct spell is_down;
@@ -20,6 +26,7 @@ struct coin_sources {
     struct hash256 tip;
     struct spell is_behind; // the evidence has lasted, so the node must know
 
+    struct lender_bar bars[PLAN_SITES_MAX];
     struct spell has_loan; // a good one, or a peer that takes empty blocks
     struct spell is_good;  // daemon or loan, after the time that the node has to find it
     struct spell is_deceived;
@@ -37,6 +44,7 @@ struct sources {
     struct site_sources sites[PLAN_SITES_MAX];               // by the number of the site
     struct spell serves[STAGE_DEVICES_MAX][PLAN_FALL_BACKS]; // the pool is good for the device
     struct spell hangs[PLAN_FALL_BACKS];
+    size_t finds_count; // that it has seen
 };
 
 // `statuses` has the last status of each node. Only the newest block that it has heard of, and
