@@ -7,15 +7,22 @@
 #include "node/view/view_daemons.h"
 #include "node/view/view_state.h"
 
+// A daemon that is behind or has just failed stays in use while the peers offer nothing better.
+static enum borrow_state state_of(const struct view *view, enum coin coin)
+{
+    enum borrow_state state = view->mining->coins[coin].borrowing.state;
+    bool uses_daemon = view->mining->work.plan.coins[coin].source == WORK_SOURCE_DAEMON;
+    return state != BORROW_OFF && uses_daemon ? BORROW_STANDBY : state;
+}
+
 bool view_is_borrowing(const struct view *view, enum coin coin)
 {
-    return view->mining->coins[coin].borrowing.state == BORROW_ACTIVE;
+    return state_of(view, coin) == BORROW_ACTIVE;
 }
 
 bool view_lacks_own_work(const struct view *view, enum coin coin)
 {
-    return view_is_borrowing(view, coin) ||
-           view->mining->coins[coin].borrowing.state == BORROW_SEEKING;
+    return view_is_borrowing(view, coin) || state_of(view, coin) == BORROW_SEEKING;
 }
 
 bool view_mines_coin(const struct view *view, enum coin coin)
@@ -62,7 +69,7 @@ static void advise(struct view_borrowing *borrowing, enum coin coin, const char 
         error_append(advice, ". The node changes to its templates by itself.");
         break;
     case OWN_DAEMON_READY:
-        error_append(advice, "The node waits for a template of your %s.", program);
+        error_append(advice, "The node waits for a current template of your %s.", program);
         break;
     }
 }
@@ -157,7 +164,7 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
     const struct borrow_status *status = &view->mining->coins[coin].borrowing;
     *borrowing = (struct view_borrowing){.lenders_left = status->lenders_left,
                                          .blocks_handed_over = status->blocks_handed_over,
-                                         .state = states[status->state],
+                                         .state = states[state_of(view, coin)],
                                          .source = "none",
                                          .daemon_height = -1,
                                          .wanted_height = -1,
@@ -166,7 +173,7 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
         coin == COIN_OWN && chain_allows_empty_blocks(view->pool->chain);
     find_own_daemon(view, coin, borrowing);
     borrowing->daemon = daemons[borrowing->own];
-    if (status->state == BORROW_ACTIVE) {
+    if (view_is_borrowing(view, coin)) {
         borrowing->source = sources[status->source];
         if (status->source != BORROW_EMPTY_BLOCKS)
             swarm_endpoint_text(view->mining->swarm, &status->lender_endpoint, borrowing->lender);

@@ -1,31 +1,30 @@
 // The problems of a node that borrows templates.
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
+#include "node/view/view_daemons.h"
 
-static void add_borrowing(struct problem_search *search, enum borrow_state state,
-                          struct view_problem problem)
+static void add_borrowing(struct problem_search *search, struct view_problem problem)
 {
     struct view_borrowing borrowing;
     view_borrowing(search->view, problem.coin, &borrowing);
     problem.text = borrowing.text.text;
     problem.advice = borrowing.advice.text;
-    if (search->mining->coins[problem.coin].borrowing.state == state)
-        problem_add_worded(search, problem);
+    problem_add_worded(search, problem);
 }
 
 void problem_find_no_lender(struct problem_search *search, enum coin coin)
 {
-    bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
-    add_borrowing(
-        search, BORROW_SEEKING,
-        (struct view_problem){.kind = PROBLEM_NO_LENDER, .coin = coin, .is_error = is_needed});
+    const struct view *view = search->view;
+    if (!view_lacks_own_work(view, coin) || view_is_borrowing(view, coin))
+        return;
+    bool is_needed =
+        coin == COIN_OWN || (view->config->aux_required && view_has_daemon(view, coin));
+    add_borrowing(search, (struct view_problem){
+                              .kind = PROBLEM_NO_LENDER, .coin = coin, .is_error = is_needed});
 }
 
-static void find_stranger(struct problem_search *search, enum coin coin)
+static void add_stranger(struct problem_search *search, enum coin coin)
 {
-    const struct borrow_status *status = &search->mining->coins[coin].borrowing;
-    if (status->state != BORROW_ACTIVE || status->source != BORROW_FROM_STRANGER)
-        return;
     write_format(&search->text, "Any peer can spoil the %s blocks that this node finds.",
                  problem_coin_title(search, coin));
     write_text(&search->advice,
@@ -38,20 +37,19 @@ static void find_stranger(struct problem_search *search, enum coin coin)
 // Miners are served, so these are warnings. They last, so that one notification reports them.
 void problem_find_borrowing(struct problem_search *search, enum coin coin)
 {
-    find_stranger(search, coin);
-    add_borrowing(search, BORROW_ACTIVE,
-                  (struct view_problem){.kind = PROBLEM_BORROWING, .coin = coin});
+    if (!view_is_borrowing(search->view, coin))
+        return;
+    if (search->mining->coins[coin].borrowing.source == BORROW_FROM_STRANGER)
+        add_stranger(search, coin);
+    add_borrowing(search, (struct view_problem){.kind = PROBLEM_BORROWING, .coin = coin});
 }
 
 bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
-    struct view_borrowing borrowing;
     if (kind != PROBLEM_BORROWING && kind != PROBLEM_UNTRUSTED_LENDER && kind != PROBLEM_NO_LENDER)
         return false;
     if (kind == PROBLEM_UNTRUSTED_LENDER &&
         (!view->config->borrow_templates || view->config->lender.count > 0))
         return false; // the owner has followed the advice
-    view_borrowing(view, coin, &borrowing);
-    enum borrow_state state = view->mining->coins[coin].borrowing.state;
-    return state == BORROW_SEEKING || (state != BORROW_ACTIVE && borrowing.own != OWN_DAEMON_READY);
+    return view->mining->work.plan.coins[coin].source == WORK_SOURCE_NONE;
 }
