@@ -62,7 +62,7 @@ export function isBorrowed(borrowing) {
     return borrowing?.state === 'active';
 }
 
-const BORROWED = ' Miners work on borrowed templates meanwhile.';
+const BORROWED = ' The node mines through its peers meanwhile.';
 
 /**
  * The effect on the miners if no daemon is left.

@@ -43,10 +43,15 @@ function daemonRow(daemon, label, borrowing) {
 }
 
 /** @param {string} label @param {Api['Borrowing']} borrowing @returns {Fact} */
-function borrowedRow(label, { state, lender, template_age_ms: ageMs }) {
-    return state !== 'active' ? { label, tone: 'bad', words: 'none: no peer lends a template' } :
-        { label, tone: 'ok', words: 'borrowed template',
-          note: `received ${since(ageMs)}${lender === null ? '' : ` from ${lender}`}` };
+function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
+    if (source === 'none')
+        return { label, tone: 'bad', words: 'none: no peer lends a usable template' };
+    if (source === 'empty')
+        return { label, tone: 'ok', words: 'empty blocks', note: 'without fees, until a daemon works' };
+    const isTrusted = source === 'trusted';
+    return { label, tone: isTrusted ? 'ok' : 'warn',
+             words: `borrowed template of a ${isTrusted ? 'trusted lender' : 'stranger'}`,
+             note: `received ${since(ageMs)}${lender === null ? '' : ` from ${lender}`}` };
 }
 
 /** @param {Api['Status']} status @param {Daemon[]} all @returns {Fact} */

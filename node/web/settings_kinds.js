@@ -138,7 +138,11 @@ const fallBack = {
         lead: 'If you have no lender: your miners work for another pool until your daemon has synced.',
         values: { urls: '', user: '{address}.{worker}', password: '' },
         hints: { ...FALL_BACK_HINTS, password: 'Most pools need none.' } }),
-    body: ({ password, ...others }) => (password ? { ...others, password } : others),
+    body({ password, ...others }, start) {
+        if (start !== undefined && !others.urls) // the step was skipped, so stored values stay
+            return {};
+        return password ? { ...others, password } : others;
+    },
 };
 
 /** @type {CardKind} */

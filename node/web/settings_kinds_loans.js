@@ -10,8 +10,8 @@ const LENDERS = `The node id or an invitation of a node whose owner you trust. $
 const ALL_TRUSTED = `The pool is private, so the node trusts all its members as lenders. ${RISK}`;
 const EMPTY_BLOCKS = 'Without a trusted lender, the node mines empty blocks. Miners earn credit as ' +
     'usual, but the pool gives up the fees of these blocks.';
-const ONLY_TRUSTED = 'This coin allows no empty blocks. Until its daemons work, the node needs a ' +
-    'lender that you trust, or a fall-back pool.';
+const ONLY_TRUSTED = 'On this coin, a node without a working daemon needs a lender that you ' +
+    'trust, or a fall-back pool.';
 
 export const TRUST = { key: 'lender', name: 'trust', type: 'switch',
                        label: 'Trust the maker of this invitation as a lender' };
@@ -43,6 +43,8 @@ export function needsLender({ publicName, public: pools, pool, invited, known })
 /** @param {Start} start */
 function firstLead(start) {
     const needs = needsLender(start);
+    if (!start.wouldBorrow && !start.isPrivate)
+        return 'Until its daemon works, miners earn the second coin only with a lender that you trust.';
     if (needs === undefined && !start.isPrivate)
         return `${EMPTY_BLOCKS} ${start.merged[0].coin} allows none, and needs a lender or a ` +
             'fall-back pool.';
@@ -77,7 +79,7 @@ export const templates = {
                      lend: 'The node then also submits the blocks that they find.' + (dht?.own.node_id ?
                          ` To trust this node, their owners enter its node id: ${dht.own.node_id}` : '') } };
     },
-    first: (start) => (!start.wouldBorrow ? null : {
+    first: (start) => (!start.wouldBorrow && !start.wouldBorrowAux ? null : {
         title: 'Work without a daemon',
         lead: `${firstLead(start)} Payments stay unconfirmed until your own daemon works.`,
         values: { ...(start.isPrivate ? {} : { lenders: '' }) },

@@ -78,7 +78,8 @@ const TYPING_MS = 200; // without input before the node checks a field
  *     typed invitation.
  * @property {boolean} isPrivate - The pool has a secret.
  * @property {boolean} trustsMaker - Of the invitation.
- * @property {boolean} wouldBorrow - The answers about the daemons ask for that.
+ * @property {boolean} wouldBorrow - The answer about the first daemon asks for that.
+ * @property {boolean} wouldBorrowAux
  */
 
 /** @type {HTMLFormElement} */
@@ -169,7 +170,7 @@ function show() {
     start.publicName = /^pool (.*)/.exec(choice)?.[1] ?? null;
     start.isPrivate = start.has_secret || Boolean(start.invited?.is_private || secret);
     start.trustsMaker = trust === '1';
-    start.wouldBorrow = [daemonStep, auxStep].some(asksToBorrow);
+    [start.wouldBorrow, start.wouldBorrowAux] = [daemonStep, auxStep].map(asksToBorrow);
     for (const step of steps)
         number += step.show(start, number + 1) ? 1 : 0;
     showPublic();
@@ -330,6 +331,8 @@ function followInput({ target }) {
     }
     if (input.type === 'radio' || step === daemonStep || step === auxStep)
         step?.clearProblems();
+    if (input.type === 'radio' || ['trust', 'urls'].includes(input.name)) // other ways to work
+        stepOf('templates')?.clearProblems();
     if (step === proxyStep)
         showOutcome(proxyStep.outcome, '');
     if (step === daemonStep)
@@ -349,7 +352,7 @@ function followInput({ target }) {
 function showSteps(found) {
     start = { ...found, isReadable: isReadable(), known: null, knownAux: null, invited: null,
               hasProxy: false, isFounder: false, hasNoDaemon: false, publicName: null,
-              isPrivate: false, trustsMaker: false, wouldBorrow: false };
+              isPrivate: false, trustsMaker: false, wouldBorrow: false, wouldBorrowAux: false };
     byId('code-form').hidden = true;
     answers.hidden = byId('restore').hidden = false;
     if (start.pool === undefined)
