@@ -94,7 +94,7 @@ struct config {
     // Without the auxiliary chain, miners with an address there are disconnected.
     bool aux_required;
     bool borrow_templates;             // from peers, for each coin whose daemons have none
-    struct config_list lender;         // node ids of trusted lenders (lender_keys.h)
+    struct config_list lender;         // node ids of trusted lenders as lower-case hex
     enum config_choice lend_templates; // auto: on in built-in pools
     struct config_list peer_listen;    // "0.0.0.0:8400"; empty: outbound connections only
     struct config_list peer_public;    // "203.0.113.5" or "203.0.113.5:8400"

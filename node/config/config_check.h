@@ -53,6 +53,9 @@ bool config_read_seed(char text[CONFIG_TEXT_SIZE], struct error *wrong);
 bool config_read_seeds(const char *text, struct config_list *seeds, struct error *wrong);
 // Appends a valid seed. False if the list has it already, in any case of letters, or is full.
 bool config_add_seed(struct config_list *seeds, const char *seed);
+// Appends the node ids in a text as lower-case hex, each once. An invitation in it stands for its
+// maker. False with a reason that does not repeat the text.
+bool config_read_lenders(const char *text, struct config_list *lenders, struct error *wrong);
 
 // HOST:PORT or HOST:PORT/KEY: a bootstrap node and its DHT key.
 struct seed_name {

@@ -4,7 +4,6 @@
 #include "node/base/plain_text.h"
 #include "node/config/config_check.h"
 #include "node/config/config_table.h"
-#include "node/config/lender_keys.h"
 #include "node/config/receiver.h"
 
 // A check of node/config/config_check.h.
@@ -99,7 +98,7 @@ bool config_row_add_items(const struct config_row *row, const char *value, struc
     if (row->kind == CONFIG_SEEDS)
         return config_read_seeds(value, (void *)((uint8_t *)config + row->offset), wrong);
     if (row->kind == CONFIG_LENDERS)
-        return lender_keys_read(value, &config->lender, wrong);
+        return config_read_lenders(value, &config->lender, wrong);
     if (row->kind == CONFIG_POOLS || row->kind == CONFIG_NAMES)
         return add_words(row, value, list_of(row, config), wrong);
     for (;;) {

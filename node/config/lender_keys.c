@@ -1,76 +1,7 @@
 #include "node/config/lender_keys.h"
 #include <assert.h>
 #include <string.h>
-#include <strings.h>
-#include "node/base/hash.h"
 #include "node/base/hex.h"
-#include "node/base/plain_text.h"
-#include "node/config/invitation_text.h"
-
-// These words are copied with an id, from a file, a command or the output of `shoal dht`.
-static bool is_label(struct text_span word)
-{
-    static const char *const labels[] = {"lender", "--lender", "node", "id", "node_id", ""};
-    size_t size = word.size - (word.at[word.size - 1] == ':');
-    for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
-        if (strlen(labels[i]) == size && strncasecmp(word.at, labels[i], size) == 0)
-            return true;
-    }
-    return false;
-}
-
-static bool add_id(const struct hash256 *id, struct config_list *lenders, struct error *wrong)
-{
-    char item[CONFIG_TEXT_SIZE] = "";
-    hash_to_hex(id, item);
-    for (size_t i = 0; i < lenders->count; i++) {
-        if (strcmp(lenders->items[i], item) == 0)
-            return true;
-    }
-    if (lenders->count == CONFIG_LIST_MAX)
-        return error_set(wrong, "is one of more than %d items", CONFIG_LIST_MAX);
-    memcpy(lenders->items[lenders->count++], item, sizeof(item));
-    return true;
-}
-
-// The rest of a text, which does not begin with a node id.
-static bool add_maker(const char *text, struct config_list *lenders, struct error *wrong)
-{
-    struct invitation invitation;
-    struct error refusal;
-    struct hash256 id;
-    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &refusal);
-    bool has_maker = result == INVITATION_OK && hash_from_hex(&id, invitation.maker);
-    invitation_clear(&invitation);
-    if (has_maker)
-        return add_id(&id, lenders, wrong);
-    if (result == INVITATION_OK)
-        return error_set(wrong, "is an invitation of an earlier release, without a node id");
-    if (result == INVITATION_REFUSED)
-        return error_set(wrong, "cannot be read: %s", refusal.text);
-    return error_set(wrong, "%s",
-                     strpbrk(text, ".:/") != NULL
-                         ? "is an address or a seed line, which does not contain the node id"
-                         : "is not a whole node id of 64 hex digits");
-}
-
-bool lender_keys_read(const char *text, struct config_list *lenders, struct error *wrong)
-{
-    const char *other = NULL; // the first word that is neither id nor label
-    bool needs_id = false;
-    for (struct text_span word; (word = plain_text_next_word(&text)).size > 0;) {
-        struct hash256 id;
-        bool is_id = hex_decode(word.at, word.size, id.bytes, sizeof(id.bytes));
-        if (is_id && !add_id(&id, lenders, wrong))
-            return false;
-        needs_id = is_label(word);
-        if (!is_id && !needs_id && other == NULL)
-            other = word.at;
-    }
-    if (other != NULL)
-        return add_maker(other, lenders, wrong);
-    return !needs_id || error_set(wrong, "ends without a node id");
-}
 
 size_t lender_keys_decode(const struct config *config,
                           uint8_t keys[CONFIG_LIST_MAX][LENDER_KEY_SIZE])

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/api/settings/settings_card.h"
 #include "node/coin/chain_names.h"
-#include "node/config/lender_keys.h"
+#include "node/config/config_check.h"
 #include "sharechain/pool_built_in.h"
 
 #define ONLY_TRUSTED "On %s, a stranger's template can spoil a found block. "
@@ -43,7 +43,7 @@ static bool set_lenders(struct settings_change *change, const char *member,
                         struct config_list *lenders, const char *text)
 {
     struct error wrong;
-    return lender_keys_read(text, lenders, &wrong)
+    return config_read_lenders(text, lenders, &wrong)
                ? settings_set_list(change, member, "lender", lenders)
                : settings_refuse(change, 400, member, "The value %s.", wrong.text);
 }

@@ -1,5 +1,5 @@
 // The key `lender`, as people paste it.
-#include "node/config/lender_keys.h"
+#include "node/config/config_check.h"
 #include "node/config/invitation_text.h"
 #include "tests/unit/node/config/config_fixture.h"
 #include "tests/unit/node/config/invitation_sample.h"
@@ -39,14 +39,14 @@ static void every_form_gives_the_same_key(void **state)
     }
 }
 
-static void keys_are_decoded_in_their_order(void **state)
+static void invitation_below_an_id_adds_its_maker(void **state)
 {
     struct fixture *fixture = *state;
-    uint8_t keys[CONFIG_LIST_MAX][LENDER_KEY_SIZE];
-    assert_true(READ(fixture, REQUIRED, "--lender", KEY, "--lender", SAMPLE_KEY));
-    assert_int_equal(lender_keys_decode(&fixture->config, keys), 2);
-    assert_memory_equal(keys[0], "\xab\xcd\xef\x01", 4);
-    assert_int_equal(keys[1][LENDER_KEY_SIZE - 1], 0x11);
+    char text[sizeof(SAMPLE_KEY) + INVITATION_TEXT_SIZE] = SAMPLE_KEY "\n";
+    write_invitation_with_maker(text + strlen(text));
+    assert_true(config_read_lenders(text, &fixture->config.lender, &fixture->error));
+    assert_string_equal(fixture->config.lender.items[0], SAMPLE_KEY);
+    assert_string_equal(fixture->config.lender.items[1], KEY);
 }
 
 static void joining_trusts_neither_seed_nor_maker(void **state)
@@ -84,8 +84,8 @@ static void ninth_key_is_refused(void **state)
     struct fixture *fixture = *state;
     char key[] = KEY;
     for (key[0] = '1'; key[0] < '9'; key[0]++)
-        assert_true(lender_keys_read(key, &fixture->config.lender, &fixture->error));
-    assert_false(lender_keys_read(key, &fixture->config.lender, &fixture->error));
+        assert_true(config_read_lenders(key, &fixture->config.lender, &fixture->error));
+    assert_false(config_read_lenders(key, &fixture->config.lender, &fixture->error));
     assert_says(fixture, "more than 8");
 }
 
@@ -95,7 +95,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(every_form_gives_the_same_key),
-        TEST(keys_are_decoded_in_their_order),
+        TEST(invitation_below_an_id_adds_its_maker),
         TEST(joining_trusts_neither_seed_nor_maker),
         TEST(text_without_a_key_is_refused_with_the_cause),
         TEST(ninth_key_is_refused),
