@@ -12,10 +12,15 @@ static void add_borrowing(struct problem_search *search, struct view_problem pro
     problem_add_worded(search, problem);
 }
 
+static bool is_seeking(const struct view *view, enum coin coin)
+{
+    return view_lacks_own_work(view, coin) && !view_is_borrowing(view, coin);
+}
+
 void problem_find_no_lender(struct problem_search *search, enum coin coin)
 {
     const struct view *view = search->view;
-    if (!view_lacks_own_work(view, coin) || view_is_borrowing(view, coin))
+    if (!is_seeking(view, coin))
         return;
     bool is_needed =
         coin == COIN_OWN || (view->config->aux_required && view_has_daemon(view, coin));
@@ -51,5 +56,5 @@ bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, 
     if (kind == PROBLEM_UNTRUSTED_LENDER &&
         (!view->config->borrow_templates || view->config->lender.count > 0))
         return false; // the owner has followed the advice
-    return view->mining->work.plan.coins[coin].source == WORK_SOURCE_NONE;
+    return is_seeking(view, coin) || view->mining->work.plan.coins[coin].source == WORK_SOURCE_NONE;
 }
