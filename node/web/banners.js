@@ -18,6 +18,8 @@ const EPOCH_BLOCKS = 6;
 const REPAIRS = {
     daemon: { words: 'Change the daemon', href: '#/settings/daemon' },
     aux_daemon: { words: 'Change the daemon', href: '#/settings/aux-daemon' },
+    daemon_behind: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
+    aux_daemon_behind: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
     no_lender: { words: 'Show the peers', href: '#/peers' },
     aux_no_lender: { words: 'Show the peers', href: '#/peers' },
     proxy: { words: 'Change the proxy', href: '#/settings/proxy' },
@@ -137,7 +139,7 @@ function blockAlarms({ block_problems: problems }) {
     return problems.map(({ code, level, text, advice }) => {
         const [title, ...rest] = text.split(/(?<=\.) /);
         return { tone: level === 'error' ? 'bad' : 'warn', title, text: [...rest, advice].join(' '),
-                 link: code.endsWith('block_rejected') ?
+                 link: /block_(rejected|lost)$/.test(code) ?
                      { words: 'Show the blocks', href: '#/blocks' } : REPAIRS[code] };
     });
 }

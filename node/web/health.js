@@ -12,6 +12,10 @@ const UNKNOWN_MAX = 0.05; // two blocks in quick succession make some tips unkno
 
 /** @typedef {Api['Daemons']['daemons'][number]} Daemon */
 
+/** @type {Record<Api['Status']['choice']['supply'], string>} */
+const SUPPLY_WORDS = { own: 'jobs of this node', fall_back_first: 'a fall-back pool first',
+                       fall_back: 'a fall-back pool', none: 'no work' };
+
 /** @type {Record<Daemon['state'], [Tone, string]>} */
 const DAEMON_WORDS = {
     ready: ['ok', 'ready'],
@@ -22,12 +26,35 @@ const DAEMON_WORDS = {
 };
 
 /**
+ * @param {Api['Status']} status
+ * @param {boolean} isAux
+ * @returns {Fact | null} Null unless the daemon of that coin is behind.
+ */
+function behindRow({ choice, upstream }, isAux) {
+    if (!(isAux ? choice.is_aux_behind : choice.is_behind))
+        return null;
+    const isReplaced = (isAux ? choice.aux_source : choice.source) === 'peers' ||
+        (upstream?.pool && (isAux ? choice.merged_supply : choice.supply) !== 'own');
+    return { label: '', tone: isReplaced ? 'warn' : 'bad', words: 'behind: no new blocks arrive',
+             href: '#/manual/choice-of-work' };
+}
+
+/** Other rows show how bad a cause is. @param {Api['Status']} status @returns {Fact} */
+function choiceRow({ choice: { code, reason, supply } }) {
+    const tone = ['daemon', 'borrowing'].includes(code) ? 'ok' : 'idle';
+    return { label: 'Choice of work', tone, words: SUPPLY_WORDS[supply], note: reason };
+}
+
+/**
  * @param {Daemon} daemon
  * @param {string} label
  * @param {Api['Borrowing'] | undefined} borrowing - Of its coin.
+ * @param {Fact | null} behind - The row for the daemon in use, if it gets no new blocks.
  * @returns {Fact}
  */
-function daemonRow(daemon, label, borrowing) {
+function daemonRow(daemon, label, borrowing, behind) {
+    if (behind !== null && daemon.is_active && daemon.state === 'ready')
+        return { ...behind, label, note: `${daemon.url} is at block ${count(daemon.height)}` };
     if (isBorrowed(borrowing) && daemon.state === 'syncing')
         return { label, tone: 'idle', words: DAEMON_WORDS.syncing[1],
                  note: `${daemon.url} is at block ${count(daemon.height)}` };
@@ -54,8 +81,8 @@ function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
              note: `received ${since(ageMs)}${lender === null ? '' : ` from ${lender}`}` };
 }
 
-/** @param {Api['Status']} status @param {Daemon[]} all @returns {Fact} */
-function templateRow({ borrowing, daemons, job }, all) {
+/** @param {Api['Status']} status @param {Daemon[]} all @param {Fact | null} behind @returns {Fact} */
+function templateRow({ borrowing, daemons, job }, all, behind) {
     if (borrowing.text !== null)
         return borrowedRow('Work for miners', borrowing);
     if (!daemons.has_work && job === null && all.some(({ state }) => state === 'checking'))
@@ -63,8 +90,8 @@ function templateRow({ borrowing, daemons, job }, all) {
     if (!daemons.has_work)
         return { label: 'Work for miners', tone: 'bad', words: 'none that is current' };
     const block = `${OWN_MONEY.chain()} block ${count(daemons.template_height)}`;
-    return { label: 'Work for miners', tone: daemons.is_failing ? 'bad' : 'ok',
-             words: daemons.is_failing ? `outdated, ${block}` : block,
+    return { label: 'Work for miners', tone: daemons.is_failing ? 'bad' : behind?.tone ?? 'ok',
+             words: daemons.is_failing || behind ? `outdated, ${block}` : block,
              note: `received ${since(daemons.template_age_ms)}, checked ` +
                    `${since(daemons.confirmed_ms_ago)}` };
 }
@@ -184,9 +211,10 @@ function recordRow({ tip, job }, now) {
  * Work on an auxiliary tip that the own daemon does not have finds no blocks that count.
  * @param {Api['Status']} status
  * @param {Daemon[]} all - Of that chain.
+ * @param {Fact | null} behind
  * @returns {Fact[]} A fact, if the pool has an auxiliary chain.
  */
-function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowing }, all) {
+function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowing }, all, behind) {
     const label = AUX_MONEY.chain();
     const href = '#/settings/aux-daemon';
     if (tips === undefined)
@@ -199,9 +227,12 @@ function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowin
         return [{ label, tone: 'bad', words: 'no daemon is ready', href }];
     if (!daemons.has_work)
         return [{ label, tone: 'idle', words: 'no work yet' }];
+    if (behind !== null)
+        return [{ ...behind, label }];
+    // Unknown tips are no evidence against this daemon: those of other nodes may be stale.
     return [tips.unknown <= UNKNOWN_MAX ? { label, tone: 'ok', words: 'in sync' } :
-        { label, tone: 'warn', words: 'out of sync',
-          note: `${percent(tips.unknown)} of the pool’s work is on blocks that this node lacks` }];
+        { label, tone: 'idle', words: 'other nodes mine on other blocks',
+          note: `${percent(tips.unknown)} of the pool’s work; their daemons may be behind` }];
 }
 
 /** @type {Record<string, string>} */
@@ -251,10 +282,12 @@ function rowsOf(documents, now) {
     const { status, daemons } = documents;
     const all = daemons?.daemons ?? [];
     const aux = daemons?.aux_daemons ?? [];
-    return [...all.map((daemon) => daemonRow(daemon, `${OWN_MONEY.chain()} daemon`, status.borrowing)),
+    const behind = behindRow(status, false), auxBehind = behindRow(status, true);
+    return [...all.map((daemon) =>
+                daemonRow(daemon, `${OWN_MONEY.chain()} daemon`, status.borrowing, behind)),
             ...aux.map((daemon) =>
-                daemonRow(daemon, `${AUX_MONEY.chain()} daemon`, status.aux_borrowing)),
-            templateRow(status, all), ...auxRows(status, aux),
+                daemonRow(daemon, `${AUX_MONEY.chain()} daemon`, status.aux_borrowing, auxBehind)),
+            choiceRow(status), templateRow(status, all, behind), ...auxRows(status, aux, auxBehind),
             ...selfCheckRows(status.borrowing.text === null ? status.self_check : undefined,
                              OWN_MONEY.chain(), now),
             ...selfCheckRows(status.aux_self_check, AUX_MONEY.chain(), now), workRow(status),
