@@ -161,6 +161,87 @@ WORLD_TEST(borrower_is_healthy_and_is_urged_calmly)
     assert_int_equal(inbox_count(owner.hook, "borrows its devchain templates"), 1);
 }
 
+static const char *problems_of(const struct owner *owner)
+{
+    return json_as_text(owner->scene.world,
+                        value_at(client_get(owner->admin, "/healthz").json, "problems"));
+}
+
+WORLD_TEST(owner_of_empty_blocks_is_told_of_the_fees_until_a_lender_is_trusted)
+{
+    struct owner owner = join(scene_prepare(world));
+    set_lending(&owner, true);
+    assert_contains(save(&owner, owner.admin, "daemon", "'place':'none'"), "earn no fees");
+    world_until(world, inbox_count(owner.hook, "gives up the fees") == 1, 5 * MINUTE);
+    assert_true(has(&owner, "borrowing.source", "empty")); // though its seed lends
+    assert_true(json_is_null(value_at(status_of(&owner), "borrowing.lender")));
+    assert_string_equal(problems_of(&owner), "[\"borrowing\"]");
+    assert_contains(shoal_run(owner.node, "status --check"), "mines empty devchain blocks");
+    assert_contains(text_at(status_of(&owner), "banner.advice"), "set daemon to its URL");
+    assert_true(client_metric(owner.admin, "shoal_borrowing_source{source=\"empty\"}") == 1);
+
+    trust(&owner, id_of(owner.scene.node));
+    world_until(world, has(&owner, "borrowing.source", "trusted"), MINUTE);
+}
+
+WORLD_TEST(configuration_without_a_lender_borrows_from_strangers_with_a_warning)
+{
+    struct owner owner = join(scene_prepare_merged(world));
+    set_lending(&owner, true);
+    shoal_configure(owner.node, "borrow-templates = 1");
+    shoal_ask(owner.node, "config/reload");
+    world_until(world, inbox_count(owner.hook, "Any peer can spoil") > 0, 5 * MINUTE);
+    assert_true(has(&owner, "borrowing.source", "stranger"));
+    assert_true(has(&owner, "banner.code", "untrusted_lender"));
+    assert_contains(problems_of(&owner), "aux_untrusted_lender");
+    assert_int_equal(client_get(owner.admin, "/healthz").status, 200);
+    save(&owner, owner.admin, "prices", "'currency':'EUR'"); // other cards still work
+
+    // The key of the seed line has the same form, but is not the id of any node.
+    trust(&owner, text_at(shoal_ask(owner.scene.node, "dht"), "own.dht_key"));
+    world_until(world, has(&owner, "banner.code", "no_lender"), MINUTE);
+    assert_contains(text_at(status_of(&owner), "banner.text"), "no trusted lender is connected");
+    trust(&owner, id_of(owner.scene.node));
+    world_until(world, has(&owner, "aux_borrowing.source", "trusted"), MINUTE);
+    assert_null(strstr(problems_of(&owner), "untrusted_lender"));
+}
+
+WORLD_TEST(end_of_a_loan_is_good_news_only_with_other_work)
+{
+    struct owner owner = borrow(scene_prepare(world));
+    const char *solved = "borrows its devchain templates\\\" lasted";
+    world_until(world, inbox_count(owner.hook, "borrows its devchain") == 1, 3 * MINUTE);
+    set_lending(&owner, false);
+    world_until(world, inbox_count(owner.hook, "has no devchain work") == 1, 10 * MINUTE);
+    save(&owner, owner.admin, "templates", "'borrow':'0'");
+    world_advance(world, 3 * MINUTE);
+    assert_int_equal(inbox_count(owner.hook, solved), 0);
+    assert_int_equal(notified(&owner, "solved"), 0);
+    add_daemon(&owner, "daemon", owner.scene.daemon);
+    world_until(world, inbox_count(owner.hook, solved) == 1, 3 * MINUTE);
+}
+
+static void claim_too_much(struct block_template *lent)
+{
+    lent->coinbase_value++;
+}
+
+WORLD_TEST(barred_lender_is_named_with_cause_and_time_left)
+{
+    struct scene scene = scene_prepare_merged(world);
+    cheat_lend_edited(cheat_new(scene.node), COIN_OWN, claim_too_much);
+    struct owner owner = borrow(scene);
+    const char *words =
+        world_text(world, "The lender %.12s has spoiled a block, and is barred for another ",
+                   id_of(scene.node));
+    rig_submit(owner.rig, SHARE_BLOCK);
+    world_until(world, inbox_count(owner.hook, words) > 0, 20 * MINUTE);
+    const char *text = text_at(status_of(&owner), "borrowing.text");
+    assert_contains(text, words);
+    world_advance(world, 2 * MINUTE);
+    assert_string_not_equal(text_at(status_of(&owner), "borrowing.text"), text);
+}
+
 static void assert_refused(const struct owner *owner, const char *path, const char *body)
 {
     world_advance(owner->scene.world, SECOND);
