@@ -547,23 +547,57 @@ async function judgeBorrower(browser, lender) {
         SHOAL_STRATUM_DIFFICULTY_MIN: '1e-9' });
     const { page } = watched;
     await page.check('#found [value="none"]');
-    check('“No daemon yet” states its limit', (await watched.text('#found')).includes('withhold'));
+    check('“No daemon yet” states its limits',
+          /gives up the fees[^]*withhold/.test(await watched.text('section:has(#templates)')));
     check('and excludes a new pool', await page.isDisabled('[value="new"]'));
     await page.check('[value="pool litecoin-regtest"]');
     check('the pool decides the second coin, which has no daemon either',
           await page.isChecked('#found-aux [value="none"]'));
+    await page.click('#finish');
+    await fault(watched, 'lenders', 'needs a lender that you trust, or a fall-back pool');
     await judgeLook(watched, 'no-daemon');
+    await page.check('[value="invitation"]');
+    await page.fill('#invitation',
+                    (await shoal('invite', '--data', lender.data, '--address', '127.0.0.1')).out);
+    await page.locator('#trust').waitFor();
+    check('the maker of an invitation is not trusted unasked', !await page.isChecked('#trust'));
+    await page.check('#trust');
+    await judgeLook(watched, 'trust');
     await startNode(watched);
     await watched.waitForText('#banners', 'This node borrows its litecoin-regtest templates');
     checkEqual('the lender counts it', (await lender.report('status')).lending.borrowers, 1);
     await page.click('#banners a[href="#/settings/daemon"]');
-    await watched.waitForText('details:has(#set-daemon)', 'the node borrows its templates');
+    await watched.waitForText('details:has(#set-daemon)', 'the node mines through its peers');
     await watched.waitForText('#set-templates-fold', 'may borrow');
     await watched.waitForText('#alarms', 'no dogecoin-regtest work');
     await watched.unfold('set-templates');
     await watched.waitForText('details:has(#set-templates)', 'lends to 0');
+    checkEqual('Settings lists the trusted maker', await page.inputValue('#set-templates-lenders'),
+               (await lender.report('dht')).own.node_id);
+    await watched.waitForText('#set-templates', (await node.report('dht')).own.node_id);
     await judgeLook(watched, 'borrowing');
     await judgeUnconfirmed(watched, node);
+    await watched.close();
+    await node.process.stop();
+}
+
+// The port for miners of another node stands for a foreign pool.
+async function judgeFallBackOnly(browser) {
+    const { node, watched } = await openFurther(browser, 'cautious', 6, {
+        SHOAL_SEED: '127.0.0.1:8403', SHOAL_RENDEZVOUS: '0', SHOAL_UPSTREAM_AFTER: '1' });
+    const { page } = watched;
+    await page.check('#found [value="none"]');
+    await page.check('[value="pool litecoin-regtest"]');
+    await page.fill('#urls', 'stratum+tcp://127.0.0.1:3336');
+    await page.fill('#upstream-password', 'x,doge=none');
+    await startNode(watched);
+    const { address: user } = addressOf('litecoin-regtest', 'p2wpkh', 'cautious');
+    const miner = new StratumMiner(3339, { user, password: 'x,doge=none', algorithm: 'scrypt' });
+    await miner.connect();
+    await waitFor('a job of the fall-back pool', WAIT_S, () => miner.job !== null);
+    miner.connection.close();
+    checkEqual('with a fall-back pool instead of a lender, the node does not borrow',
+               (await node.report('status')).borrowing.state, 'off');
     await watched.close();
     await node.process.stop();
 }
@@ -619,6 +653,7 @@ async function judgePublicPool(browser) {
     dogecoind.close();
     await judgeLoneDashboard(browser, node);
     await judgeBorrower(browser, node);
+    await judgeFallBackOnly(browser);
     await node.process.stop();
     await daemon.process.stop();
 }

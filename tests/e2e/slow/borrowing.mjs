@@ -116,6 +116,7 @@ class Borrowing {
         await page.check('#found [value="none"]');
         await page.check('[value="invitation"]');
         await page.fill('#invitation', /shoal1\w+/.exec(invited.out + invited.error)[0]);
+        await page.check('#trust');
         const began = Date.now();
         await startNode(this.watched);
         this.rig = await this.connect(node, NEWCOMER);
@@ -123,6 +124,9 @@ class Borrowing {
         await waitFor('work of both coins', WAIT_S, async () => (await node.ask('status')).job.aux);
         const seconds = (Date.now() - began) / 1000;
         check(`the miner has work of both coins ${seconds} s after the setup`, seconds < 60);
+        const { borrowing, aux_borrowing: aux } = await node.ask('status');
+        checkEqual('it comes from the trusted maker of the invitation',
+                   `${borrowing.source} ${aux.source}`, 'trusted trusted');
     }
 
     // Finds a block of both coins, and returns what the daemons have at their tips then.

@@ -1,20 +1,24 @@
 // The program that SHOAL_RELEASED names and this build mine in one pool. In a pool of version 2,
 // each catches up from the other. In the built-in pool litecoin-regtest, the earlier release stands
 // between two nodes of this build, and Litecoin Core judges their blocks. It is also the seed of
-// a borrower, whose share it must accept, and the peer of a node behind a proxy.
+// a borrower, whose share it must accept, and the peer of a node behind a proxy. Last, it joins
+// by an invitation of this build, lends to a node of this build, and borrows from one.
 import { addressOf } from '../lib/addresses.mjs';
 import { Asker } from '../lib/asker.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from '../lib/checks.mjs';
+import { Cluster } from '../lib/cluster.mjs';
 import { Litecoind } from '../lib/daemons.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
-import { Process, freePort } from '../lib/processes.mjs';
+import { ownBlocksAbove } from '../lib/merged.mjs';
+import { Process, freePort, runCommand } from '../lib/processes.mjs';
 import { httpText, readMetrics } from '../lib/prometheus.mjs';
 import { firstDifference, judgeBlock, linksOf, problemsOfLinks } from '../lib/referee.mjs';
-import { Rig } from '../lib/rig.mjs';
+import { Rig, steadyPool } from '../lib/rig.mjs';
 import { Node } from '../lib/shoal.mjs';
 
 const LINKS_AWAY = 8;
 const BLOCKS = 30;
+const TURNS = 4; // credits are paid six blocks later
 // As in docs/protocol.md, section 1.
 const BUILT_IN = {
     path: 'litecoin-regtest', chain: 'litecoin-regtest', version: '3', link_spacing: '30',
@@ -45,7 +49,11 @@ async function mineInVersion2(program) {
     await catchUp(scene, scene.node, released);
 }
 
-// The earlier release cannot answer the knock, so only the second seed leads to it.
+async function hasFlag(program, flag) {
+    return (await runCommand(program, ['help', 'config'])).out.includes(`  --${flag} `);
+}
+
+// A release without --proxy cannot answer the knock, so only the second seed leads to it.
 async function joinThroughProxy(program) {
     const scene = await Scene.begin('seed');
     const port = await freePort();
@@ -59,10 +67,12 @@ async function joinThroughProxy(program) {
     new Process('microsocks', 'microsocks', ['-i', '127.0.0.1', '-p', `${proxyPort}`]);
     const hidden = await Node.make('hidden', scene.pool, [scene.daemon.url], {
         found: 0, seed: seeds[0], proxy: `socks5://127.0.0.1:${proxyPort}` });
-    hidden.launch();
-    await waitFor('the status to name the older release', 2 * WAIT_S, async () =>
-        (await hidden.ask('status')).banner.advice.includes('older release'));
-    await hidden.process.stop();
+    if (!await hasFlag(program, 'proxy')) {
+        hidden.launch();
+        await waitFor('the status to name the older release', 2 * WAIT_S, async () =>
+            (await hidden.ask('status')).banner.advice.includes('older release'));
+        await hidden.process.stop();
+    }
     hidden.flags.seed = seeds[1];
     await hidden.start();
     await waitFor('two peers', WAIT_S, async () => (await hidden.ask('peers')).outbound === 2);
@@ -164,6 +174,64 @@ async function mineInBuiltInPool(program) {
         each.bans.length === 0 && each.peers.every(({ score }) => score === 0)));
 }
 
+// Each node's miner finds blocks in turn, until the credits of all are paid.
+async function mineInTurn(what, { daemon, pool, nodes, users }) {
+    const begin = await daemon.rpc.call('getblockcount');
+    const rigs = await Promise.all(nodes.map((node, i) =>
+        Rig.connect(node, pool, { user: users[i].address })));
+    const shares = [];
+    for (let i = 0; i < TURNS * rigs.length; i++) {
+        shares.push((await rigs[i % rigs.length].block()).id);
+        await waitFor('all nodes to build on the block', WAIT_S, async () =>
+            (await Promise.all(nodes.map((node) => node.ask('status'))))
+                .every(({ tip, job }) => tip.id === shares[i] && job.height === begin + i + 2));
+    }
+    const blocks = await ownBlocksAbove(daemon.rpc, begin);
+    checkEqual(`${what}: the daemon has all ${shares.length} blocks`,
+               blocks.map(({ share }) => share).join(), shares.join());
+    check(`${what}: the last one pays the miners of all three`, users.every((user) =>
+        blocks.at(-1).outputs.some((output) => output.startsWith(user.script))));
+    const peers = await Promise.all(nodes.map((node) => node.ask('peers')));
+    check(`${what}: no ban and no points`, peers.every((each) =>
+        each.bans.length === 0 && each.peers.every(({ score }) => score === 0)));
+    rigs.forEach(({ connection }) => connection.close());
+}
+
+// Nothing answers at the address of its daemon, so the node looks for none on this machine.
+async function startBorrowing(node, flags) {
+    await node.process?.stop();
+    node.daemons = [`http://127.0.0.1:${await freePort()}`];
+    Object.assign(node.flags, { 'borrow-templates': 1, ...flags });
+    await node.start(3 * WAIT_S);
+    return (await node.ask('status')).borrowing;
+}
+
+async function lendBothWays(program) {
+    const daemon = await Litecoind.make('litecoind-of-loans');
+    await daemon.start();
+    await daemon.rpc.call('generatetoaddress', 1, addressOf(daemon.chain, 'p2wpkh', 'x').address);
+    const cluster = new Cluster('loans', daemon, await steadyPool('loans', daemon, {
+        'aux-chain': 'none', 'easiest-bits': '200fffff', 'window-multiple': 1000000 }));
+    const founder = await cluster.add({ rendezvous: 0, 'lend-templates': 1 });
+    await founder.start();
+    const { invitation } = await founder.ask('invitation', { address: '127.0.0.1' });
+    const invited = { pool: invitation, seed: '', rendezvous: 0 };
+    const released = await cluster.add({ ...invited, program, 'lend-templates': 1 });
+    await released.start();
+    checkEqual('the earlier release joins by an invitation that names its maker',
+               (await released.ask('status')).network.peers, 1);
+    const borrower = await cluster.add(invited);
+    const { node_id: id } = (await released.ask('dht')).own;
+    checkEqual('a node without a daemon borrows from the earlier release, which it trusts',
+               (await startBorrowing(borrower, { lender: id })).source, 'trusted');
+    checkEqual('and not from its seed', (await founder.ask('status')).lending.borrowers, 0);
+    await mineInTurn('the earlier release lends', cluster);
+    await startBorrowing(borrower, { lender: invitation });
+    checkEqual('the earlier release borrows from this build',
+               (await startBorrowing(released, {})).state, 'active');
+    await mineInTurn('the earlier release borrows', cluster);
+}
+
 await script('earlier_release', async () => {
     const program = process.env.SHOAL_RELEASED;
     if (program === undefined) {
@@ -173,4 +241,8 @@ await script('earlier_release', async () => {
     await part('version 2', () => mineInVersion2(program));
     await part('behind a proxy', () => joinThroughProxy(program));
     await part('the built-in pool', () => mineInBuiltInPool(program));
+    if (await hasFlag(program, 'lend-templates'))
+        await part('loans', () => lendBothWays(program));
+    else
+        skip('loans', 'this release neither lends nor borrows');
 });
