@@ -99,6 +99,24 @@ WORLD_TEST(lender_is_used_within_a_minute_of_its_return)
     }
 }
 
+// The borrower has a peer, and neither has ever met the lender.
+WORLD_TEST(seed_that_was_away_from_the_start_is_used_within_a_minute_of_its_return)
+{
+    struct scene scene = scene_prepare(world);
+    struct shoal *member = scene_add_node(&scene, "member");
+    shoal_start(member);
+    scene_await_work(member);
+    start_lender(scene.node);
+    struct shoal *home = loans_add_borrower(&scene, "home", scene.node);
+    shoal_configure(home, "seed = %s:%d\nseed = %s:%d", host_ip(shoal_host(member)),
+                    SHOAL_PEER_PORT, host_ip(shoal_host(scene.node)), SHOAL_PEER_PORT);
+    shoal_stop(scene.node);
+    shoal_start(home);
+    world_advance(world, 11 * MINUTE);
+    shoal_start(scene.node);
+    world_until(world, loans_is_current(&scene, home), MINUTE);
+}
+
 WORLD_TEST(restart_of_a_lender_gives_a_clean_job_and_does_not_bar_it)
 {
     struct scene scene = scene_prepare_merged(world);
