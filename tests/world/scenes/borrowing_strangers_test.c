@@ -110,6 +110,7 @@ static void mine_among_faulty_strangers(struct scene scene)
     world_advance(world, 70 * SECOND);
     for (size_t i = 0; i < BORROWERS; i++) {
         assert_int_equal(shoal_logged(nodes[i], LOGGED_LOST), 0);
+        assert_false(loans_reports_loss(nodes[i]));
         loans_assert_harmless(nodes[i]);
     }
     loans_assert_harmless(scene.node);
@@ -212,6 +213,7 @@ static void deliver_after_restart(struct world *world, const char *password)
     shoal_stop(scene.node);
     assert_false(loans_find_block(&scene, rig));
     world_until(world, shoal_logged(home, NOT_TAKEN) == 1, 62 * SECOND);
+    world_until(world, loans_reports_loss(home), 5 * SECOND);
     shoal_kill(home);
     shoal_delay_reads(home, SHOAL_ALL_LATE);
     shoal_start(home);
@@ -220,7 +222,7 @@ static void deliver_after_restart(struct world *world, const char *password)
     shoal_start(scene.node);
     world_until(world, coin_daemon_height(scene.daemon) == 1, MINUTE);
     assert_true(coin_daemon_paid(scene.daemon, 1, rig_address(rig)) > 0);
-    world_until(world, shoal_logged(home, "fate=accepted") == 1, 5 * SECOND);
+    world_until(world, !loans_reports_loss(home), 5 * SECOND);
     assert_int_equal(shoal_logged(home, LOGGED_LOST), 1);
     loans_assert_harmless(scene.node);
 }

@@ -135,7 +135,7 @@ WORLD_TEST(restart_of_a_lender_gives_a_clean_job_and_does_not_bar_it)
         world_advance(world, 2 * MINUTE);
     }
     assert_int_equal(coin_daemon_height(scene.daemon), 0);
-    assert_true(shoal_logged(home, LOGGED_LOST) > 0);
+    assert_true(loans_reports_loss(home));
     assert_int_equal(shoal_logged(home, BLAMED), 0);
     assert_true(loans_find_block(&scene, rig));
 }
@@ -161,7 +161,7 @@ WORLD_TEST(spoiled_block_is_reported_and_empty_blocks_replace_the_loan)
     struct scene scene = scene_prepare(world);
     struct shoal *home = spoil_block(&scene);
     world_until(world, shoal_logged(home, BLAMED) == 1, 46 * SECOND);
-    assert_int_equal(shoal_logged(home, LOGGED_LOST), 1);
+    world_until(world, loans_reports_loss(home), 5 * SECOND);
     assert_false(earns_fees(&scene, scene.rig));
 }
 
@@ -178,7 +178,7 @@ WORLD_TEST(spoiled_block_is_reported_after_a_restart_of_its_finder)
     struct shoal *home = spoil_block(&scene);
     shoal_kill(home);
     shoal_start(home);
-    world_until(world, shoal_logged(home, LOGGED_LOST) == 1, 90 * SECOND);
+    world_until(world, loans_reports_loss(home), 90 * SECOND);
 }
 
 WORLD_TEST(rotation_never_goes_to_a_lower_dogecoin_tip)

@@ -60,6 +60,11 @@ bool loans_find_block(const struct scene *scene, struct rig *rig)
            (scene->aux_daemon == NULL || coin_daemon_height(scene->aux_daemon) == aux_height + 1);
 }
 
+bool loans_reports_loss(struct shoal *node)
+{
+    return strstr(json_as_text(shoal_world(node), shoal_ask(node, "status")), "block_lost") != NULL;
+}
+
 void loans_assert_harmless(struct shoal *node)
 {
     assert_int_equal(shoal_logged(node, "peer banned"), 0);

@@ -24,6 +24,8 @@ bool loans_is_current(const struct scene *scene, struct shoal *node);
 struct rig *loans_start(const struct scene *scene, struct shoal *borrower, const char *miner);
 // Finds a block of all coins. True if it becomes the tip of the scene's daemons.
 bool loans_find_block(const struct scene *scene, struct rig *rig);
+// True if the status has the problem of a lost block.
+bool loans_reports_loss(struct shoal *node);
 // Fails the test if the node has banned a peer, or has made an invalid share.
 void loans_assert_harmless(struct shoal *node);
 
