@@ -75,11 +75,15 @@ static bool submit(struct node_own_shares *own, const struct node_workbase *work
                                        coin == COIN_AUX ? work->aux_template : work->block_template,
                                    .bytes = {bytes->data, bytes->size}};
     header_id(bytes->data, &block.id);
-    if (block_template_is_borrowed(block.block_template)) {
+    const struct node_daemons *daemons = &own->coins[coin].daemons;
+    bool is_borrowed = block_template_is_borrowed(block.block_template);
+    if (is_borrowed)
         borrower_hand_over(own->borrower, &block);
-        return !block_template_needs_lender(block.block_template);
-    }
-    daemons_submit_block(&own->coins[coin].daemons, &block.id, bytes->data, bytes->size);
+    if (block_template_needs_lender(block.block_template))
+        return false;
+    // A daemon may have returned since the job of an empty block was made.
+    if (!is_borrowed || daemons_are_current(daemons))
+        daemons_submit_block(daemons, &block.id, bytes->data, bytes->size);
     return true;
 }
 

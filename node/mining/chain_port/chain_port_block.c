@@ -168,7 +168,7 @@ bool port_admit_empty_block(void *context, const struct chain_block *block, stru
 {
     struct chain_port *port = context;
     struct handed_block empty;
-    if (port->pool->chain->pow != POW_SHA256D ||
+    if (!chain_allows_empty_blocks(port->pool->chain) ||
         !handed_block_decode_empty(block->data, block->size, &empty))
         return false;
     const struct header *header = &empty.header;

@@ -253,3 +253,41 @@ WORLD_TEST(upgrade_keeps_the_jobs_of_empty_blocks)
     assert_true(loans_find_block(&scene, rig));
     assert_int_equal(shoal_logged(scene.node, "block received from peer"), 3);
 }
+
+// True if the miner's block has a share.
+static bool mines_for_pool(const struct scene *scene, struct rig *rig)
+{
+    int64_t links = node_height(scene->node);
+    assert_true(loans_find_block(scene, rig));
+    return node_height(scene->node) > links;
+}
+
+WORLD_TEST(solo_jobs_need_a_peer_that_accepts_a_block_without_a_share)
+{
+    struct scene scene = begin(scene_prepare(world));
+    struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
+    struct cheat *cheat = cheat_new(home);
+    loans_start(&scene, home, "ben");
+    struct rig *rig = rig_start_with(home, "cat", RIG_V1, "solo");
+    cheat_hide_capability(cheat, true);
+    world_advance(world, 62 * SECOND);
+    assert_string_equal(text_at(shoal_ask(home, "status"), "banner.code"), "no_solo");
+    assert_true(mines_for_pool(&scene, rig));
+    cheat_hide_capability(cheat, false);
+    world_advance(world, 2 * SECOND);
+    assert_false(mines_for_pool(&scene, rig));
+}
+
+WORLD_TEST(empty_block_goes_at_once_to_an_own_daemon_that_has_returned)
+{
+    struct scene scene = begin(scene_prepare(world));
+    struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
+    struct rig *rig = loans_start(&scene, home, "ben");
+    const struct rig_share block = rig_find(rig, SHARE_BLOCK);
+    shoal_configure(home, "daemon = %s", coin_daemon_url(scene.daemon));
+    shoal_reload(home);
+    shoal_stop(scene.node);
+    world_advance(world, 2 * SECOND);
+    assert_string_equal(rig_send(rig, &block), "accepted");
+    assert_string_equal(coin_daemon_tip(scene.daemon).id, block.block_id);
+}
