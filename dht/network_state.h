@@ -425,9 +425,9 @@ void network_requests_free(struct stream *stream);
 // network_dht.c.
 void network_make_dht(struct network *network, struct now now);
 // Searches soon: too few nodes are known, or this node became reachable.
+void network_discover_soon(struct network *network, struct now now);
 // Looks up the record of this node for the book.
 void network_find_node(struct network *network, const struct node_id *id, struct now now);
-void network_discover_soon(struct network *network, struct now now);
 // The time between two searches for nodes, once the first rounds are over.
 int64_t network_discovery_ms(const struct network *network);
 void network_dht_tick(struct network *network, struct now now);

@@ -36,9 +36,9 @@
 
 // The use of the templates of peers that are not trusted.
 enum loan_strangers {
-    LOAN_STRANGERS_LEND,  // those of outbound peers are mined
-    LOAN_STRANGERS_SCOUT, // they show the tips of daemons; for the pool's own coin only
-    LOAN_STRANGERS_UNUSED,
+    LOAN_STRANGERS_LEND,   // those of outbound peers are mined
+    LOAN_STRANGERS_SCOUT,  // they show the tips of daemons; for the pool's own coin only
+    LOAN_STRANGERS_UNUSED, // they give no work, and only expose a lender that is stuck
 };
 
 // A trusted peer may lend, whichever side has dialled.

@@ -22,6 +22,7 @@
 #define ASK_MS        1000                 // between two candidates
 #define LOST_MS       (2 * LOAN_SILENT_MS) // from a late answer to the end of the present loan
 #define WANT_PEERS_MS 10000                // of a search, between two `peers_wanted`
+#define STILL_MS      600000               // on one tip, after which scouts look for newer headers
 #define AVOID_MAX_MS  86400000
 
 // A new template makes jobs for all miners. Templates above this rate wait for the next step, by
@@ -302,10 +303,24 @@ static void deliver(const struct peer_borrower *borrower, struct coin_loans *bor
     config->hold(config->context, loan->peer.number, mono_after(now.mono, LOAN_KEPT_MS));
     if (!loan->is_new || !loan_is_usable(loan))
         return;
+    if (!hash_equal(&borrowing->tip, &loan->check.prev))
+        borrowing->tip_at = now.mono;
+    borrowing->tip = loan->check.prev;
     loan->is_new = false;
     loan->was_used = true;
     config->node.template_arrived(config->node.context, borrowing->coin, &loan->peer.lender,
                                   &(struct bytes_view){loan->bytes, loan->size});
+}
+
+// Nothing proves an auxiliary height, so a stranger could keep its loan with a false one. It must
+// give way to a lower tip that has grown since it was refused, as that of a stuck daemon does not.
+static bool has_growing_tip(const struct peer_borrower *borrower,
+                            const struct coin_loans *borrowing, const struct loan *candidate,
+                            const struct standing *standing)
+{
+    return borrowing->coin == COIN_AUX && needs_outbound(&borrower->trust, COIN_AUX) &&
+           !u256_is_zero(&standing->refused_rank) &&
+           u256_compare(&candidate->check.rank, &standing->refused_rank) > 0;
 }
 
 static void consider(struct peer_borrower *borrower, struct coin_loans *borrowing,
@@ -323,7 +338,11 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
     if (present != NULL && loan_is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
         u256_compare(&candidate->check.rank, &present->check.rank) == 0)
         present->is_excused = true;
-    if (!is_better(borrowing, candidate, now)) {
+    struct standing *standing = get_standing(borrowing, &candidate->peer.lender);
+    bool is_taken = is_better(borrowing, candidate, now) ||
+                    has_growing_tip(borrower, borrowing, candidate, standing);
+    standing->refused_rank = is_taken ? u256_from_u64(0) : candidate->check.rank;
+    if (!is_taken) {
         end_loan(borrower, borrowing, candidate, LOAN_END_ROTATED, now);
         return;
     }
@@ -412,11 +431,15 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
     borrowing->loans[slot] = peer_borrower_begin_loan(borrower, borrowing->coin, peer, now);
 }
 
-static bool wants_scouts(const struct peer_borrower *borrower)
+// In a pool with few shares, nothing else would show that the only lender's daemon is stuck.
+static bool wants_scouts(const struct peer_borrower *borrower, struct now now)
 {
     const struct coin_loans *own = &borrower->coins[COIN_OWN];
-    return own->is_wanted && borrower->trust.strangers[COIN_OWN] == LOAN_STRANGERS_SCOUT &&
-           own->present == NULL;
+    enum loan_strangers strangers = borrower->trust.strangers[COIN_OWN];
+    if (!own->is_wanted || strangers == LOAN_STRANGERS_LEND)
+        return false;
+    return own->present == NULL ? strangers == LOAN_STRANGERS_SCOUT
+                                : has_passed(own->tip_at, STILL_MS, now);
 }
 
 static void leave_accused(struct peer_borrower *borrower, struct coin_loans *borrowing,
@@ -464,7 +487,7 @@ static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowi
     }
     deliver(borrower, borrowing, now);
     bool has_tips = borrowing->coin == COIN_OWN &&
-                    peer_borrower_step_scouts(borrower, wants_scouts(borrower), now);
+                    peer_borrower_step_scouts(borrower, wants_scouts(borrower, now), now);
     if (is_searching(borrowing, now))
         search(borrower, borrowing, has_tips, now);
     else

@@ -1,5 +1,6 @@
 // Scouts: loans of the pool's own coin whose templates only tell which headers the peers' daemons
-// build on. They exist while the node may mine empty blocks and has no lender.
+// build on. They exist while the node may mine empty blocks and has no lender, and while the tip
+// of a trusted lender stands still.
 //
 // Every peer that may not lend is a scout, and no scout is ever blamed or replaced. So faulty peers
 // cannot take the place of an honest one, however many they are.
@@ -72,6 +73,8 @@ bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, 
         if (scout->peer.is_outbound && scout->check.verdict == LOAN_CURRENT && held++ < HELD_MAX)
             config->hold(config->context, scout->peer.number, mono_after(now.mono, LOAN_BEHIND_MS));
     }
+    if (borrower->coins[COIN_OWN].present != NULL)
+        return false;
     config->node.tips_seen(config->node.context, tips, count);
     return count > 0;
 }

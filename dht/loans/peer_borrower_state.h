@@ -45,8 +45,9 @@ struct standing {
     struct mono_time avoided_until;
     struct mono_time barred_until; // like avoided_until, but also if there is no other lender
     enum loan_end barred_for;
-    int64_t avoided_ms; // after its last fault
-    bool is_accused;    // by peer_borrower_leave, since the last step
+    struct u256 refused_rank; // of its last template, if that was refused as no better; else zero
+    int64_t avoided_ms;       // after its last fault
+    bool is_accused;          // by peer_borrower_leave, since the last step
 };
 
 struct unanswered_block {
@@ -66,6 +67,8 @@ struct coin_loans {
     bool is_wanted;
     struct loan *present;          // one of `loans`, or NULL
     struct loan *loans[LOANS_MAX]; // NULL: a free slot
+    struct hash256 tip;            // prev of the last template that the node got
+    struct mono_time tip_at;
     struct mono_time rotate_at;
     struct mono_time ask_at;             // of the next candidate
     struct mono_time want_peers_at;      // MONO_NEVER while there is no search
@@ -143,7 +146,7 @@ void peer_borrower_judge(struct peer_borrower *borrower, enum coin coin, struct 
 
 // peer_borrower_scouts.c.
 struct loan *peer_borrower_find_scout(const struct peer_borrower *borrower, uint32_t peer);
-// Returns whether any scout has a usable template.
+// Returns whether the node has got a tip for empty blocks.
 bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, struct now now);
 
 // peer_borrower_offers.c.

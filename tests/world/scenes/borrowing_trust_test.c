@@ -181,7 +181,7 @@ WORLD_TEST(spoiled_block_is_reported_after_a_restart_of_its_finder)
     world_until(world, loans_reports_loss(home), 90 * SECOND);
 }
 
-WORLD_TEST(rotation_never_goes_to_a_lower_dogecoin_tip)
+WORLD_TEST(rotation_never_goes_to_a_stuck_dogecoin_tip)
 {
     struct scene scene = scene_prepare_merged(world);
     coin_daemon_mine(scene.aux_daemon, 1);
@@ -197,4 +197,45 @@ WORLD_TEST(rotation_never_goes_to_a_lower_dogecoin_tip)
         world_advance(world, MINUTE);
         assert_true(loans_is_current(&scene, home));
     }
+}
+
+static void far_higher(struct block_template *lent)
+{
+    lent->height += 1000;
+}
+
+WORLD_TEST(stranger_cannot_keep_its_dogecoin_loan_with_a_false_height)
+{
+    struct scene scene = scene_prepare_merged(world);
+    struct cheat *cheat = cheat_new(scene.node);
+    start_lender(scene.node);
+    struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
+    loans_start(&scene, home, "ben");
+    cheat_lend_edited(cheat, COIN_AUX, far_higher);
+    struct shoal *honest = scene_add_node(&scene, "honest");
+    shoal_seed(honest, scene.node);
+    start_lender(honest);
+    coin_daemon_mine(scene.aux_daemon, 1);
+    world_advance(world, LOAN_ROTATE_MS + MINUTE);
+    assert_false(loans_is_current(&scene, home));
+    coin_daemon_mine(scene.aux_daemon, 1);
+    world_until(world, loans_is_current(&scene, home), 15 * SECOND);
+}
+
+WORLD_TEST(templates_of_strangers_expose_a_named_lender_whose_daemon_is_stuck)
+{
+    struct scene scene = scene_prepare(world);
+    start_lender(scene.node);
+    struct shoal *stuck = scene_add_node(&scene, "stuck");
+    shoal_configure(stuck, "daemon = %s",
+                    coin_daemon_url(coin_daemon_new(world, "cut", "devchain")));
+    shoal_seed(stuck, scene.node);
+    start_lender(stuck);
+    struct shoal *home = loans_add_newcomer(&scene, "home", stuck);
+    shoal_configure(home, "lender = %s", loans_key(stuck));
+    struct rig *rig = loans_start(&scene, home, "ben");
+    world_advance(world, MINUTE);
+    coin_daemon_mine(scene.daemon, 3);
+    world_advance(world, 11 * MINUTE);
+    assert_true(loans_find_block(&scene, rig));
 }

@@ -74,6 +74,8 @@ static void named_lender_is_dialled_and_kept_and_ends_the_scouts(void **state)
     loans_borrow(&loans, SOON_MS);
     assert_int_equal(loans.own->lender, named);
     loans_run_with_shares(&loans, 2 * PEERS_ROTATE_MS);
+    loans_move(toy_party(loans.toynet, named), 1);
+    net_run(loans.toynet, SOON_MS);
     assert_int_equal(loans.own->losses, 0);
     for (size_t i = 0; i < loans.lenders; i++)
         assert_int_equal(loan_stats_of(toy_party(loans.toynet, i)).borrowers, i == named);
