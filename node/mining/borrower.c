@@ -1,9 +1,7 @@
 #include "node/mining/borrower.h"
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/log_limit.h"
 #include "node/base/memory.h"
-#include "node/config/lender_keys.h"
 #include "node/mining/borrower_check.h"
 #include "node/mining/borrower_empty.h"
 #include "node/mining/borrower_handed.h"
@@ -84,11 +82,10 @@ static void read_trust(struct node_borrower *borrower)
 {
     const struct node_core *core = borrower->core;
     struct loan_trust *trust = &borrower->trust;
-    uint8_t ids[CONFIG_LIST_MAX][LENDER_KEY_SIZE];
     trust->trusts_all = core->config->secret[0] != '\0';
-    trust->named_count = lender_keys_decode(core->config, ids);
+    trust->named_count = core->config->lender.count;
     for (size_t i = 0; i < trust->named_count; i++)
-        memcpy(trust->named[i].hash.bytes, ids[i], sizeof(ids[i]));
+        (void)hash_from_hex(&trust->named[i].hash, core->config->lender.items[i]);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         trust->strangers[coin] =
             trust->named_count > 0 ? LOAN_STRANGERS_UNUSED : LOAN_STRANGERS_LEND;
