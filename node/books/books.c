@@ -92,12 +92,18 @@ static void note_pair(struct books *books, const struct share_info *info)
     ledger_add_pair(books->ledger, &(struct payee){info->payout_script, info->aux_script});
 }
 
+static void note_grain(struct books *books, const struct new_share *grain)
+{
+    note_pair(books, &grain->share->info);
+    ledger_note_share(books->ledger, grain);
+}
+
 void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
         count_share(books, event->share);
     else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
-        note_pair(books, &event->grain->share->info);
+        note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
         miner_book_connected(books->miner_book, event->miner, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)

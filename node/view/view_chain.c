@@ -100,7 +100,7 @@ const char *view_loss_sentence(enum block_loss loss)
         [LOSS_UNKNOWN] = "The chain has another block in its place.",
         [LOSS_RACE] = "It lost the race against another block, which happens now and then.",
         [LOSS_REJECTED] = "The daemon of this node rejected it.",
-        [LOSS_UNDELIVERED] = "It did not reach the chain, although no other block came first.",
+        [LOSS_UNDELIVERED] = "It was withheld, invalid or not submitted in time.",
         [LOSS_STALE] = "It was mined on an outdated block."};
     return sentences[loss];
 }

@@ -654,6 +654,7 @@ bool ledger_follow(struct ledger *ledger)
         has_more |= ledger_trim(ledger, book);
         has_more |= ledger_follow_shares(ledger, book);
     }
+    has_more |= ledger_follow_suspects(ledger);
     ledger_follow_headers(ledger);
     // With a new link, aux_book.c may save the pairs that were missing.
     ledger->are_pairs_checked &= hash_equal(&tip.id, &ledger->link);

@@ -154,9 +154,11 @@ struct ledger_sight {
 // Renews the verdicts. Call it at every turn of the event loop, and at the time that it returns.
 struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
                                     const struct ledger_sight *sight, struct now now);
+// Call for each new share. One with false auxiliary bits may have a block's work unnoticed.
+void ledger_note_share(struct ledger *ledger, const struct new_share *news);
 // Takes a daemon's result for a block that another node has found.
 void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report);
-// True if the block is lost by a fault, or if a further block has decided against it.
+// True if the block is lost, and neither a late delivery nor the next block is likely to save it.
 bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_block *block);
 
 // The daemon's chain, block by block

@@ -90,11 +90,13 @@ enum loss_sign {
     SIGN_TAKEN = 1 << 2,    // an own daemon has taken a peer's copy
     SIGN_REJECTED = 1 << 3, // or has rejected one
     SIGN_WAS_IN_CHAIN = 1 << 4,
-    SIGN_REPLACED = 1 << 5,  // the chain has gone on without it
-    SIGN_CONTESTED = 1 << 6, // its rival came at about the same time
-    SIGN_OVERDUE = 1 << 7,   // it had no rival, and still did not arrive
-    SIGN_STALE = 1 << 8,     // it builds on a block that the chain had long left
-    SIGN_DEAD_TIP = 1 << 9,  // it was found here while the own daemon was behind
+    SIGN_REPLACED = 1 << 5,    // the chain has gone on without it
+    SIGN_CONTESTED = 1 << 6,   // its rival came at about the same time
+    SIGN_OVERDUE = 1 << 7,     // it had no rival, and still did not arrive
+    SIGN_STALE = 1 << 8,       // it builds on a block that the chain had long left
+    SIGN_DEAD_TIP = 1 << 9,    // it was found here while the own daemon was behind
+    SIGN_FALSE_BITS = 1 << 10, // its share claims other bits than the chain requires
+    SIGN_GIVEN_UP = 1 << 11,   // it was found here, and this node can no longer deliver it
 };
 
 #define LOSS_REASON_SIZE 48

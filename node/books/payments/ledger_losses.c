@@ -7,6 +7,7 @@
 //
 //   the chain has the block                                      none; this also ends a verdict
 //   the daemon has rejected it                                   rejected
+//   its hash meets the daemon's bits, but not the claimed ones   undelivered
 //   no other block has its height yet:
 //     it was found here, and its delivery has failed             undelivered
 //     otherwise                                                  none
@@ -36,6 +37,9 @@
 #define STALE_S INT64_C(120)
 // The same by the times in two headers, which come from different clocks.
 #define STALE_HEADER_S 1200
+#define STALE_FIND_S   300 // by the time of a find and the header of its rival
+// A reorganisation gains one height. A daemon that gains this many at once was cut off.
+#define LEAP_HEIGHTS 3
 // Daemons and lenders report the result of a find within this time, unless they are away.
 #define RESULT_MS 120000
 // By then every submission has ended. A find without a fate was interrupted by a restart.
@@ -211,12 +215,26 @@ static unsigned observe_rival(const struct loss_pass *pass, const struct ledger_
     return tip != &pass->watch->trail.tips[0] && -late_ms <= RACE_MS ? SIGN_CONTESTED : 0;
 }
 
+// True if the daemon has just caught up with the auxiliary chain, which has no headers to show it.
+static bool has_leapt(const struct loss_pass *pass)
+{
+    const struct tip_trail *trail = &pass->watch->trail;
+    if (pass->best != NULL || pass->watch->witness != WITNESS_DAEMON || trail->count < 2)
+        return false;
+    const struct trail_tip *tip = &trail->tips[trail->count - 1], *before = tip - 1;
+    return tip->height - before->height >= LEAP_HEIGHTS &&
+           tip->seen_at.ms - before->seen_at.ms >= RACE_MS;
+}
+
 static unsigned observe_replacement(const struct loss_pass *pass, const struct ledger_block *block)
 {
     const struct header_node *rival = find_header(pass, block->height);
     bool is_late = rival != NULL && !has_cheap_blocks(pass) &&
-                   block->time > (int64_t)rival->time + STALE_HEADER_S;
-    bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) || block_is_paying(block);
+                   block_found_at(block) - rival->time >
+                       (block_is_found_here(block) ? STALE_FIND_S : STALE_HEADER_S);
+    bool has_just_left = has_sign(block, SIGN_WAS_IN_CHAIN) && !has_sign(block, SIGN_REPLACED);
+    bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) || block_is_paying(block) ||
+                          (has_just_left && block_is_found_here(block) && has_leapt(pass));
     return SIGN_REPLACED | (is_late || is_on_dead_tip ? SIGN_STALE : 0);
 }
 
@@ -233,6 +251,9 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
         return signs | SIGN_WAS_IN_CHAIN;
     if (is_own && !block->find.has_fate && has_waited(pass, block, RESULT_MS))
         signs |= SIGN_OVERDUE;
+    if (is_own && !block->find.is_kept && !block_is_taken(block) &&
+        has_waited(pass, block, GIVEN_UP_MS))
+        signs |= SIGN_GIVEN_UP;
     if (watch->trail.count == 0 || !(is_own || has_daemon))
         return signs;
     return signs |
@@ -288,6 +309,8 @@ static enum block_loss judge_foreign(const struct loss_pass *pass, const struct 
                        has_passed(pass, block->loss.seen_at, RACE_MS)
                    ? LOSS_REJECTED
                    : LOSS_NONE;
+    if (has_work && has_sign(block, SIGN_FALSE_BITS))
+        return LOSS_UNDELIVERED;
     if (!has_sign(block, SIGN_REPLACED))
         return LOSS_NONE;
     if (!has_work && is_false_claim(pass, block))
@@ -423,6 +446,9 @@ void ledger_note_report(struct ledger *ledger, enum coin coin, const struct bloc
 bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_block *block)
 {
     const struct tip_trail *trail = &ledger->books[block->coin].losses.trail;
+    if (block->loss.verdict == LOSS_UNDELIVERED)
+        return has_sign(block, SIGN_REPLACED | SIGN_GIVEN_UP | SIGN_FALSE_BITS) ||
+               block_is_refused(block);
     return block_is_lost_by_fault(block) ||
            (block->loss.verdict != LOSS_NONE && tip_trail_find(trail, block->height + 1) != NULL);
 }

@@ -8,6 +8,8 @@
 // The most shares that one call reads. It ends earlier after a new block, whose payout list takes
 // long to compute.
 #define SHARES_AT_ONCE 8
+// Dogecoin's difficulty rises by at most a third with each block.
+#define HARDER_MAX 4
 
 double ledger_block_work(uint32_t bits)
 {
@@ -163,10 +165,11 @@ static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *
 // FOUND_YES: a payout list was computed, which is enough work for one turn. FOUND_NO: the share was
 // skipped. FOUND_LATER: nothing was added, and the share has to be read again.
 static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *book,
-                                     const struct hash256 *id)
+                                     const struct hash256 *id, uint32_t signs)
 {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    struct ledger_block facts = {.coin = book->coin, .share = *id, .outputs = outputs};
+    struct ledger_block facts = {
+        .coin = book->coin, .share = *id, .outputs = outputs, .loss.signs = signs};
     struct share share;
     uint8_t header[HEADER_SIZE];
     enum found found = sharechain_share_stored(ledger->chain, id, &share, &facts.pow);
@@ -215,7 +218,7 @@ bool ledger_follow_shares(struct ledger *ledger, struct coin_book *book)
         // The daemon's answers set the pace, so that no block is dropped before it is checked.
         if (book->has_tip && book->has_questions)
             return false;
-        enum found added = add_share(ledger, book, &id);
+        enum found added = add_share(ledger, book, &id, 0);
         if (added == FOUND_LATER)
             return false;
         book->next_share = next;
@@ -223,6 +226,51 @@ bool ledger_follow_shares(struct ledger *ledger, struct coin_book *book)
             break;
     }
     return true;
+}
+
+// The bits that the daemon requires instead of the claimed ones; 0 if those may be right.
+static uint32_t find_true_bits(const struct tip_trail *trail, const struct new_share *news)
+{
+    const struct aux_work *aux = &news->share->aux_work;
+    const struct trail_tip *prev = tip_trail_find(trail, (int64_t)aux->height - 1);
+    if (prev != NULL && hash_equal(&prev->id, &aux->prev))
+        return prev->bits == aux->bits ? 0 : prev->bits;
+    // A miner without an auxiliary address earns nothing there, and its node may have no template.
+    if (news->is_fetched || news->share->info.aux_script.size == 0)
+        return 0;
+    uint32_t bits = trail->tips[trail->count - 1].bits;
+    double claimed = ledger_block_work(aux->bits);
+    return claimed == 0 || claimed > HARDER_MAX * ledger_block_work(bits) ? bits : 0;
+}
+
+void ledger_note_share(struct ledger *ledger, const struct new_share *news)
+{
+    const struct loss_watch *watch = &ledger->books[COIN_AUX].losses;
+    uint32_t bits = watch->witness == WITNESS_DAEMON ? find_true_bits(&watch->trail, news) : 0;
+    if (bits != 0)
+        ledger->suspects[ring_push(&ledger->suspects_ring, SUSPECTS_MAX)] =
+            (struct suspect_share){news->id, bits};
+}
+
+bool ledger_follow_suspects(struct ledger *ledger)
+{
+    struct ring *ring = &ledger->suspects_ring;
+    for (unsigned i = 0; i < SHARES_AT_ONCE && ring->count > 0; i++) {
+        const struct suspect_share *suspect = &ledger->suspects[ring_at(ring, 0, SUSPECTS_MAX)];
+        struct share share;
+        struct hash256 pow;
+        enum found found = sharechain_share_stored(ledger->chain, &suspect->id, &share, &pow);
+        bool is_hidden = found == FOUND_YES && target_bits_are_met(&pow, suspect->bits) &&
+                         !target_bits_are_met(&pow, share.aux_work.bits);
+        if (is_hidden)
+            found = add_share(ledger, &ledger->books[COIN_AUX], &suspect->id, SIGN_FALSE_BITS);
+        if (found == FOUND_LATER)
+            return false;
+        ring_pop(ring, SUSPECTS_MAX);
+        if (is_hidden)
+            break;
+    }
+    return ring->count > 0;
 }
 
 // False if a read is late.

@@ -11,6 +11,7 @@
 
 #define SCAN_MARKS     256 // the deepest reorganisation after which blocks are read again
 #define CANDIDATES_MAX 32
+#define SUSPECTS_MAX   256
 #define REPORTS_MAX    32
 
 struct block_array {
@@ -107,6 +108,12 @@ struct ledger {
     bool are_pairs_checked;
     struct coin_book books[COINS_COUNT];
     struct earlier_book earlier;
+    // New shares with false auxiliary bits, whose hashes are still to be read.
+    struct suspect_share {
+        struct hash256 id;
+        uint32_t bits; // of the daemon
+    } suspects[SUSPECTS_MAX];
+    struct ring suspects_ring;
 };
 
 // ledger.c
@@ -148,6 +155,8 @@ void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum p
 // ledger_shares.c
 // Adds the block of the next share that has one. True if the next call should follow soon.
 bool ledger_follow_shares(struct ledger *ledger, struct coin_book *book);
+// The same for the shares of ledger_note_share.
+bool ledger_follow_suspects(struct ledger *ledger);
 // Compares the pending blocks of the pool's own coin with the best headers, while no daemon works.
 void ledger_follow_headers(struct ledger *ledger);
 

@@ -128,6 +128,8 @@ WORLD_TEST(spoiled_block_is_a_fault_at_every_node_and_is_reported_once)
     assert_true(client_metric(admin, "shoal_blocks_lost{loss=\"rejected\"}") == 1);
 
     go_on(world, trio.scene.daemon, 2);
+    rig_submit(trio.scene.rig, SHARE_LINK); // brings the headers to the borrower
+    world_advance(world, MINUTE);
     const struct member all[] = {trio.lender, trio.borrower, trio.other};
     for (size_t i = 0; i < 3; i++) {
         restart(all[i]);
@@ -150,7 +152,7 @@ WORLD_TEST(lender_reports_a_rejected_solo_block_and_checks_its_own_work)
     world_advance(world, 2 * MINUTE);
     assert_int_equal(coin_daemon_proposals(trio.scene.daemon), proposals + 1);
     assert_int_equal(inbox_count(trio.lender.hook, "block 1 of a borrower is lost"), 1);
-    assert_int_equal(inbox_count(trio.borrower.hook, "solo block 1 of this node is lost"), 1);
+    assert_int_equal(inbox_count(trio.borrower.hook, "solo block 1 of this node may be lost"), 1);
     restart(trio.lender);
     assert_contains(text_at(problems_of(trio.lender), "0.advice"), "bad-cb-amount");
     assert_calm(trio.other);
@@ -199,7 +201,7 @@ WORLD_TEST(false_payment_is_retracted_also_at_a_node_that_did_not_find_it)
     struct answer payments = client_get(client_with_role(payee.node, "admin"), path);
     assert_int_equal(count_at(payments.json, "unconfirmed"), 0);
     assert_int_equal(notified(payee, "lost_payment"), 1);
-    assert_int_equal(notified(trio.borrower, "lost_payment"), 1);
+    world_until(world, notified(trio.borrower, "lost_payment") == 1, 12 * MINUTE);
     assert_int_equal(notified(trio.borrower, "lost_block"), 1);
     assert_string_equal(text_at(problems_of(trio.other), "0.code"), "aux_block_lost");
 }
@@ -225,6 +227,31 @@ WORLD_TEST(auxiliary_block_counts_by_its_hash_and_not_by_its_claim)
     assert_loss(trio.other, COIN_AUX, "undelivered");
     assert_string_equal(text_at(lost_of(trio.other, COIN_AUX), "0.finder.address"),
                         owner_address(world, "devchain-scrypt", "cho"));
+}
+
+static void harden_bits(struct block_template *lent)
+{
+    lent->bits = 0x1a01ffff;
+}
+
+static void harden_bits_on_unknown_tip(struct block_template *lent)
+{
+    harden_bits(lent);
+    lent->prev.bytes[0] ^= 1;
+}
+
+WORLD_TEST(claim_of_harder_bits_hides_no_auxiliary_block)
+{
+    cheat_edit *const edits[] = {harden_bits, harden_bits_on_unknown_tip};
+    for (size_t i = 0; i < 2; i++) {
+        world = world_begin_again(world);
+        struct trio trio = begin_loan(world, COIN_AUX, edits[i]);
+        assert_calm(trio.other); // a mere link has come so far
+        rig_submit(trio.rig, SHARE_BLOCK);
+        world_advance(world, MINUTE);
+        assert_loss(trio.other, COIN_AUX, "undelivered");
+        assert_int_equal(alarms(trio.other), 1);
+    }
 }
 
 WORLD_TEST(headers_retract_the_news_of_a_replaced_block_without_a_problem)
@@ -278,7 +305,7 @@ static struct pair find_late(struct world *world, int64_t late_ms)
 {
     struct pair pair = begin_apart(world);
     coin_daemon_mine(pair.scene.daemon, 1);
-    coin_daemon_mine(pair.scene.aux_daemon, 1);
+    coin_daemon_mine(pair.scene.aux_daemon, 1 + (unsigned)(late_ms / MINUTE));
     world_advance(world, late_ms);
     rig_submit(pair.rig, SHARE_BLOCK);
     world_advance(world, MINUTE);
@@ -305,10 +332,11 @@ WORLD_TEST(lost_race_is_listed_and_no_problem)
 
 WORLD_TEST(block_on_a_dead_tip_is_a_fault)
 {
-    struct pair pair = find_late(world, 22 * MINUTE);
+    struct pair pair = find_late(world, 8 * MINUTE);
     assert_loss(pair.watcher, COIN_OWN, "stale");
     assert_loss(pair.watcher, COIN_AUX, "stale");
     assert_loss(pair.finder, COIN_OWN, "stale");
+    assert_loss(pair.finder, COIN_AUX, "stale");
     assert_int_equal(alarms(pair.watcher), 2);
 }
 
@@ -317,6 +345,7 @@ WORLD_TEST(block_that_arrives_after_all_ends_its_problem)
     struct scene scene = scene_prepare(world);
     struct member finder = with_hook(scene.node, "hook");
     scene_start(&scene);
+    world_advance(world, MINUTE); // notifications begin at their next look
     coin_daemon_stop(scene.daemon);
     rig_submit(scene.rig, SHARE_BLOCK);
     world_advance(world, 11 * MINUTE);
@@ -325,6 +354,7 @@ WORLD_TEST(block_that_arrives_after_all_ends_its_problem)
     coin_daemon_start(scene.daemon);
     world_until(world, count_at(problems_of(finder), "") == 0, MINUTE);
     restart(finder);
+    assert_int_equal(notified(finder, "lost_block"), 0);
     assert_int_equal(count_at(lost_of(finder, COIN_OWN), ""), 0);
 }
 
