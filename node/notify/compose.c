@@ -38,6 +38,7 @@ static void fill_in(const struct draft *draft, const struct script *payout)
     char address[ADDRESS_SIZE_MAX];
     struct notify_message *message = draft->message;
     const struct notify_kind *kind = message->kind;
+    message->is_guest = draft->facts[0]->is_guest;
     // A message names only the first workers, and all of a site can stop at once.
     size_t named = kind->subject == NOTIFY_OF_WORKERS ? MESSAGE_WORKERS_MAX : draft->count;
     sorted_part(draft->facts, draft->count, sizeof(*draft->facts), compare_facts,
@@ -73,7 +74,8 @@ bool compose_message(const struct notify_event *event, const struct pool *pool,
     draft.facts = memory_new(event->count + 1, sizeof(*draft.facts));
     for (size_t i = 0; i < event->count; i++) {
         const struct notify_fact *fact = &event->facts[i];
-        if (payout == NULL ? !fact->is_repeated : script_equal(&fact->payout, payout))
+        if (payout == NULL ? !fact->is_repeated && !fact->is_guest
+                           : script_equal(&fact->payout, payout))
             draft.facts[draft.count++] = fact;
     }
     bool is_news = draft.count > 0;
@@ -97,7 +99,7 @@ void compose_for_program(const struct notify_event *event, const struct pool *po
         part.facts = &event->facts[i];
         assert(part.facts != NULL);
         part.count = 1;
-        if (!compose_message(&part, pool, &part.facts->payout, &message))
+        if (part.facts->is_guest || !compose_message(&part, pool, &part.facts->payout, &message))
             continue;
         ip_to_text(&part.facts->device, message.device);
         made(context, &part.facts->payout, &message);

@@ -7,15 +7,15 @@
 #include "node/notify/message.h"
 #include "sharechain/pool.h"
 
-// Writes the message for one audience. payout: only what concerns this address; NULL: everything.
-// False if that is nothing.
+// Writes the message for one audience. payout: only what concerns this address; NULL: everything
+// but the facts of guests. False if that is nothing.
 bool compose_message(const struct notify_event *event, const struct pool *pool,
                      const struct script *payout, struct notify_message *message);
 
 typedef void message_made(void *context, const struct script *payout,
                           const struct notify_message *message);
 // Writes one message for each worker of the event, so that none is left out of a long list, and one
-// for an event of another subject.
+// for an event of another subject. Guests are left out.
 void compose_for_program(const struct notify_event *event, const struct pool *pool,
                          message_made *made, void *context);
 

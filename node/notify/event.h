@@ -26,6 +26,9 @@ struct notify_fact {
     char coin[12];
     struct script aux_script; // what a payment of the auxiliary chain went to
     bool is_repeated;         // that payment was listed for another miner; totals leave it out
+    // Of a guest of a public node: only the receivers of its address get it. The facts that one
+    // event has about one address agree in this.
+    bool is_guest;
     // Of a summary
     uint64_t workers, mining, payments;
     double foreign_hashrate; // the part of `value` that went to fall-back pools

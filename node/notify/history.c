@@ -25,8 +25,9 @@ struct history_list {
 
 struct notify_history {
     struct store *store;
-    // Separate, so that the events of many addresses do not displace those of the node.
-    struct history_list of_node, of_addresses;
+    // Separate, so that the events of many addresses do not displace those of the node, and guests
+    // displace only each other.
+    struct history_list of_node, of_addresses, of_guests;
     uint64_t last_number;
 };
 
@@ -43,6 +44,8 @@ static bool entry_fields(struct codec *codec, struct script *payout, struct hist
     codec_text(codec, "title", entry->title, sizeof(entry->title));
     codec_text(codec, "text", entry->text, sizeof(entry->text));
     codec_text(codec, "code", entry->code, sizeof(entry->code));
+    if (codec_has_more(codec)) // earlier releases end the record here
+        codec_bool(codec, "is_guest", &entry->is_guest);
     entry->kind = notify_kind_find(kind);
     return codec_is_ok(codec) && entry->kind != NULL;
 }
@@ -65,10 +68,11 @@ static struct bytes_view make_key(uint64_t number, uint8_t key[KEY_SIZE])
 }
 
 // Keeps the record with the last number. Returns the number of the one that it displaces, or 0.
-static uint64_t keep(struct notify_history *history, const struct script *payout, const void *bytes,
-                     size_t size)
+static uint64_t keep(struct notify_history *history, const struct script *payout, bool is_guest,
+                     const void *bytes, size_t size)
 {
-    struct history_list *list = payout->size == 0 ? &history->of_node : &history->of_addresses;
+    struct history_list *of_address = is_guest ? &history->of_guests : &history->of_addresses;
+    struct history_list *list = payout->size == 0 ? &history->of_node : of_address;
     struct history_record **slot = &list->records[ring_push(&list->ring, list->capacity)];
     uint64_t displaced = *slot == NULL ? 0 : (*slot)->number;
     free(*slot);
@@ -84,8 +88,11 @@ static void add_message(struct notify_history *history, const struct script *pay
                         const struct notify_message *message)
 {
     struct script whose = *payout;
-    struct history_entry entry = {
-        .kind = message->kind, .at = message->at, .since = message->since, .until = message->until};
+    struct history_entry entry = {.kind = message->kind,
+                                  .at = message->at,
+                                  .since = message->since,
+                                  .until = message->until,
+                                  .is_guest = message->is_guest};
     uint8_t key[KEY_SIZE], bytes[RECORD_SIZE_MAX];
     struct buffer out;
     memcpy(entry.title, message->title, sizeof(entry.title));
@@ -97,7 +104,7 @@ static void add_message(struct notify_history *history, const struct script *pay
         return;
     record_put(history->store, RECORD_NOTIFY_HISTORY, make_key(++history->last_number, key),
                (struct bytes_view){out.data, out.size});
-    uint64_t displaced = keep(history, payout, out.data, out.size);
+    uint64_t displaced = keep(history, payout, entry.is_guest, out.data, out.size);
     if (displaced != 0)
         record_remove(history->store, RECORD_NOTIFY_HISTORY, make_key(displaced, key));
 }
@@ -112,13 +119,36 @@ void history_add(struct notify_history *history, const struct script *payout,
         add_message(history, payout, message);
 }
 
+// NULL after the oldest one.
+static const struct history_record *find_from_newest(const struct history_list *list, size_t i)
+{
+    return i < list->ring.count ? list->records[ring_from_newest(&list->ring, i, list->capacity)]
+                                : NULL;
+}
+
+struct history_walk {
+    const struct history_list *lists[2];
+    size_t taken[2];
+};
+
+// The newest record that is left in either list; NULL: none.
+static const struct history_record *take_newest(struct history_walk *walk)
+{
+    const struct history_record *next[] = {find_from_newest(walk->lists[0], walk->taken[0]),
+                                           find_from_newest(walk->lists[1], walk->taken[1])};
+    size_t i = next[0] == NULL || (next[1] != NULL && next[1]->number > next[0]->number) ? 1 : 0;
+    walk->taken[i]++;
+    return next[i];
+}
+
 void history_each(const struct notify_history *history, const struct script *payout, uint64_t from,
                   history_seen *seen, void *visitor)
 {
-    const struct history_list *list = payout == NULL ? &history->of_node : &history->of_addresses;
-    for (size_t i = 0; i < list->ring.count; i++) {
-        const struct history_record *record =
-            list->records[ring_from_newest(&list->ring, i, list->capacity)];
+    const struct history_list empty = {.records = NULL};
+    struct history_walk walk = {.lists = {&history->of_addresses, &history->of_guests}};
+    if (payout == NULL)
+        walk = (struct history_walk){.lists = {&history->of_node, &empty}};
+    for (const struct history_record *record; (record = take_newest(&walk)) != NULL;) {
         struct history_entry entry;
         struct script whose;
         if (record->number > from || (payout != NULL && !script_equal(&record->payout, payout)) ||
@@ -141,7 +171,7 @@ static bool load_record(void *context, struct bytes_view key, struct bytes_view 
     history->last_number = read_u64_be(&number);
     // A damaged record is kept too, so that it is removed in its turn.
     (void)decode(value.data, value.size, &payout, &entry);
-    (void)keep(history, &payout, value.data, value.size);
+    (void)keep(history, &payout, entry.is_guest, value.data, value.size);
     return true;
 }
 
@@ -164,6 +194,7 @@ struct notify_history *history_new(struct store *store)
     history->store = store;
     history->of_node = make_list(HISTORY_NODE_MAX);
     history->of_addresses = make_list(HISTORY_ADDRESSES_MAX);
+    history->of_guests = make_list(HISTORY_GUESTS_MAX);
     const struct record_walk walk = {
         .kind = RECORD_NOTIFY_HISTORY, .visitor = load_record, .context = history};
     if (record_each(store, &walk) != FOUND_LATER)
@@ -178,5 +209,6 @@ void history_free(struct notify_history *history)
         return;
     clear_list(&history->of_node);
     clear_list(&history->of_addresses);
+    clear_list(&history->of_guests);
     free(history);
 }

@@ -10,6 +10,7 @@
 // At a limit, the oldest entry is dropped.
 #define HISTORY_NODE_MAX      1000
 #define HISTORY_ADDRESSES_MAX 10000 // of all addresses together
+#define HISTORY_GUESTS_MAX    5000  // the same for the messages about guests
 
 // The members are those of struct notify_message.
 struct history_entry {
@@ -19,6 +20,7 @@ struct history_entry {
     char title[MESSAGE_TITLE_SIZE];
     char text[MESSAGE_TEXT_SIZE];
     char code[MESSAGE_CODE_SIZE];
+    bool is_guest;
 };
 
 struct notify_history;

@@ -21,6 +21,7 @@ struct notify_message {
     char text[MESSAGE_TEXT_SIZE];
     char address[96];             // if it is about one payout address; else ""
     char code[MESSAGE_CODE_SIZE]; // of a problem
+    bool is_guest;                // about a guest, so it gives way to all others
     uint64_t workers_count;
     uint64_t sats; // of payments and blocks
     char coin[12]; // of that amount

@@ -11,6 +11,7 @@
 #include "node/notify/watch_node.h"
 #include "node/notify/watches.h"
 #include "node/base/memory.h"
+#include "node/base/token_bucket.h"
 #include "node/books/payments/ledger_block.h"
 #include "node/view/view_problem_kinds.h"
 
@@ -23,6 +24,11 @@
 // A look follows a daemon's verdict after this time, in which other daemons answer and miners move.
 #define VERDICT_MS 2000
 #define TOPIC_SIZE 65
+
+// ntfy.sh accepts 60 messages at once and 250 a day from one IP address, for all topics together.
+// Guests get half of both. The operator can exempt the node from the limits of another server.
+#define PUBLIC_NTFY "://ntfy.sh/"
+static const struct token_limit guests_limit = {.count = 95, .per_ms = 86400e3, .burst = 30};
 
 struct notify {
     struct notify_options options;
@@ -38,7 +44,8 @@ struct notify {
     struct watch_node failures; // of receivers; the code of each is the receiver's id
     struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
     size_t to_count;
-    uint64_t dropped; // by receivers that are removed
+    uint64_t dropped; // by receivers that are removed, and over guests_limit
+    struct token_bucket guests_budget;
     int64_t away_ms;
     struct mono_time look_at;
     uint8_t secret[32]; // of the owners' topics
@@ -118,10 +125,20 @@ static void add_for_worker(void *context, const struct notify_event *event)
     }
 }
 
+static void add_within_budget(struct notify *notify, struct notify_delivery *to, const char *topic,
+                              const struct notify_message *message)
+{
+    if (message->is_guest && strcasestr(to->receiver.url, PUBLIC_NTFY) != NULL &&
+        !token_bucket_take(&notify->guests_budget, &guests_limit, 1, now_of(notify).mono))
+        notify->dropped++;
+    else
+        delivery_add(to, topic, message);
+}
+
 // The event has the facts about one address.
 static void add_for_owner(void *context, const struct notify_event *event)
 {
-    const struct notify *notify = context;
+    struct notify *notify = context;
     const struct script *payout = &event->facts[0].payout;
     struct notify_message message;
     char topic[TOPIC_SIZE];
@@ -131,11 +148,11 @@ static void add_for_owner(void *context, const struct notify_event *event)
     topic_of(notify, payout, topic);
     for (size_t i = 0; i < notify->to_count; i++) {
         if (delivery_is_for_owners(notify->to[i]))
-            delivery_add(notify->to[i], topic, &message);
+            add_within_budget(notify, notify->to[i], topic, &message);
     }
 }
 
-static void offer(const struct notify *notify, struct notify_delivery *to,
+static void offer(struct notify *notify, struct notify_delivery *to,
                   const struct notify_event *event)
 {
     struct notify_message message;
@@ -144,7 +161,7 @@ static void offer(const struct notify *notify, struct notify_delivery *to,
         compose_for_program(event, notify->options.pool, add_for_program, to);
     else if (!delivery_is_for_owners(to) &&
              compose_message(event, notify->options.pool, payout, &message))
-        delivery_add(to, "", &message);
+        add_within_budget(notify, to, "", &message);
 }
 
 static void on_event(void *context, const struct notify_event *event)
@@ -171,7 +188,7 @@ static void on_event(void *context, const struct notify_event *event)
 // themselves are left out: without internet, each would wait with a message about all others.
 static void on_failure(void *context, const struct notify_event *event)
 {
-    const struct notify *notify = context;
+    struct notify *notify = context;
     struct notify_event told = *event;
     told.code = view_problem_code(PROBLEM_RECEIVER, COIN_OWN);
     for (size_t i = 0; i < notify->to_count; i++) {

@@ -91,6 +91,9 @@ static void save(const struct outbox *outbox, struct waiting_message *waiting)
     buffer_init(&out, RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     message_fields(&codec, waiting);
+    // Earlier releases drop a longer record, so only that of a guest has this field.
+    if (waiting->message.is_guest)
+        codec_bool(&codec, "is_guest", &waiting->message.is_guest);
     if (codec_is_ok(&codec))
         record_put(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(waiting->number, key),
                    (struct bytes_view){out.data, out.size});
@@ -123,9 +126,10 @@ static int rank_of(const struct waiting_message *waiting, const struct outbox_qu
         return 0;
     if (queue->keeps_order)
         return 1;
+    int first = waiting->message.is_guest ? 4 : 1;
     if (kind->level == NOTIFY_INFO)
-        return 3;
-    return kind->subject == NOTIFY_OF_COINS ? 2 : 1;
+        return first + 2;
+    return kind->subject == NOTIFY_OF_COINS ? first + 1 : first;
 }
 
 static bool is_of(const struct outbox *outbox, size_t i, const struct outbox_queue *queue)
@@ -172,6 +176,8 @@ static bool load_message(void *context, struct bytes_view key, struct bytes_view
     struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
     waiting->number = outbox->last_number = read_u64_be(&number);
     message_fields(&codec, waiting);
+    if (codec_has_more(&codec))
+        codec_bool(&codec, "is_guest", &waiting->message.is_guest);
     if (codec_is_done(&codec))
         append(outbox, waiting);
     else
@@ -248,6 +254,15 @@ static void trim(struct outbox *outbox, struct outbox_queue *queue)
     }
 }
 
+// Other messages do not wait for the failures of guests, unless the receiver has named a time.
+static void end_pause_of_guests(struct outbox_queue *queue)
+{
+    if (queue->failures > 0 && queue->answer.wait_ms == 0)
+        queue->next_at = (struct mono_time){0};
+    queue->failures = 0;
+    queue->has_only_guests = false;
+}
+
 void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *topic,
                 const struct notify_message *message)
 {
@@ -267,6 +282,8 @@ void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *t
     queue->waiting++;
     save(outbox, waiting);
     trim(outbox, queue);
+    if (queue->has_only_guests && !message->is_guest)
+        end_pause_of_guests(queue);
     // A disputed message that was alone had no probe. This message can be one, and it must not wait
     // out a pause of up to 30 minutes at a receiver that may work.
     if (queue->waiting == 2 && queue->answer.result == OUTBOX_DISPUTED &&
@@ -292,6 +309,7 @@ const struct waiting_message *outbox_take(const struct outbox *outbox, struct ou
     } else {
         cancel_probe(queue);
         next = outbox_find_first(outbox, queue);
+        queue->has_only_guests = next != NULL && next->message.is_guest;
     }
     queue->state = next == NULL ? OUTBOX_READY : OUTBOX_SENDING;
     queue->sending = next == NULL ? 0 : next->number;

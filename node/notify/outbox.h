@@ -21,7 +21,8 @@
 //   any      -> UNPROVEN  Any other answer. If a probe fails, the next one is another message.
 //
 // Messages go out by rank: tests, then troubles and their ends, then blocks and payments, then the
-// rest. Within a rank the oldest goes first; only a probe overtakes.
+// rest. Within a rank the oldest goes first; only a probe overtakes. Messages about guests follow
+// all others, in the same order, so they are also dropped first.
 //
 // Invariants:
 //
@@ -45,7 +46,7 @@
 #define OUTBOX_TOPICS_MAX  16384
 #define OUTBOX_PROGRAM_MAX 16384 // the same for a program, which gets one for each worker
 
-#define OUTBOX_RANKS 4
+#define OUTBOX_RANKS 7
 
 // Identifies a receiver, also after a restart.
 struct receiver_id {
@@ -93,6 +94,7 @@ struct outbox_queue {
     uint64_t dropped;                 // messages since the start
     uint64_t sending;                 // number of the message that awaits its answer; 0: none
     unsigned failures;                // in a row
+    bool has_only_guests;             // since the last attempt began
     struct mono_time next_at;
     struct outbox_answer answer;
     struct {

@@ -109,6 +109,16 @@ static struct notify_fact *add_fact(struct facts *facts, const struct script *pa
     return fact;
 }
 
+// A guest's news begins no pause, because that would delay the owner's.
+static bool begins_pause(const struct facts *facts)
+{
+    for (size_t i = 0; i < facts->count; i++) {
+        if (!facts->items[i].is_guest)
+            return true;
+    }
+    return false;
+}
+
 // Reports the facts, if any, and frees them.
 static void notify(struct money_check *check, struct facts *facts, const char *kind)
 {
@@ -126,6 +136,7 @@ static void add_news(struct facts *facts, const struct view_news *payment)
     fact->loss = payment->loss;
     fact->sats = payment->sats;
     fact->height = payment->height;
+    fact->is_guest = payment->is_guest;
     fact->is_solo = payment->is_solo;
     fact->is_repeated = payment->is_repeated;
     if (payment->aux_script != NULL)
@@ -159,7 +170,7 @@ static void look_for_payments(struct money_check *check, enum coin coin)
         progress->paid_height = height;
         check->watch->has_changed = true;
     }
-    if (check->facts.count > 0)
+    if (begins_pause(&check->facts))
         progress->payments_from = mono_after(check->look->now.mono, PAUSE_MS);
     for (size_t i = 0; i < check->facts.count; i++) {
         const struct notify_fact *fact = &check->facts.items[i];
@@ -185,7 +196,7 @@ static void look_for_unconfirmed(struct money_check *check, enum coin coin)
         progress->is_borrowing = true;
         progress->unconfirmed_mark = mark;
     }
-    if (check->unconfirmed.count > 0)
+    if (begins_pause(&check->unconfirmed))
         progress->unconfirmed_from = mono_after(check->look->now.mono, PAUSE_MS);
     notify(check, &check->unconfirmed, "unconfirmed_payment");
 }
@@ -264,7 +275,7 @@ static void look_for_losses(struct money_check *check, enum coin coin)
     }
     check->watch->has_changed |= kept < open->count;
     open->count = kept;
-    if (lost.blocks.count + lost.payments.count > 0)
+    if (lost.blocks.count > 0 || begins_pause(&lost.payments))
         progress->losses_from = mono_after(check->look->now.mono, PAUSE_MS);
     notify(check, &lost.blocks, "lost_block");
     notify(check, &lost.payments, "lost_payment");
@@ -277,11 +288,12 @@ static void see_best(void *context, const struct view_miner *miner)
     payee->look = check->watch->look;
     if (miner->book.figures.best_difficulty <= payee->best_difficulty)
         return;
-    bool is_record = !miner->book.is_guest && payee->best_difficulty > 0 &&
+    bool is_record = payee->best_difficulty > 0 &&
                      miner->book.figures.best_at.ms - payee->best_at.ms >= RECORD_MS;
     struct notify_fact *fact = is_record ? add_fact(&check->facts, &miner->book.payout) : NULL;
     if (fact != NULL) {
         fact->value = miner->book.figures.best_difficulty;
+        fact->is_guest = miner->book.is_guest;
         fact->since = payee->best_at;
     }
     payee->best_difficulty = miner->book.figures.best_difficulty;
@@ -294,9 +306,10 @@ static void see_day(void *context, const struct view_miner *miner)
     struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
     uint64_t workers =
         miner->workers_mining + miner->workers.of[WORKER_SILENT] + miner->workers.of[WORKER_AWAY];
-    if (miner->book.is_guest || (workers == 0 && payee->payments == 0))
+    if (workers == 0 && payee->payments == 0)
         return;
     struct notify_fact *fact = add_fact(&check->facts, &miner->book.payout);
+    fact->is_guest = miner->book.is_guest;
     fact->workers = workers;
     fact->mining = miner->workers_mining;
     fact->value = miner->book.figures.hashrates[RATE_1D];

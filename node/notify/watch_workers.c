@@ -38,6 +38,7 @@ struct watched {
     char name[NOTIFY_NAME_SIZE];
     struct wall_time stopped_at;
     bool is_after_outage;
+    bool is_guest;    // not saved: the next look tells
     struct ip device; // the last known one
     struct efficiency_meter meter;
     struct efficiency efficiency, saved_efficiency; // the last known one
@@ -53,6 +54,9 @@ struct watched {
 //   GATHERING  if there is one, collects the whole group and reports it; then WAITING for the next
 //   DROPPING   removes workers from `watched`
 //
+// Guests have groups of their own, after the others. Else a guest that has waited long enough would
+// raise the alarm for a worker of the owner that is about to return.
+//
 // No other pass changes `watched`, so its cursor stays valid between turns.
 enum look_pass { NOT_LOOKING, LISTED, FORGOTTEN, WAITING, GATHERING, DROPPING };
 
@@ -61,6 +65,8 @@ struct look_progress {
     struct worker_place place; // of LISTED
     size_t cursor;             // of the other passes
     size_t group;              // twice the index of its trouble, plus one for ENDED
+    bool has_guests;           // among the watched workers
+    bool is_of_guests;         // the group
     struct notify_fact *facts; // of GATHERING
     size_t facts_count;
 };
@@ -230,12 +236,26 @@ static void examine(const struct workers_check *look, struct watched *watched,
     }
 }
 
+// A name can pass between a guest and the owner. The owner inherits no trouble, and a guest does
+// not take the place of a paused device. Returns false in that case.
+static bool follow_origin(struct watch_workers *watch, struct watched *watched, bool is_guest)
+{
+    if (is_guest && !watched->is_guest && watched->device.family != IP_NONE)
+        return false;
+    if (!is_guest && watched->is_guest) {
+        memset(watched->troubles, 0, watch->kinds_count * sizeof(watched->troubles[0]));
+        watch->has_changed = true;
+    }
+    watched->is_guest = is_guest;
+    watch->progress.has_guests |= is_guest;
+    return true;
+}
+
 static void see(void *context, const struct view_worker *figures)
 {
     const struct workers_check *look = context;
     struct watch_workers *watch = look->watch;
-    // Guests come and go as they like, which is no news for the owner.
-    if (figures->book.state == WORKER_INACTIVE || figures->book.is_guest)
+    if (figures->book.state == WORKER_INACTIVE)
         return;
     struct examined_worker worker = {.figures = figures,
                                      .device = view_device(look->view, figures, look->now),
@@ -247,7 +267,7 @@ static void see(void *context, const struct view_worker *figures)
     struct watched *watched = map_find(watch->watched, &key);
     if (watched == NULL && is_wanted)
         watched = add(watch, figures->payout, figures->book.name);
-    if (watched == NULL)
+    if (watched == NULL || !follow_origin(watch, watched, figures->book.is_guest))
         return;
     watched->look = watch->look;
     if (!figures->is_mining) {
@@ -297,6 +317,7 @@ static struct notify_fact fact_of(const struct watched *watched,
 {
     struct notify_fact fact = {.payout = watched->payout,
                                .device = watched->device,
+                               .is_guest = watched->is_guest,
                                .since = trouble->began_at,
                                .until = trouble->ended_at,
                                .is_after_outage = watched->is_after_outage,
@@ -320,6 +341,12 @@ static enum stage stage_of(const struct look_progress *progress)
     return progress->group % 2 == 0 ? FOUND : ENDED;
 }
 
+static bool is_in_group(const struct look_progress *progress, const struct watched *watched)
+{
+    return watched->is_guest == progress->is_of_guests &&
+           watched->troubles[progress->group / 2].stage == stage_of(progress);
+}
+
 static void begin_pass(struct look_progress *progress, enum look_pass pass)
 {
     progress->pass = pass;
@@ -331,7 +358,7 @@ static void check_waiting(const struct workers_check *look, const struct watched
     struct look_progress *progress = &look->watch->progress;
     const struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
     int64_t wait_ms = look->away_ms / (stage_of(progress) == FOUND ? 2 : 5);
-    if (trouble->stage != stage_of(progress) || trouble->since.ms > look->now.mono.ms - wait_ms)
+    if (!is_in_group(progress, watched) || trouble->since.ms > look->now.mono.ms - wait_ms)
         return;
     progress->facts = memory_new(map_count(look->watch->watched), sizeof(*progress->facts));
     progress->facts_count = 0;
@@ -343,7 +370,7 @@ static void gather(const struct workers_check *look, struct watched *watched)
     struct watch_workers *watch = look->watch;
     struct look_progress *progress = &watch->progress;
     struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
-    if (trouble->stage != stage_of(progress))
+    if (!is_in_group(progress, watched))
         return;
     if (trouble->stage == FOUND || !trouble->finding.ends_silently)
         progress->facts[progress->facts_count++] = fact_of(watched, trouble);
@@ -390,7 +417,12 @@ static void end_pass(const struct workers_check *look)
     if (progress->pass == GATHERING)
         report_group(look->watch, look->now.wall);
     progress->group += progress->pass == FORGOTTEN ? 0 : 1;
-    begin_pass(progress, progress->group < 2 * look->watch->kinds_count ? WAITING : DROPPING);
+    size_t groups = 2 * look->watch->kinds_count;
+    if (progress->group == groups && progress->has_guests && !progress->is_of_guests) {
+        progress->group = 0;
+        progress->is_of_guests = true;
+    }
+    begin_pass(progress, progress->group < groups ? WAITING : DROPPING);
 }
 
 // One step of a pass over the watched workers.
@@ -564,24 +596,38 @@ static struct saved_details details_of(const struct watch_workers *watch,
     return saved;
 }
 
+// Guests get the places in a saved list that the owner's workers leave.
+static size_t places_of_guests(const struct watch_workers *watch)
+{
+    size_t cursor = 0, left = SAVED_MAX;
+    struct hash256 key;
+    void *at;
+    while (left > 0 && map_next(watch->watched, &cursor, &key, &at))
+        left -= ((const struct watched *)at)->is_guest ? 0 : 1;
+    return left;
+}
+
 void watch_workers_save(struct watch_workers *watch, struct codec *codec)
 {
-    size_t cursor = 0, count = 0;
+    size_t cursor = 0, count = 0, guests = 0, guests_max = places_of_guests(watch);
     struct hash256 key;
     void *at;
     codec_wall(codec, "began_at", &watch->began_at);
     while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
-        if (!has_reported(watch, at))
+        const struct watched *watched = at;
+        if (!has_reported(watch, watched) || (watched->is_guest && guests++ >= guests_max))
             continue;
-        struct saved_details saved = details_of(watch, at);
+        struct saved_details saved = details_of(watch, watched);
         if (worker_fields(codec, &saved.worker))
             count++;
     }
     worker_fields(codec, &(struct saved_worker){.count = 0});
-    for (cursor = count = 0; count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at);) {
+    cursor = count = guests = 0;
+    while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
         struct watched *watched = at;
         watched->saved_efficiency = watched->efficiency;
-        if (watched->device.family == IP_NONE && !has_reported(watch, watched))
+        if ((watched->device.family == IP_NONE && !has_reported(watch, watched)) ||
+            (watched->is_guest && guests++ >= guests_max))
             continue;
         struct saved_details saved = details_of(watch, watched);
         if (details_fields(codec, &saved))

@@ -49,6 +49,9 @@ struct news_walk {
     void *context;
     bool is_unconfirmed; // it visits those payments, and no confirmed ones
     const char *loss;    // of the block whose payments it visits
+    // Whether the current output was visited, by is_guest. A guest that names the owner's auxiliary
+    // address must not turn the owner's payment into a repetition.
+    bool has_visited[2];
 };
 
 // A guest can log in with any address that the pool pays.
@@ -61,7 +64,10 @@ static bool is_of_guest(const struct view *view, const struct script *payout)
 
 static void see_payment(void *context, const struct view_payment *payment)
 {
-    const struct news_walk *walk = context;
+    struct news_walk *walk = context;
+    bool is_guest = is_of_guest(walk->view, payment->payout);
+    if (!payment->is_repeated)
+        memset(walk->has_visited, 0, sizeof(walk->has_visited));
     const struct view_news news = {
         .payout = payment->payout,
         .aux_script = walk->coin == COIN_AUX ? &payment->script : NULL,
@@ -70,14 +76,15 @@ static void see_payment(void *context, const struct view_payment *payment)
         .sats = payment->amount_sats,
         .at_s = payment->time_s,
         .is_solo = payment->is_solo,
-        .is_repeated = payment->is_repeated,
+        .is_repeated = walk->has_visited[is_guest],
+        .is_guest = is_guest,
         .is_unconfirmed = walk->is_unconfirmed,
         .id = payment->id,
         .loss = walk->loss,
     };
+    walk->has_visited[is_guest] = true;
     // With another kind of script, the finder has declined these coins.
-    if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER &&
-        !is_of_guest(walk->view, payment->payout))
+    if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER)
         walk->visit(walk->context, &news);
 }
 
@@ -125,8 +132,8 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
         return -1;
     if (is_far_ahead(view, coin, above, deep))
         return deep > 0 ? deep : 0;
-    return walk_payments((struct news_walk){view, coin, visit, context, false, NULL}, above,
-                         deep < complete ? deep : complete);
+    return walk_payments((struct news_walk){view, coin, visit, context, .is_unconfirmed = false},
+                         above, deep < complete ? deep : complete);
 }
 
 static const struct block_template *find_borrowed(const struct view *view, enum coin coin)
@@ -179,7 +186,7 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
     const struct block_template *borrowed = find_borrowed(view, coin);
     if (borrowed == NULL)
         return -1;
-    struct news_walk walk = {view, coin, visit, context, true, NULL};
+    struct news_walk walk = {view, coin, visit, context, .is_unconfirmed = true};
     if (coin == COIN_AUX)
         return walk_aux_claims(walk, above);
     int64_t deep = borrowed->height - PAYMENT_DEPTH; // the headers prove this height
@@ -263,7 +270,7 @@ bool view_block_outcome(const struct view *view, enum coin coin, const struct ha
         return false;
     if (block == NULL || block->state == BLOCK_MATURE)
         return true;
-    struct news_walk walk = {view, coin, visit, context, false, settled_loss(view, block)};
+    struct news_walk walk = {view, coin, visit, context, .loss = settled_loss(view, block)};
     if (walk.loss == NULL)
         return false;
     if (block_is_found_here(block))

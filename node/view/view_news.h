@@ -19,6 +19,7 @@ struct view_news {
     const char *user;    // the worker that has found a block; NULL for a payment
     bool is_solo;        // the block pays this miner alone
     bool is_repeated;    // the previous payment again, for another miner with the same aux_script
+    bool is_guest;       // a payment to an address that only guests use
     bool is_unconfirmed; // the node borrows, and no daemon of its own has the block
     struct hash256 id;   // of the block
     const char *loss;    // a sentence on why it pays nothing; NULL: it may still pay

@@ -347,6 +347,25 @@ static void history_drops_its_oldest_entries_also_from_the_store(void **state)
     store_close(store);
 }
 
+static void count_made(void *count, const struct script *payout,
+                       const struct notify_message *message)
+{
+    (void)payout;
+    (void)message;
+    ++*(int *)count;
+}
+
+static void program_gets_no_message_about_a_guest(void **state)
+{
+    (void)state;
+    const struct notify_fact facts[] = {{.payout = maker_script(1), .is_guest = true},
+                                        {.payout = maker_script(2)}};
+    const struct notify_event event = {.kind = "worker_away", .facts = facts, .count = 2};
+    int count = 0;
+    compose_for_program(&event, farm_pool(), count_made, &count);
+    assert_int_equal(count, 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -364,6 +383,7 @@ int main(void)
         cmocka_unit_test(change_of_the_chain_is_for_the_operator_only),
         cmocka_unit_test(payments_are_summed_up),
         cmocka_unit_test(history_drops_its_oldest_entries_also_from_the_store),
+        cmocka_unit_test(program_gets_no_message_about_a_guest),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

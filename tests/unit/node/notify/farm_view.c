@@ -48,6 +48,7 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
         const struct view_worker seen = {
             .payout = &worker->payout,
             .book = {.name = worker->name,
+                     .is_guest = worker->is_guest,
                      .state = worker->is_forgotten ? WORKER_INACTIVE : listed,
                      .since = worker->stopped_at,
                      .pace = &pace,

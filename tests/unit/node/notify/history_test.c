@@ -111,6 +111,23 @@ static void damaged_entries_are_hidden_and_an_unreadable_store_is_refused(void *
     assert_null(test->history);
 }
 
+static void guests_displace_only_each_other(void **state)
+{
+    struct stored_history *test = *state;
+    const struct script ana = maker_script(1), ben = maker_script(2);
+    const struct notify_message of_guest = {.kind = notify_kind_find("worker_away"),
+                                            .is_guest = true};
+    add(test, &ana, "payment");
+    history_add(test->history, &ana, &of_guest);
+    add(test, &ana, "payment");
+    reopen(test);
+    assert_int_equal(list(test, &ana, UINT64_MAX), 321);
+    assert_int_equal(list(test, NULL, UINT64_MAX), 0);
+    for (int i = 0; i < HISTORY_ADDRESSES_MAX; i++)
+        history_add(test->history, &ben, &of_guest);
+    assert_int_equal(list(test, &ana, UINT64_MAX), 31);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -118,6 +135,7 @@ int main(void)
         TEST(address_sees_its_own_entries_without_summaries),
         TEST(oldest_entry_of_the_node_leaves_the_store_at_the_limit),
         TEST(damaged_entries_are_hidden_and_an_unreadable_store_is_refused),
+        TEST(guests_displace_only_each_other),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -430,6 +430,16 @@ static void only_whole_records_of_known_versions_are_loaded(void **state)
 
 #define OUTBOX_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+static void alarms_of_guests_do_not_displace_even_a_summary(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct notify_message alarm = {.kind = notify_kind_find("worker_away"), .is_guest = true};
+    add_kind(fixture, &fixture->queue, "summary", "day");
+    for (int i = 0; i < 5; i++)
+        outbox_add(fixture->outbox, &fixture->queue, "topic", &alarm);
+    expect(fixture, &fixture->queue, "day", OUTBOX_DELIVERED, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -455,6 +465,7 @@ int main(void)
         OUTBOX_TEST(heir_gets_only_the_messages_that_it_has_missed),
         OUTBOX_TEST(numbers_rise_over_a_restart_with_an_empty_outbox),
         OUTBOX_TEST(only_whole_records_of_known_versions_are_loaded),
+        OUTBOX_TEST(alarms_of_guests_do_not_displace_even_a_summary),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

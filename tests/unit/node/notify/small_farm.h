@@ -31,7 +31,7 @@ struct farm_worker {
     // hashes a second earn farm.income.
     double watts, aux_part;
     double work;
-    bool is_forgotten;
+    bool is_forgotten, is_guest;
     bool sends_no_share;
     bool is_slow; // at 40 % of its hashrate; low until that is the usual one
     struct wall_time stopped_at, share_at;

@@ -588,6 +588,22 @@ static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **sta
     farm_expect(farm, "worker_back", FARM_MAX);
 }
 
+static void guests_take_no_place_of_the_owner_in_the_saved_state(void **state)
+{
+    struct fixture *fixture = *state;
+    pass(fixture, HOUR_MS);
+    for (size_t i = 0; i < fixture->farm.count; i++) {
+        fixture->farm.workers[i].is_guest = true;
+        farm_stop(&fixture->farm, i);
+    }
+    pass(fixture, 2 * AWAY_MS);
+    farm_expect(&fixture->farm, "worker_away", fixture->farm.count);
+    load_absent(fixture, 0, 20000);
+    struct buffer saved = save(fixture);
+    assert_null(memmem(saved.data, saved.size, "rig0", 4));
+    buffer_clear(&saved);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -617,6 +633,7 @@ int main(void)
         FARM_TEST(beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_service),
         cmocka_unit_test_setup_teardown(look_at_a_large_site_takes_several_turns_and_is_one_event,
                                         set_up, tear_down),
+        FARM_TEST(guests_take_no_place_of_the_owner_in_the_saved_state),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
