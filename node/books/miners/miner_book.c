@@ -222,9 +222,31 @@ void group_set_origin(struct miner_book *book, struct payout_group *group, enum 
         add_idle_group(book, group);
 }
 
+// Makes the guests' address with the least work idle. Its miners go on mining, without statistics.
+static void release_guest_group(struct miner_book *book, struct now now)
+{
+    const struct payout_group *least = NULL;
+    for (size_t i = 0; i < book->groups_count; i++) {
+        const struct payout_group *group = book->groups[i];
+        if (group->origin == ORIGIN_GUEST &&
+            (least == NULL || group->tally.work_accepted < least->tally.work_accepted))
+            least = group;
+    }
+    struct hash256 key;
+    void *at;
+    for (size_t cursor = 0; map_next(book->sessions, &cursor, &key, &at);) {
+        const struct session_owner *owner = at;
+        if (owner->group == least)
+            miner_book_gone(book, owner->session, now);
+    }
+}
+
 // Makes room for an address of this origin. Returns false if none can go.
 static bool forget_idlest_group(struct miner_book *book, enum miner_origin origin, struct now now)
 {
+    if (origin != ORIGIN_GUEST && book->guest_groups_count > 0 &&
+        TAILQ_EMPTY(&book->idle_guest_groups))
+        release_guest_group(book, now);
     struct payout_group *group = TAILQ_FIRST(&book->idle_guest_groups);
     if (group == NULL && origin != ORIGIN_GUEST) {
         group = TAILQ_FIRST(&book->idle_groups);
@@ -313,7 +335,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     if (group->origin != ORIGIN_OWNER)
         group_set_origin(book, group, origin);
     struct session_owner *owner = memory_new(1, sizeof(*owner));
-    *owner = (struct session_owner){.group = group, .origin = origin};
+    *owner = (struct session_owner){.session = session->session, .group = group, .origin = origin};
     struct worker *worker = group_claim_worker(book, owner, session->worker, true, now);
     owner->worker = worker;
     team_from_text(session->team, strlen(session->team), &owner->team);

@@ -142,9 +142,10 @@ struct miner_book {
 
 // The address and worker that the shares of a session count for.
 struct session_owner {
+    uint64_t session;
     struct payout_group *group;
-    struct worker
-        *worker; // NULL: over the limit of workers, or a guest with the name of the owner's
+    // NULL: over the limit of workers, or a guest with the name of one of the owner's workers
+    struct worker *worker;
     enum miner_origin origin;
     struct team team; // of all shares of the session, also those of further workers
 };

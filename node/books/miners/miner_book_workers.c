@@ -141,10 +141,32 @@ static bool forget_idlest_guest(struct miner_book *book)
     return true;
 }
 
+// Takes one connected guest's worker from its sessions, which then count only for their address.
+static void release_guest(struct miner_book *book, struct now now)
+{
+    struct worker *guest = NULL;
+    struct hash256 key;
+    void *at;
+    for (size_t cursor = 0; map_next(book->sessions, &cursor, &key, &at);) {
+        struct session_owner *owner = at;
+        if (guest == NULL && owner->worker != NULL && owner->worker->origin == ORIGIN_GUEST)
+            guest = owner->worker;
+        if (guest == NULL || owner->worker != guest)
+            continue;
+        bool is_last = guest->connections == 1;
+        owner->worker = NULL;
+        worker_leave(book, guest, now); // may forget it after the last one
+        if (is_last)
+            return;
+    }
+}
+
 // Clients can invent names, so after the guests the address with most workers makes room.
 static bool make_room(struct miner_book *book, struct now now)
 {
-    if (forget_idlest_guest(book))
+    if (book->guest_workers_count > 0 && TAILQ_EMPTY(&book->idle_guests))
+        release_guest(book, now);
+    if (book->workers.count < book->options.workers_max || forget_idlest_guest(book))
         return true;
     const struct payout_group *most = book->groups[0];
     for (size_t i = 1; i < book->groups_count; i++) {

@@ -94,6 +94,90 @@ static void statements_take_a_limited_number_of_new_guests_a_day(void **state)
     work_days_free(days);
 }
 
+static void connected_guests_give_their_addresses_to_the_owner(void **state)
+{
+    struct fixture *fixture = *state;
+    fixture->is_guest = true;
+    for (uint32_t session = 2; session < 6; session++)
+        connect_as(fixture, session, 10 + session % 2, "rig");
+    judge(fixture, 2, STRATUM_ACCEPTED, 3);
+    for (uint32_t script = 1; script <= 3; script++)
+        mine_once(fixture, false, script, "rig");
+    assert_true(has_miner(fixture, 10) && !has_miner(fixture, 11));
+    mine_once(fixture, false, 4, "rig");
+    for (uint32_t script = 1; script <= 4; script++) {
+        judge(fixture, script + 1, STRATUM_ACCEPTED, 3);
+        miner_book_gone(fixture->book, script + 1, fixture->now);
+        assert_true(has_miner(fixture, script));
+    }
+    assert_false(miner_book_is_full(fixture->book, fixture->now));
+}
+
+static void connected_guests_give_their_workers_to_the_owner(void **state)
+{
+    struct fixture *fixture = *state;
+    char name[16];
+    fixture->is_guest = true;
+    connect_as(fixture, 2, 10, "idle");
+    connect_as(fixture, 3, 10, "pair");
+    connect_as(fixture, 4, 10, "pair");
+    judge(fixture, 3, STRATUM_ACCEPTED, 3);
+    for (int i = 0; i < 100; i++) {
+        snprintf(name, sizeof(name), "rig%d", i);
+        mine_once(fixture, false, 1, name);
+    }
+    judge(fixture, 4, STRATUM_ACCEPTED, 3);
+    assert_int_equal(get_miner(fixture, 1).workers_count, 100);
+    assert_int_equal(get_miner(fixture, 10).figures.shares[STRATUM_ACCEPTED], 2);
+    assert_false(miner_book_is_full(fixture->book, fixture->now));
+}
+
+// Returns the number of names that the day of the address has afterwards.
+static size_t add_names(struct fixture *fixture, struct work_days *days, uint32_t script, int count)
+{
+    char name[16];
+    const struct script payout = maker_script(script);
+    const struct stratum_checked_share share = {
+        .worker = name, .payout = &payout, .difficulty = 1, .is_guest = fixture->is_guest};
+    struct work_list list = {0};
+    for (int i = 0; i < count; i++) {
+        snprintf(name, sizeof(name), "w%06d", i);
+        work_days_add(days, &share, fixture->now);
+    }
+    assert_int_equal(work_days_read(days, &payout, BEGIN_S / 86400, &list), FOUND_YES);
+    size_t names = list.count;
+    work_list_clear(&list);
+    return names;
+}
+
+static void guests_get_half_of_the_names_in_statements(void **state)
+{
+    struct fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->env, NULL);
+    fixture->is_guest = true;
+    // The further ones share the empty name.
+    assert_int_equal(add_names(fixture, days, 2, WORK_WORKERS_MAX / 2 + 9),
+                     WORK_WORKERS_MAX / 2 + 1);
+    fixture->is_guest = false;
+    assert_int_equal(add_names(fixture, days, 1, 3000), 3000);
+    work_days_free(days);
+}
+
+static void guests_leave_half_of_the_budget_for_commits_of_statements(void **state)
+{
+    struct fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->env, fixture->store);
+    for (uint32_t side = 0; side < 2; side++) {
+        uint64_t before = store_durable(fixture->store);
+        fixture->is_guest = side == 0;
+        for (uint32_t i = 1; i <= 100; i++)
+            add_work(fixture, days, 100 * side + i);
+        work_days_join_commit(days, fixture->now);
+        assert_in_range(store_durable(fixture->store) - before, 29, 33); // of 62 saves
+    }
+    work_days_free(days);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -101,6 +185,10 @@ int main(void)
         BOOK_TEST(guests_with_the_address_of_the_owner_displace_none_of_its_workers),
         BOOK_TEST(guest_cannot_pose_as_a_worker_of_the_owner),
         BOOK_TEST(statements_take_a_limited_number_of_new_guests_a_day),
+        BOOK_TEST(connected_guests_give_their_addresses_to_the_owner),
+        BOOK_TEST(connected_guests_give_their_workers_to_the_owner),
+        BOOK_TEST(guests_get_half_of_the_names_in_statements),
+        BOOK_TEST(guests_leave_half_of_the_budget_for_commits_of_statements),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
