@@ -212,6 +212,33 @@ static void refused_miner_of_the_owner_stays_listed(void **state)
     rig_free(rig);
 }
 
+static void submit_grains(struct rig *rig, enum side side, int count)
+{
+    struct rig_miner miner = log_in(rig, side);
+    for (int i = 0; i < count; i++) {
+        rig_miner_share(&miner);
+        rig->shares_count = 0; // the rig has room for fewer
+    }
+}
+
+static void guests_get_half_of_the_answers_that_wait_for_the_disk(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_new("regtest");
+    rig->config.difficulty_fixed = 1e-9;
+    rig->grain_target = rig_target(rig, 1e-9);
+    rig->next_sequence = 1;
+    start(rig, 1000);
+    for (int i = 0; i < 32768 / LIMIT_SESSION_ANSWERS_HELD; i++)
+        submit_grains(rig, GUEST, LIMIT_SESSION_ANSWERS_HELD);
+    assert_int_equal(rig_totals(rig).answers_unsaved, 0);
+    submit_grains(rig, GUEST, 1);
+    assert_int_equal(rig_totals(rig).answers_unsaved, 1);
+    submit_grains(rig, OWNER, 1);
+    assert_int_equal(rig->stratum->answers.order.count, 32769);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -225,6 +252,7 @@ int main(void)
         cmocka_unit_test(guests_do_not_raise_the_difficulty_of_the_owner),
         cmocka_unit_test(guest_gets_no_handshake),
         cmocka_unit_test(refused_miner_of_the_owner_stays_listed),
+        cmocka_unit_test(guests_get_half_of_the_answers_that_wait_for_the_disk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

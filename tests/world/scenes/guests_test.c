@@ -41,7 +41,7 @@ WORLD_TEST(owner_is_refused_only_after_the_last_guest_has_left_and_is_told)
     world_until(world, inbox_count(hook, "solved") == 1, 6 * MINUTE);
 }
 
-WORLD_TEST(guest_that_stops_is_no_news)
+WORLD_TEST(guest_that_stops_is_no_news_for_the_operator)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin(world, "");
@@ -112,35 +112,18 @@ WORLD_TEST(rejected_shares_of_a_guest_do_not_take_the_fall_back_pool_from_the_ow
     assert_int_equal(inbox_count(hook, "upstream_rejects"), 0);
 }
 
-static void add_miners(const struct scene *scene, const char *prefix, int count, uint16_t port)
+WORLD_TEST(failed_connections_of_a_guest_do_not_take_the_fall_back_pool_from_the_owner)
 {
-    for (int i = 0; i < count; i++) {
-        const char *name = world_text(scene->world, "%s%d.rig", prefix, i);
-        rig_connect(rig_new(scene->node, &(struct rig_options){.name = name, .port = port}));
-    }
-    world_advance(scene->world, 10 * SECOND);
-}
-
-static int64_t count_guests(const struct scene *scene)
-{
-    return integer_at(shoal_ask(scene->node, "status"), "stratum.sessions_of_guests");
-}
-
-WORLD_TEST(guests_get_half_of_the_logins_at_a_fall_back_pool_and_give_way)
-{
-    struct inbox *hook = inbox_new(world, "hook");
-    foreign_pool_new(world, "old");
-    struct scene scene =
-        begin(world, "upstream-url = old:3333\nstratum-connections-per-address = 2000\n"
-                     "log-level = warn");
-    add_miners(&scene, "guest", 513, SHOAL_PEER_PORT);
-    add_miners(&scene, "early", 500, 0);
+    inbox_new(world, "hook");
+    struct foreign_pool *first = foreign_pool_new(world, "first");
+    foreign_pool_new(world, "second");
+    struct scene scene = begin(world, "upstream-url = first:3333\nupstream-url = second:3333");
     coin_daemon_stop(scene.daemon);
     world_advance(world, 3 * MINUTE);
-    assert_int_equal(count_guests(&scene), 512);
-    add_miners(&scene, "own", 523, 0);
-    assert_int_equal(count_guests(&scene), 0);
-    assert_int_equal(inbox_count(hook, "miners_refused"), 0);
-    add_miners(&scene, "late", 1, 0);
-    world_until(world, inbox_count(hook, "miners_refused") == 1, MINUTE);
+    size_t before = foreign_pool_counts(first).connections;
+    foreign_pool_settings(first)->reconnect = "[\"\",1]"; // sends new logins to a closed port
+    rig_connect(new_guest(&scene, "ben.visitor"));
+    world_advance(world, 30 * SECOND);
+    assert_true(foreign_pool_counts(first).connections > before);
+    assert_true(rig_works_on(scene.rig, foreign_pool_tip(first)));
 }

@@ -97,6 +97,20 @@ WORLD_TEST(temperatures_and_prices_are_hidden_from_the_public_once_there_is_an_a
     assert_true(json_is_null(value_at(client_read(visitor, "status"), "prices")));
 }
 
+WORLD_TEST(device_of_a_guest_is_not_asked)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "devices = 1\nstratum-public = 1");
+    scene_start(&scene);
+    struct device *device = start_device(scene.node, world_home_host(world, "garage"), "garage");
+    rig_disconnect(device->rig);
+    const struct rig_options guest = {
+        .name = "ben.garage", .agent = "bitaxe/1", .host = "garage", .port = SHOAL_PEER_PORT};
+    assert_true(rig_connect(rig_new(scene.node, &guest)));
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(device->requests, 0);
+}
+
 WORLD_TEST(miner_on_the_machine_of_the_node_is_not_asked)
 {
     struct host *host = world_home_host(world, "node");
