@@ -145,7 +145,8 @@ static const struct block_template *find_borrowed(const struct view *view, enum 
 static bool is_undecided(const struct view *view, const struct ledger_block *block)
 {
     int64_t now_s = wall_seconds(book_clock_now(&view->books->clock, view_now(view)).wall);
-    return block_is_found_here(block) && !block->find.has_fate && !block_is_lost(block) &&
+    return block_is_found_here(block) && !block_is_taken(block) && !block_is_refused(block) &&
+           !ledger_loss_is_settled(view->books->ledger, block) &&
            now_s - block->find.found_at < UNDECIDED_S;
 }
 

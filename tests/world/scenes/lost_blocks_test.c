@@ -355,6 +355,7 @@ WORLD_TEST(block_that_arrives_after_all_ends_its_problem)
     world_until(world, count_at(problems_of(finder), "") == 0, MINUTE);
     restart(finder);
     assert_int_equal(notified(finder, "lost_block"), 0);
+    assert_int_equal(notified(finder, "block"), 1);
     assert_int_equal(count_at(lost_of(finder, COIN_OWN), ""), 0);
 }
 
