@@ -592,13 +592,14 @@ static void guests_take_no_place_of_the_owner_in_the_saved_state(void **state)
 {
     struct fixture *fixture = *state;
     pass(fixture, HOUR_MS);
+    fixture->farm.clock = &(struct book_clock){.is_confirmed = false}; // keeps unlisted workers
+    load_absent(fixture, 0, 20000);
     for (size_t i = 0; i < fixture->farm.count; i++) {
         fixture->farm.workers[i].is_guest = true;
         farm_stop(&fixture->farm, i);
     }
     pass(fixture, 2 * AWAY_MS);
     farm_expect(&fixture->farm, "worker_away", fixture->farm.count);
-    load_absent(fixture, 0, 20000);
     struct buffer saved = save(fixture);
     assert_null(memmem(saved.data, saved.size, "rig0", 4));
     buffer_clear(&saved);
