@@ -9,10 +9,13 @@
 #include "node/config/config_check.h"
 #include "node/config/invitation_text.h"
 
+#define SHORT_ID_SIZE 12 // hex digits in the list of peers
+
 // These words are copied with an id, from a file, a command or the output of `shoal dht`.
 static bool is_label(struct text_span word)
 {
-    static const char *const labels[] = {"lender", "--lender", "node", "id", "node_id", ""};
+    static const char *const labels[] = {"lender",  "--lender", "node", "id",
+                                         "node_id", "seed",     "line", ""};
     size_t size = word.size - (word.at[word.size - 1] == ':');
     for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
         if (strlen(labels[i]) == size && strncasecmp(word.at, labels[i], size) == 0)
@@ -35,13 +38,12 @@ static bool add_id(const struct hash256 *id, struct config_list *lenders, struct
     return true;
 }
 
-// The rest of a text, which does not begin with a node id.
-static bool add_maker(const char *text, struct config_list *lenders, struct error *wrong)
+static bool add_maker(struct text_span text, struct config_list *lenders, struct error *wrong)
 {
     struct invitation invitation;
     struct error refusal;
     struct hash256 id;
-    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &refusal);
+    enum invitation_result result = invitation_text_read(text, &invitation, &refusal);
     bool has_maker = result == INVITATION_OK && hash_from_hex(&id, invitation.maker);
     invitation_clear(&invitation);
     if (has_maker)
@@ -50,26 +52,39 @@ static bool add_maker(const char *text, struct config_list *lenders, struct erro
         return error_set(wrong, "is an invitation of an earlier release, without a node id");
     if (result == INVITATION_REFUSED)
         return error_set(wrong, "cannot be read: %s", refusal.text);
-    return error_set(wrong, "%s",
-                     strpbrk(text, ".:/") != NULL
-                         ? "is an address or a seed line, which does not contain the node id"
-                         : "is not a whole node id of 64 hex digits");
+    return error_set(
+        wrong, "%s",
+        memchr(text.at, '.', text.size) != NULL || memchr(text.at, ':', text.size) != NULL
+            ? "is an address or a seed line, which does not contain the node id"
+            : "has a word that is not a whole node id of 64 hex digits, nor an invitation");
+}
+
+// True if the text is one invitation, perhaps wrapped or inside a mail, and has nothing like an id.
+// Among other words, hex digits may or may not be meant as a lender.
+static bool is_one_invitation(const char *text)
+{
+    struct invitation invitation;
+    struct error ignored;
+    bool is_one = invitation_text_read(text_span_of(text), &invitation, &ignored) == INVITATION_OK;
+    invitation_clear(&invitation);
+    for (struct text_span word; is_one && (word = plain_text_next_word(&text)).size > 0;)
+        is_one = word.size < SHORT_ID_SIZE || strspn(word.at, "0123456789abcdefABCDEF") < word.size;
+    return is_one;
 }
 
 bool config_read_lenders(const char *text, struct config_list *lenders, struct error *wrong)
 {
-    const char *other = NULL; // the first word that is neither id nor label
+    if (is_one_invitation(text))
+        return add_maker(text_span_of(text), lenders, wrong);
     bool needs_id = false;
     for (struct text_span word; (word = plain_text_next_word(&text)).size > 0;) {
         struct hash256 id;
-        bool is_id = hex_decode(word.at, word.size, id.bytes, sizeof(id.bytes));
-        if (is_id && !add_id(&id, lenders, wrong))
-            return false;
         needs_id = is_label(word);
-        if (!is_id && !needs_id && other == NULL)
-            other = word.at;
+        if (needs_id)
+            continue;
+        bool is_id = hex_decode(word.at, word.size, id.bytes, sizeof(id.bytes));
+        if (!(is_id ? add_id(&id, lenders, wrong) : add_maker(word, lenders, wrong)))
+            return false;
     }
-    if (other != NULL)
-        return add_maker(other, lenders, wrong);
     return !needs_id || error_set(wrong, "ends without a node id");
 }

@@ -7,13 +7,13 @@
 #define KEY       "abcdef0123456789abcdef0123456789abcdef0123456789abcdef0123456789"
 #define KEY_UPPER "ABCDEF0123456789ABCDEF0123456789ABCDEF0123456789ABCDEF0123456789"
 
-static void write_invitation_with_maker(char text[INVITATION_TEXT_SIZE])
+static void write_invitation_with_maker(const char *id, char text[INVITATION_TEXT_SIZE])
 {
     struct invitation invitation;
     struct error error;
     assert_int_equal(invitation_text_read(text_span_of(SAMPLE), &invitation, &error),
                      INVITATION_OK);
-    memcpy(invitation.maker, KEY, sizeof(KEY));
+    memcpy(invitation.maker, id, sizeof(KEY));
     assert_true(invitation_encode(&invitation, text));
 }
 
@@ -21,7 +21,7 @@ static void every_form_gives_the_same_key(void **state)
 {
     struct fixture *fixture = *state;
     char invitation[INVITATION_TEXT_SIZE];
-    write_invitation_with_maker(invitation);
+    write_invitation_with_maker(KEY, invitation);
     const char *const forms[] = {
         KEY,
         " \"" KEY_UPPER "\"\r\n",
@@ -39,21 +39,30 @@ static void every_form_gives_the_same_key(void **state)
     }
 }
 
-static void invitation_below_an_id_adds_its_maker(void **state)
+static void invitations_and_ids_mix_but_nothing_is_guessed(void **state)
 {
     struct fixture *fixture = *state;
-    char text[sizeof(SAMPLE_KEY) + INVITATION_TEXT_SIZE] = SAMPLE_KEY "\n";
-    write_invitation_with_maker(text + strlen(text));
-    assert_true(config_read_lenders(text, &fixture->config.lender, &fixture->error));
-    assert_string_equal(fixture->config.lender.items[0], SAMPLE_KEY);
-    assert_string_equal(fixture->config.lender.items[1], KEY);
+    struct config_list *lenders = &fixture->config.lender;
+    char first[INVITATION_TEXT_SIZE], second[INVITATION_TEXT_SIZE], text[3 * INVITATION_TEXT_SIZE];
+    write_invitation_with_maker(KEY, first);
+    write_invitation_with_maker(SAMPLE_KEY, second);
+    snprintf(text, sizeof(text), "Join us:\r\n> %.70s\r\n> %s\r\nAna", first, first + 70);
+    assert_true(config_read_lenders(text, lenders, &fixture->error));
+    assert_string_equal(lenders->items[0], KEY);
+    snprintf(text, sizeof(text), "%s\n%s\n" SAMPLE_SECRET, first, second);
+    assert_true(config_read_lenders(text, lenders, &fixture->error));
+    assert_int_equal(lenders->count, 3);
+    snprintf(text, sizeof(text), "%s\n%.60s", first, KEY);
+    assert_false(config_read_lenders(text, lenders, &fixture->error));
+    snprintf(text, sizeof(text), "%s pool id " SAMPLE_POOL_ID, first);
+    assert_false(config_read_lenders(text, lenders, &fixture->error));
 }
 
 static void joining_trusts_neither_seed_nor_maker(void **state)
 {
     struct fixture *fixture = *state;
     char invitation[INVITATION_TEXT_SIZE];
-    write_invitation_with_maker(invitation);
+    write_invitation_with_maker(KEY, invitation);
     assert_true(READ(fixture, "--pool", invitation, "--borrow-templates"));
     assert_int_equal(fixture->config.seed.count, 1);
     assert_int_equal(fixture->config.lender.count, 0);
@@ -95,7 +104,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(every_form_gives_the_same_key),
-        TEST(invitation_below_an_id_adds_its_maker),
+        TEST(invitations_and_ids_mix_but_nothing_is_guessed),
         TEST(joining_trusts_neither_seed_nor_maker),
         TEST(text_without_a_key_is_refused_with_the_cause),
         TEST(ninth_key_is_refused),
