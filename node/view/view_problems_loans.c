@@ -1,7 +1,6 @@
 // The problems of a node that borrows templates.
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
-#include "node/view/view_daemons.h"
 
 static void add_borrowing(struct problem_search *search, struct view_problem problem)
 {
@@ -22,8 +21,7 @@ void problem_find_no_lender(struct problem_search *search, enum coin coin)
     const struct view *view = search->view;
     if (!is_seeking(view, coin))
         return;
-    bool is_needed =
-        coin == COIN_OWN || (view->config->aux_required && view_has_daemon(view, coin));
+    bool is_needed = coin == COIN_OWN || view->mining->work.facts.is_aux_required;
     add_borrowing(search, (struct view_problem){
                               .kind = PROBLEM_NO_LENDER, .coin = coin, .is_error = is_needed});
 }
