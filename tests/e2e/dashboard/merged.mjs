@@ -88,6 +88,12 @@ async function judgeSelfCheck(watched) {
         check('a rejected block leads to the blocks',
               await watched.page.locator('#alarms a[href="#/blocks"]').count() === 1);
     });
+    const lagging = { is_aux_behind: true, reason: 'The second daemon has stalled.' };
+    await watched.whileChanged(({ choice }) => Object.assign(choice ?? {}, lagging), async () => {
+        await watched.waitForText('#health', 'behind: no new blocks arrive');
+        check('a daemon that is behind is shown, with the reason for the choice of work',
+              (await watched.text('#health')).includes(lagging.reason));
+    });
 }
 
 // The payments of an auxiliary address, and the file that the browser saves.
