@@ -27,8 +27,8 @@ bool hashing_is_here(const struct device *device)
 static void describe(const struct stage *stage, struct json_value job, struct find *find)
 {
     const struct device *device = find->device;
-    struct json_value aux = json_get(job, "aux");
-    for (enum coin coin = 0; coin < (json_is_present(aux) ? 2u : 1u); coin++) {
+    (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
+    for (enum coin coin = 0; coin < (find->aux_height > 0 ? 2u : 1u); coin++) {
         struct u256 target;
         assert_true(target_expand(bits_of(stage, coin), &target));
         find->is_block[coin] = target_is_met(&find->share.hit.hash, &target);
@@ -36,7 +36,7 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
     find->is_on_tip[COIN_OWN] =
         hash_equal(&rig_job(device->rig)->prev, stage_tip(stage->networks[COIN_OWN]));
     find->is_on_tip[COIN_AUX] =
-        json_to_i64(json_get(aux, "height"), &find->aux_height) &&
+        find->aux_height > 0 &&
         find->aux_height == coin_daemon_height(stage->networks[COIN_AUX]) + 1;
     find->is_for_pool = !device->is_solo && !device->site->is_elsewhere && json_is_present(job) &&
                         !truth_at(job, "is_alone");

@@ -23,16 +23,21 @@ struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict
     return judge;
 }
 
+static bool has_pool_work(const struct judge *judge, size_t site)
+{
+    const struct site_sources *own = &judge->sources.sites[site];
+    return own->has_work.is_on && (own->has_peer.is_on || judge->stage->plan->pool != PLAN_PUBLIC);
+}
+
 void judge_note_event(struct judge *judge)
 {
     bool had_work[PLAN_SITES_MAX];
-    const struct site_sources *sites = judge->sources.sites;
     for (size_t i = 0; i < PLAN_SITES_MAX; i++)
-        had_work[i] = sites[i].has_work.is_on;
+        had_work[i] = has_pool_work(judge, i);
     sources_update(&judge->sources, judge->stage, judge->statuses);
     for (size_t i = 0; i < PLAN_SITES_MAX; i++) {
-        judge->outages[i] += had_work[i] && !sites[i].has_work.is_on;
-        if (!sites[i].runs.is_on)
+        judge->outages[i] += had_work[i] && !has_pool_work(judge, i);
+        if (!judge->sources.sites[i].runs.is_on)
             judge->statuses[i] = (struct json_value){0};
     }
 }

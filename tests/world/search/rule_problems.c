@@ -95,13 +95,15 @@ static void update_causes(const struct judge *judge, const struct site *site,
     const struct stage *stage = judge->stage;
     const struct site_sources *own = &judge->sources.sites[site->number];
     int64_t return_ms = judge_return_ms(judge, site);
+    // A live upgrade keeps the miners, but not the peers.
+    bool is_reconnecting = stage_now(stage) - site->changed_ms < DELAY_LOOK;
     bool causes[CAUSES_COUNT] = {
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on || own->coins[COIN_AUX].is_down.is_on,
-        [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK),
+        [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_DRAIN] = site->is_drained};
     for (size_t i = 0; i < stage->devices_count; i++) {

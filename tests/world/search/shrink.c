@@ -21,6 +21,7 @@ enum site_cut {
 #define FIRST_SITE_CUT  1
 #define FIRST_EVENT_CUT (FIRST_SITE_CUT + SITE_CUTS * PLAN_SITES_MAX)
 #define CUTS_COUNT      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX)
+#define GROUP           4
 static_assert(CUTS_COUNT <= 64, "a set of cuts is one number");
 
 // These return true if they change something.
@@ -107,16 +108,32 @@ static bool fails_alike(uint64_t seed, uint64_t cuts, struct judge_verdict *verd
     return true;
 }
 
-// One cut can make another possible, so the search ends only after a whole round without success.
+// Tries `count` cuts at once, and adds them if the same check still fails.
+static bool try_cuts(uint64_t seed, uint64_t *cuts, unsigned first, unsigned count,
+                     struct judge_verdict *verdict)
+{
+    struct plan plan = shrink_apply(seed, *cuts);
+    uint64_t more = *cuts;
+    for (unsigned cut = first; cut < first + count && cut < CUTS_COUNT; cut++)
+        more |= (uint64_t)apply_cut(&plan, cut) << cut;
+    if (more == *cuts || !fails_alike(seed, more, verdict))
+        return false;
+    *cuts = more;
+    return true;
+}
+
+// Most events do not matter, so they go in groups first. One cut can make another possible, so the
+// search ends only after a whole round without success.
 uint64_t shrink_search(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict)
 {
-    for (unsigned cut = 0, left = CUTS_COUNT; left > 0; cut = (cut + 1) % CUTS_COUNT, left--) {
-        struct plan plan = shrink_apply(seed, cuts);
-        uint64_t more = cuts | UINT64_C(1) << cut;
-        if (apply_cut(&plan, cut) && fails_alike(seed, more, verdict)) {
-            cuts = more;
+    for (unsigned cut = 0; cut < FIRST_SITE_CUT + PLAN_SITES_MAX; cut++)
+        try_cuts(seed, &cuts, cut, 1, verdict);
+    for (unsigned end = CUTS_COUNT; end >= FIRST_EVENT_CUT + GROUP; end -= GROUP)
+        try_cuts(seed, &cuts, end - GROUP, GROUP, verdict);
+    for (unsigned cut = FIRST_EVENT_CUT, left = CUTS_COUNT; left > 0;
+         cut = (cut + 1) % CUTS_COUNT, left--) {
+        if (try_cuts(seed, &cuts, cut, 1, verdict))
             left = CUTS_COUNT;
-        }
     }
     return cuts;
 }
