@@ -329,7 +329,7 @@ void shoal_reload(struct shoal *shoal)
     world_advance(shoal->world, 0);
 }
 
-static bool is_upgrading(struct shoal *shoal)
+bool shoal_is_upgrading(struct shoal *shoal)
 {
     return strcmp(text_at(shoal_ask(shoal, "status"), "upgrade.state"), "loading") == 0;
 }
@@ -338,7 +338,7 @@ bool shoal_upgrade(struct shoal *shoal)
 {
     size_t before = shoal_logged(shoal, "took over from the running process");
     shoal_ask(shoal, "upgrade");
-    world_until(shoal->world, !is_upgrading(shoal), UPGRADE_MS);
+    world_until(shoal->world, !shoal_is_upgrading(shoal), UPGRADE_MS);
     return shoal_logged(shoal, "took over from the running process") > before;
 }
 

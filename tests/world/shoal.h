@@ -36,6 +36,8 @@ void shoal_kill(struct shoal *shoal);   // SIGKILL: what was not committed is lo
 void shoal_reload(struct shoal *shoal); // SIGHUP
 // Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
 bool shoal_upgrade(struct shoal *shoal);
+// True while a live upgrade is under way.
+bool shoal_is_upgrading(struct shoal *shoal);
 // What happens to the new process of the next upgrade in the world. Each one that starts writes
 // "a warning" to standard error.
 enum successor_fault {

@@ -47,9 +47,14 @@ static void start_node(struct stage *stage, struct site *site, const struct plan
     site->started_ms = stage_now(stage);
 }
 
+// A world has one upgrade at a time.
 static void upgrade(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     (void)event;
+    for (size_t i = 0; i < stage->sites_count; i++) {
+        if (shoal_is_running(stage->sites[i].node) && shoal_is_upgrading(stage->sites[i].node))
+            return;
+    }
     site->changed_ms = stage_now(stage);
     if (shoal_is_running(site->node))
         shoal_ask(site->node, "upgrade");

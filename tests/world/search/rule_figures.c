@@ -12,11 +12,13 @@
 #define TURN_LOOKS (DELAY_SPLIT_TURN / STAGE_STEP_MS)
 #define PRECISION  0.05 // of a part that is measured in steps
 
-// A figure is read between two turns of a split, and judged if both were divided alike.
+// A turn is the period of a split. A figure is judged if the two turns before it and the one after
+// it were divided alike.
 struct device_figures {
     unsigned looks[JOB_ELSEWHERE + 1]; // in this turn
     double part;                       // of the last turn; NAN if the device has lost time
-    const char *wrong;                 // the figure that disagreed with it; NULL: none
+    bool is_settled;   // the turn before was alike, and the node has had a share since
+    const char *wrong; // the figure that disagreed with it; NULL: none
     double claimed;
 };
 
@@ -77,14 +79,15 @@ static void end_turn(struct judge *judge, const struct device *device,
         fabs(1 - part - device->site->settings.split_percent / 100.0) < PRECISION / 2;
     if (here > 0 && here < all && !is_split)
         part = NAN;
-    if (figures->wrong != NULL && fabs(part - figures->part) < PRECISION / 2)
+    bool is_alike = fabs(part - figures->part) < PRECISION / 2;
+    if (figures->wrong != NULL && figures->is_settled && is_alike)
         judge_fail(judge, "wrong figure",
                    "device %s works here for %.0f %% of its time, but ten minutes ago the %s "
                    "counted %.0f %%",
                    device->name, 100 * part, figures->wrong, 100 * figures->claimed);
     // The node learns of a change with the next share.
     bool has_shared = device->shared_ms > stage_now(judge->stage) - DELAY_SPLIT_TURN;
-    *figures = (struct device_figures){.part = has_shared ? part : NAN};
+    *figures = (struct device_figures){.part = part, .is_settled = is_alike && has_shared};
 }
 
 // The node's part is the mean of those of its addresses.
