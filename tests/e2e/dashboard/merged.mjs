@@ -90,6 +90,7 @@ async function judgeSelfCheck(watched) {
     });
     const lagging = { is_aux_behind: true, reason: 'The second daemon has stalled.' };
     await watched.whileChanged(({ choice }) => Object.assign(choice ?? {}, lagging), async () => {
+        await watched.goTo('');
         await watched.waitForText('#health', 'behind: no new blocks arrive');
         check('a daemon that is behind is shown, with the reason for the choice of work',
               (await watched.text('#health')).includes(lagging.reason));
