@@ -181,7 +181,7 @@ void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id, 
 {
     struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, id);
     enum block_fate fate = failure == NULL ? BLOCK_ACCEPTED : BLOCK_UNREACHABLE;
-    const char *reason = failure == NULL ? "submitted by the lender" : failure;
+    const char *reason = failure == NULL ? "submitted by a peer" : failure;
     stopwatch_block_answered(blocks->stopwatch,
                              &(struct stopwatch_answer){.id = id,
                                                         .is_taken = failure == NULL,

@@ -5,6 +5,8 @@
 // peers, or follows other rules.
 #define LEAD_BLOCKS 2
 #define LEAD_MS     INT64_C(600000)
+// Miners that skip validation soon leave an invalid branch. This lead is that of the whole network.
+#define FORK_BLOCKS 6
 // With a block a minute, such a pause happens by chance once in 900 years.
 #define AUX_STILL_MS INT64_C(1200000)
 
@@ -44,8 +46,8 @@ static bool is_refused(const struct header_chain *headers, const struct refused_
     return false;
 }
 
-// The node may have restarted beside a daemon that has been stuck for long. The time of the header
-// that completed the lead then stands for its arrival.
+// After a start of the node or the daemon, the lead may be old already. The time of the header that
+// completed it then stands for its arrival.
 static int64_t lead_at_start_ms(const struct header_node *best, int64_t height, struct now now)
 {
     const struct header_node *first = best;
@@ -69,14 +71,18 @@ static enum lag_state judge_own(struct chain_lag *lag, const struct lag_evidence
         !is_on_best_branch(headers, lag->height, prev))
         lag->dead_end = best->id;
     lag->pool_height = best->height;
+    bool was_on_fork = lag->is_on_fork;
+    lag->is_on_fork = false;
     // A tip that has left memory is weeks old.
     bool is_led = best->height >= lag->height + LEAD_BLOCKS &&
                   (tip == NULL || header_node_leads(best, tip, LEAD_BLOCKS));
     if (!is_led || hash_equal(&best->id, &lag->dead_end))
         return LAG_NONE;
     const struct refused_branches *refused = backend_refused_branches(evidence->backend);
-    if (refused != NULL && is_refused(headers, refused))
+    if (refused != NULL ? is_refused(headers, refused) : was_on_fork) {
+        lag->is_on_fork = tip == NULL || header_node_leads(best, tip, FORK_BLOCKS);
         return LAG_NONE;
+    }
     if (lag->state == LAG_UNKNOWN)
         lag->since.ms = now.mono.ms - lead_at_start_ms(best, lag->height, now);
     else if (lag->state == LAG_NONE)
@@ -127,6 +133,23 @@ void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence,
                   LOG_I64("longer_height", lag->pool_height),
                   LOG_TEXT("what_to_do", "check the daemon's network connection and version; "
                                          "blocks found on its chain may be orphaned"));
+}
+
+void chain_lag_interrupt(struct chain_lag *lag)
+{
+    if (lag->state == LAG_NONE)
+        lag->state = LAG_UNKNOWN;
+}
+
+void chain_lag_fields(struct codec *codec, struct chain_lag *lag)
+{
+    lag->state = codec_enum(codec, "state", lag->state, LAG_BEHIND + 1);
+    codec_mono(codec, "since", &lag->since);
+    codec_hash(codec, "tip", &lag->tip);
+    codec_i64(codec, "height", &lag->height);
+    codec_i64(codec, "pool_height", &lag->pool_height);
+    codec_bool(codec, "is_on_fork", &lag->is_on_fork);
+    codec_hash(codec, "dead_end", &lag->dead_end);
 }
 
 void chain_lag_note_share(struct chain_lag *lag, const struct new_share *news)

@@ -3,14 +3,14 @@
 // daemon with its own headers and with other daemons; this part compares it with the pool.
 //
 //   state      the pool's own coin                       the auxiliary chain, which has no headers
-//   UNKNOWN    no template on a known header yet         no new tip since the node's start
+//   UNKNOWN    no template on a known header yet         no new tip since a start
 //   NONE       the headers lead by less than two blocks' the last new tip is recent
 //              work, or the daemon refuses their branch
 //   SUSPECTED  they lead by that work
 //   BEHIND     they have led for ten minutes             no new tip for 20 minutes
 //
 // A block of this pool is no new tip here, because it reaches the daemon without the coin's peers.
-// Without a template the state stays as it is, so a restart of the daemon solves nothing.
+// A lag outlasts a restart of the daemon and a live upgrade, because neither solves it.
 //
 // Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
 // another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if
@@ -33,6 +33,8 @@ struct chain_lag {
     int64_t height;         // of that tip
     // Of the best header, or of the highest auxiliary tip in a share since the daemon's last one.
     int64_t pool_height;
+    bool
+        is_on_fork; // it refuses a branch that is far ahead, so its own rules may be the wrong ones
     struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
 };
 
@@ -46,6 +48,10 @@ struct lag_evidence {
 
 // Call it at each turn of the loop in which the daemon has a template.
 void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence, struct now now);
+// The daemon's template has expired. The time until its next one counts for a lag that this shows.
+void chain_lag_interrupt(struct chain_lag *lag);
+// Writes or reads the state for a live upgrade.
+void chain_lag_fields(struct codec *codec, struct chain_lag *lag);
 // Notes the auxiliary tip of a share.
 void chain_lag_note_share(struct chain_lag *lag, const struct new_share *news);
 

@@ -40,7 +40,7 @@
 //
 // Miners that *leave* get a fall-back pool, and are disconnected only if none works. Miners that
 // *prefer* one keep the own jobs until it serves them. Headers are no proof of valid blocks, so a
-// daemon that is behind never costs a miner its connection.
+// daemon that is behind sends no miner to a pool that the owner has not named.
 #include "node/mining/plan.h"
 
 static const struct {

@@ -33,6 +33,7 @@ void sources_template_expired(void *context, const char *reason)
 {
     struct coin_sources *sources = context;
     error_set(&sources->expiry, "%s", reason);
+    chain_lag_interrupt(&sources->daemons->lag);
 }
 
 bool sources_continue(struct coin_sources *sources, struct block_template *block_template)

@@ -11,6 +11,7 @@ static const struct {
     [PROBLEM_CLOCK] = {.code = "clock"},
     [PROBLEM_NO_DAEMON] = {.code = "daemon", .aux_code = "aux_daemon"},
     [PROBLEM_DAEMON_BEHIND] = {.code = "daemon_behind", .aux_code = "aux_daemon_behind"},
+    [PROBLEM_DAEMON_FORK] = {.code = "daemon_fork"},
     [PROBLEM_NO_LENDER] = {.code = "no_lender", .aux_code = "aux_no_lender"},
     [PROBLEM_WORK_REFUSED] = {"work_refused", "aux_work_refused", .is_verdict = true},
     [PROBLEM_HEADERS] = {.code = "headers"},

@@ -11,6 +11,7 @@ enum problem_kind {
     PROBLEM_CLOCK,
     PROBLEM_NO_DAEMON,
     PROBLEM_DAEMON_BEHIND, // it answers, but does not get the coin's new blocks
+    PROBLEM_DAEMON_FORK,   // it refuses the much longer chain of the pool
     PROBLEM_NO_LENDER,    // the node may borrow, and has neither a daemon's template nor a lender's
     PROBLEM_WORK_REFUSED, // the self-check has stopped the own work
     PROBLEM_HEADERS,

@@ -167,6 +167,23 @@ static void find_daemon_behind(struct problem_search *search, enum coin coin)
                                                           WORK_SOURCE_DAEMON});
 }
 
+// Only the owner can tell which side has the coin's true rules, so the miners stay.
+static void find_daemon_fork(struct problem_search *search)
+{
+    const struct coin_mining *own = &search->mining->coins[COIN_OWN];
+    if (!own->daemons.lag.is_on_fork || own->sources.own == NULL)
+        return;
+    write_format(&search->text,
+                 "The %s daemon refuses the chain that the pool follows. It is at block %" PRId64
+                 ", and the pool is at block %" PRId64 ".",
+                 problem_coin_title(search, COIN_OWN), own->daemons.lag.height,
+                 own->daemons.lag.pool_height);
+    write_text(&search->advice,
+               "Compare these heights with a block explorer. If the pool is right, the daemon is "
+               "too old or damaged, and a block that your miners find would be lost.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_FORK});
+}
+
 // A slow daemon that another one has replaced does not affect miners.
 static bool find_slow_daemon(struct problem_search *search, enum coin coin)
 {
@@ -480,7 +497,7 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
 {
     if (problem_is_loan_undecided(view, kind, coin))
         return true;
-    if (kind == PROBLEM_DAEMON_BEHIND)
+    if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
                view->mining->coins[coin].daemons.lag.state != LAG_NONE;
     bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED &&
@@ -575,6 +592,7 @@ static void find_all(struct problem_search *search)
     find_clock_and_daemons(search, &clock, &daemons);
     for_each_coin(search, find_refused_work);
     for_each_coin(search, find_daemon_behind);
+    find_daemon_fork(search);
     find_headers(search, &daemons);
     bool is_slow = find_slow_daemon(search, COIN_OWN);
     if (has_begun)

@@ -5,6 +5,7 @@
 #define SHOAL_NODE_MINING_UPGRADE_STATE_H
 
 #include "node/base/codec.h"
+#include "node/mining/chain_lag.h"
 #include "node/mining/miners.h"
 #include "node/mining/upstream/upstreams.h"
 #include "node/mining/work.h"
@@ -27,6 +28,7 @@ struct upgrade_facts {
     bool is_idle; // there was no valid template
     char version[32];
     struct upstreams_shares upstream; // shares for fall-back pools
+    struct chain_lag lags[COINS_COUNT];
 };
 
 #define UPGRADE_CONNECTIONS_MAX 65536 // further miners have to reconnect

@@ -158,6 +158,8 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .is_idle = upgrade->mining->work.block_template == NULL,
                                   .version = SHOAL_VERSION,
                                   .upstream = upstream_shares(upgrade)};
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        facts.lags[coin] = upgrade->mining->coins[coin].daemons.lag;
     upgrade_facts_record(state, &facts);
 }
 

@@ -90,7 +90,7 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
 
     // Neither a new process nor a restart of the daemon solves it.
     assert_true(shoal_upgrade(site.node));
-    world_until(world, is_behind(&site), 20 * SECOND);
+    assert_true(is_behind(&site));
     coin_daemon_stop(site.daemon);
     world_advance(world, 3 * MINUTE);
     coin_daemon_start(site.daemon);
@@ -100,7 +100,7 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
 
     coin_daemon_isolate(site.daemon, false);
     world_until(world, has_reason(site.node, "daemon"), 10 * SECOND);
-    world_until(world, inbox_count(site.hook, "gets new blocks again") == 1, 2 * MINUTE);
+    world_until(world, inbox_count(site.hook, "is behind any more") == 1, 2 * MINUTE);
 }
 
 WORLD_TEST(peers_come_before_a_fall_back_pool_and_both_before_a_daemon_that_is_behind)
@@ -162,6 +162,24 @@ WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
     grow(&site, 3);
     assert_int_equal(coin_daemon_height(site.daemon), 0);
     assert_stays_healthy(&site);
+    assert_int_equal(inbox_count(site.hook, "daemon_fork"), 0);
+    grow(&site, 3);
+    assert_stays_healthy(&site);
+    assert_int_equal(inbox_count(site.hook, "daemon_fork"), 1);
+}
+
+WORLD_TEST(daemon_that_returns_without_the_new_blocks_calls_no_miner_back)
+{
+    struct foreign_pool *other = foreign_pool_new(world, "other");
+    struct site site = begin(scene_prepare(world), "upstream-url = other:3333");
+    coin_daemon_isolate(site.daemon, true);
+    coin_daemon_stop(site.daemon);
+    world_advance(world, MINUTE);
+    grow(&site, 3);
+    world_advance(world, 15 * MINUTE);
+    coin_daemon_start(site.daemon);
+    world_advance(world, 7 * MINUTE);
+    assert_true(rig_works_on(site.rig, foreign_pool_tip(other)));
 }
 
 WORLD_TEST(daemon_that_has_parked_the_longer_branch_is_not_behind)

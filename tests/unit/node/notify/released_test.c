@@ -95,7 +95,7 @@ static void codes_of_problems_stay(void **state)
     write_u8(&codes, 0);
     assert_string_equal((const char *)codes.data,
                         "stopping disk clock daemon aux_daemon daemon_behind aux_daemon_behind "
-                        "no_lender aux_no_lender "
+                        "daemon_fork no_lender aux_no_lender "
                         "work_refused aux_work_refused headers daemon_slow drained proxy identity "
                         "network upstream_rejects upstream split solo no_solo paused "
                         "block_rejected "
