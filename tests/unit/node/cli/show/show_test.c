@@ -343,9 +343,9 @@ static void seed_stays_in_one_piece_to_be_copied(void **state)
     struct shown shown;
     assert_true(show("dht", document, 80, false, &shown));
     assert_non_null(strstr(shown.text, "\nseed line    192.0.2.1:8400/0123456789abcdef0123"));
-    // Only one key is there to be copied.
-    assert_non_null(strstr(shown.text, "fedcba987654 (column"));
-    assert_null(strstr(shown.text, "fedcba9876543"));
+    // Owners that trust this node as their lender copy its id.
+    assert_non_null(strstr(shown.text, "\nnode id      fedcba98765432100123456789abcdef"
+                                       "fedcba98765432100123456789abcdef\n"));
 }
 
 #define FARM_ADDRESS "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7"
