@@ -44,8 +44,14 @@ shoal_label_test(world_repeats world_test)
 set_source_files_properties(scenes/pool_change_test.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
-# Seeds of the default run. `tests/run --all` runs the first thousand.
-foreach(seed 1 3)
+# The seeds of the default run, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
+set(seeds
+  5   # A failed dogecoind keeps miners from a working fall-back pool.
+  30  # Miners stay on the tip of a daemon that gets no blocks.
+  292 # One refused user name locks all miners out of a fall-back pool.
+  635 # The end of a Dogecoin loan disconnects the miners of a working litecoind.
+)
+foreach(seed IN LISTS seeds)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed})
   set_tests_properties(world_search_${seed} PROPERTIES TIMEOUT 300 COST 100)
   shoal_label_test(world_search_${seed} world_search)

@@ -11,11 +11,11 @@
 // daemons.md, "Slow and lagging daemons"
 #define DELAY_DAEMON_SILENT  MINUTE // until the work ends, or until the next call gets through
 #define DELAY_DAEMON_SYNCING MINUTE // two blocks behind its own headers
-#define DELAY_DAEMON_BEHIND  (10 * MINUTE) // two blocks behind the node's headers
-// dogecoin.md, "The daemon"
-#define DELAY_AUX_BEHIND (20 * MINUTE) // without a new tip
+// choice-of-work.md, "A daemon that is behind"
+#define DELAY_DAEMON_BEHIND (10 * MINUTE) // two blocks behind the node's headers
+#define DELAY_AUX_BEHIND    (20 * MINUTE) // without a new tip
 
-// borrowing.md
+// borrowing.md, "Sources"; for the return, p2p.md, "More peers"
 #define DELAY_LENDER_RETURN MINUTE
 #define DELAY_LENDER_LOST   MINUTE // its template, or a header that no peer follows, serves on
 // p2p.md, "Borrowed templates"
@@ -36,7 +36,8 @@
 // notifications.md, "Events"
 #define DELAY_NOTIFY        MINUTE
 #define DELAY_NOTIFY_BLOCKS (10 * MINUTE) // between two messages about blocks
-// ledger.md: two blocks of the coin decide a race, and hashing.c finds them within this time
+// ledger.md, "Lost blocks": a verdict waits for the coin's next blocks. hashing.c finds two by
+// then.
 #define DELAY_BLOCK_LOST (450 * SECOND)
 
 #endif

@@ -96,7 +96,9 @@ static void update_causes(const struct judge *judge, const struct site *site,
     const struct site_sources *own = &judge->sources.sites[site->number];
     int64_t return_ms = judge_return_ms(judge, site);
     // A live upgrade keeps the miners, but not the peers.
-    bool is_reconnecting = stage_now(stage) - site->changed_ms < DELAY_LOOK;
+    bool is_reconnecting = false;
+    for (size_t i = 0; i < stage->sites_count; i++)
+        is_reconnecting |= stage_now(stage) - stage->sites[i].changed_ms < DELAY_LOOK;
     bool causes[CAUSES_COUNT] = {
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
@@ -117,7 +119,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
         causes[CAUSE_ASTRAY] = site->settings.has_daemon[coin] && causes[CAUSE_DAEMON];
-        causes[CAUSE_NO_LOAN] = !own->coins[coin].is_good.is_on;
+        causes[CAUSE_NO_LOAN] =
+            !own->coins[coin].is_good.is_on || (is_reconnecting && causes[CAUSE_DAEMON]);
         causes[CAUSE_BLOCK] = memory->has_lost_block[coin];
         for (size_t i = 0; i < CAUSES_COUNT; i++)
             spell_set(&memory->sites[site->number].causes[coin][i], causes[i], stage_now(stage));
