@@ -15,6 +15,7 @@
 // - A connection closes after STEADY_MS, or in a split after QUIET_MS without a share: its login
 //   connects again at once.
 // - The pool refuses a user name, or its extranonce or mask does not fit: that login uses another.
+// - A new connection gets no job, but the pool serves other logins: that login prefers another.
 // - A connection fails in another way: its login waits RETRY_MS. At the node's own pool it first
 //   tries other nodes, without a wait.
 // - The pool has failed (pool_list.h): each login changes as soon as another pool has a job for it.
@@ -46,6 +47,7 @@
 #define QUIET_MS    10000  // In a split, neither does one that has had no share for so long.
 #define RETRY_MS    15000  // A login whose connection has failed waits so long for the same pool.
 #define REFUSED_MS  120000 // Refusals expire: a pool without its daemon refuses all names.
+#define AVOIDED_MS  300000 // Then a login tries a pool again that served only the others.
 #define SPREAD_MS   30000  // Logins return to a better pool within this time, not all at once.
 #define CHANGE_MS   5000   // Miners wait so long for a new connection, even if own work is back.
 #define IDLE_MAX_MS 60000  // Miners without work for so long are disconnected.
@@ -101,7 +103,9 @@ struct pool_login {
     uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
     uint32_t refusing;               // bit mask of the pools that refuse the user name
     struct mono_time refusing_until; // then they are asked again, unless it has work
-    size_t wait_pool;                // the login connects to it no earlier than wait_until
+    uint32_t avoided;                // bit mask of the pools that serve others, and gave it no job
+    struct mono_time avoided_until;
+    size_t wait_pool; // the login connects to it no earlier than wait_until
     struct mono_time wait_until;
 };
 
@@ -215,8 +219,12 @@ static bool suits(const struct pool_connection *connection)
 static size_t pool_for(const struct pool_logins *logins, const struct pool_login *login)
 {
     const struct pool_needs needs = needs_of(login);
-    return pool_list_choose(logins->pools, &needs, use_of(logins, login) == UPSTREAMS_SPLIT,
-                            now_of(logins));
+    struct pool_needs wishes = needs;
+    struct now now = now_of(logins);
+    bool is_split = use_of(logins, login) == UPSTREAMS_SPLIT;
+    wishes.refusing |= login->avoided;
+    size_t pool = pool_list_choose(logins->pools, &wishes, is_split, now);
+    return pool != CHOICE_NONE ? pool : pool_list_choose(logins->pools, &needs, is_split, now);
 }
 
 // Returns true if the connection's mask does not suit its miners.
@@ -485,6 +493,11 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         is_ignored ? !failure.is_steady : pool_list_note_failure(logins->pools, &failure, now);
     if (login != NULL && must_wait)
         delay(login, failure.pool, mono_after(now.mono, RETRY_MS));
+    if (login != NULL && must_wait && !failure.had_job &&
+        logins->pools->items[failure.pool].connections > 0) {
+        login->avoided |= 1u << failure.pool;
+        login->avoided_until = mono_after(now.mono, AVOIDED_MS);
+    }
     if (login != NULL && end == UPSTREAM_REFUSED) {
         login->refusing |= 1u << failure.pool;
         login->refusing_until = mono_after(now.mono, REFUSED_MS);
@@ -731,6 +744,8 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
 {
     if (login->current == NULL && mono_is_due(login->refusing_until, now))
         login->refusing = 0;
+    if (mono_is_due(login->avoided_until, now))
+        login->avoided = 0;
     size_t pool = pool_for(logins, login);
     if (login->next != NULL && login->next->pool != pool)
         drop(login->next);

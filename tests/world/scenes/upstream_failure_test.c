@@ -72,7 +72,9 @@ static void assert_fault_of_new_connections_spares_the_pool(struct world *world,
     connect_miner(&stage, "cho.rig", NULL);
     world_advance(world, 22 * SECOND);
     assert_true(shoal_logged(stage.node, FAILED) > 0);
-    assert_first_has_not_failed(&stage);
+    assert_true(works_for(stage.ana, stage.first));
+    // Only the logins that got no job use the next pool.
+    assert_int_equal(foreign_pool_counts(stage.second).connections, fault == FOREIGN_HANGS ? 2 : 0);
 }
 
 WORLD_TEST(unanswered_logins_do_not_fail_a_pool_that_serves_another_one)
@@ -260,4 +262,15 @@ WORLD_TEST(pool_that_refuses_the_options_of_several_miners_is_named_once)
     world_advance(world, SECOND);
     assert_int_equal(foreign_pool_counts(stage.first).open, 3);
     assert_int_equal(shoal_logged(stage.node, "only without its second address and team"), 1);
+}
+
+WORLD_TEST(new_login_takes_the_next_pool_if_the_first_keeps_only_its_old_connections)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    stage.settings->fault = FOREIGN_HANGS;
+    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
+    world_until(world, works_for(ben, stage.second), 30 * SECOND);
+    assert_true(works_for(stage.ana, stage.first));
+    stage.settings->fault = FOREIGN_WORKS;
+    world_until(world, works_for(ben, stage.first), 6 * MINUTE);
 }
