@@ -7,6 +7,8 @@
 #define LEAD_MS     INT64_C(600000)
 // Miners that skip validation soon leave an invalid branch. This lead is that of the whole network.
 #define FORK_BLOCKS 6
+// With a block every ten minutes, such a pause happens by chance once in 1200 years.
+#define STILL_MS INT64_C(10800000)
 // With a block a minute, such a pause happens by chance once in 900 years.
 #define AUX_STILL_MS INT64_C(1200000)
 
@@ -67,8 +69,11 @@ static enum lag_state judge_own(struct chain_lag *lag, const struct lag_evidence
         hash_equal(&best->id, prev) ? best : header_chain_find(headers, prev);
     if (tip == NULL && !header_chain_has(headers, prev))
         return lag->state; // its header is still being fetched
-    if (follow_tip(lag, evidence) && is_test_chain(evidence) &&
-        !is_on_best_branch(headers, lag->height, prev))
+    bool is_first = hash_is_zero(&lag->tip), has_new_tip = follow_tip(lag, evidence);
+    if (is_first || has_new_tip)
+        lag->tip_at = now.mono;
+    lag->is_still = !is_test_chain(evidence) && now.mono.ms - lag->tip_at.ms >= STILL_MS;
+    if (has_new_tip && is_test_chain(evidence) && !is_on_best_branch(headers, lag->height, prev))
         lag->dead_end = best->id;
     lag->pool_height = best->height;
     bool was_on_fork = lag->is_on_fork;
@@ -145,6 +150,7 @@ void chain_lag_fields(struct codec *codec, struct chain_lag *lag)
 {
     lag->state = codec_enum(codec, "state", lag->state, LAG_BEHIND + 1);
     codec_mono(codec, "since", &lag->since);
+    codec_mono(codec, "tip_at", &lag->tip_at);
     codec_hash(codec, "tip", &lag->tip);
     codec_i64(codec, "height", &lag->height);
     codec_i64(codec, "pool_height", &lag->pool_height);

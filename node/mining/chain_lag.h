@@ -12,6 +12,8 @@
 // A block of this pool is no new tip here, because it reaches the daemon without the coin's peers.
 // A lag outlasts a restart of the daemon and a live upgrade, because neither solves it.
 //
+// Two signs of the own coin are too weak to move miners, and only warn: `is_on_fork`, `is_still`.
+//
 // Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
 // another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if
 // the share of another node names a higher tip.
@@ -35,6 +37,8 @@ struct chain_lag {
     int64_t pool_height;
     bool
         is_on_fork; // it refuses a branch that is far ahead, so its own rules may be the wrong ones
+    bool is_still;  // it has had no new block for hours, although no header leads it
+    struct mono_time tip_at; // when its last tip came from the coin's network
     struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
 };
 

@@ -3,7 +3,7 @@
 // 1. The source of each coin's template. The peers count only if the owner allows borrowing.
 //
 //   daemons               peers         source  seeks peers  may lend
-//   GOOD                  any           daemon  no           yes, unless it refuses the blocks
+//   GOOD                  any           daemon  no           yes, unless it refuses or is dubious
 //   TRAILING              AHEAD         peers   yes          no
 //   TRAILING              other         daemon  no           as GOOD
 //   BEHIND                AHEAD         peers   yes          no
@@ -63,6 +63,7 @@ static const struct {
                            "the daemon for merged mining does not get new blocks"},
     [REASON_BORROWING] = {"borrowing", "no coin daemon provides work, so the node uses its peers"},
     [REASON_DOUBTED] = {"daemon_failed", "the coin daemon has just failed"},
+    [REASON_DUBIOUS] = {"daemon_dubious", "the coin daemon may have left the coin's chain"},
     [REASON_DAEMON] = {"daemon", "the coin daemon works"},
 };
 
@@ -105,7 +106,7 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
                                           (source == WORK_SOURCE_DAEMON && !facts->is_refused),
                               .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN && !is_content &&
                                              !is_starting,
-                              .may_lend = is_content && !facts->is_refused};
+                              .may_lend = is_content && !facts->is_refused && !facts->is_dubious};
 }
 
 static bool is_awaited(const struct coin_facts *facts)
@@ -178,6 +179,8 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     }
     if (own->source == WORK_SOURCE_PEERS)
         plan->reason = REASON_BORROWING;
+    else if (facts->coins[COIN_OWN].is_dubious)
+        plan->reason = REASON_DUBIOUS;
     else
         plan->reason = own->may_lend ? REASON_DAEMON : REASON_DOUBTED;
     return SUPPLY_OWN;

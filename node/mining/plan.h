@@ -39,6 +39,7 @@ enum pools_offer {
 struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
+    bool is_dubious; // the daemon may have left the coin's chain, but no better work is known
     bool is_refused; // the daemon refuses the node's blocks (self_check.h)
 };
 
@@ -87,6 +88,7 @@ enum work_reason {
     REASON_AUX_BEHIND,
     REASON_BORROWING,
     REASON_DOUBTED,
+    REASON_DUBIOUS,
     REASON_DAEMON,
     REASONS_COUNT
 };

@@ -90,8 +90,11 @@ static enum peers_offer look_at_peers(const struct coin_sources *sources, struct
 
 struct coin_facts sources_look(struct coin_sources *sources, struct now now)
 {
-    return (struct coin_facts){.daemon = look_at_daemons(sources, now),
+    const struct chain_lag *lag = &sources->daemons->lag;
+    enum daemon_offer daemon = look_at_daemons(sources, now);
+    return (struct coin_facts){.daemon = daemon,
                                .peers = look_at_peers(sources, now),
+                               .is_dubious = lag->is_on_fork || lag->is_still,
                                .is_refused = sources->is_refused};
 }
 

@@ -18,6 +18,8 @@ static const char *effect_of(const struct view *view, enum work_supply supply)
         return "wait for a fall-back pool";
     if (plan->reason == REASON_BEHIND || plan->reason == REASON_AUX_BEHIND)
         return "stay on an old block";
+    if (plan->reason == REASON_DUBIOUS || plan->reason == REASON_DOUBTED)
+        return "stay, but their work may be outdated";
     return plan->jobs == WORK_JOBS_SOLO ? "mine solo" : "work for this pool";
 }
 

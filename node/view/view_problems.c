@@ -167,6 +167,22 @@ static void find_daemon_behind(struct problem_search *search, enum coin coin)
                                                           WORK_SOURCE_DAEMON});
 }
 
+// A node without peers has no headers to compare with.
+static void find_daemon_still(struct problem_search *search)
+{
+    const struct coin_mining *own = &search->mining->coins[COIN_OWN];
+    const struct chain_lag *lag = &own->daemons.lag;
+    if (!lag->is_still || lag->is_on_fork || lag->state == LAG_BEHIND || own->sources.own == NULL)
+        return;
+    write_format(&search->text,
+                 "The %s daemon has had no new block for three hours. It is at block %" PRId64 ".",
+                 problem_coin_title(search, COIN_OWN), lag->height);
+    write_text(&search->advice,
+               "Compare that height with a block explorer. If the daemon is behind, a block that "
+               "your miners find would be lost: check its peers, and restart it.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_BEHIND});
+}
+
 // Only the owner can tell which side has the coin's true rules, so the miners stay.
 static void find_daemon_fork(struct problem_search *search)
 {
@@ -593,6 +609,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, find_refused_work);
     for_each_coin(search, find_daemon_behind);
     find_daemon_fork(search);
+    find_daemon_still(search);
     find_headers(search, &daemons);
     bool is_slow = find_slow_daemon(search, COIN_OWN);
     if (has_begun)

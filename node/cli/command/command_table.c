@@ -14,8 +14,8 @@ static const struct command_option restore_options[] = {
 
 static const struct command_option status_options[] = {
     {"check", NULL,
-     "exit with status 1 if the node does not serve miners, has no daemon for a chain that they "
-     "mine, or a daemon refuses its blocks",
+     "exit with status 1 if the node does not serve miners, has no current daemon for a chain that "
+     "they mine, or its blocks are refused or lost",
      false},
     {"json", NULL, "print the whole document as JSON", false},
     {"live", NULL, "also succeed while the node waits for its setup, for health checks", false},

@@ -155,6 +155,22 @@ WORLD_TEST(daemon_that_lacks_one_block_is_not_behind)
     assert_stays_healthy(&site);
 }
 
+WORLD_TEST(node_without_peers_warns_when_a_main_chain_stands_still_for_three_hours)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = {.world = world, .daemon = coin_daemon_new(world, "daemon", "litecoin")};
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    shoal_configure(scene.node, "notify = http://hook/");
+    shoal_give_identity(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, 179 * MINUTE);
+    assert_true(has_reason(scene.node, "daemon"));
+    world_advance(world, 4 * MINUTE);
+    assert_true(has_reason(scene.node, "daemon_dubious"));
+    assert_int_equal(inbox_count(hook, "no new block for three hours"), 1);
+}
+
 WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
 {
     struct site site = begin(scene_prepare(world), "");
@@ -164,7 +180,9 @@ WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
     assert_stays_healthy(&site);
     assert_int_equal(inbox_count(site.hook, "daemon_fork"), 0);
     grow(&site, 3);
-    assert_stays_healthy(&site);
+    world_advance(world, 30 * MINUTE);
+    assert_true(has_reason(site.node, "daemon_dubious"));
+    assert_false(is_behind(&site));
     assert_int_equal(inbox_count(site.hook, "daemon_fork"), 1);
 }
 

@@ -23,6 +23,7 @@ static bool make_facts(uint64_t number, struct work_facts *facts)
         facts->coins[coin].is_refused = take(&number, 2);
     }
     facts->lacks_solo_peer = take(&number, 2);
+    facts->coins[COIN_OWN].is_dubious = take(&number, 2);
     facts->has_split = take(&number, 2);
     facts->is_aux_required = take(&number, 2);
     facts->not_synced = take(&number, 2) ? "not synced" : NULL;
@@ -41,7 +42,7 @@ static void check_coin(const struct coin_facts *facts, const struct coin_plan *p
         assert_false(plan->seeks_peers || plan->source == WORK_SOURCE_PEERS);
     if (facts->peers == PEERS_OFFER_AHEAD && facts->daemon != DAEMON_OFFER_GOOD)
         assert_true(plan->seeks_peers && plan->source == WORK_SOURCE_PEERS && plan->is_mined);
-    if (facts->is_refused || facts->daemon < DAEMON_OFFER_TRAILING)
+    if (facts->is_refused || facts->is_dubious || facts->daemon < DAEMON_OFFER_TRAILING)
         assert_false(plan->may_lend);
 }
 
