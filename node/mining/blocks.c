@@ -129,7 +129,7 @@ static void note_peer_result(struct node_blocks *blocks, const struct block_repo
                                                                  .loss.signs = SIGN_HANDED});
         blocks->has_rejection = true;
     }
-    ledger_note_report(blocks->books->ledger, blocks->coin, report);
+    ledger_note_report(blocks->books->ledger, blocks->coin, report, handed != NULL);
 }
 
 bool blocks_take_rejection(struct node_blocks *blocks)

@@ -73,6 +73,9 @@ static bool is_handed(const struct ledger_block *block)
 
 static const char *advice_for(const struct ledger_block *block)
 {
+    if (is_handed(block) && block->loss.verdict != LOSS_REJECTED)
+        return "Check that the daemon of this node runs and receives new blocks. If it did at that "
+               "time, the borrower was late.";
     if (is_handed(block))
         return "The template of this node or the borrower is at fault. If the self-check passes, "
                "it is the borrower.";

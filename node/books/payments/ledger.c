@@ -313,6 +313,7 @@ static void copy_share(struct ledger_block *block, const struct ledger_block *fa
         block->is_link = facts->is_link;
     }
     block->link_height = facts->link_height;
+    block->share_time = facts->share_time;
     block->bits = facts->bits;
     block->work_expected = facts->work_expected;
     block->work_done = facts->work_done;
@@ -518,7 +519,7 @@ static void check(struct ledger *ledger, struct ledger_block *block,
         doubt_mature_below(book, block->height);
     if (block->state != before)
         ledger_store_state(ledger, block);
-    book->losses.has_news |= block->state != before;
+    book->losses.has_news |= block->state != before || (was_paying && block_is_lost(block));
     book->wants_trim = true;
     if (block_is_found_here(block) && answer->checked != NULL)
         answer->checked(answer->context, block, before, answer->id == NULL);

@@ -157,7 +157,9 @@ struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
 // Call for each new share. One with false auxiliary bits may have a block's work unnoticed.
 void ledger_note_share(struct ledger *ledger, const struct new_share *news);
 // Takes a daemon's result for a block that another node has found.
-void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report);
+// is_handed: a borrower has found the block on a template of this node.
+void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report,
+                        bool is_handed);
 // True if the block is lost, and neither a late delivery nor the next block is likely to save it.
 bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_block *block);
 

@@ -109,6 +109,7 @@ struct loss_record {
     // Private to the ledger
     bool is_watched, is_stored;
     uint32_t stored_signs;
+    uint32_t rival_time;      // in the header of the daemon's block at its height; 0: not read
     struct mono_time seen_at; // when it was found here, or first seen by this process
 };
 
@@ -129,6 +130,7 @@ struct ledger_block {
     struct hash256 pow;          // the lowest hash that proves the block; zero: unknown
     struct script payout_script; // of the miner that found it; size 0: unknown
     uint32_t link_height;        // 0: the share has not been read
+    uint32_t share_time;         // in the share's header; 0 after a restart
     bool is_link;
     uint32_t bits;        // with COIN_AUX, only the share vouches for them
     double work_expected; // hashes needed on average for such a block

@@ -40,6 +40,8 @@
 #define STALE_FIND_S   300 // by the time of a find and the header of its rival
 // A reorganisation gains one height. A daemon that gains this many at once was cut off.
 #define LEAP_HEIGHTS 3
+// Headers that lead by this much overrule the last answer of a daemon that no longer works.
+#define LEAD_HEIGHTS 2
 // Daemons and lenders report the result of a find within this time, unless they are away.
 #define RESULT_MS 120000
 // By then every submission has ended. A find without a fate was interrupted by a restart.
@@ -77,6 +79,23 @@ static bool has_sign(const struct ledger_block *block, unsigned signs)
 static bool has_fate(const struct ledger_block *block, enum block_fate fate)
 {
     return block->find.has_fate && block->find.fate == fate;
+}
+
+static bool is_of_own_template(const struct ledger_block *block)
+{
+    return block_is_found_here(block) || has_sign(block, SIGN_HANDED);
+}
+
+// The time in an auxiliary header stands still with its template, while that of the share goes on.
+// Miners may date a header ahead, but no block was found after the node saw it.
+static int64_t mined_at(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    if (block_is_found_here(block))
+        return block->find.found_at;
+    int64_t dated_s = block->share_time != 0 ? block->share_time : block->time;
+    int64_t seen_s =
+        wall_seconds(pass->now.wall) - (pass->now.mono.ms - block->loss.seen_at.ms) / 1000;
+    return dated_s < seen_s ? dated_s : seen_s;
 }
 
 // If that time has not passed yet, another pass follows when it has.
@@ -136,16 +155,30 @@ static enum block_place place_by_lender(const struct loss_pass *pass,
     return hash_equal(&tip->id, &block->id) ? PLACE_IN_CHAIN : PLACE_REPLACED;
 }
 
+// After a restart the daemon's last tip is unknown, but it was not below a block of its chain.
+static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    int64_t height =
+        pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
+    return block_is_paying(block) && find_header(pass, block->height) != NULL &&
+           pass->best->height >= height + LEAD_HEIGHTS;
+}
+
 static enum block_place place_of(const struct loss_pass *pass, const struct ledger_block *block)
 {
     if (block->state == BLOCK_MATURE)
         return PLACE_IN_CHAIN;
     if (pass->watch->witness == WITNESS_HEADERS &&
-        (block->state == BLOCK_PENDING || pass->watch->is_daemon_behind))
+        (block->state == BLOCK_PENDING || pass->watch->is_daemon_behind ||
+         is_answer_outdated(pass, block)))
         return place_by_headers(pass, block);
     if (block->state == BLOCK_PENDING)
         return pass->watch->witness == WITNESS_LENDER ? place_by_lender(pass, block) : PLACE_OPEN;
     if (pass->watch->witness != WITNESS_DAEMON)
+        return PLACE_OPEN;
+    // Only a new answer of the daemon ends a verdict.
+    if (block_is_paying(block) && block_is_lost(block) &&
+        block->upkeep.checked != pass->book->serial)
         return PLACE_OPEN;
     // A daemon counts as behind only after some minutes. Until then, longer headers that contradict
     // it leave the question open.
@@ -175,6 +208,8 @@ static void read_reports(const struct loss_pass *pass)
         if (block == NULL)
             continue;
         block->loss.signs |= report->is_rejected ? SIGN_REJECTED : SIGN_TAKEN;
+        if (report->is_handed && !has_cheap_blocks(pass))
+            block->loss.signs |= SIGN_HANDED;
         if (report->is_rejected && block->loss.reason[0] == '\0')
             snprintf(block->loss.reason, sizeof(block->loss.reason), "%s", report->reason);
     }
@@ -209,8 +244,9 @@ static unsigned observe_rival(const struct loss_pass *pass, const struct ledger_
     if (hash_equal(&tip->id, &block->id))
         return 0;
     // A peer's share may have been delayed, so its own time must be late, too.
+    bool is_mined_late = tip->time != 0 && mined_at(pass, block) > tip->time + STALE_S;
     if (late_ms > 1000 * STALE_S)
-        return is_own || (tip->time != 0 && block->time > tip->time + STALE_S) ? SIGN_STALE : 0;
+        return is_own || is_mined_late ? SIGN_STALE : 0;
     // The first tip only shows when the node began to watch.
     return tip != &pass->watch->trail.tips[0] && -late_ms <= RACE_MS ? SIGN_CONTESTED : 0;
 }
@@ -226,16 +262,28 @@ static bool has_leapt(const struct loss_pass *pass)
            tip->seen_at.ms - before->seen_at.ms >= RACE_MS;
 }
 
+// True if the header of its rival is much older than the block.
+static bool is_dated_late(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    const struct header_node *header = find_header(pass, block->height);
+    uint32_t rival_time = header != NULL ? header->time : 0;
+    // An auxiliary header is as old as its template, so a race that the node has seen counts more.
+    if (header == NULL && is_of_own_template(block) && !has_sign(block, SIGN_CONTESTED))
+        rival_time = block->loss.rival_time;
+    return rival_time != 0 && !has_cheap_blocks(pass) &&
+           mined_at(pass, block) - rival_time >
+               (is_of_own_template(block) ? STALE_FIND_S : STALE_HEADER_S);
+}
+
 static unsigned observe_replacement(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    const struct header_node *rival = find_header(pass, block->height);
-    bool is_late = rival != NULL && !has_cheap_blocks(pass) &&
-                   block_found_at(block) - rival->time >
-                       (block_is_found_here(block) ? STALE_FIND_S : STALE_HEADER_S);
-    bool has_just_left = has_sign(block, SIGN_WAS_IN_CHAIN) && !has_sign(block, SIGN_REPLACED);
-    bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) || block_is_paying(block) ||
-                          (has_just_left && block_is_found_here(block) && has_leapt(pass));
-    return SIGN_REPLACED | (is_late || is_on_dead_tip ? SIGN_STALE : 0);
+    bool is_new = !has_sign(block, SIGN_REPLACED);
+    bool has_just_left = is_new && has_sign(block, SIGN_WAS_IN_CHAIN);
+    // A daemon that has merely stopped may have missed the end of a race.
+    bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) ||
+                          (is_new && block_is_paying(block) && pass->watch->is_daemon_behind) ||
+                          (has_just_left && is_of_own_template(block) && has_leapt(pass));
+    return SIGN_REPLACED | (is_on_dead_tip || is_dated_late(pass, block) ? SIGN_STALE : 0);
 }
 
 static unsigned observe(const struct loss_pass *pass, const struct ledger_block *block,
@@ -347,9 +395,9 @@ static bool needs_record(const struct ledger_block *block)
 {
     bool is_cleared = block_is_found_here(block) && block->state == BLOCK_PENDING &&
                       !block_is_taken(block) && has_sign(block, SIGN_WAS_IN_CHAIN);
-    return block_is_lost(block) || is_cleared ||
+    return block_is_lost(block) || is_cleared || has_sign(block, SIGN_HANDED) ||
            (has_sign(block, SIGN_OVERDUE | SIGN_REJECTED | SIGN_DEAD_TIP) &&
-            (block_is_found_here(block) || has_sign(block, SIGN_WORK | SIGN_HANDED)));
+            (block_is_found_here(block) || has_sign(block, SIGN_WORK)));
 }
 
 static void examine(const struct loss_pass *pass, struct ledger_block *block)
@@ -360,7 +408,7 @@ static void examine(const struct loss_pass *pass, struct ledger_block *block)
     if (!loss->is_watched)
         begin_watching(pass, block);
     if (place == PLACE_IN_CHAIN) {
-        loss->signs &= block->state == BLOCK_MATURE ? 0 : SIGN_DEAD_TIP;
+        loss->signs &= block->state == BLOCK_MATURE ? 0 : SIGN_DEAD_TIP | SIGN_HANDED;
         loss->signs |= SIGN_WAS_IN_CHAIN;
     } else {
         loss->signs |= observe(pass, block, place);
@@ -431,13 +479,15 @@ struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
     return watch->pass_at;
 }
 
-void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report)
+void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report,
+                        bool is_handed)
 {
     struct loss_watch *watch = &ledger->books[coin].losses;
     if (report->fate != BLOCK_REJECTED && !block_fate_is_taken(report->fate))
         return;
     struct peer_block_report *noted = &watch->reports[ring_push(&watch->reports_ring, REPORTS_MAX)];
     noted->id = report->hash;
+    noted->is_handed = is_handed;
     noted->is_rejected = report->fate == BLOCK_REJECTED;
     snprintf(noted->reason, sizeof(noted->reason), "%s", report->reason);
     watch->has_news = true;

@@ -108,6 +108,17 @@ static bool add_block(struct ledger *ledger, struct coin_book *book,
     return true;
 }
 
+// The node keeps no headers of the auxiliary chain, so only the scan sees the time of a rival.
+static void note_rival(struct coin_book *book, const struct ledger_block *rival)
+{
+    for (size_t i = coin_book_index(book, rival->height);
+         i < book->blocks.count && book->blocks.items[i]->height == rival->height; i++) {
+        struct ledger_block *block = book->blocks.items[i];
+        block->loss.rival_time = hash_equal(&block->id, &rival->id) ? 0 : rival->time;
+        book->losses.has_news = true;
+    }
+}
+
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block)
 {
@@ -127,5 +138,7 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
     sharechain_tip(ledger->chain, &newest);
     if (book->start_time == 0)
         book->start_time = newest.time;
+    if (is_aux)
+        note_rival(book, &facts);
     return add_block(ledger, book, &facts);
 }

@@ -71,6 +71,8 @@ static bool describe(const struct ledger *ledger, const struct share *share,
     block->is_link = !misses_link;
     block->payout_script = share->info.payout_script;
     block->link_height = share->info.link_height;
+    header_decode(share->header, &header);
+    block->share_time = header.time;
     if (block->coin == COIN_AUX) {
         block->height = share->aux_work.height;
         block->time = share->aux_work.time;
@@ -78,7 +80,6 @@ static bool describe(const struct ledger *ledger, const struct share *share,
         block->work_expected = ledger_block_work(block->bits);
         return true;
     }
-    header_decode(share->header, &header);
     const struct header_node *prev =
         header_chain_find(sharechain_headers(ledger->chain), &header.prev);
     if (prev == NULL)

@@ -51,7 +51,7 @@ struct loss_watch {
     // A daemon may report on a peer's block before the ledger has read its share.
     struct peer_block_report {
         struct hash256 id;
-        bool is_rejected;
+        bool is_rejected, is_handed;
         char reason[LOSS_REASON_SIZE];
     } reports[REPORTS_MAX];
     struct ring reports_ring;

@@ -305,7 +305,7 @@ static struct pair find_late(struct world *world, int64_t late_ms)
 {
     struct pair pair = begin_apart(world);
     coin_daemon_mine(pair.scene.daemon, 1);
-    coin_daemon_mine(pair.scene.aux_daemon, 1 + (unsigned)(late_ms / MINUTE));
+    coin_daemon_mine(pair.scene.aux_daemon, 1);
     world_advance(world, late_ms);
     rig_submit(pair.rig, SHARE_BLOCK);
     world_advance(world, MINUTE);
@@ -338,6 +338,108 @@ WORLD_TEST(block_on_a_dead_tip_is_a_fault)
     assert_loss(pair.finder, COIN_OWN, "stale");
     assert_loss(pair.finder, COIN_AUX, "stale");
     assert_int_equal(alarms(pair.watcher), 2);
+}
+
+// The pair's finder lends to the node of pair.rig. No daemon is isolated.
+static struct pair begin_loan_apart(struct world *world)
+{
+    struct pair pair = begin_apart(world);
+    isolate(&pair, false);
+    loans_set_lending(pair.finder.node, true);
+    struct shoal *home = loans_add_newcomer(&pair.scene, "home", pair.finder.node);
+    shoal_configure(home, "lender = %s", loans_key(pair.finder.node));
+    pair.rig = loans_start(&pair.scene, home, "cho");
+    world_advance(world, MINUTE);
+    return pair;
+}
+
+WORLD_TEST(auxiliary_block_on_a_frozen_template_is_stale)
+{
+    struct pair pair = begin_apart(world);
+    isolate(&pair, false);
+    coin_daemon_stop(pair.apart.aux_daemon);
+    coin_daemon_mine(pair.scene.aux_daemon, 2);
+    world_advance(world, 4 * MINUTE);
+    rig_submit(pair.rig, SHARE_AUX_BLOCK);
+    world_advance(world, MINUTE);
+    assert_loss(pair.watcher, COIN_AUX, "stale");
+    assert_int_equal(alarms(pair.watcher), 1);
+}
+
+WORLD_TEST(lender_tells_a_dead_auxiliary_tip_from_a_race)
+{
+    const struct {
+        int64_t late_ms;
+        unsigned rivals;
+        bool restarts, is_stale;
+    } cases[] = {
+        {SECOND, 1, false, false}, {3 * MINUTE, 4, false, true}, {7 * MINUTE, 1, true, true}};
+    for (size_t i = 0; i < 3; i++) {
+        world = world_begin_again(world);
+        struct pair pair = begin_loan_apart(world);
+        isolate(&pair, true);
+        coin_daemon_mine(pair.scene.aux_daemon, cases[i].rivals);
+        world_advance(world, cases[i].late_ms);
+        rig_submit(pair.rig, SHARE_AUX_BLOCK);
+        world_advance(world, MINUTE);
+        if (cases[i].restarts)
+            restart(pair.finder);
+        isolate(&pair, false);
+        go_on(world, pair.scene.aux_daemon, 2);
+        assert_loss(pair.finder, COIN_AUX, cases[i].is_stale ? "stale" : "race");
+        assert_int_equal(alarms(pair.finder), cases[i].is_stale);
+        assert_int_equal(inbox_count(pair.finder.hook, "of a borrower is lost"), cases[i].is_stale);
+    }
+}
+
+// The finder's daemon accepts a block this long after its rival, and then syncs for a while.
+static struct member find_before_sync(struct world *world, int64_t late_ms, const char *loss)
+{
+    struct pair pair = begin_apart(world);
+    coin_daemon_mine(pair.scene.daemon, 1);
+    world_advance(world, late_ms);
+    rig_submit(rig_start_with(pair.finder.node, "cho", RIG_V1, "solo"), SHARE_BLOCK);
+    world_advance(world, 40 * SECOND);
+    coin_daemon_set_headers(pair.apart.daemon, 1000);
+    world_advance(world, MINUTE);
+    go_on(world, pair.scene.daemon, 2);
+    rig_submit(pair.scene.rig, SHARE_LINK);
+    world_until(world, notified(pair.finder, "lost_block") == 1, 2 * MINUTE);
+    assert_loss(pair.finder, COIN_OWN, loss);
+    isolate(&pair, false);
+    coin_daemon_set_headers(pair.apart.daemon, 0);
+    world_advance(world, 2 * MINUTE);
+    assert_loss(pair.finder, COIN_OWN, loss);
+    assert_int_equal(notified(pair.finder, "lost_block"), 1);
+    return pair.finder;
+}
+
+WORLD_TEST(headers_overrule_the_last_answer_of_a_syncing_daemon)
+{
+    assert_calm(find_before_sync(world, SECOND, "race"));
+    assert_int_equal(alarms(find_before_sync(world_begin_again(world), 6 * MINUTE, "stale")), 1);
+}
+
+WORLD_TEST(empty_block_that_no_peer_received_is_lost)
+{
+    struct scene scene = scene_begin(world);
+    loans_set_lending(scene.node, true);
+    struct member home = with_hook(loans_add_newcomer(&scene, "home", scene.node), "hook");
+    struct rig *rig = loans_start(&scene, home.node, "ben");
+    world_advance(world, MINUTE);
+    assert_string_equal(text_at(shoal_ask(home.node, "status"), "borrowing.source"), "empty");
+    const struct rig_share block = rig_find(rig, SHARE_BLOCK);
+    shoal_kill(scene.node);
+    assert_string_equal(rig_send(rig, &block), "accepted");
+    world_until(world, alarms(home) == 1, 3 * MINUTE);
+    assert_int_equal(notified(home, "lost_block"), 0); // it may still arrive
+    coin_daemon_mine(scene.daemon, 2);
+    shoal_start(scene.node);
+    world_until(world, notified(home, "lost_block") == 1, 5 * MINUTE);
+    restart(home);
+    assert_loss(home, COIN_OWN, "undelivered");
+    assert_string_equal(text_at(lost_of(home, COIN_OWN), "0.id"), block.block_id);
+    assert_int_equal(alarms(home), 1);
 }
 
 WORLD_TEST(block_that_arrives_after_all_ends_its_problem)

@@ -8,7 +8,8 @@
 static const struct hash256 enough = {{1}}, too_little = {.bytes[31] = 2};
 
 // The daemon has this tip, so many seconds after the pool's beginning.
-static void see(struct test *test, int64_t height, uint32_t at_s, uint32_t bits)
+static void see_coin(struct test *test, enum coin coin, int64_t height, uint32_t at_s,
+                     uint32_t bits)
 {
     const struct block_template next = {.prev = id_at(test, height),
                                         .height = height + 1,
@@ -16,10 +17,14 @@ static void see(struct test *test, int64_t height, uint32_t at_s, uint32_t bits)
                                         .time = test->pool.genesis_time + at_s};
     const struct now now = {.mono = {INT64_C(1000) * (1 + at_s)},
                             .wall = {INT64_C(1000) * next.time}};
-    ask(test, COIN_AUX, height);
-    ledger_find_losses(test->ledger, COIN_AUX, &(struct ledger_sight){.block_template = &next},
-                       now);
-    answer_at(test, height);
+    ask(test, coin, height);
+    ledger_find_losses(test->ledger, coin, &(struct ledger_sight){.block_template = &next}, now);
+    answer_about(test, coin, height);
+}
+
+static void see(struct test *test, int64_t height, uint32_t at_s, uint32_t bits)
+{
+    see_coin(test, COIN_AUX, height, at_s, bits);
 }
 
 static struct hash256 claim(struct test *test, int64_t height, uint32_t at_s, struct hash256 pow)
@@ -79,11 +84,11 @@ static void one_daemon_that_takes_a_block_outweighs_a_rejection(void **state)
     struct test *test = *state;
     struct block_report report = {
         .hash = claim(test, 10, 0, enough), .fate = BLOCK_REJECTED, .reason = "bad"};
-    ledger_note_report(test->ledger, COIN_AUX, &report);
+    ledger_note_report(test->ledger, COIN_AUX, &report, false);
     see(test, 9, 0, BITS);
     assert_int_equal(loss_of(test, report.hash), LOSS_NONE);
     report.fate = BLOCK_INCONCLUSIVE;
-    ledger_note_report(test->ledger, COIN_AUX, &report);
+    ledger_note_report(test->ledger, COIN_AUX, &report, false);
     see(test, 9, 40, BITS);
     see(test, 10, 60, BITS);
     assert_int_equal(loss_of(test, report.hash), LOSS_RACE);
@@ -139,6 +144,52 @@ static void restart_makes_no_fault_of_a_find_without_a_fate(void **state)
     assert_int_equal(loss_of(test, facts.id), LOSS_UNKNOWN);
 }
 
+// The verdict on a borrower's block that comes ten minutes after its rival.
+static enum block_loss hand_over_late(struct test *test, uint8_t height, uint32_t bits)
+{
+    const uint32_t at_s = 1000u * height;
+    const struct ledger_block facts = {.coin = COIN_OWN,
+                                       .id = {{height}},
+                                       .height = height,
+                                       .time = test->pool.genesis_time + at_s + 600,
+                                       .pow = enough};
+    const struct block_report report = {.hash = facts.id, .fate = BLOCK_INCONCLUSIVE, .reason = ""};
+    reopen(test);
+    see_coin(test, COIN_OWN, height, at_s, bits);
+    const struct ledger_block *block = ledger_add(test->ledger, &facts);
+    ledger_note_report(test->ledger, COIN_OWN, &report, true);
+    see_coin(test, COIN_OWN, height + 1, at_s + 600, bits);
+    return block->loss.verdict;
+}
+
+static void lowest_difficulty_of_testnet4_proves_no_fault(void **state)
+{
+    struct test *test = *state;
+    static struct chain_params chain;
+    chain = *test->pool.chain;
+    test->pool.chain = &chain;
+    assert_int_equal(hand_over_late(test, 10, chain.bits_limit), LOSS_STALE);
+    chain.bits_rule = BITS_RETARGET_TESTNET4;
+    assert_int_equal(hand_over_late(test, 20, chain.bits_limit), LOSS_RACE);
+    assert_int_equal(hand_over_late(test, 30, 0x1c00ffff), LOSS_STALE);
+}
+
+static void old_header_of_a_rival_makes_no_fault_of_a_watched_race(void **state)
+{
+    struct test *test = *state;
+    const struct ledger_block facts = {.coin = COIN_AUX,
+                                       .id = {{7}},
+                                       .height = 10,
+                                       .payout_script = maker_script(1),
+                                       .find.found_at = test->pool.genesis_time + 600};
+    see(test, 9, 0, BITS);
+    struct ledger_block *block = ledger_add_found(test->ledger, &facts);
+    see(test, 10, 601, BITS);
+    block->loss.rival_time = test->pool.genesis_time;
+    see(test, 11, 660, BITS);
+    assert_int_equal(loss_of(test, facts.id), LOSS_RACE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -149,6 +200,8 @@ int main(void)
         LEDGER_TEST(old_find_without_a_verdict_is_history),
         LEDGER_TEST(restart_makes_no_fault_of_a_find_without_a_fate),
         LEDGER_TEST(neither_claims_nor_races_displace_a_fault),
+        LEDGER_TEST(lowest_difficulty_of_testnet4_proves_no_fault),
+        LEDGER_TEST(old_header_of_a_rival_makes_no_fault_of_a_watched_race),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
