@@ -16,7 +16,7 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
   sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
   standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test
-  world_ledger world_lending_bad_lender world_lending_window world_two_coins)
+  world_guests_logins world_ledger world_lending_bad_lender world_lending_window world_two_coins)
 
 # Tests compile in a third of the time; the code under test stays optimised.
 # Without optimisation gcc knows no ranges of values, and warns of truncations that cannot occur.

@@ -39,5 +39,6 @@
 // ledger.md, "Lost blocks": a verdict waits for the coin's next blocks. hashing.c finds two by
 // then.
 #define DELAY_BLOCK_LOST (450 * SECOND)
+#define DELAY_RACE       (30 * SECOND) // a later rival has won no race
 
 #endif

@@ -14,7 +14,6 @@ enum {
     RELOAD_SPLIT,
     RELOAD_LENDERS
 };
-enum { CHEAT_SPOILS, CHEAT_WITHHOLDS, CHEAT_FORKS };
 enum { FAILURE_STOPS, FAILURE_HANGS, FAILURE_WARMS_UP, FAILURE_GARBAGE };
 
 static bool lasts(const struct stage *stage, const struct plan_event *event)
@@ -324,7 +323,7 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
     [COIN_PAUSES] = {.weight = 1,
                      .is_shared = true,
                      .lasts_max_ms = 35 * MINUTE,
-                     .ways = {"finds no block"}},
+                     .ways = {"finds no block", "and any auxiliary chain find no block"}},
     [FALL_BACK_FAILS] = {.weight = 4,
                          .is_shared = true,
                          .part = PART_FALL_BACK,

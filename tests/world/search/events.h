@@ -10,6 +10,7 @@
 // What `part` of an event means.
 enum event_part { PART_NONE, PART_COIN, PART_DEVICE, PART_FALL_BACK };
 // The ways that the judge tells apart.
+enum { CHEAT_SPOILS, CHEAT_WITHHOLDS, CHEAT_FORKS };
 enum { STALL_GETS_NOTHING, STALL_GETS_HEADERS };
 enum { FALL_BACK_STOPS, FALL_BACK_HANGS, FALL_BACK_REFUSES, FALL_BACK_HAS_NO_JOB };
 

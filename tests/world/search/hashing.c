@@ -18,11 +18,6 @@ static uint32_t bits_of(const struct stage *stage, enum coin coin)
     return chain_bits(coin_daemon_chain(stage->networks[coin]));
 }
 
-bool hashing_is_here(const struct device *device)
-{
-    return rig_has_job(device->rig) && rig_job(device->rig)->bits != FOREIGN_POOL_BITS;
-}
-
 // A job shows only a hash of its auxiliary block, so the node has to say whether there is one.
 static void describe(const struct stage *stage, struct json_value job, struct find *find)
 {
@@ -51,13 +46,18 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
     world_advance(stage->world, 0); // a job that is under way arrives
     if (!rig_has_job(device->rig))
         return;
-    bool is_here = hashing_is_here(device);
+    bool is_here = rig_job(device->rig)->bits != FOREIGN_POOL_BITS;
     struct find find = {.device = device,
                         .at_ms = stage_now(stage),
                         .share = rig_find_bits(device->rig, met_bits, missed_bits)};
     describe(stage, job, &find);
-    if (strcmp(rig_send(device->rig, &find.share), "accepted") != 0)
+    const char *answer = rig_send(device->rig, &find.share);
+    if (strcmp(answer, "accepted") != 0) {
+        if (find.is_on_tip[COIN_OWN] && rig_has_job(device->rig) &&
+            rig_interruptions(device->rig) == find.share.task.epoch)
+            device->refusal = answer;
         return;
+    }
     device->shared_ms = find.at_ms;
     if (!is_here)
         return;
@@ -75,13 +75,18 @@ void hashing_find_block(struct stage *stage, struct device *device)
     submit(stage, device, bits, 0);
 }
 
+bool hashing_is_paused(const struct stage *stage, enum coin coin)
+{
+    const struct plan_event *pause = stage_find_event(stage, COIN_PAUSES, 0, 0);
+    return pause != NULL && (coin == COIN_OWN || pause->way == PAUSE_OF_BOTH_COINS);
+}
+
 // The time depends only on seed and period, so it stays the same while a plan shrinks.
 static bool is_block_due(const struct stage *stage, enum coin coin, uint64_t step)
 {
     uint64_t steps = coin == COIN_AUX ? AUX_BLOCK_STEPS : BLOCK_STEPS;
     struct seeded rng = {stage->plan->seed << 24 ^ (step / steps) << 1 ^ coin};
-    return seeded_below(&rng, steps) == step % steps &&
-           stage_find_event(stage, COIN_PAUSES, 0, coin) == NULL;
+    return seeded_below(&rng, steps) == step % steps && !hashing_is_paused(stage, coin);
 }
 
 void hashing_step(struct stage *stage, uint64_t step)

@@ -5,11 +5,14 @@
 
 #include "tests/world/search/stage.h"
 
+// The ways of COIN_PAUSES.
+enum { PAUSE_OF_OWN_COIN, PAUSE_OF_BOTH_COINS };
+
 // Does what is due in the step of this number.
 void hashing_step(struct stage *stage, uint64_t step);
 // The device finds a hash that is a block of each coin, if it has a job.
 void hashing_find_block(struct stage *stage, struct device *device);
-// True if its job is the node's own, and not that of a fall-back pool.
-bool hashing_is_here(const struct device *device);
+// True while the coin's network finds no block.
+bool hashing_is_paused(const struct stage *stage, enum coin coin);
 
 #endif

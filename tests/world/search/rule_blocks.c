@@ -3,8 +3,10 @@
 //
 //   at once   If its site has had a good source for long, the coin's network has the block.
 //   later     If it is not in the chain, the finder lists it as lost and has notified its owner.
-//             Each node with a current daemon that got its share lists it, too.
+//             Each node with a current daemon that got its share lists it, too: as a fault, if
+//             it had no rival. A block in the chain pays the miners in full.
 #include "tests/world/search/delays.h"
+#include "tests/world/search/hashing.h"
 #include "tests/world/search/judge.h"
 #include "tests/world/search/story.h"
 
@@ -63,7 +65,8 @@ static bool was_notified(const struct site *site, const struct find *find)
 }
 
 // The id of an auxiliary block that no daemon has is known only inside the nodes.
-static bool is_listed_as_lost(const struct site *site, const struct find *find, enum coin coin)
+static struct json_value find_lost_row(const struct site *site, const struct find *find,
+                                       enum coin coin)
 {
     struct json_value blocks = shoal_ask(site->node, "{\"command\":\"blocks\",\"limit\":500}");
     for (struct json_value row =
@@ -71,9 +74,48 @@ static bool is_listed_as_lost(const struct site *site, const struct find *find, 
          json_exists(row); row = json_next(row)) {
         if (coin == COIN_AUX ? integer_at(row, "height") == find->aux_height
                              : json_text_equals(json_get(row, "id"), find->share.block_id))
-            return true;
+            return row;
     }
-    return false;
+    return (struct json_value){0};
+}
+
+// The coinbase pays only devices of the pool, and that of a solo device pays only the finder.
+static void check_payment(struct judge *judge, const struct find *find, enum coin coin,
+                          int64_t height)
+{
+    const struct stage *stage = judge->stage;
+    const struct coin_daemon *network = stage->networks[coin];
+    int64_t paid_sats = 0;
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        const struct rig *rig = stage->devices[i].rig;
+        if (!find->device->is_solo || rig == find->device->rig)
+            paid_sats += coin_daemon_paid(
+                network, height, coin == COIN_AUX ? rig_aux_address(rig) : rig_address(rig));
+    }
+    if (paid_sats != coin_daemon_block(network, height).value_sats ||
+        paid_sats < (int64_t)chain_reward(coin_daemon_chain(network), height))
+        judge_fail(judge, "unpaid block", "the %sblock %lld of device %s pays its miners only %lld",
+                   coin_word(coin), (long long)height, find->device->name, (long long)paid_sats);
+}
+
+// True if the network's first block of that height came too late for a race.
+static bool had_no_rival(const struct stage *stage, const struct find *find, enum coin coin)
+{
+    struct header header;
+    header_decode(find->share.task.work.header, &header);
+    if (!find->is_on_tip[coin])
+        return false;
+    const struct chain *chain = coin_daemon_chain(stage->networks[coin]);
+    int64_t height =
+        coin == COIN_AUX ? find->aux_height : chain_find(chain, &header.prev)->height + 1;
+    size_t cursor = 0;
+    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
+        if (entry->height == height &&
+            entry->block.header.time <
+                WORLD_START_S + (find->at_ms + DELAY_RACE + DELAY_LOOK) / SECOND)
+            return false;
+    }
+    return true;
 }
 
 static void check_report(struct judge *judge, const struct site *site, const struct find *find,
@@ -84,6 +126,12 @@ static void check_report(struct judge *judge, const struct site *site, const str
         return;
     const struct block_entry *block = judge_find_block(judge, find, coin);
     bool has_daemon = own->coins[coin].is_current.is_on;
+    if (block != NULL && block->is_active && site == find->device->site) {
+        check_payment(judge, find, coin, block->height);
+        if (coin == COIN_OWN && json_exists(find_lost_row(site, find, coin)))
+            judge_fail(judge, "false loss", "node %s lists block %lld of the chain as lost",
+                       site->name, (long long)block->height);
+    }
     // ledger.md: without a daemon, a node sees nothing of Dogecoin's reorganisations.
     if (block != NULL && (block->is_active || (coin == COIN_AUX && !has_daemon)))
         return;
@@ -93,7 +141,15 @@ static void check_report(struct judge *judge, const struct site *site, const str
     const char *what =
         world_text(judge->stage->world, "%sblock that device %s found at %s", coin_word(coin),
                    find->device->name, story_time(find->at_ms).text);
-    if ((is_finder || is_witness) && !is_listed_as_lost(site, find, coin))
+    struct json_value row = find_lost_row(site, find, coin);
+    bool has_watched = is_witness &&
+                       own->coins[coin].is_current.since_ms < find->at_ms - SETTLED_MS &&
+                       site->changed_ms < find->at_ms - SETTLED_MS;
+    if (has_watched && json_exists(row) && !truth_at(row, "is_fault") &&
+        had_no_rival(judge->stage, find, coin))
+        judge_fail(judge, "excused fault", "node %s sees no fault in the loss of the %s",
+                   site->name, what);
+    if ((is_finder || is_witness) && !json_exists(row))
         judge_fail(judge, is_finder ? "unlisted own block" : "unlisted block",
                    "node %s does not list the lost %s", site->name, what);
     if (is_finder && !was_notified(site, find))
@@ -119,8 +175,7 @@ static void watch_chain(const struct stage *stage, enum coin coin, struct blocks
 {
     bool is_reorganised = memory->tips[coin] != NULL && !memory->tips[coin]->is_active;
     memory->tips[coin] = chain_tip(coin_daemon_chain(stage->networks[coin]));
-    spell_set(&memory->grows[coin],
-              !is_reorganised && stage_find_event(stage, COIN_PAUSES, 0, coin) == NULL,
+    spell_set(&memory->grows[coin], !is_reorganised && !hashing_is_paused(stage, coin),
               stage_now(stage));
 }
 

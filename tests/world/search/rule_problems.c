@@ -1,6 +1,7 @@
 // The owner learns of every lasting loss of work or credit, by a banner and a notification. And
 // each problem that the owner sees has a cause, so a healthy node raises none.
 #include <string.h>
+#include "tests/world/client.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
@@ -14,7 +15,7 @@ enum cause {
     CAUSE_ASTRAY,  // although it has set one
     CAUSE_SILENCE, // a daemon of either coin does not answer
     CAUSE_NO_LOAN, // nor a good loan
-    CAUSE_BLOCK,   // a block that any site has found is not in the chain
+    CAUSE_BLOCK, // a block that any site has found has not reached the chain; an orphan is no cause
     CAUSE_NO_WORK,
     CAUSE_AWAY,    // the devices may be at a fall-back pool
     CAUSE_SPLIT,   // a device cannot take part in it
@@ -33,6 +34,7 @@ static const struct {
 } kinds[] = {
     {"daemon", CAUSE_DAEMON, false},
     {"daemon_behind", CAUSE_ASTRAY, false},
+    {"daemon_fork", CAUSE_ASTRAY, false},
     {"daemon_slow", CAUSE_SILENCE, false},
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
@@ -57,7 +59,7 @@ enum trouble { TROUBLE_DAEMON, TROUBLE_AUX_DAEMON, TROUBLE_DISK, TROUBLE_LOSS, T
 
 struct site_problems {
     struct spell causes[COINS_COUNT][CAUSES_COUNT];
-    struct spell shows_loss;          // in its banner
+    struct spell is_shown[TROUBLES_COUNT];
     size_t messages_count;            // that the judge has read
     bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
     struct spell is_untold[TROUBLES_COUNT];
@@ -152,10 +154,14 @@ static void read_message(struct judge *judge, const struct site *site,
     bool names_source = strstr(text, "daemon") != NULL || strstr(text, "template") != NULL ||
                         strstr(text, "empty block") != NULL;
     check_cause(judge, site, problems, code, text_at(body, "title"));
-    problems->is_notified[TROUBLE_DAEMON] |= names_source;
-    problems->is_notified[TROUBLE_AUX_DAEMON] |= names_source;
+    if (strstr(code, "block_") != NULL) // such a message has no other problem
+        return;
+    for (enum trouble trouble = TROUBLE_DAEMON; trouble <= TROUBLE_AUX_DAEMON; trouble++)
+        problems->is_notified[trouble] |=
+            names_source && spell_is_recent(&problems->is_shown[trouble], DELAY_LOOK);
     problems->is_notified[TROUBLE_DISK] |= strstr(text, "disk is full") != NULL;
-    problems->is_notified[TROUBLE_LOSS] |= reports_loss(code) || problems->shows_loss.is_on;
+    problems->is_notified[TROUBLE_LOSS] |=
+        reports_loss(code) || problems->is_shown[TROUBLE_LOSS].is_on;
 }
 
 static void read_inbox(struct judge *judge, const struct site *site, struct site_problems *problems)
@@ -210,29 +216,58 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
                             : "its daemon is down or behind";
 }
 
+// The banner has only the worst problem; /healthz has all.
+static void read_health(struct judge *judge, const struct site *site,
+                        struct site_problems *problems)
+{
+    const struct stage *stage = judge->stage;
+    bool shown[TROUBLES_COUNT] = {[TROUBLE_LOSS] = reports_loss(judge_banner(judge, site, "code"))};
+    struct answer health = {.status = 0};
+    if (judge_banner(judge, site, "code")[0] != '\0')
+        health = client_get(client_new(site->node, "owner"), "/healthz");
+    for (struct json_value code = json_first(json_get(health.json, "problems")); json_exists(code);
+         code = json_next(code)) {
+        enum coin coin;
+        size_t kind = kind_of(text_at(code, ""), &coin);
+        enum cause cause = kind < KINDS_COUNT ? kinds[kind].cause : CAUSES_COUNT;
+        bool is_of_source =
+            cause == CAUSE_DAEMON || cause == CAUSE_ASTRAY || cause == CAUSE_NO_LOAN;
+        check_cause(judge, site, problems, text_at(code, ""), judge_banner(judge, site, "text"));
+        shown[TROUBLE_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_OWN);
+        shown[TROUBLE_AUX_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_AUX);
+        shown[TROUBLE_DISK] |= cause == CAUSE_DISK;
+    }
+    // A node whose devices hash on a dead tip must not pass for healthy.
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site == site && judge->jobs[i] == JOB_WASTED && health.status == 200)
+            shown[TROUBLE_LOSS] &=
+                judge->sources.sites[site->number].coins[COIN_OWN].is_deceived.is_on;
+    }
+    for (size_t i = 0; i < TROUBLES_COUNT; i++)
+        spell_set(&problems->is_shown[i], shown[i], stage_now(stage));
+}
+
 static void check_site(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
     // While these last, a trouble that comes and goes needs only one message.
     const struct spell *const episodes[TROUBLES_COUNT] = {
         &problems->causes[COIN_OWN][CAUSE_DAEMON], &problems->causes[COIN_AUX][CAUSE_DAEMON],
-        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->shows_loss};
+        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->is_shown[TROUBLE_LOSS]};
     const struct spell *runs = &judge->sources.sites[site->number].runs;
-    const char *code = judge_banner(judge, site, "code"), *text = judge_banner(judge, site, "text");
+    const char *text = judge_banner(judge, site, "text");
     bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
-    spell_set(&problems->shows_loss, reports_loss(code), stage_now(judge->stage));
+    read_health(judge, site, problems);
     read_inbox(judge, site, problems);
-    if (code[0] != '\0')
-        check_cause(judge, site, problems, code, text);
     for (enum trouble trouble = 0; trouble < TROUBLES_COUNT; trouble++) {
         if (spell_has_lasted(runs, NOTICE_MS) && !spell_is_recent(episodes[trouble], NOTICE_MS))
             problems->is_notified[trouble] = false;
         const char *what = serves ? find_trouble(judge, site, problems, trouble) : NULL;
-        bool is_shown = trouble == TROUBLE_LOSS ? reports_loss(code) : code[0] != '\0';
+        bool is_shown = problems->is_shown[trouble].is_on;
         spell_set(&problems->is_untold[trouble],
                   what != NULL && !(is_shown && problems->is_notified[trouble]),
                   stage_now(judge->stage));
         if (spell_has_lasted(&problems->is_untold[trouble], NOTICE_MS))
-            judge_fail(judge, is_shown ? "no notification" : "no banner",
+            judge_fail(judge, is_shown ? "no notification" : "no problem",
                        "node %s does not report that %s. The banner: \"%s\"", site->name, what,
                        text);
     }
@@ -275,7 +310,7 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
             const struct block_entry *block =
                 find->is_block[coin] ? judge_find_block(judge, find, coin) : NULL;
             memory->has_lost_block[coin] |=
-                find->is_block[coin] && (block == NULL || !block->is_active);
+                find->is_block[coin] && (block == NULL || !block->was_connected);
         }
     }
     for (; memory->finds_count < stage->finds_count; memory->finds_count++) {

@@ -76,6 +76,9 @@ static void look(struct judge *judge, void *context)
     struct work_memory *memory = context;
     for (size_t i = 0; i < judge->stage->devices_count; i++) {
         const struct device *device = &judge->stage->devices[i];
+        if (device->refusal != NULL)
+            judge_fail(judge, "refused share", "device %s gets \"%s\" for a valid share",
+                       device->name, device->refusal);
         check_job(judge, device, &memory->debts_ms[i]);
         if (judge->stage->coins == 2 && judge->are_statuses_new)
             check_aux_job(judge, device, &memory->aux_debts_ms[i]);

@@ -92,6 +92,13 @@ static bool has_rival_tip(const struct stage *stage, const struct site *site)
            !hash_equal(stage_tip(daemon), stage_tip(network));
 }
 
+// A borrower refuses such a template, once a good lender has shown it the newer headers.
+static bool is_far_behind(const struct stage *stage, const struct site *site, enum coin coin)
+{
+    return coin == COIN_OWN &&
+           coin_daemon_height(site->daemons[coin]) + 3 <= coin_daemon_height(stage->networks[coin]);
+}
+
 static bool has_new_block(const struct sources *sources, const struct stage *stage,
                           const struct site *site, enum coin coin)
 {
@@ -114,8 +121,11 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         if (!site->settings.borrows || !peer->settings.lends || !are_peers(sources, site, peer) ||
             (!is_trusted && stage->plan->coin == PLAN_LITECOIN))
             continue;
-        bool cheats = stage_find_event(stage, LENDER_CHEATS, peer->number, coin) != NULL;
-        bool is_bad = daemon_deceives(lent) || (cheats && lent->is_current.is_on);
+        const struct plan_event *trick = stage_find_event(stage, LENDER_CHEATS, peer->number, coin);
+        // An empty block takes no value from a template, and headers expose an invented tip.
+        bool cheats = trick != NULL && (is_trusted || trick->way != CHEAT_SPOILS);
+        bool is_hidden = cheats && (coin == COIN_AUX || trick->way != CHEAT_FORKS);
+        bool is_bad = daemon_deceives(lent) || (is_hidden && lent->is_current.is_on);
         // A stranger's transactions come only over a connection that the borrower has dialled.
         bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
         struct lender_bar *bar = &own->bars[peer->number];
@@ -126,7 +136,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         has_good |= !cheats && is_reached && !is_barred &&
                     spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
         has_bad |= is_bad;
-        trusts_bad |= is_bad && (is_trusted || has_rival_tip(stage, peer));
+        trusts_bad |= is_bad && (is_trusted || has_rival_tip(stage, peer)) &&
+                      !is_far_behind(stage, peer, coin);
     }
     bool loan_deceives = trusts_bad || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);

@@ -37,7 +37,8 @@ struct device {
     struct site *site;
     struct rig *rig;
     bool is_solo;
-    int64_t shared_ms; // when the node last accepted a share
+    int64_t shared_ms;   // when the node last accepted a share
+    const char *refusal; // of a valid share for a job that it still has; NULL: none
 };
 
 // A share that a node has accepted for a job of its own.
