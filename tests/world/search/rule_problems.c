@@ -38,6 +38,7 @@ static const struct {
     {"daemon_slow", CAUSE_SILENCE, false},
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
+    {"lender_lost", CAUSE_DAEMON, true},
     {"no_lender", CAUSE_NO_LOAN, false},
     {"block_lost", CAUSE_BLOCK, true},
     {"block_rejected", CAUSE_BLOCK, true},

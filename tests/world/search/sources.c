@@ -109,6 +109,15 @@ static bool has_new_block(const struct sources *sources, const struct stage *sta
     return false;
 }
 
+// A trusted lender that has spoiled a block stays barred until the owner acts.
+static void extend_bar(struct lender_bar *bar, bool is_lasting, int64_t now)
+{
+    if (is_lasting || bar->until_ms == INT64_MAX)
+        bar->until_ms = INT64_MAX;
+    else
+        bar->until_ms = now + DELAY_LENDER_LOST + (DELAY_LENDER_BAR << bar->count++);
+}
+
 static void update_loan(struct sources *sources, const struct stage *stage, const struct site *site,
                         enum coin coin)
 {
@@ -130,7 +139,7 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
         struct lender_bar *bar = &own->bars[peer->number];
         if (is_bad && !own->is_current.is_on && has_new_block(sources, stage, site, coin))
-            bar->until_ms = now + DELAY_LENDER_LOST + (DELAY_LENDER_BAR << bar->count++);
+            extend_bar(bar, cheats && !takes_any(stage, site), now);
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
         has_good |= !cheats && is_reached && !is_barred &&
