@@ -24,6 +24,18 @@ static bool is_label(struct text_span word)
     return false;
 }
 
+// An id may come with the marks of a sentence or a chat, or with an address, as in ID@HOST:PORT.
+static bool read_id(struct text_span word, struct hash256 *id)
+{
+    const char *at = memchr(word.at, '@', word.size);
+    const char *begin = word.at, *end = at != NULL ? at : word.at + word.size;
+    while (begin < end && strchr("<[(`", *begin) != NULL)
+        begin++;
+    while (end > begin && strchr(">])`.", end[-1]) != NULL)
+        end--;
+    return hex_decode(begin, (size_t)(end - begin), id->bytes, sizeof(id->bytes));
+}
+
 static bool add_id(const struct hash256 *id, struct config_list *lenders, struct error *wrong)
 {
     char item[CONFIG_TEXT_SIZE] = "";
@@ -82,7 +94,7 @@ bool config_read_lenders(const char *text, struct config_list *lenders, struct e
         needs_id = is_label(word);
         if (needs_id)
             continue;
-        bool is_id = hex_decode(word.at, word.size, id.bytes, sizeof(id.bytes));
+        bool is_id = read_id(word, &id);
         if (!(is_id ? add_id(&id, lenders, wrong) : add_maker(word, lenders, wrong)))
             return false;
     }
