@@ -130,7 +130,8 @@ async function request(task, body) {
 /** @param {Step[]} some @returns {Promise<{ cards: Record<string, Values> }>} */
 async function requestOf(some) {
     return { cards: Object.fromEntries(await Promise.all(some.map(async ({ kind, form }) =>
-        [kind.name, await (kind.body?.(form.typed(), start) ?? form.typed())]))) };
+        [kind.name,
+         { strangers: '0', ...await (kind.body?.(form.typed(), start) ?? form.typed()) }]))) };
 }
 
 /** @param {Step} step @param {Daemon[]} offered @returns {Daemon | null} */

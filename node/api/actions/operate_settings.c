@@ -206,7 +206,8 @@ static void apply(struct operation *operation, struct sink *answer)
 
 // clang-format off
 #define MODE \
-    {"mode", API_WORD, .words = "save test", .meaning = "`test` only tests; `save` tests first."}
+    {"mode", API_WORD, .words = "save test", .meaning = "`test` only tests; `save` tests first."}, \
+    SWITCH("strangers", "0 refuses a change that begins borrowing from untrusted lenders.")
 #define TEXT(name, sentence) {name, API_TEXT, .max = SETTINGS_TEXT_MAX, .meaning = (sentence)}
 #define LOGIN \
     TEXT("url", "URL of the daemon's RPC port."), TEXT("user", "RPC user."), \
@@ -237,7 +238,7 @@ static const struct api_parameter daemon_parameters[] = {
 static const struct api_parameter templates_parameters[] = {
     MODE, SWITCH("borrow", "Value of borrow-templates."),
     TEXT("lenders",
-         "Values of lender. On Litecoin, borrowing needs one unless the pool is private."),
+         "Values of lender. Without one, a public Litecoin node borrows from strangers."),
     SWITCH("lend", "Value of lend-templates.")};
 static const struct api_parameter pool_parameters[] = {
     MODE,

@@ -24,11 +24,19 @@ static bool borrows_from_strangers(const struct config *config, const struct poo
     return config->borrow_templates && settings_needs_lender(pool) && !has_trust(config);
 }
 
+// The pages always ask for this. A program that was written for an earlier release does not, and
+// gets the standing warning instead.
+static bool forbids_strangers(struct settings_change *change)
+{
+    return settings_member_switch(change, "strangers") == CONFIG_OFF;
+}
+
 // A node that borrows from strangers already, as earlier releases did, keeps all its cards.
 bool settings_loans_check(struct settings_change *change)
 {
     const struct pool *earlier = change->left.chain != NULL ? &change->left : &change->pool;
-    if (change->is_first_start || !borrows_from_strangers(&change->fresh, &change->pool) ||
+    if (change->is_first_start || !forbids_strangers(change) ||
+        !borrows_from_strangers(&change->fresh, &change->pool) ||
         borrows_from_strangers(&change->before, earlier))
         return true;
     return settings_refuse(change, 400, change->cards[0] == &settings_templates ? "lenders" : NULL,
@@ -79,8 +87,8 @@ static bool settle_first_start(struct settings_change *change)
 {
     bool has_lender = settings_holder(change, "lender")->lender.count > 0 ||
                       settings_holder(change, "secret")->secret[0] != '\0';
-    if (change->problems_count > 0 || !change->setup.borrow_templates || has_lender ||
-        !settings_needs_lender(&change->pool))
+    if (change->problems_count > 0 || !forbids_strangers(change) ||
+        !change->setup.borrow_templates || has_lender || !settings_needs_lender(&change->pool))
         return true;
     if (settings_holder(change, "daemon")->daemon.urls.count > 0 ||
         settings_holder(change, "upstream-url")->upstream_url.count > 0)

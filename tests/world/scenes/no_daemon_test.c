@@ -251,17 +251,19 @@ static void assert_refused(const struct owner *owner, const char *path, const ch
     assert_contains(answer.text, "upstream-url");
 }
 
-WORLD_TEST(settings_never_begin_to_borrow_the_transactions_of_strangers)
+WORLD_TEST(pages_never_begin_to_borrow_the_transactions_of_strangers)
 {
     struct owner owner = join(scene_prepare_merged(world));
-    assert_refused(&owner, "settings/daemon", "{'mode':'save','place':'none'}");
-    assert_refused(&owner, "settings/aux-daemon", "{'mode':'save','place':'none'}");
-    assert_refused(&owner, "settings/templates", "{'mode':'save','borrow':'1'}");
+    assert_refused(&owner, "settings/daemon", "{'mode':'save','strangers':'0','place':'none'}");
+    assert_refused(&owner, "settings/aux-daemon", "{'mode':'save','strangers':'0','place':'none'}");
+    assert_refused(&owner, "settings/templates", "{'mode':'save','strangers':'0','borrow':'1'}");
     assert_true(has(&owner, "borrowing.state", "off"));
     lend(&owner);
     assert_contains(save(&owner, owner.admin, "templates", "'borrow':'1'"), "a trusted lender");
-    assert_refused(&owner, "settings/templates", "{'mode':'save','lenders':''}");
+    assert_refused(&owner, "settings/templates", "{'mode':'save','strangers':'0','lenders':''}");
     save(&owner, owner.admin, "templates", "'borrow':'0','lenders':''");
+    // The request of a program that was written for an earlier release
+    assert_contains(save(&owner, owner.admin, "templates", "'borrow':'1'"), "from strangers");
 }
 
 WORLD_TEST(borrower_starts_without_an_error_unless_its_configured_daemon_fails)
