@@ -167,6 +167,7 @@ static void lowest_difficulty_of_testnet4_proves_no_fault(void **state)
     struct test *test = *state;
     static struct chain_params chain;
     chain = *test->pool.chain;
+    chain.bits_limit = BITS;
     test->pool.chain = &chain;
     assert_int_equal(hand_over_late(test, 10, chain.bits_limit), LOSS_STALE);
     chain.bits_rule = BITS_RETARGET_TESTNET4;
