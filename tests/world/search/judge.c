@@ -23,20 +23,25 @@ struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict
     return judge;
 }
 
-static bool has_pool_work(const struct judge *judge, size_t site)
+// A bit for each condition whose end can send the site's devices to a fall-back pool.
+static unsigned supports_of(const struct judge *judge, size_t site)
 {
     const struct site_sources *own = &judge->sources.sites[site];
-    return own->has_work.is_on && (own->has_peer.is_on || judge->stage->plan->pool != PLAN_PUBLIC);
+    unsigned bits = own->has_peer.is_on && judge->stage->plan->pool == PLAN_PUBLIC;
+    for (const struct coin_sources *coin = own->coins; coin < own->coins + COINS_COUNT; coin++)
+        bits =
+            bits << 1 | (coin->is_current.is_on || coin->has_loan.is_on || coin->is_deceived.is_on);
+    return bits << 1 | own->has_work.is_on;
 }
 
 void judge_note_event(struct judge *judge)
 {
-    bool had_work[PLAN_SITES_MAX];
+    unsigned supports[PLAN_SITES_MAX];
     for (size_t i = 0; i < PLAN_SITES_MAX; i++)
-        had_work[i] = has_pool_work(judge, i);
+        supports[i] = supports_of(judge, i);
     sources_update(&judge->sources, judge->stage, judge->statuses);
     for (size_t i = 0; i < PLAN_SITES_MAX; i++) {
-        judge->outages[i] += had_work[i] && !has_pool_work(judge, i);
+        judge->outages[i] += (supports[i] & ~supports_of(judge, i)) != 0;
         if (!judge->sources.sites[i].runs.is_on)
             judge->statuses[i] = (struct json_value){0};
     }
@@ -101,10 +106,10 @@ int64_t judge_return_ms(const struct judge *judge, const struct site *site)
     return site->settings.back_s * SECOND << (outages < DOUBLINGS_MAX ? outages : DOUBLINGS_MAX);
 }
 
-const struct block_entry *judge_find_block(const struct judge *judge, const struct find *find,
-                                           enum coin coin)
+const struct block_entry *judge_find_block(const struct coin_daemon *daemon,
+                                           const struct find *find, enum coin coin)
 {
-    const struct chain *chain = coin_daemon_chain(judge->stage->networks[coin]);
+    const struct chain *chain = coin_daemon_chain(daemon);
     struct hash256 id, parent;
     assert_true(hash_from_display(&id, find->share.block_id));
     if (coin == COIN_OWN)

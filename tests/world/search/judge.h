@@ -26,7 +26,7 @@ struct judge {
     struct json_value statuses[PLAN_SITES_MAX]; // absent while the node is off
     bool are_statuses_new;                      // they were read for this look
     enum judge_job jobs[STAGE_DEVICES_MAX];
-    // How often the site has lost its own work.
+    // How often the site may have lost its own work.
     unsigned outages[PLAN_SITES_MAX];
     struct judge_verdict *verdict;
     uint64_t looks;
@@ -57,9 +57,9 @@ __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const
 const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
-// The block of this coin that the find has made, in any branch of the network; NULL if there is
+// The block of this coin that the find has made, in any branch of the daemon; NULL if there is
 // none.
-const struct block_entry *judge_find_block(const struct judge *judge, const struct find *find,
-                                           enum coin coin);
+const struct block_entry *judge_find_block(const struct coin_daemon *daemon,
+                                           const struct find *find, enum coin coin);
 
 #endif

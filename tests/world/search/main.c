@@ -24,7 +24,7 @@ static const struct option options[] = {
     {"last-seed", OPTION_COUNT, offsetof(struct wishes, last_seed), 0, UINT32_MAX, "0", NULL, "N",
      "Run all seeds up to this one, and print a line for each."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
-     "Seeds that run at once; 0: one more than there are cores."},
+     "Seeds that run at once; 0: one for each core."},
     {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
      "Shorten the story of each seed that fails, and print it."},
     {"cuts", OPTION_TEXT, offsetof(struct wishes, cuts), 0, 0, "0", NULL, "HEX",
@@ -54,21 +54,24 @@ static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
     story_print(&plan);
 }
 
-// Reports in the order of the seeds, and returns how many have failed.
+// Reports each seed as it ends, and returns how many have failed.
 static uint64_t run(const struct wishes *wishes)
 {
     struct trial trials[JOBS_MAX];
+    size_t count = 0;
     uint64_t cuts = strtoull(wishes->cuts, NULL, 16), failed = 0, next = wishes->seed;
-    for (uint64_t seed = wishes->seed; seed <= wishes->last_seed; seed++) {
-        for (; next <= wishes->last_seed && next < seed + wishes->jobs; next++) {
+    while (next <= wishes->last_seed || count > 0) {
+        for (; next <= wishes->last_seed && count < wishes->jobs; next++) {
             const struct plan plan = shrink_apply(next, cuts);
             if (wishes->seed == wishes->last_seed && !wishes->shrinks)
                 story_print(&plan);
-            trials[next % JOBS_MAX] = trial_begin(&plan);
+            trials[count++] = trial_begin(&plan);
         }
-        const struct judge_verdict verdict = trial_end(&trials[seed % JOBS_MAX]);
+        struct trial *ended = &trials[trial_await_any(trials, count)];
+        const struct judge_verdict verdict = trial_end(ended);
         failed += !judge_holds(&verdict);
-        report(wishes, seed, cuts, verdict);
+        report(wishes, ended->seed, cuts, verdict);
+        *ended = trials[--count];
     }
     return failed;
 }
@@ -82,7 +85,7 @@ int main(int argc, char **argv)
         return options_end(&option_set, result, error.text);
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
-        wishes.jobs = cores < JOBS_MAX ? cores + 1 : JOBS_MAX;
+        wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;
     if (wishes.last_seed < wishes.seed)
         wishes.last_seed = wishes.seed;
     world_clean_environment();

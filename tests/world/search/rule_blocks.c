@@ -45,7 +45,7 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
     bool is_sure = spell_has_lasted(&own->is_current, SETTLED_MS) ||
                    (spell_has_lasted(&own->is_good, SETTLED_MS) && are_lenders_steady(judge, coin));
     if (find->is_block[coin] && find->is_on_tip[coin] && is_sure &&
-        judge_find_block(judge, find, coin) == NULL)
+        judge_find_block(judge->stage->networks[coin], find, coin) == NULL)
         judge_fail(judge, "spoiled block",
                    "the %sblock %s of device %s is lost, although its node has a good source",
                    coin_word(coin), find->share.block_id, find->device->name);
@@ -118,13 +118,22 @@ static bool had_no_rival(const struct stage *stage, const struct find *find, enu
     return true;
 }
 
+static bool has_reached_a_daemon(const struct stage *stage, const struct find *find, enum coin coin)
+{
+    for (size_t i = 0; i < stage->sites_count; i++) {
+        if (judge_find_block(stage->sites[i].daemons[coin], find, coin) != NULL)
+            return true;
+    }
+    return false;
+}
+
 static void check_report(struct judge *judge, const struct site *site, const struct find *find,
                          enum coin coin)
 {
     const struct site_sources *own = &judge->sources.sites[site->number];
     if (!find->is_block[coin] || site->forgot_ms >= find->at_ms)
         return;
-    const struct block_entry *block = judge_find_block(judge, find, coin);
+    const struct block_entry *block = judge_find_block(judge->stage->networks[coin], find, coin);
     bool has_daemon = own->coins[coin].is_current.is_on;
     if (block != NULL && block->is_active && site == find->device->site) {
         check_payment(judge, find, coin, block->height);
@@ -133,7 +142,8 @@ static void check_report(struct judge *judge, const struct site *site, const str
                        site->name, (long long)block->height);
     }
     // ledger.md: without a daemon, a node sees nothing of Dogecoin's reorganisations.
-    if (block != NULL && (block->is_active || (coin == COIN_AUX && !has_daemon)))
+    if ((block != NULL && block->is_active) ||
+        (coin == COIN_AUX && !has_daemon && has_reached_a_daemon(judge->stage, find, coin)))
         return;
     bool is_finder = site == find->device->site;
     bool is_witness = has_daemon && find->is_for_pool && find->is_on_tip[COIN_OWN] &&

@@ -309,7 +309,7 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
     for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
         for (enum coin coin = 0; coin < stage->coins; coin++) {
             const struct block_entry *block =
-                find->is_block[coin] ? judge_find_block(judge, find, coin) : NULL;
+                find->is_block[coin] ? judge_find_block(stage->networks[coin], find, coin) : NULL;
             memory->has_lost_block[coin] |=
                 find->is_block[coin] && (block == NULL || !block->was_connected);
         }

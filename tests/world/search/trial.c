@@ -38,7 +38,7 @@ static void play(struct world *world, const struct plan *plan, struct judge_verd
 
 struct trial trial_begin(const struct plan *plan)
 {
-    struct trial trial = {.folder = test_folder_new_in_memory()};
+    struct trial trial = {.seed = plan->seed, .folder = test_folder_new_in_memory()};
     trial.verdict = mmap(NULL, sizeof(*trial.verdict), PROT_READ | PROT_WRITE,
                          MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     assert_true(trial.verdict != MAP_FAILED);
@@ -52,6 +52,16 @@ struct trial trial_begin(const struct plan *plan)
     play(world, plan, trial.verdict);
     world_free(world);
     exit(EXIT_SUCCESS);
+}
+
+size_t trial_await_any(const struct trial *trials, size_t count)
+{
+    siginfo_t ended;
+    assert_int_equal(waitid(P_ALL, 0, &ended, WEXITED | WNOWAIT), 0);
+    size_t i = 0;
+    while (i + 1 < count && trials[i].process != ended.si_pid)
+        i++;
+    return i;
 }
 
 struct judge_verdict trial_end(const struct trial *trial)
