@@ -304,6 +304,10 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
         signs |= SIGN_GIVEN_UP;
     if (watch->trail.count == 0 || !(is_own || has_daemon))
         return signs;
+    // The block was the tip itself, so its rival became known with a later one.
+    const struct trail_tip *next = tip_trail_find(&watch->trail, block->height + 1);
+    if (place == PLACE_REPLACED && next != NULL && hash_equal(&reached->id, &block->id))
+        reached = next;
     return signs |
            (reached == NULL ? observe_wait(pass, block) : observe_rival(pass, block, reached));
 }

@@ -420,17 +420,24 @@ WORLD_TEST(headers_overrule_the_last_answer_of_a_syncing_daemon)
     assert_int_equal(alarms(find_before_sync(world_begin_again(world), 6 * MINUTE, "stale")), 1);
 }
 
+// Replaces scene->rig with the miner of the new node.
+static struct member join_for_empty_blocks(struct scene *scene)
+{
+    loans_set_lending(scene->node, true);
+    struct member home = with_hook(loans_add_newcomer(scene, "home", scene->node), "hook");
+    scene->rig = loans_start(scene, home.node, "ben");
+    world_advance(scene->world, MINUTE);
+    assert_string_equal(text_at(shoal_ask(home.node, "status"), "borrowing.source"), "empty");
+    return home;
+}
+
 WORLD_TEST(empty_block_that_no_peer_received_is_lost)
 {
     struct scene scene = scene_begin(world);
-    loans_set_lending(scene.node, true);
-    struct member home = with_hook(loans_add_newcomer(&scene, "home", scene.node), "hook");
-    struct rig *rig = loans_start(&scene, home.node, "ben");
-    world_advance(world, MINUTE);
-    assert_string_equal(text_at(shoal_ask(home.node, "status"), "borrowing.source"), "empty");
-    const struct rig_share block = rig_find(rig, SHARE_BLOCK);
+    struct member home = join_for_empty_blocks(&scene);
+    const struct rig_share block = rig_find(scene.rig, SHARE_BLOCK);
     shoal_kill(scene.node);
-    assert_string_equal(rig_send(rig, &block), "accepted");
+    assert_string_equal(rig_send(scene.rig, &block), "accepted");
     world_until(world, alarms(home) == 1, 3 * MINUTE);
     assert_int_equal(notified(home, "lost_block"), 0); // it may still arrive
     coin_daemon_mine(scene.daemon, 2);
@@ -440,6 +447,19 @@ WORLD_TEST(empty_block_that_no_peer_received_is_lost)
     assert_loss(home, COIN_OWN, "undelivered");
     assert_string_equal(text_at(lost_of(home, COIN_OWN), "0.id"), block.block_id);
     assert_int_equal(alarms(home), 1);
+}
+
+WORLD_TEST(empty_block_that_is_replaced_at_once_has_lost_a_race)
+{
+    struct scene scene = scene_begin(world);
+    struct member home = join_for_empty_blocks(&scene);
+    const struct rig_share block = rig_find(scene.rig, SHARE_BLOCK);
+    rig_send(scene.rig, &block);
+    assert_string_equal(coin_daemon_tip(scene.daemon).id, block.block_id);
+    coin_daemon_reorganise(scene.daemon, 1);
+    world_advance(world, 3 * MINUTE);
+    assert_loss(home, COIN_OWN, "race");
+    assert_calm(home);
 }
 
 WORLD_TEST(block_that_arrives_after_all_ends_its_problem)
