@@ -197,6 +197,8 @@ void network_trust(struct network *network, const struct loan_trust *trust);
 // Offers an empty block to all present and later peers, until it is withdrawn.
 void network_offer_block(struct network *network, const struct loan_offer *offer);
 void network_withdraw_block(struct network *network, const struct hash256 *id);
+// Asks some peers for newer headers of the coin. Neither side needs to borrow or lend.
+void network_poll_headers(struct network *network);
 // Begins or ends the borrowing of a coin.
 void network_borrow(struct network *network, enum coin coin, bool is_wanted);
 // Sends a found block to the lender of its template, until that answers.

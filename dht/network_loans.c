@@ -129,6 +129,12 @@ void network_withdraw_block(struct network *network, const struct hash256 *id)
     peer_borrower_withdraw(network->borrower, id);
 }
 
+void network_poll_headers(struct network *network)
+{
+    peer_borrower_poll_headers(network->borrower);
+    network->is_deadline_old = true;
+}
+
 void network_borrow(struct network *network, enum coin coin, bool is_wanted)
 {
     peer_borrower_want(network->borrower, coin, is_wanted);

@@ -513,6 +513,7 @@ void peer_borrower_step(struct peer_borrower *borrower, struct now now)
         if (borrower->coins[coin].standings != NULL)
             step_coin(borrower, &borrower->coins[coin], now);
     }
+    peer_borrower_send_polls(borrower);
 }
 
 // A template may still be on its way after the end of its loan, so an unrequested one is no fault.
@@ -544,8 +545,10 @@ void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
         peer_borrower_find_loan(borrower, is_template ? message->coin : COIN_OWN, peer);
     if (loan != NULL && is_template)
         receive_template(borrower, loan, &message->block_template, now);
-    else if (loan != NULL)
+    else if (loan != NULL && loan->fetch.requested > 0)
         peer_borrower_receive_headers(borrower, loan, &message->items, now);
+    else if (!is_template)
+        peer_borrower_receive_polled(borrower, peer, &message->items, now);
 }
 
 void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust)

@@ -50,13 +50,14 @@ struct peer_borrower *peer_borrower_new(const struct env *env,
 void peer_borrower_free(struct peer_borrower *borrower);
 
 // The functions up to peer_borrower_has_news only record what the next peer_borrower_step does, so
-// handlers may call them. The first six are those of network.h.
+// handlers may call them. The first seven are those of network.h.
 void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust);
 void peer_borrower_offer(struct peer_borrower *borrower, const struct loan_offer *offer);
 void peer_borrower_withdraw(struct peer_borrower *borrower, const struct hash256 *id);
 void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_wanted);
 void peer_borrower_hand_over(struct peer_borrower *borrower, const struct loan_block *block);
 void peer_borrower_leave(struct peer_borrower *borrower, enum coin coin, const struct node_id *id);
+void peer_borrower_poll_headers(struct peer_borrower *borrower);
 void peer_borrower_peer_opened(struct peer_borrower *borrower);
 void peer_borrower_peer_closed(struct peer_borrower *borrower, uint32_t peer);
 bool peer_borrower_has_news(const struct peer_borrower *borrower);

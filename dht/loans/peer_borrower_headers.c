@@ -5,12 +5,16 @@
 // new headers, one loan changes to large requests, whose hashes are computed beside the loop. The
 // candidates wait meanwhile, as they would bring the same headers. A scout may stall on purpose for
 // as long as it likes, so no loan waits for one.
+//
+// A *poll* asks some peers, in turn, for the next few headers of their best chain. It needs no
+// loan.
 #include "dht/loans/peer_borrower_state.h"
 #include "node/coin/pow/sha256.h"
 
 #define HEADERS_FEW   32   // the share-chain hashes this many at once
 #define USELESS_MS    1000 // after an answer that brought nothing new
 #define READY_POLL_MS 10
+#define POLLED_PEERS  8
 
 void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *loan)
 {
@@ -28,28 +32,34 @@ static bool must_wait(const struct peer_borrower *borrower, const struct loan *l
     return bulk->loan != NULL && !bulk->loan->is_scout && loan != borrower->coins[COIN_OWN].present;
 }
 
-void peer_borrower_request_headers(struct peer_borrower *borrower, struct loan *loan,
-                                   struct now now)
+// wanted: zeros for the peer's best chain.
+static void send_request(const struct peer_borrower *borrower, uint32_t peer,
+                         const struct header_fetch *fetch, const struct hash256 *wanted)
 {
     const struct network_chain *chain = borrower->config.chain;
-    const struct bulk_headers *bulk = &borrower->bulk;
-    struct header_fetch *fetch = &loan->fetch;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
-    if (must_wait(borrower, loan) || !mono_is_due(fetch->again_at, now))
-        return;
-    if (loan->is_scout && fetch->requested > 0) // its last request has timed out
-        peer_borrower_end_bulk(borrower, loan);
     size_t count = chain->header_locator(chain->context, ids);
     if (!hash_is_zero(&fetch->last)) // it may be on a branch that the locator leaves out
         ids[0] = fetch->last;
-    fetch->requested = bulk->loan == loan ? CHAIN_HEADERS_MAX : HEADERS_FEW;
-    fetch->again_at = mono_after(now.mono, LOAN_SILENT_MS);
     const struct peer_message request = {.type = PEER_GET_HEADERS,
                                          .request = PEER_BORROWER_REQUEST,
                                          .max = (uint32_t)fetch->requested,
                                          .ids = {ids[0].bytes, count * sizeof ids[0]},
-                                         .wanted = loan->check.prev};
-    peer_borrower_send(borrower, loan->peer.number, &request);
+                                         .wanted = *wanted};
+    peer_borrower_send(borrower, peer, &request);
+}
+
+void peer_borrower_request_headers(struct peer_borrower *borrower, struct loan *loan,
+                                   struct now now)
+{
+    struct header_fetch *fetch = &loan->fetch;
+    if (must_wait(borrower, loan) || !mono_is_due(fetch->again_at, now))
+        return;
+    if (loan->is_scout && fetch->requested > 0) // its last request has timed out
+        peer_borrower_end_bulk(borrower, loan);
+    fetch->requested = borrower->bulk.loan == loan ? CHAIN_HEADERS_MAX : HEADERS_FEW;
+    fetch->again_at = mono_after(now.mono, LOAN_SILENT_MS);
+    send_request(borrower, loan->peer.number, fetch, &loan->check.prev);
 }
 
 // Returns whether the last header is new to the share-chain, and was accepted. *last is its id.
@@ -96,7 +106,7 @@ void peer_borrower_receive_headers(struct peer_borrower *borrower, struct loan *
     struct bulk_headers *bulk = &borrower->bulk;
     bool is_bulk = bulk->loan == loan;
     // The answer may be that to a request which has timed out.
-    if (loan->fetch.requested == 0 || headers->size > loan->fetch.requested * CHAIN_HEADER_SIZE ||
+    if (headers->size > loan->fetch.requested * CHAIN_HEADER_SIZE ||
         (is_bulk && bulk->held.size > 0))
         return;
     if (!is_bulk || chain->hash_ahead == NULL || headers->size == 0) {
@@ -123,4 +133,32 @@ void peer_borrower_add_held_headers(struct peer_borrower *borrower, struct now n
     }
     use_answer(borrower, bulk->loan, &(struct bytes_view){bulk->held.data, bulk->held.size}, now);
     buffer_clear(&bulk->held);
+}
+
+void peer_borrower_poll_headers(struct peer_borrower *borrower)
+{
+    borrower->wants_poll = true;
+    borrower->has_news = true;
+}
+
+// A peer that owes headers for a template is left out, because both answers have the same number.
+void peer_borrower_send_polls(struct peer_borrower *borrower)
+{
+    for (size_t i = 0; borrower->wants_poll && i < POLLED_PEERS && i < borrower->peers_count; i++) {
+        uint32_t peer = borrower->peers[borrower->polled_count++ % borrower->peers_count].number;
+        const struct loan *loan = peer_borrower_find_loan(borrower, COIN_OWN, peer);
+        if (loan == NULL || loan->fetch.requested == 0)
+            send_request(borrower, peer, &(struct header_fetch){.requested = HEADERS_FEW},
+                         &(struct hash256){{0}});
+    }
+    borrower->wants_poll = false;
+}
+
+// The network passes on no more answers than there were requests.
+void peer_borrower_receive_polled(const struct peer_borrower *borrower, uint32_t peer,
+                                  const struct bytes_view *headers, struct now now)
+{
+    struct hash256 last;
+    if (headers->size / CHAIN_HEADER_SIZE <= HEADERS_FEW)
+        (void)add(borrower, peer, headers, &last, now);
 }

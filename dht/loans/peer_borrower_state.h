@@ -90,6 +90,8 @@ struct peer_borrower {
     struct peer_borrower_config config;
     uint32_t last_request;
     struct bulk_headers bulk;
+    bool wants_poll;
+    size_t polled_count; // peers that polls have asked so far
     struct coin_loans coins[COINS_COUNT];
     struct loan_trust trust;
     struct mono_time seek_at; // of the next dials to named lenders
@@ -159,6 +161,9 @@ void peer_borrower_request_headers(struct peer_borrower *borrower, struct loan *
                                    struct now now);
 void peer_borrower_receive_headers(struct peer_borrower *borrower, struct loan *loan,
                                    const struct bytes_view *headers, struct now now);
+void peer_borrower_send_polls(struct peer_borrower *borrower);
+void peer_borrower_receive_polled(const struct peer_borrower *borrower, uint32_t peer,
+                                  const struct bytes_view *headers, struct now now);
 void peer_borrower_add_held_headers(struct peer_borrower *borrower, struct now now);
 // The loan needs no more headers, or ends.
 void peer_borrower_end_bulk(struct peer_borrower *borrower, const struct loan *loan);

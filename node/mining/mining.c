@@ -276,6 +276,15 @@ static void follow_plan(struct mining *mining, struct now now)
         work_make(work);
 }
 
+static void note_daemon_tip(struct mining *mining, struct now now)
+{
+    const struct block_template *own = mining->coins[COIN_OWN].sources.own;
+    if (own == NULL)
+        return;
+    bool is_of_pool = ledger_find(mining->books->ledger, COIN_OWN, &own->prev) != NULL;
+    swarm_note_daemon_tip(mining->swarm, &own->prev, is_of_pool, now);
+}
+
 void mining_turn_ended(struct mining *mining, struct now now)
 {
     commit_shares(mining, now);
@@ -294,6 +303,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
             coin == COIN_AUX ? mining->merged.block_template : mining->work.block_template, now);
         daemons_turn_ended(&mining->coins[coin].daemons, now);
     }
+    note_daemon_tip(mining, now);
     swarm_turn_ended(mining->swarm, now);
     stopwatch_turn_ended(&mining->stopwatch, net_loop_idle_ns(mining->core->loop));
 }
