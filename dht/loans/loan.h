@@ -23,6 +23,7 @@
 #define LOAN_BLOCK_MAX     PEER_HAND_OVER_MAX // bytes of a found block without its transactions
 #define LOAN_BORROWERS_MAX 96                 // of one lender, for each coin: all its peers
 #define LOAN_NAMED_MAX     8                  // lenders that the owner names
+#define LOAN_BARRED_MAX    8                  // lasting bars of one coin
 #define LOAN_RENEW_MS      20000              // between two requests of a borrower
 #define LOAN_EXPIRY_MS     60000              // a loan ends this long after its last request
 #define LOAN_SILENT_MS     10000              // a lender has this long to answer a request
@@ -47,6 +48,9 @@ struct loan_trust {
     struct node_id named[LOAN_NAMED_MAX]; // trusted, and dialled when a lender is needed
     size_t named_count;
     enum loan_strangers strangers[COINS_COUNT];
+    // These may not lend. When one leaves the list, its faults are forgotten.
+    struct node_id barred[COINS_COUNT][LOAN_BARRED_MAX];
+    size_t barred_count[COINS_COUNT];
 };
 
 static inline bool loan_trust_names(const struct loan_trust *trust, const struct hash256 *id)

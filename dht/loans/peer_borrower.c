@@ -108,8 +108,20 @@ static bool needs_outbound(const struct loan_trust *trust, enum coin coin)
     return !trust->trusts_all && trust->strangers[coin] == LOAN_STRANGERS_LEND;
 }
 
+static bool has_lasting_bar(const struct loan_trust *trust, enum coin coin,
+                            const struct node_id *id)
+{
+    for (size_t i = 0; i < trust->barred_count[coin]; i++) {
+        if (hash_equal(&trust->barred[coin][i].hash, &id->hash))
+            return true;
+    }
+    return false;
+}
+
 static bool is_allowed(const struct loan_trust *trust, enum coin coin, const struct loan_peer *peer)
 {
+    if (has_lasting_bar(trust, coin, &peer->lender.id))
+        return false;
     return trust->trusts_all || loan_trust_names(trust, &peer->lender.id.hash) ||
            (needs_outbound(trust, coin) && peer->is_outbound);
 }
@@ -553,6 +565,14 @@ void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
 
 void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust)
 {
+    for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
+        for (size_t i = 0; i < borrower->trust.barred_count[coin]; i++) {
+            const struct node_id *id = &borrower->trust.barred[coin][i];
+            struct standing *standing = find_standing(&borrower->coins[coin], id);
+            if (standing != NULL && !has_lasting_bar(trust, coin, id))
+                *standing = (struct standing){.lender = standing->lender};
+        }
+    }
     borrower->trust = *trust;
 }
 

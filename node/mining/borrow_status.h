@@ -35,12 +35,14 @@ struct borrow_status {
     struct hash256 lender; // its node id; zeros, like the next, with BORROW_EMPTY_BLOCKS
     struct endpoint lender_endpoint;
     struct mono_time template_at; // arrival of the newest template
+    struct mono_time empty_since; // with BORROW_EMPTY_BLOCKS
     // While BORROW_SEEKING, and with BORROW_EMPTY_BLOCKS:
     enum borrow_lack lack;
     // The last lender that has spoiled a block or sent an invalid template:
     struct mono_time barred_until; // in the past if it may lend again, or if there is none
     struct hash256 barred;         // its node id
     bool has_spoiled_block;        // else it has sent an invalid template
+    bool is_bar_lasting;           // see borrower_bars.h; barred_until may then be MONO_NEVER
     // Since the start:
     uint64_t lenders_left; // for a fault
     uint64_t blocks_handed_over;

@@ -91,6 +91,8 @@ static void read_trust(struct node_borrower *borrower)
             trust->named_count > 0 ? LOAN_STRANGERS_UNUSED : LOAN_STRANGERS_LEND;
     if (chain_allows_empty_blocks(core->pool->chain))
         trust->strangers[COIN_OWN] = LOAN_STRANGERS_SCOUT;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        borrower_bars_review(&borrower->coins[coin].handed.bars, trust, now_of(borrower));
     swarm_trust(borrower->swarm, trust);
 }
 
@@ -226,6 +228,11 @@ static void take(struct node_borrower *borrower, struct coin_borrowing *of,
 {
     struct borrow_status *status = of->parts.status;
     struct now now = now_of(borrower);
+    const struct block_template *last = newest_of(of);
+    if (last != NULL && hash_equal(&last->lender, &next->lender) && next->time > last->time)
+        borrower_handed_note_renewal(&of->handed, next, now);
+    if (!mines_empty_blocks(of))
+        status->empty_since = now.mono;
     block_template_release(of->next);
     of->next = next;
     next->loans_lost = of->loans_lost;
@@ -400,7 +407,8 @@ void borrower_hand_over(struct node_borrower *borrower, const struct borrowed_bl
                   (struct handed_over){.id = block->id,
                                        .height = lent->height,
                                        .lender = sent.lender,
-                                       .is_excused = !is_unbroken},
+                                       .is_excused = !is_unbroken,
+                                       .is_on_newest = lent == newest_of(of)},
                   now_of(borrower));
     swarm_hand_over(borrower->swarm, &sent);
 }
@@ -408,7 +416,8 @@ void borrower_hand_over(struct node_borrower *borrower, const struct borrowed_bl
 static void on_receipt(void *context, const struct loan_block *block, enum loan_receipt receipt)
 {
     struct node_borrower *borrower = context;
-    borrower_handed_note_receipt(&borrower->coins[block->coin].handed, &block->id, receipt);
+    borrower_handed_note_receipt(&borrower->coins[block->coin].handed, &block->id, receipt,
+                                 now_of(borrower));
 }
 
 // Continues with the finds of earlier processes that no daemon has judged.
@@ -452,6 +461,7 @@ static void update_status(const struct node_borrower *borrower, const struct coi
     status->barred_until = stats.barred_until;
     status->barred = stats.barred.id.hash;
     status->has_spoiled_block = stats.barred_for == LOAN_END_UNDELIVERED;
+    borrower_bars_report(&of->handed.bars, status, now_of(borrower));
 }
 
 // The network causes a turn each second while a coin is borrowed.
@@ -471,6 +481,11 @@ static void look(struct node_borrower *borrower, struct now now)
         resume_blocks(borrower, &borrower->coins[coin], now);
         update_status(borrower, &borrower->coins[coin]);
     }
+}
+
+void borrower_configure(struct node_borrower *borrower)
+{
+    borrower->look_at = now_of(borrower).mono;
 }
 
 void borrower_turn_ended(struct node_borrower *borrower, struct now now)
@@ -523,7 +538,9 @@ void borrower_connect(struct node_borrower *borrower, struct swarm *swarm)
     borrower->swarm = swarm;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_borrowing *of = &borrower->coins[coin];
-        of->handed = (struct borrower_handed){.blocks = of->parts.blocks, .swarm = swarm};
+        of->handed = (struct borrower_handed){.blocks = of->parts.blocks,
+                                              .swarm = swarm,
+                                              .bars = {.blocks = of->parts.blocks, .swarm = swarm}};
     }
     borrower->offers =
         (struct borrower_offers){.blocks = borrower->coins[COIN_OWN].parts.blocks, .swarm = swarm};

@@ -68,6 +68,8 @@ struct borrowed_block {
 // fate. The caller adds it to the ledger in the same turn, with the bytes of an empty block.
 void borrower_hand_over(struct node_borrower *borrower, const struct borrowed_block *block);
 
+// Call after a change of the configuration, which may end a bar however soon it is undone.
+void borrower_configure(struct node_borrower *borrower);
 // Call at the end of each turn of the loop, before work is made.
 void borrower_turn_ended(struct node_borrower *borrower, struct now now);
 

@@ -3,6 +3,7 @@
 
 #define RACE_MS     15000 // after it, a delivered block has reached all daemons
 #define DELIVERY_MS 45000
+#define SUBMIT_MS   10000 // after it, a working daemon has judged the block
 
 static struct handed_over *item_at(struct borrower_handed *handed, size_t i)
 {
@@ -12,6 +13,7 @@ static struct handed_over *item_at(struct borrower_handed *handed, size_t i)
 void borrower_handed_add(struct borrower_handed *handed, struct handed_over block, struct now now)
 {
     block.at = now.mono;
+    block.answered_at = MONO_NEVER;
     block.next_tip = NEXT_TIP_NONE;
     // Further blocks must not push out the verdict on the first.
     if (handed->ring.count < HANDED_MAX)
@@ -34,6 +36,17 @@ void borrower_handed_note_tip(struct borrower_handed *handed, const struct block
     }
 }
 
+void borrower_handed_note_renewal(struct borrower_handed *handed,
+                                  const struct block_template *renewed, struct now now)
+{
+    for (size_t i = 0; i < handed->ring.count; i++) {
+        struct handed_over *block = item_at(handed, i);
+        block->is_spoiled |= renewed->height == block->height &&
+                             hash_equal(&renewed->lender, &block->lender.hash) &&
+                             mono_is_due(mono_after(block->answered_at, SUBMIT_MS), now);
+    }
+}
+
 static const char *failure_of(enum loan_receipt receipt)
 {
     switch (receipt) {
@@ -52,11 +65,15 @@ static const char *failure_of(enum loan_receipt receipt)
 }
 
 void borrower_handed_note_receipt(struct borrower_handed *handed, const struct hash256 *id,
-                                  enum loan_receipt receipt)
+                                  enum loan_receipt receipt, struct now now)
 {
     for (size_t i = 0; i < handed->ring.count; i++) {
-        if (hash_equal(&item_at(handed, i)->id, id))
-            item_at(handed, i)->is_acknowledged = failure_of(receipt) == NULL;
+        struct handed_over *block = item_at(handed, i);
+        if (!hash_equal(&block->id, id))
+            continue;
+        block->is_acknowledged = failure_of(receipt) == NULL;
+        if (block->is_acknowledged || (block->is_on_newest && receipt < LOAN_RECEIPT_NONE))
+            block->answered_at = now.mono;
     }
     blocks_lender_result(handed->blocks, id, failure_of(receipt));
 }
@@ -72,8 +89,8 @@ void borrower_handed_clear(struct borrower_handed *handed)
     handed->ring = (struct ring){0};
 }
 
-static void report(const struct borrower_handed *handed, const struct handed_over *block,
-                   const struct borrow_status *status)
+static void report(struct borrower_handed *handed, const struct handed_over *block,
+                   const struct borrow_status *status, struct now now)
 {
     struct node_blocks *blocks = handed->blocks;
     const struct ledger_block *found = ledger_find(blocks->books->ledger, blocks->coin, &block->id);
@@ -92,6 +109,9 @@ static void report(const struct borrower_handed *handed, const struct handed_ove
     if (!block->is_excused &&
         (block->is_acknowledged || hash_equal(&block->lender.hash, &status->lender)))
         swarm_leave_lender(handed->swarm, blocks->coin, &block->lender);
+    if (!block->is_excused && block->is_spoiled)
+        borrower_bars_add(&handed->bars,
+                          (struct lasting_bar){block->lender, block->id, block->height, now.wall});
 }
 
 struct mono_time borrower_handed_judge(struct borrower_handed *handed,
@@ -108,7 +128,7 @@ struct mono_time borrower_handed_judge(struct borrower_handed *handed,
         if (block->next_tip != NEXT_TIP_FOLLOWS || !block->is_acknowledged) {
             if (!mono_is_due(due, now))
                 return due;
-            report(handed, block, status);
+            report(handed, block, status, now);
         }
         ring_pop(&handed->ring, HANDED_MAX);
     }

@@ -8,13 +8,17 @@
 //
 // A lost block is reported. Its lender is barred for a fault, but never if the loan has had a break
 // since the block's template: a restart or a failed daemon loses blocks without ill will.
+//
+// A daemon that hangs, or a host without power, causes no break at first. So the bar is a lasting
+// one (borrower_bars.h) only for a *spoiled* block: the lender has answered, and well afterwards
+// has lent a new template of the block's height. Its daemon then works, and has neither block nor
+// rival.
 #ifndef SHOAL_NODE_MINING_BORROWER_HANDED_H
 #define SHOAL_NODE_MINING_BORROWER_HANDED_H
 
 #include "dht/loans/loan.h"
 #include "node/base/ring.h"
-#include "node/mining/blocks.h"
-#include "node/mining/borrow_status.h"
+#include "node/mining/borrower_bars.h"
 
 #define HANDED_MAX 16 // blocks that wait for their verdict
 
@@ -24,9 +28,11 @@ struct handed_over {
     struct hash256 id;
     int64_t height;
     struct node_id lender;
-    bool is_excused; // its loss is no fault of the lender
+    bool is_excused;   // its loss is no fault of the lender
+    bool is_on_newest; // of the templates, so the lender must still have that one
     // Set from borrower_handed_add on:
-    bool is_acknowledged;
+    bool is_acknowledged, is_spoiled;
+    struct mono_time answered_at; // MONO_NEVER without a receipt that makes the lender responsible
     struct mono_time at;
     enum next_tip next_tip;
 };
@@ -34,6 +40,7 @@ struct handed_over {
 struct borrower_handed {
     struct node_blocks *blocks; // borrowed, like the next
     struct swarm *swarm;
+    struct borrower_bars bars;
     struct ring ring;
     struct handed_over items[HANDED_MAX];
 };
@@ -42,8 +49,11 @@ void borrower_handed_add(struct borrower_handed *handed, struct handed_over bloc
 // Call it for each new template, and with the newest one after a block was added.
 void borrower_handed_note_tip(struct borrower_handed *handed, const struct block_template *newest,
                               struct now now);
+// Call it for a template that the lender's daemon has just made.
+void borrower_handed_note_renewal(struct borrower_handed *handed,
+                                  const struct block_template *renewed, struct now now);
 void borrower_handed_note_receipt(struct borrower_handed *handed, const struct hash256 *id,
-                                  enum loan_receipt receipt);
+                                  enum loan_receipt receipt, struct now now);
 // The loan has had a break.
 void borrower_handed_excuse(struct borrower_handed *handed);
 // Forgets the blocks without a verdict.

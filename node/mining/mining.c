@@ -227,6 +227,7 @@ void mining_configure(struct mining *mining)
     miners_set_limits(&mining->miners);
     miners_configure_devices(&mining->miners);
     daemons_configure(&mining->coins[COIN_OWN].daemons);
+    borrower_configure(mining->borrower);
     feeds_configure(mining->miners.feeds, mining->core->config);
 }
 

@@ -103,6 +103,10 @@ static void explain_bar(const struct borrow_status *status, int64_t left_ms, str
 {
     char id[65], left[UNITS_TEXT_SIZE];
     hash_to_hex(&status->barred, id);
+    if (status->barred_until.ms == MONO_NEVER.ms) {
+        error_append(text, " The lender %.12s has spoiled a block, and is barred.", id);
+        return;
+    }
     units_duration((left_ms + 999) / 1000, left);
     error_append(text, " The lender %.12s has %s, and is barred for another %s.", id,
                  status->has_spoiled_block ? "spoiled a block" : "sent an invalid template", left);
@@ -143,6 +147,9 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
         explain_bar(status, barred_ms, &borrowing->text);
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
         advise_loan(view->config, status, &borrowing->advice);
+    if (status->is_bar_lasting)
+        error_append(&borrowing->advice, " Name another node in lender. To use the barred one "
+                                         "again, turn borrow-templates off and on.");
     if (!is_active && coin == COIN_OWN && view->config->upstream_url.count == 0)
         error_append(&borrowing->advice,
                      " To mine elsewhere meanwhile, enter a pool in upstream-url.");

@@ -43,6 +43,7 @@ enum record_kind {
     RECORD_UNREAD,          // books/payments/ledger_store.c
     RECORD_LOSS,            // the same
     RECORD_HANDED,          // mining/blocks_handed.c
+    RECORD_BARRED,          // mining/borrower_bars.c
     RECORD_RULES,           // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c

@@ -41,9 +41,10 @@ static struct trial begin(struct world *world, enum coin coin)
     return trial;
 }
 
-// A restart makes the borrower forget the liar's faults.
+// A restart with borrowing turned off and on makes the borrower forget the liar's faults.
 static void begin_again(struct trial *trial)
 {
+    loans_lift_bars(trial->borrower);
     shoal_stop(trial->borrower);
     loans_set_lending(trial->scene.node, false);
     trial->log_begin = strlen(shoal_log(trial->borrower));

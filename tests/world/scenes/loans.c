@@ -30,6 +30,14 @@ void loans_set_lending(struct shoal *node, bool is_on)
     shoal_reload(node);
 }
 
+void loans_lift_bars(struct shoal *node)
+{
+    for (int is_on = 0; is_on < 2; is_on++) {
+        shoal_configure(node, "borrow-templates = %d", is_on);
+        shoal_reload(node);
+    }
+}
+
 bool loans_is_current(const struct scene *scene, struct shoal *node)
 {
     struct json_value status = shoal_ask(node, "status");

@@ -18,6 +18,8 @@ const char *loans_key(struct shoal *lender);
 struct shoal *loans_add_borrower(const struct scene *scene, const char *name, struct shoal *seed);
 // Changes lend-templates of a running node.
 void loans_set_lending(struct shoal *node, bool is_on);
+// Turns borrow-templates of a running node off and on.
+void loans_lift_bars(struct shoal *node);
 // True if the node has work of all coins on the tips of the scene's daemons.
 bool loans_is_current(const struct scene *scene, struct shoal *node);
 // Starts a borrower, and returns its miner once it has such work.

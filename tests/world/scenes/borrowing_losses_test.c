@@ -1,0 +1,143 @@
+// What follows when a trusted lender costs a block or the fees: the lasting bar, and the news.
+#include <string.h>
+#include "tests/world/actors/cheat.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/scenes/loans.h"
+
+struct deal {
+    struct scene scene; // its node lends, and its rig mines at `home`
+    struct cheat *cheat;
+    struct shoal *home;
+    struct inbox *hook;
+};
+
+static struct deal begin(struct scene scene)
+{
+    struct deal deal = {
+        .scene = scene, .cheat = cheat_new(scene.node), .hook = inbox_new(scene.world, "hook")};
+    shoal_configure(scene.node, "lend-templates = 1");
+    shoal_start(scene.node);
+    scene_await_work(scene.node);
+    deal.home = loans_add_borrower(&scene, "home", scene.node);
+    shoal_configure(deal.home, "notify = http://hook/");
+    deal.scene.rig = loans_start(&scene, deal.home, "ben");
+    return deal;
+}
+
+static const char *shown(const struct deal *deal, const char *path)
+{
+    return text_at(shoal_ask(deal->home, "status"), path);
+}
+
+static bool has_loan(const struct deal *deal, enum coin coin)
+{
+    return strcmp(shown(deal, coin == COIN_AUX ? "aux_borrowing.source" : "borrowing.source"),
+                  "trusted") == 0;
+}
+
+// This ends a short bar.
+static void restart(const struct deal *deal)
+{
+    shoal_kill(deal->home);
+    shoal_start(deal->home);
+    world_advance(deal->scene.world, MINUTE);
+}
+
+static void spoil(const struct deal *deal, enum coin coin)
+{
+    cheat_keep_blocks(deal->cheat, coin);
+    rig_submit(deal->scene.rig, coin == COIN_AUX ? SHARE_AUX_BLOCK : SHARE_BLOCK);
+    world_advance(deal->scene.world, MINUTE);
+    assert_false(has_loan(deal, coin));
+}
+
+WORLD_TEST(bar_outlasts_time_upgrade_and_restart_until_the_owner_lifts_it)
+{
+    struct deal deal = begin(scene_prepare(world));
+    spoil(&deal, COIN_OWN);
+    coin_daemon_mine(deal.scene.daemon, 2);
+    world_advance(world, LOAN_AVOID_MS + MINUTE);
+    assert_false(has_loan(&deal, COIN_OWN));
+    shoal_upgrade(deal.home);
+    world_advance(world, MINUTE);
+    assert_false(has_loan(&deal, COIN_OWN));
+    restart(&deal);
+    assert_contains(shown(&deal, "borrowing.text"), "has spoiled a block, and is barred.");
+    assert_contains(shown(&deal, "borrowing.advice"), "turn borrow-templates off and on");
+    assert_true(loans_find_block(&deal.scene, rig_start(deal.home, "cat")));
+    loans_lift_bars(deal.home);
+    restart(&deal);
+    assert_true(has_loan(&deal, COIN_OWN));
+}
+
+WORLD_TEST(bar_ends_when_its_lender_is_removed_but_not_when_another_is_added)
+{
+    struct deal deal = begin(scene_prepare(world));
+    spoil(&deal, COIN_OWN);
+    for (int was_removed = 0; was_removed < 2; was_removed++) {
+        shoal_configure(deal.home, "lender = %s\nlender = %064d", loans_key(deal.scene.node), 1);
+        shoal_reload(deal.home);
+        world_advance(world, 20 * SECOND);
+        assert_int_equal(has_loan(&deal, COIN_OWN), was_removed);
+        shoal_configure(deal.home, "lender =");
+        shoal_reload(deal.home);
+    }
+}
+
+WORLD_TEST(dogecoin_bar_ends_after_a_week)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    spoil(&deal, COIN_AUX);
+    for (int days = 6; days <= 7; days++) {
+        shoal_stop(deal.home);
+        shoal_stop(deal.scene.node);
+        world_advance(world, days == 6 ? 6 * DAY : DAY);
+        shoal_start(deal.scene.node);
+        shoal_start(deal.home);
+        world_advance(world, MINUTE);
+        assert_true(has_loan(&deal, COIN_OWN));
+        assert_int_equal(has_loan(&deal, COIN_AUX), days == 7);
+    }
+}
+
+// The lender submits the block, but its templates do not show that.
+WORLD_TEST(block_that_turns_up_in_the_chain_lifts_the_bar)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    cheat_stay_behind(deal.cheat, COIN_OWN);
+    assert_true(loans_find_block(&deal.scene, deal.scene.rig));
+    world_advance(world, MINUTE);
+    cheat_lend_edited(deal.cheat, COIN_OWN, NULL);
+    restart(&deal);
+    assert_false(has_loan(&deal, COIN_OWN));
+    coin_daemon_mine(deal.scene.daemon, 1);
+    world_until(world, has_loan(&deal, COIN_OWN), 90 * SECOND);
+}
+
+WORLD_TEST(lender_whose_daemon_fails_gets_no_lasting_bar)
+{
+    static const enum fault_kind faults[] = {FAULT_HANG, FAULT_SLOW, FAULT_WARMUP};
+    for (size_t i = 0; i < 2 * sizeof(faults) / sizeof(faults[0]); i++) {
+        struct deal deal = begin(scene_prepare(world));
+        coin_daemon_break(deal.scene.daemon, faults[i / 2], NULL);
+        rig_submit(deal.scene.rig, SHARE_BLOCK);
+        world_advance(world, i % 2 == 0 ? 20 * SECOND : MINUTE);
+        coin_daemon_mine(deal.scene.daemon, 1);
+        coin_daemon_break(deal.scene.daemon, FAULT_OFF, NULL);
+        world_advance(world, 2 * MINUTE);
+        restart(&deal);
+        assert_true(has_loan(&deal, COIN_OWN));
+        world = world_begin_again(world);
+    }
+}
+
+WORLD_TEST(lender_that_is_upgraded_gets_no_lasting_bar)
+{
+    struct deal deal = begin(scene_prepare(world));
+    const struct rig_share share = rig_find(deal.scene.rig, SHARE_BLOCK);
+    coin_daemon_fill(deal.scene.daemon, 2, 200);
+    shoal_upgrade(deal.scene.node);
+    rig_send(deal.scene.rig, &share);
+    world_advance(world, 2 * MINUTE);
+    assert_true(has_loan(&deal, COIN_OWN));
+}
