@@ -2,6 +2,8 @@
 #include "node/mining/swarm/bans.h"
 #include "node/mining/upstream/feeds.h"
 
+#define STILL_MS 600000 // without a new tip of the own daemon, before peers are asked for headers
+
 static void on_share_became_valid(void *context, const struct new_share *news)
 {
     struct mining *mining = context;
@@ -277,13 +279,15 @@ static void follow_plan(struct mining *mining, struct now now)
         work_make(work);
 }
 
-static void note_daemon_tip(struct mining *mining, struct now now)
+// Headers usually come with shares. If no other node mines, only a poll shows that the own daemon
+// is behind.
+static void poll_headers(struct mining *mining, struct now now)
 {
-    const struct block_template *own = mining->coins[COIN_OWN].sources.own;
-    if (own == NULL)
-        return;
-    bool is_of_pool = ledger_find(mining->books->ledger, COIN_OWN, &own->prev) != NULL;
-    swarm_note_daemon_tip(mining->swarm, &own->prev, is_of_pool, now);
+    const struct coin_mining *of = &mining->coins[COIN_OWN];
+    const struct chain_lag *lag = &of->daemons.lag;
+    if (of->sources.own != NULL && !hash_is_zero(&lag->tip) &&
+        mono_is_due(mono_after(lag->tip_at, STILL_MS), now))
+        swarm_poll_headers(mining->swarm, now);
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)
@@ -304,7 +308,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
             coin == COIN_AUX ? mining->merged.block_template : mining->work.block_template, now);
         daemons_turn_ended(&mining->coins[coin].daemons, now);
     }
-    note_daemon_tip(mining, now);
+    poll_headers(mining, now);
     swarm_turn_ended(mining->swarm, now);
     stopwatch_turn_ended(&mining->stopwatch, net_loop_idle_ns(mining->core->loop));
 }

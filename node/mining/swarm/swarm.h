@@ -173,9 +173,5 @@ void swarm_seed_text(struct swarm *swarm, char out[SWARM_SEED_TEXT_SIZE]);
 
 // Asks some peers for newer headers of the coin, at most once a minute.
 void swarm_poll_headers(struct swarm *swarm, struct now now);
-// Call it at each turn with the own daemon's tip. It polls while that stands still. A block of the
-// pool is no progress, because it reaches the daemon without the coin's peers.
-void swarm_note_daemon_tip(struct swarm *swarm, const struct hash256 *tip, bool is_of_pool,
-                           struct now now);
 
 #endif

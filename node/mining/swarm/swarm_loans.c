@@ -2,6 +2,8 @@
 // started.
 #include "node/mining/swarm/swarm_state.h"
 
+#define POLL_MS 60000
+
 void swarm_trust(struct swarm *swarm, const struct loan_trust *trust)
 {
     swarm->trust = *trust;
@@ -14,6 +16,14 @@ void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted)
     swarm->borrows[coin] = is_wanted;
     if (swarm->network != NULL)
         network_borrow(swarm->network, coin, is_wanted);
+}
+
+void swarm_poll_headers(struct swarm *swarm, struct now now)
+{
+    if (swarm->network == NULL || !mono_is_due(swarm->poll_headers_at, now))
+        return;
+    swarm->poll_headers_at = mono_after(now.mono, POLL_MS);
+    network_poll_headers(swarm->network);
 }
 
 // After a live upgrade, miners have jobs while the names of the seeds are being resolved.

@@ -164,8 +164,7 @@ struct swarm {
     char refusal_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
     // Loans, for the start of the engine
-    struct hash256 daemon_tip;
-    struct mono_time daemon_still_at, poll_headers_at;
+    struct mono_time poll_headers_at;
     struct loan_trust trust;
     bool borrows[COINS_COUNT];
     struct shared_bytes *to_lend[COINS_COUNT]; // NULL: no template
