@@ -229,17 +229,17 @@ static void claim_too_much(struct block_template *lent)
 WORLD_TEST(barred_lender_is_named_with_cause_and_time_left)
 {
     struct scene scene = scene_prepare_merged(world);
-    cheat_lend_edited(cheat_new(scene.node), COIN_OWN, claim_too_much);
+    cheat_lend_edited(cheat_new(scene.node), COIN_AUX, claim_too_much);
     struct owner owner = borrow(scene);
     const char *words =
         world_text(world, "The lender %.12s has spoiled a block, and is barred for another ",
                    id_of(scene.node));
     rig_submit(owner.rig, SHARE_BLOCK);
     world_until(world, inbox_count(owner.hook, words) > 0, 20 * MINUTE);
-    const char *text = text_at(status_of(&owner), "borrowing.text");
+    const char *text = text_at(status_of(&owner), "aux_borrowing.text");
     assert_contains(text, words);
-    world_advance(world, 2 * MINUTE);
-    assert_string_not_equal(text_at(status_of(&owner), "borrowing.text"), text);
+    world_advance(world, 61 * MINUTE);
+    assert_string_not_equal(text_at(status_of(&owner), "aux_borrowing.text"), text);
 }
 
 static void assert_refused(const struct owner *owner, const char *path, const char *body)
