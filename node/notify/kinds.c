@@ -213,6 +213,7 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_DAEMON_FORK] = "The coin daemon no longer refuses the chain of the pool",
         [PROBLEM_UNTRUSTED_LENDER] = "The node no longer mines on templates of strangers",
         [PROBLEM_NO_LENDER] = "The node has templates again",
+        [PROBLEM_LENDER_LOST] = "The node no longer waits for a trusted lender",
         [PROBLEM_BORROWING] = "The node no longer borrows templates",
         [PROBLEM_WORK_REFUSED] = "The daemon accepts the blocks of this node again",
         [PROBLEM_HEADERS] = "The node has all block headers",

@@ -40,6 +40,7 @@ static const struct {
     [PROBLEM_MINERS_REFUSED] = {.code = "miners_refused"},
     [PROBLEM_BOOK_FULL] = {.code = "workers"},
     [PROBLEM_UNTRUSTED_LENDER] = {.code = "untrusted_lender", .aux_code = "aux_untrusted_lender"},
+    [PROBLEM_LENDER_LOST] = {.code = "lender_lost"},
     [PROBLEM_BORROWING] = {.code = "borrowing", .aux_code = "aux_borrowing"},
     [PROBLEM_RECEIVER] = {.code = "notify"},
 };

@@ -40,6 +40,7 @@ enum problem_kind {
     PROBLEM_MINERS_REFUSED, // a limit keeps out miners of the owner
     PROBLEM_BOOK_FULL,
     PROBLEM_UNTRUSTED_LENDER,
+    PROBLEM_LENDER_LOST, // the node mines empty blocks although it trusts a lender
     PROBLEM_BORROWING,
     PROBLEM_RECEIVER, // a receiver of notifications fails; only node/notify finds this one
     PROBLEM_KINDS_COUNT,

@@ -2,6 +2,8 @@
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
 
+#define RESTART_MS 300000 // a lender and its daemon are back from a restart within this time
+
 static void add_borrowing(struct problem_search *search, struct view_problem problem)
 {
     struct view_borrowing borrowing;
@@ -37,6 +39,28 @@ static void add_stranger(struct problem_search *search, enum coin coin)
     problem_add(search, (struct view_problem){.kind = PROBLEM_UNTRUSTED_LENDER, .coin = coin});
 }
 
+static bool lacks_trusted_lender(const struct view *view, enum coin coin)
+{
+    return (view->config->lender.count > 0 || view->config->secret[0] != '\0') &&
+           view_is_borrowing(view, coin) &&
+           view->mining->coins[coin].borrowing.source == BORROW_EMPTY_BLOCKS;
+}
+
+// PROBLEM_BORROWING outlasts the change to empty blocks, and so does not notify it.
+static void find_lost_lender(struct problem_search *search, enum coin coin)
+{
+    struct mono_time since = search->mining->coins[coin].borrowing.empty_since;
+    if (!lacks_trusted_lender(search->view, coin) ||
+        !mono_is_due(mono_after(since, RESTART_MS), view_now(search->view)))
+        return;
+    struct view_borrowing borrowing;
+    view_borrowing(search->view, coin, &borrowing);
+    write_format(&search->text, "This node gets no templates from a trusted lender. %s",
+                 borrowing.text.text);
+    write_text(&search->advice, borrowing.advice.text);
+    problem_add(search, (struct view_problem){.kind = PROBLEM_LENDER_LOST, .coin = coin});
+}
+
 // Miners are served, so these are warnings. They last, so that one notification reports them.
 void problem_find_borrowing(struct problem_search *search, enum coin coin)
 {
@@ -45,14 +69,24 @@ void problem_find_borrowing(struct problem_search *search, enum coin coin)
     if (search->mining->coins[coin].borrowing.source == BORROW_FROM_STRANGER)
         add_stranger(search, coin);
     add_borrowing(search, (struct view_problem){.kind = PROBLEM_BORROWING, .coin = coin});
+    find_lost_lender(search, coin);
+}
+
+static bool lacks_templates(const struct view *view, enum coin coin)
+{
+    return is_seeking(view, coin) || view->mining->work.plan.coins[coin].source == WORK_SOURCE_NONE;
 }
 
 bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
+    // The wait of find_lost_lender begins again after a restart.
+    if (kind == PROBLEM_LENDER_LOST)
+        return coin == COIN_OWN &&
+               (lacks_trusted_lender(view, coin) || lacks_templates(view, coin));
     if (kind != PROBLEM_BORROWING && kind != PROBLEM_UNTRUSTED_LENDER && kind != PROBLEM_NO_LENDER)
         return false;
     if (kind == PROBLEM_UNTRUSTED_LENDER &&
         (!view->config->borrow_templates || view->config->lender.count > 0))
         return false; // the owner has followed the advice
-    return is_seeking(view, coin) || view->mining->work.plan.coins[coin].source == WORK_SOURCE_NONE;
+    return lacks_templates(view, coin);
 }

@@ -64,7 +64,7 @@ WORLD_TEST(bar_outlasts_time_upgrade_and_restart_until_the_owner_lifts_it)
     restart(&deal);
     assert_contains(shown(&deal, "borrowing.text"), "has spoiled a block, and is barred.");
     assert_contains(shown(&deal, "borrowing.advice"), "turn borrow-templates off and on");
-    assert_true(loans_find_block(&deal.scene, rig_start(deal.home, "cat")));
+    assert_string_equal(shown(&deal, "borrowing.source"), "empty");
     loans_lift_bars(deal.home);
     restart(&deal);
     assert_true(has_loan(&deal, COIN_OWN));
@@ -140,4 +140,31 @@ WORLD_TEST(lender_that_is_upgraded_gets_no_lasting_bar)
     rig_send(deal.scene.rig, &share);
     world_advance(world, 2 * MINUTE);
     assert_true(has_loan(&deal, COIN_OWN));
+}
+
+WORLD_TEST(lasting_change_to_empty_blocks_is_notified_once)
+{
+    struct deal deal = begin(scene_prepare(world));
+    struct shoal *stranger = scene_add_node(&deal.scene, "stranger");
+    shoal_configure(stranger, "lend-templates = 1");
+    shoal_seed(stranger, deal.home);
+    shoal_start(stranger);
+    world_advance(world, 3 * MINUTE);
+    for (size_t is_lasting = 0; is_lasting < 2; is_lasting++) {
+        shoal_stop(deal.scene.node);
+        world_advance(world, is_lasting ? 7 * MINUTE : 4 * MINUTE);
+        assert_string_equal(shown(&deal, "borrowing.source"), "empty");
+        if (is_lasting) {
+            restart(&deal);
+            world_advance(world, 3 * MINUTE);
+        }
+        assert_int_equal(inbox_count(deal.hook, "\"lender_lost\""), is_lasting);
+        shoal_start(deal.scene.node);
+        world_advance(world, 3 * MINUTE);
+        assert_int_equal(inbox_count(deal.hook, "\"lender_lost\""), 2 * is_lasting);
+    }
+    shoal_configure(deal.home, "lender = %064d", 1);
+    shoal_reload(deal.home);
+    world_until(world, inbox_count(deal.hook, "\"lender_lost\"") == 3, 7 * MINUTE);
+    assert_contains(shown(&deal, "banner.advice"), "compare the node id");
 }

@@ -104,7 +104,7 @@ static void codes_of_problems_stay(void **state)
                         "aux_share_refused certificate certificate_files authority_key "
                         "rule_change daemon_version template_size daemon_warning "
                         "miners_refused workers untrusted_lender aux_untrusted_lender "
-                        "borrowing aux_borrowing notify ");
+                        "lender_lost borrowing aux_borrowing notify ");
     buffer_clear(&codes);
 }
 
