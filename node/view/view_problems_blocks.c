@@ -92,19 +92,23 @@ static void word_loss(struct problem_search *search, const struct ledger_block *
     const char *whose = block_is_found_here(block) ? "this node"
                         : is_handed(block)         ? "a borrower"
                                                    : "the pool";
+    bool is_doubted = (block->loss.signs & SIGN_DOUBTED) != 0;
     bool is_settled = ledger_loss_is_settled(search->view->books->ledger, block);
     write_format(&search->text, "The %s %sblock %" PRId64 " of %s %s. %s",
                  problem_coin_title(search, block->coin), block->is_solo ? "solo " : "",
                  block->height, whose, is_settled ? "is lost" : "may be lost",
-                 is_settled ? view_loss_sentence(block->loss.verdict)
-                            : "Its delivery has failed so far.");
+                 is_settled   ? view_loss_sentence(block->loss.verdict)
+                 : is_doubted ? "The templates of the lender do not confirm it."
+                              : "Its delivery has failed so far.");
     if (count > 1)
         write_format(&search->text, " Faults have cost %zu blocks within a day.", count);
     // The reason of a failed submission may name the daemon's address, which visitors must not see.
     if (block->loss.verdict == LOSS_REJECTED)
         write_format(&search->advice, "Reason: %s. ", view_quote(block_loss_reason(block)).text);
     write_format(&search->advice, "The block pays nothing%s. %s This problem is shown for a day.",
-                 is_settled ? "" : " unless it reaches the chain before another one",
+                 is_settled   ? ""
+                 : is_doubted ? " unless the chain has it; a block explorer shows that"
+                              : " unless it reaches the chain before another one",
                  advice_for(block));
 }
 

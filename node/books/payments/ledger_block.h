@@ -97,6 +97,7 @@ enum loss_sign {
     SIGN_DEAD_TIP = 1 << 9,    // it was found here while the own daemon was behind
     SIGN_FALSE_BITS = 1 << 10, // its share claims other bits than the chain requires
     SIGN_GIVEN_UP = 1 << 11,   // it was found here, and this node can no longer deliver it
+    SIGN_DOUBTED = 1 << 12,    // a lender has taken it, but the lent tips do not confirm that
 };
 
 #define LOSS_REASON_SIZE 48

@@ -8,6 +8,7 @@
 //   the chain has the block                                      none; this also ends a verdict
 //   the daemon has rejected it                                   rejected
 //   its hash meets the daemon's bits, but not the claimed ones   undelivered
+//   a lender has taken it, and its tips leave that in doubt      undelivered, but not settled
 //   no other block has its height yet:
 //     it was found here, and its delivery has failed             undelivered
 //     otherwise                                                  none
@@ -49,6 +50,10 @@
 // An auxiliary block that stays above a growing chain for this long has a false height.
 #define ABOVE_MS 3600000
 #define NEWS_S   86400 // an older block that turns out to be lost is history
+// An auxiliary tip lasts this long once in 3,000 blocks. It ends before a lost lender's template.
+#define STUCK_MS 480000
+// An older find may be that of a release which did not store what it saw of the lender's tips.
+#define DOUBT_MS 3600000
 
 enum block_place { PLACE_OPEN, PLACE_IN_CHAIN, PLACE_REPLACED };
 
@@ -146,13 +151,27 @@ static enum block_place place_by_headers(const struct loss_pass *pass,
     return header == pass->best ? PLACE_OPEN : PLACE_IN_CHAIN;
 }
 
+// A lender's daemon that has lost its peers accepts a block, too. It then stays on that tip, and
+// later leaps to the coin's chain.
+static bool looks_cut_off(const struct loss_pass *pass, const struct trail_tip *tip)
+{
+    const struct trail_tip *next = tip_trail_find(&pass->watch->trail, tip->height + 1);
+    if (next != NULL)
+        return next->height - tip->height >= LEAP_HEIGHTS &&
+               next->seen_at.ms - tip->seen_at.ms >= RACE_MS;
+    return !chain_has_cheap_blocks(sharechain_pool(pass->ledger->chain)->chain) &&
+           has_passed(pass, tip->seen_at, STUCK_MS);
+}
+
 static enum block_place place_by_lender(const struct loss_pass *pass,
                                         const struct ledger_block *block)
 {
     const struct trail_tip *tip = tip_trail_find(&pass->watch->trail, block->height);
     if (tip == NULL || tip->height != block->height)
         return PLACE_OPEN;
-    return hash_equal(&tip->id, &block->id) ? PLACE_IN_CHAIN : PLACE_REPLACED;
+    if (!hash_equal(&tip->id, &block->id))
+        return PLACE_REPLACED;
+    return block_is_found_here(block) && looks_cut_off(pass, tip) ? PLACE_OPEN : PLACE_IN_CHAIN;
 }
 
 // After a restart the daemon's last tip is unknown, but it was not below a block of its chain.
@@ -286,6 +305,26 @@ static unsigned observe_replacement(const struct loss_pass *pass, const struct l
     return SIGN_REPLACED | (is_on_dead_tip || is_dated_late(pass, block) ? SIGN_STALE : 0);
 }
 
+// True for an auxiliary find that only a lender's word supports.
+static bool rests_on_lender(const struct ledger_block *block)
+{
+    return block->coin == COIN_AUX && block_is_found_here(block) && !block->find.is_kept &&
+           block->state == BLOCK_PENDING && block_is_taken(block);
+}
+
+// For a block whose place is open. Once the lent tips have passed it, nothing will show its place.
+static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *block)
+{
+    const struct trail_tip *tip = tip_trail_find(&pass->watch->trail, block->height);
+    if (pass->watch->witness == WITNESS_DAEMON || !rests_on_lender(block) ||
+        has_sign(block, SIGN_REPLACED))
+        return false;
+    if (has_sign(block, SIGN_WAS_IN_CHAIN))
+        return tip != NULL && tip->height == block->height && looks_cut_off(pass, tip);
+    return has_waited(pass, block, RESULT_MS) &&
+           pass->watch->began_at.ms - block->loss.seen_at.ms < DOUBT_MS;
+}
+
 static unsigned observe(const struct loss_pass *pass, const struct ledger_block *block,
                         enum block_place place)
 {
@@ -295,6 +334,8 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
     unsigned signs = place == PLACE_REPLACED ? observe_replacement(pass, block) : 0;
     if (has_daemon && meets_templates(pass, block))
         signs |= SIGN_WORK;
+    if (place == PLACE_OPEN && is_doubted(pass, block))
+        signs |= SIGN_DOUBTED;
     if (block_is_paying(block) || has_sign(block, SIGN_WAS_IN_CHAIN))
         return signs | SIGN_WAS_IN_CHAIN;
     if (is_own && !block->find.has_fate && has_waited(pass, block, RESULT_MS))
@@ -329,6 +370,8 @@ static enum block_loss judge_find(const struct loss_pass *pass, const struct led
     if (has_fate(block, BLOCK_REJECTED))
         return !block->find.is_kept || has_passed(pass, seen_at, RESULT_MS) ? LOSS_REJECTED
                                                                             : LOSS_NONE;
+    if (has_sign(block, SIGN_DOUBTED))
+        return LOSS_UNDELIVERED;
     bool has_failed = has_failed_delivery(pass, block);
     if (!has_failed && !has_sign(block, SIGN_REPLACED) && !has_fate(block, BLOCK_STALE))
         return LOSS_NONE;
@@ -398,7 +441,8 @@ static void set_verdict(const struct loss_pass *pass, struct ledger_block *block
 static bool needs_record(const struct ledger_block *block)
 {
     bool is_cleared = block_is_found_here(block) && block->state == BLOCK_PENDING &&
-                      !block_is_taken(block) && has_sign(block, SIGN_WAS_IN_CHAIN);
+                      (!block_is_taken(block) || rests_on_lender(block)) &&
+                      has_sign(block, SIGN_WAS_IN_CHAIN);
     return block_is_lost(block) || is_cleared || has_sign(block, SIGN_HANDED) ||
            (has_sign(block, SIGN_OVERDUE | SIGN_REJECTED | SIGN_DEAD_TIP) &&
             (block_is_found_here(block) || has_sign(block, SIGN_WORK)));

@@ -66,6 +66,7 @@ WORLD_TEST(bar_outlasts_time_upgrade_and_restart_until_the_owner_lifts_it)
     assert_contains(shown(&deal, "borrowing.advice"), "turn borrow-templates off and on");
     assert_string_equal(shown(&deal, "borrowing.source"), "empty");
     loans_lift_bars(deal.home);
+    world_until(world, has_loan(&deal, COIN_OWN), 5 * SECOND);
     restart(&deal);
     assert_true(has_loan(&deal, COIN_OWN));
 }
@@ -167,4 +168,50 @@ WORLD_TEST(lasting_change_to_empty_blocks_is_notified_once)
     shoal_reload(deal.home);
     world_until(world, inbox_count(deal.hook, "\"lender_lost\"") == 3, 7 * MINUTE);
     assert_contains(shown(&deal, "banner.advice"), "compare the node id");
+}
+
+static void await_doubt(const struct deal *deal)
+{
+    world_until(deal->scene.world, inbox_count(deal->hook, "aux_block_lost") == 1, 3 * MINUTE);
+    restart(deal);
+    assert_contains(shown(deal, "block_problems.0.text"), "may be lost. The templates");
+    assert_true(has_loan(deal, COIN_AUX));
+}
+
+WORLD_TEST(dogecoin_block_in_an_outage_of_the_lender_may_be_lost)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    struct coin_daemon *others = coin_daemon_new(world, "others", "devchain-aux");
+    coin_daemon_connect(others, deal.scene.aux_daemon);
+    coin_daemon_stop(deal.scene.aux_daemon);
+    world_advance(world, 20 * SECOND);
+    rig_submit(deal.scene.rig, SHARE_AUX_BLOCK);
+    coin_daemon_mine(others, 2);
+    world_advance(world, MINUTE);
+    coin_daemon_start(deal.scene.aux_daemon);
+    await_doubt(&deal);
+}
+
+WORLD_TEST(dogecoin_block_from_which_the_lender_leaps_may_be_lost)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    struct coin_daemon *others = coin_daemon_new(world, "others", "devchain-aux");
+    coin_daemon_connect(others, deal.scene.aux_daemon);
+    coin_daemon_isolate(deal.scene.aux_daemon, true);
+    coin_daemon_mine(others, 5);
+    rig_submit(deal.scene.rig, SHARE_AUX_BLOCK);
+    world_advance(world, 2 * MINUTE);
+    coin_daemon_isolate(deal.scene.aux_daemon, false);
+    await_doubt(&deal);
+}
+
+WORLD_TEST(dogecoin_block_that_was_followed_is_not_doubted_after_a_restart)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    rig_submit(deal.scene.rig, SHARE_AUX_BLOCK);
+    world_advance(world, MINUTE);
+    coin_daemon_mine(deal.scene.aux_daemon, 2);
+    restart(&deal);
+    world_advance(world, 3 * MINUTE);
+    assert_false(loans_reports_loss(deal.home));
 }
