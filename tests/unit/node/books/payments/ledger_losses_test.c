@@ -191,6 +191,31 @@ static void old_header_of_a_rival_makes_no_fault_of_a_watched_race(void **state)
     assert_int_equal(loss_of(test, facts.id), LOSS_RACE);
 }
 
+static void find_is_doubted_while_the_lent_tip_stays_on_it(void **state)
+{
+    struct test *test = *state;
+    const struct chain_params *toy = test->pool.chain;
+    const struct ledger_block facts = {
+        .coin = COIN_AUX,
+        .id = {{9}},
+        .height = 10,
+        .find = {.found_at = test->pool.genesis_time, .has_fate = true, .fate = BLOCK_ACCEPTED}};
+    const struct ledger_block *block = ledger_add_found(test->ledger, &facts);
+    test->pool.chain = chain_params_by_name("litecoin");
+    for (int64_t minute = 0; minute <= 9; minute++) {
+        const struct block_template lent = {.prev = minute < 9 ? facts.id : enough,
+                                            .height = minute < 9 ? 11 : 12,
+                                            .lender = {{7}}};
+        const struct now now = {.mono = {1 + 60000 * minute},
+                                .wall = {1000 * (facts.find.found_at + 60 * minute)}};
+        ledger_find_losses(test->ledger, COIN_AUX, &(struct ledger_sight){.block_template = &lent},
+                           now);
+        assert_int_equal(block->loss.verdict, minute == 8 ? LOSS_UNDELIVERED : LOSS_NONE);
+        assert_false(ledger_loss_is_settled(test->ledger, block));
+    }
+    test->pool.chain = toy;
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -203,6 +228,7 @@ int main(void)
         LEDGER_TEST(neither_claims_nor_races_displace_a_fault),
         LEDGER_TEST(lowest_difficulty_of_testnet4_proves_no_fault),
         LEDGER_TEST(old_header_of_a_rival_makes_no_fault_of_a_watched_race),
+        LEDGER_TEST(find_is_doubted_while_the_lent_tip_stays_on_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
