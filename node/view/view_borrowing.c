@@ -148,8 +148,8 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
         advise_loan(view->config, status, &borrowing->advice);
     if (status->is_bar_lasting)
-        error_append(&borrowing->advice, " Name another node in lender. To use the barred one "
-                                         "again, turn borrow-templates off and on.");
+        error_append(&borrowing->advice, " To replace the barred lender, set lender to a node that "
+                                         "you trust. To use it again, turn borrowing off and on.");
     if (!is_active && coin == COIN_OWN && view->config->upstream_url.count == 0)
         error_append(&borrowing->advice,
                      " To mine elsewhere meanwhile, enter a pool in upstream-url.");

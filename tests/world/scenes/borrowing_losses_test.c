@@ -63,7 +63,7 @@ WORLD_TEST(bar_outlasts_time_upgrade_and_restart_until_the_owner_lifts_it)
     assert_false(has_loan(&deal, COIN_OWN));
     restart(&deal);
     assert_contains(shown(&deal, "borrowing.text"), "has spoiled a block, and is barred.");
-    assert_contains(shown(&deal, "borrowing.advice"), "turn borrow-templates off and on");
+    assert_contains(shown(&deal, "borrowing.advice"), "turn borrowing off and on");
     assert_string_equal(shown(&deal, "borrowing.source"), "empty");
     loans_lift_bars(deal.home);
     world_until(world, has_loan(&deal, COIN_OWN), 5 * SECOND);
