@@ -265,6 +265,13 @@ void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now no
         blocks_handed_follow(&blocks->handed, ledger_tip_height(ledger, blocks->coin), now);
 }
 
+bool blocks_need_headers(const struct node_blocks *blocks)
+{
+    struct ledger_list found = ledger_found(blocks->books->ledger, blocks->coin);
+    return found.count > 0 && found.items[found.count - 1]->find.is_kept &&
+           daemons_fail(blocks->daemons);
+}
+
 void blocks_find_losses(struct node_blocks *blocks, const struct block_template *in_work,
                         struct now now)
 {

@@ -74,5 +74,7 @@ void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id,
                           const char *failure);
 // An event of the daemons; the context is the struct node_blocks.
 void blocks_result(void *context, const struct block_report *report);
+// True if no daemon works, and the newest find is not known to be final.
+bool blocks_need_headers(const struct node_blocks *blocks);
 
 #endif

@@ -280,13 +280,14 @@ static void follow_plan(struct mining *mining, struct now now)
 }
 
 // Headers usually come with shares. If no other node mines, only a poll shows that the own daemon
-// is behind.
+// is behind, or what has become of a find.
 static void poll_headers(struct mining *mining, struct now now)
 {
     const struct coin_mining *of = &mining->coins[COIN_OWN];
     const struct chain_lag *lag = &of->daemons.lag;
-    if (of->sources.own != NULL && !hash_is_zero(&lag->tip) &&
-        mono_is_due(mono_after(lag->tip_at, STILL_MS), now))
+    bool is_still = of->sources.own != NULL && !hash_is_zero(&lag->tip) &&
+                    mono_is_due(mono_after(lag->tip_at, STILL_MS), now);
+    if (is_still || blocks_need_headers(&of->blocks))
         swarm_poll_headers(mining->swarm, now);
 }
 

@@ -511,6 +511,18 @@ WORLD_TEST(block_that_a_peer_delivered_raises_no_alarm_after_a_long_outage)
     assert_calm(pair.finder);
 }
 
+WORLD_TEST(idle_peer_shows_that_it_has_delivered_a_block)
+{
+    struct pair pair = begin_apart(world);
+    coin_daemon_stop(pair.apart.daemon);
+    rig_submit(pair.rig, SHARE_BLOCK);
+    world_advance(world, 2 * MINUTE);
+    go_on(world, pair.scene.daemon, 1);
+    world_advance(world, 12 * MINUTE);
+    assert_int_equal(count_at(lost_of(pair.finder, COIN_OWN), ""), 0);
+    assert_calm(pair.finder);
+}
+
 WORLD_TEST(races_of_a_chain_with_cheap_blocks_raise_no_alarm)
 {
     struct scene scene = scene_prepare_cash(world);
