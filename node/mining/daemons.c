@@ -132,6 +132,11 @@ bool daemons_adopt(struct node_daemons *daemons)
     return true;
 }
 
+void daemons_continue(struct node_daemons *daemons, const struct chain_lag *lag)
+{
+    daemons->lag = *lag;
+}
+
 size_t daemons_count(const struct node_daemons *daemons)
 {
     const struct config *config = daemons->core->config;

@@ -43,6 +43,8 @@ bool daemons_open(struct node_daemons *daemons, struct error *error);
 // The sought daemon has a template, and counts as a configured one from now on. False if none is
 // sought.
 bool daemons_adopt(struct node_daemons *daemons);
+// Takes the lag that the process before a live upgrade has seen.
+void daemons_continue(struct node_daemons *daemons, const struct chain_lag *lag);
 // The number of daemons in use. Without a configured one, it is the one on this machine.
 size_t daemons_count(const struct node_daemons *daemons);
 // True if the coin has no daemon, or if all have failed or sync.
