@@ -36,9 +36,11 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
     spell_set(&own->stands_still,
               is_stalled && hash_equal(&own->tip, stage_tip(site->daemons[coin])), now);
     own->tip = *stage_tip(site->daemons[coin]);
-    bool is_outrun = coin == COIN_OWN ? spell_has_lasted(&own->trails_pool, DELAY_DAEMON_BEHIND)
-                                      : own->trails_pool.is_on &&
-                                            spell_has_lasted(&own->stands_still, DELAY_AUX_BEHIND);
+    bool is_outrun =
+        coin == COIN_OWN
+            ? spell_has_lasted(&own->trails_pool, DELAY_DAEMON_BEHIND) ||
+                  spell_has_lasted(&own->trails_peer, DELAY_HEADERS_POLL + DELAY_DAEMON_BEHIND)
+            : own->trails_pool.is_on && spell_has_lasted(&own->stands_still, DELAY_AUX_BEHIND);
     spell_set(&own->is_behind,
               spell_has_lasted(&own->trails_own_headers, DELAY_DAEMON_SYNCING) || is_outrun, now);
 }
@@ -68,6 +70,22 @@ static bool are_peers(const struct sources *sources, const struct site *a, const
            !a->is_elsewhere && !b->is_elsewhere;
 }
 
+// A node whose daemon stands still asks its peers for headers, so it needs no shares to notice.
+static void update_poll(struct sources *sources, const struct stage *stage, const struct site *site)
+{
+    struct coin_sources *own = &sources->sites[site->number].coins[COIN_OWN];
+    bool has_witness = false;
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++)
+        has_witness |= are_peers(sources, site, peer) &&
+                       sources->sites[peer->number].coins[COIN_OWN].is_current.is_on;
+    spell_set(&own->trails_peer,
+              has_witness && spell_has_lasted(&own->is_astray, DELAY_DAEMON_STILL) &&
+                  stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL &&
+                  coin_daemon_height(stage->networks[COIN_OWN]) >=
+                      coin_daemon_height(site->daemons[COIN_OWN]) + 2,
+              stage_now(stage));
+}
+
 // Litecoin has no empty blocks, so a node that names no lender takes the transactions of any.
 static bool takes_any(const struct stage *stage, const struct site *site)
 {
@@ -92,7 +110,7 @@ static bool has_rival_tip(const struct stage *stage, const struct site *site)
            !hash_equal(stage_tip(daemon), stage_tip(network));
 }
 
-// A borrower refuses such a template, once a good lender has shown it the newer headers.
+// A borrower refuses such a template, once another trusted lender has shown it the newer headers.
 static bool is_far_behind(const struct stage *stage, const struct site *site, enum coin coin)
 {
     return coin == COIN_OWN &&
@@ -123,7 +141,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
 {
     struct coin_sources *own = &sources->sites[site->number].coins[coin];
     int64_t now = stage_now(stage);
-    bool has_good = false, trusts_bad = false, has_bad = false;
+    bool has_good = false, has_bad = false, trusts_good = false, trusts_bad = false,
+         is_misled = false;
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
         const struct coin_sources *lent = &sources->sites[peer->number].coins[coin];
         bool is_trusted = trusts(stage, site, peer);
@@ -142,13 +161,16 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
             extend_bar(bar, cheats && !takes_any(stage, site), now);
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
-        has_good |= !cheats && is_reached && !is_barred &&
-                    spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
+        bool is_good = !cheats && is_reached && !is_barred &&
+                       spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
+        has_good |= is_good;
         has_bad |= is_bad;
-        trusts_bad |= is_bad && (is_trusted || has_rival_tip(stage, peer)) &&
-                      !is_far_behind(stage, peer, coin);
+        trusts_good |= is_good && is_trusted && now >= bar->until_ms;
+        trusts_bad |= is_bad && is_trusted;
+        is_misled |= is_bad && (is_trusted || has_rival_tip(stage, peer)) &&
+                     !is_far_behind(stage, peer, coin);
     }
-    bool loan_deceives = trusts_bad || (has_bad && !has_good);
+    bool loan_deceives = is_misled || (trusts_bad && !trusts_good) || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);
     spell_set(&own->is_deceived, daemon_deceives(own) || (!own->is_current.is_on && loan_deceives),
               now);
@@ -206,6 +228,8 @@ void sources_update(struct sources *sources, const struct stage *stage,
         own->started_ms = site->started_ms;
         for (enum coin coin = 0; coin < stage->coins; coin++) {
             update_daemon(own, stage, site, coin);
+            if (coin == COIN_OWN)
+                update_poll(sources, stage, site);
             update_evidence(&own->coins[coin], stage, site, coin, statuses[site->number]);
         }
     }

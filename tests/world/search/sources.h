@@ -22,7 +22,7 @@ struct coin_sources {
     struct spell is_current;
     struct spell is_astray; // it answers, but is cut off or on another tip
     // The evidence against a daemon that is astray.
-    struct spell trails_own_headers, trails_pool, stands_still;
+    struct spell trails_own_headers, trails_pool, trails_peer, stands_still;
     struct hash256 tip;
     struct spell is_behind; // the evidence has lasted, so the node must know
 
