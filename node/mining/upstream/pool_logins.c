@@ -223,7 +223,8 @@ static size_t pool_for(const struct pool_logins *logins, const struct pool_login
     struct now now = now_of(logins);
     bool is_split = use_of(logins, login) == UPSTREAMS_SPLIT;
     wishes.refusing |= login->avoided;
-    size_t pool = pool_list_choose(logins->pools, &wishes, is_split, now);
+    // Another try at an avoided pool is better than a pool whose mask does not suit.
+    size_t pool = pool_list_choose(logins->pools, &wishes, true, now);
     return pool != CHOICE_NONE ? pool : pool_list_choose(logins->pools, &needs, is_split, now);
 }
 

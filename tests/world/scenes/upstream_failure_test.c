@@ -274,3 +274,14 @@ WORLD_TEST(new_login_takes_the_next_pool_if_the_first_keeps_only_its_old_connect
     stage.settings->fault = FOREIGN_WORKS;
     world_until(world, works_for(ben, stage.first), 6 * MINUTE);
 }
+
+WORLD_TEST(new_login_tries_the_first_pool_again_if_the_next_does_not_suit)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    stage.settings->fault = FOREIGN_HANGS;
+    foreign_pool_settings(stage.second)->version_mask = 0;
+    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
+    world_advance(world, 25 * SECOND);
+    stage.settings->fault = FOREIGN_WORKS;
+    world_until(world, works_for(ben, stage.first), 15 * SECOND);
+}
