@@ -48,6 +48,12 @@ static bool is_refused(const struct header_chain *headers, const struct refused_
     return false;
 }
 
+static int64_t header_age_ms(const struct header_node *header, struct now now)
+{
+    int64_t age_ms = now.wall.ms - INT64_C(1000) * header->time;
+    return age_ms > 0 ? age_ms : 0;
+}
+
 // After a start of the node or the daemon, the lead may be old already. The time of the header that
 // completed it then stands for its arrival.
 static int64_t lead_at_start_ms(const struct header_node *best, int64_t height, struct now now)
@@ -55,8 +61,7 @@ static int64_t lead_at_start_ms(const struct header_node *best, int64_t height, 
     const struct header_node *first = best;
     while (first->height > height + LEAD_BLOCKS && first->parent != NULL)
         first = first->parent;
-    int64_t age_ms = now.wall.ms - INT64_C(1000) * first->time;
-    return age_ms > 0 ? age_ms : 0;
+    return header_age_ms(first, now);
 }
 
 static enum lag_state judge_own(struct chain_lag *lag, const struct lag_evidence *evidence,
@@ -70,8 +75,8 @@ static enum lag_state judge_own(struct chain_lag *lag, const struct lag_evidence
     if (tip == NULL && !header_chain_has(headers, prev))
         return lag->state; // its header is still being fetched
     bool is_first = hash_is_zero(&lag->tip), has_new_tip = follow_tip(lag, evidence);
-    if (is_first || has_new_tip)
-        lag->tip_at = now.mono;
+    if (is_first || has_new_tip) // a restart of the node must not make an old tip young
+        lag->tip_at.ms = now.mono.ms - (is_first && tip != NULL ? header_age_ms(tip, now) : 0);
     lag->is_still = !is_test_chain(evidence) && now.mono.ms - lag->tip_at.ms >= STILL_MS;
     if (has_new_tip && is_test_chain(evidence) && !is_on_best_branch(headers, lag->height, prev))
         lag->dead_end = best->id;

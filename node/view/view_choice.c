@@ -63,6 +63,14 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
            view_upstream_host(view, host);
 }
 
+bool view_choice_is_still(const struct view *view)
+{
+    const struct work_plan *plan = &view->mining->work.plan;
+    return view->mining->coins[COIN_OWN].daemons.lag.is_still && plan->jobs != WORK_JOBS_NONE &&
+           plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON &&
+           !view_choice_is_in_reserve(view, COIN_OWN);
+}
+
 const char *view_choice_waste(const struct view *view)
 {
     const struct node_work *work = &view->mining->work;
@@ -73,5 +81,5 @@ const char *view_choice_waste(const struct view *view)
             return plan_reason_text(coin == COIN_AUX ? REASON_AUX_BEHIND : REASON_BEHIND,
                                     &work->facts);
     }
-    return NULL;
+    return view_choice_is_still(view) ? plan_reason_text(REASON_DUBIOUS, &work->facts) : NULL;
 }

@@ -193,7 +193,7 @@ bool view_job(const struct view *view, struct view_job *job)
     *job = (struct view_job){
         .height = mint->height,
         .prev = mint->prev,
-        .is_stale = is_outdated(view, COIN_OWN),
+        .is_stale = is_outdated(view, COIN_OWN) || view_choice_is_still(view),
         .value_sats = mint->coinbase_value,
         .link_height = mint->info.link_height,
         .grains = mint->grains_count,

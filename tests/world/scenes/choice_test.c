@@ -164,11 +164,17 @@ WORLD_TEST(node_without_peers_warns_when_a_main_chain_stands_still_for_three_hou
     shoal_configure(scene.node, "notify = http://hook/");
     shoal_give_identity(scene.node);
     shoal_start(scene.node);
-    world_advance(world, 179 * MINUTE);
+    world_advance(world, 169 * MINUTE); // block 0 is ten minutes older than the world
     assert_true(has_reason(scene.node, "daemon"));
     world_advance(world, 4 * MINUTE);
     assert_true(has_reason(scene.node, "daemon_dubious"));
     assert_int_equal(inbox_count(hook, "no new block for three hours"), 1);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, 5 * MINUTE);
+    assert_int_equal(client_get(client_new(scene.node, "browser"), "/healthz").status, 503);
+    assert_int_equal(shoal_try(scene.node, "status --check").status, 1);
+    assert_int_equal(inbox_count(hook, "is behind any more"), 0);
 }
 
 WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
