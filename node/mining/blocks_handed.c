@@ -9,6 +9,8 @@
 #define VERSION     1
 #define PREFIX_SIZE 2
 #define AGAIN_MS    60000
+// Borrowers blame a lender whose templates ignore their block for twice as long.
+#define ANSWER_MS 5000
 // With this many blocks on top, the coin's network has the block, or will never take it.
 #define BURIED_DEPTH 3
 
@@ -21,6 +23,11 @@ struct handed_key {
 static struct store *store_of(const struct blocks_handed *handed)
 {
     return handed->daemons->core->store;
+}
+
+static struct mono_time from_now(const struct blocks_handed *handed, int64_t ms)
+{
+    return mono_after(net_loop_now(handed->daemons->core->loop).mono, ms);
 }
 
 static struct bytes_view write_key(const struct blocks_handed *handed, enum handed_part part,
@@ -60,7 +67,10 @@ void blocks_handed_add(struct blocks_handed *handed, int64_t height, struct byte
 {
     struct header header;
     header_decode(bytes.data, &header);
-    struct kept_block block = {.height = height, .time = header.time, .offer_at = MONO_NEVER};
+    struct kept_block block = {.height = height,
+                               .time = header.time,
+                               .offer_at = MONO_NEVER,
+                               .answer_due = from_now(handed, ANSWER_MS)};
     header_id(bytes.data, &block.id);
     daemons_submit_block(handed->daemons, &block.id, bytes.data, bytes.size);
     if (handed->count == BLOCKS_HANDED_MAX)
@@ -93,10 +103,19 @@ bool blocks_handed_is_at_risk(const struct blocks_handed *handed, const struct h
     return block != NULL && !block->is_taken && store_durable(store_of(handed)) < block->sequence;
 }
 
+bool blocks_handed_is_stalled(const struct blocks_handed *handed, struct mono_time now)
+{
+    for (size_t i = 0; i < handed->count; i++) {
+        if (!handed->items[i].is_answered && now.ms >= handed->items[i].answer_due.ms)
+            return true;
+    }
+    return false;
+}
+
 static bool load_kept(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct blocks_handed *handed = context;
-    struct kept_block block = {.sequence = 0};
+    struct kept_block block = {.answer_due = from_now(handed, ANSWER_MS)};
     struct reader name = reader_init(key.data, key.size);
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     read_view(&name, PREFIX_SIZE);
@@ -135,8 +154,7 @@ void blocks_handed_result(struct blocks_handed *handed, const struct block_repor
     bool is_answer = report->fate != BLOCK_UNREACHABLE;
     block->is_answered |= is_answer;
     block->is_taken |= block_fate_is_taken(report->fate);
-    block->offer_at =
-        mono_after(net_loop_now(handed->daemons->core->loop).mono, is_answer ? AGAIN_MS : 0);
+    block->offer_at = from_now(handed, is_answer ? AGAIN_MS : 0);
     if (report->is_final_for_all && !block->is_taken)
         remove_kept(handed, i);
 }

@@ -23,6 +23,7 @@ struct kept_block {
     uint64_t sequence; // of its put; 0: it was read from the store
     bool is_answered, is_taken;
     struct mono_time offer_at; // MONO_NEVER while it is being submitted
+    struct mono_time answer_due;
 };
 
 struct blocks_handed {
@@ -39,6 +40,8 @@ const struct kept_block *blocks_handed_find(const struct blocks_handed *handed,
                                             const struct hash256 *id);
 // True if the end of the process would lose this block.
 bool blocks_handed_is_at_risk(const struct blocks_handed *handed, const struct hash256 *id);
+// True while a block has waited for some seconds without the answer of any daemon.
+bool blocks_handed_is_stalled(const struct blocks_handed *handed, struct mono_time now);
 // Call when the store or other daemons have been opened.
 void blocks_handed_resume(struct blocks_handed *handed);
 void blocks_handed_result(struct blocks_handed *handed, const struct block_report *report);

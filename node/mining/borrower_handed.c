@@ -101,15 +101,20 @@ static void report(struct borrower_handed *handed, const struct handed_over *blo
         blocks_lender_result(blocks, &block->id, failure_of(LOAN_RECEIPT_NONE));
     if (block->next_tip == NEXT_TIP_FOLLOWS || block->next_tip == NEXT_TIP_UNCLEAR)
         return;
-    blocks_lender_result(blocks, &block->id,
-                         block->next_tip == NEXT_TIP_RIVAL && block->is_excused
-                             ? "the coin's chain has another block at its height"
-                             : "the coin's chain has not received it from the lender");
+    bool is_proven = !block->is_excused && block->is_spoiled;
+    // No headers could correct the false loss of an auxiliary block. The ledger will doubt it.
+    bool may_arrive = blocks->coin == COIN_AUX && found != NULL && block_is_taken(found) &&
+                      block->next_tip == NEXT_TIP_NONE && !is_proven;
+    if (!may_arrive)
+        blocks_lender_result(blocks, &block->id,
+                             block->next_tip == NEXT_TIP_RIVAL && block->is_excused
+                                 ? "the coin's chain has another block at its height"
+                                 : "the coin's chain has not received it from the lender");
     // A former lender can restart unnoticed, so it answers only for blocks that it has accepted.
     if (!block->is_excused &&
         (block->is_acknowledged || hash_equal(&block->lender.hash, &status->lender)))
         swarm_leave_lender(handed->swarm, blocks->coin, &block->lender);
-    if (!block->is_excused && block->is_spoiled)
+    if (is_proven)
         borrower_bars_add(&handed->bars,
                           (struct lasting_bar){block->lender, block->id, block->height, now.wall});
 }

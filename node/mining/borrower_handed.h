@@ -12,7 +12,7 @@
 // A daemon that hangs, or a host without power, causes no break at first. So the bar is a lasting
 // one (borrower_bars.h) only for a *spoiled* block: the lender has answered, and well afterwards
 // has lent a new template of the block's height. Its daemon then works, and has neither block nor
-// rival.
+// rival. Without that proof or a rival, the receipt of an auxiliary block stands.
 #ifndef SHOAL_NODE_MINING_BORROWER_HANDED_H
 #define SHOAL_NODE_MINING_BORROWER_HANDED_H
 

@@ -99,7 +99,8 @@ static void follow_template(struct lender *lender, struct block_template *newest
                             struct mono_time now)
 {
     // The template of a failed daemon still serves the own miners. Borrowers can find a better one.
-    if (!is_on(lender->core) || block_template_is_borrowed(newest) || daemons_fail(lender->daemons))
+    if (!is_on(lender->core) || block_template_is_borrowed(newest) ||
+        daemons_fail(lender->daemons) || blocks_handed_is_stalled(lender->handed, now))
         newest = NULL;
     if (newest == lender->newest || lacks_header(lender, newest))
         return;

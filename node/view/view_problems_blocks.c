@@ -71,6 +71,11 @@ static bool is_handed(const struct ledger_block *block)
     return (block->loss.signs & SIGN_HANDED) != 0;
 }
 
+static bool is_doubted(const struct ledger_block *block)
+{
+    return (block->loss.signs & (SIGN_DOUBTED | SIGN_REPLACED)) == SIGN_DOUBTED;
+}
+
 static const char *advice_for(const struct ledger_block *block)
 {
     if (is_handed(block) && block->loss.verdict != LOSS_REJECTED)
@@ -92,27 +97,27 @@ static void word_loss(struct problem_search *search, const struct ledger_block *
     const char *whose = block_is_found_here(block) ? "this node"
                         : is_handed(block)         ? "a borrower"
                                                    : "the pool";
-    bool is_doubted = (block->loss.signs & SIGN_DOUBTED) != 0;
     bool is_settled = ledger_loss_is_settled(search->view->books->ledger, block);
     write_format(&search->text, "The %s %sblock %" PRId64 " of %s %s. %s",
                  problem_coin_title(search, block->coin), block->is_solo ? "solo " : "",
                  block->height, whose, is_settled ? "is lost" : "may be lost",
-                 is_settled   ? view_loss_sentence(block->loss.verdict)
-                 : is_doubted ? "The templates of the lender do not confirm it."
-                              : "Its delivery has failed so far.");
+                 is_settled          ? view_loss_sentence(block->loss.verdict)
+                 : is_doubted(block) ? "The templates of the lender do not confirm it."
+                                     : "Its delivery has failed so far.");
     if (count > 1)
         write_format(&search->text, " Faults have cost %zu blocks within a day.", count);
     // The reason of a failed submission may name the daemon's address, which visitors must not see.
     if (block->loss.verdict == LOSS_REJECTED)
         write_format(&search->advice, "Reason: %s. ", view_quote(block_loss_reason(block)).text);
     write_format(&search->advice, "The block pays nothing%s. %s This problem is shown for a day.",
-                 is_settled   ? ""
-                 : is_doubted ? " unless the chain has it; a block explorer shows that"
-                              : " unless it reaches the chain before another one",
+                 is_settled          ? ""
+                 : is_doubted(block) ? " unless the chain has it; a block explorer shows that"
+                                     : " unless it reaches the chain before another one",
                  advice_for(block));
 }
 
 // It is an error only if the operator can act: a stranger must not make the node's checks fail.
+// Nor must a mere doubt.
 static void find_lost(struct problem_search *search, enum coin coin)
 {
     struct ledger_list blocks = ledger_blocks(search->view->books->ledger, coin);
@@ -127,7 +132,7 @@ static void find_lost(struct problem_search *search, enum coin coin)
             continue;
         if (newest == NULL || block->loss.fault_at >= newest->loss.fault_at)
             newest = block;
-        has_own |= block_is_found_here(block);
+        has_own |= block_is_found_here(block) && !is_doubted(block);
         count++;
     }
     if (newest == NULL)

@@ -2,6 +2,7 @@
 #include <string.h>
 #include "tests/world/actors/cheat.h"
 #include "tests/world/actors/inbox.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/loans.h"
 
 struct deal {
@@ -132,6 +133,24 @@ WORLD_TEST(lender_whose_daemon_fails_gets_no_lasting_bar)
     }
 }
 
+WORLD_TEST(lender_that_cannot_submit_stops_lending_and_gets_no_bar)
+{
+    for (int i = 0; i < 4; i++) {
+        struct deal deal = begin(scene_prepare_merged(world));
+        enum coin coin = i % 2 == 0 ? COIN_OWN : COIN_AUX;
+        struct coin_daemon *daemon = coin == COIN_AUX ? deal.scene.aux_daemon : deal.scene.daemon;
+        coin_daemon_break(daemon, i < 2 ? FAULT_SLOW : FAULT_ERROR500, "submitblock");
+        rig_submit(deal.scene.rig, SHARE_BLOCK);
+        world_advance(world, 50 * SECOND);
+        assert_false(has_loan(&deal, coin));
+        coin_daemon_mine(daemon, 1);
+        coin_daemon_break(daemon, FAULT_OFF, NULL);
+        world_advance(world, 3 * MINUTE);
+        assert_true(has_loan(&deal, coin));
+        world = world_begin_again(world);
+    }
+}
+
 WORLD_TEST(lender_that_is_upgraded_gets_no_lasting_bar)
 {
     struct deal deal = begin(scene_prepare(world));
@@ -175,6 +194,8 @@ static void await_doubt(const struct deal *deal)
     world_until(deal->scene.world, inbox_count(deal->hook, "aux_block_lost") == 1, 3 * MINUTE);
     restart(deal);
     assert_contains(shown(deal, "block_problems.0.text"), "may be lost. The templates");
+    assert_string_equal(shown(deal, "block_problems.0.level"), "warning");
+    assert_int_equal(shoal_try(deal->home, "status --check").status, 0);
     assert_true(has_loan(deal, COIN_AUX));
 }
 
@@ -203,6 +224,35 @@ WORLD_TEST(dogecoin_block_from_which_the_lender_leaps_may_be_lost)
     world_advance(world, 2 * MINUTE);
     coin_daemon_isolate(deal.scene.aux_daemon, false);
     await_doubt(&deal);
+}
+
+WORLD_TEST(dogecoin_block_that_a_stalled_daemon_accepts_is_not_lost)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    world_advance(world, MINUTE);
+    coin_daemon_break(deal.scene.aux_daemon, FAULT_SLOW, NULL);
+    rig_submit(deal.scene.rig, SHARE_AUX_BLOCK);
+    world_advance(world, 50 * SECOND);
+    coin_daemon_break(deal.scene.aux_daemon, FAULT_OFF, NULL);
+    for (int i = 0; i < 13; i++) {
+        world_advance(world, MINUTE);
+        coin_daemon_mine(deal.scene.aux_daemon, 1);
+    }
+    assert_int_equal(inbox_count(deal.hook, "\"lost_"), 0);
+    assert_false(loans_reports_loss(deal.home));
+}
+
+WORLD_TEST(acknowledged_dogecoin_block_without_a_rival_is_only_doubted)
+{
+    struct deal deal = begin(scene_prepare_merged(world));
+    cheat_keep_blocks(deal.cheat, COIN_AUX);
+    rig_submit(deal.scene.rig, SHARE_AUX_BLOCK);
+    loans_set_lending(deal.scene.node, false); // after a break, nothing proves a fault
+    world_advance(world, 5 * SECOND);
+    loans_set_lending(deal.scene.node, true);
+    await_doubt(&deal);
+    world_advance(world, 13 * MINUTE);
+    assert_int_equal(inbox_count(deal.hook, "\"lost_"), 0);
 }
 
 WORLD_TEST(dogecoin_block_that_was_followed_is_not_doubted_after_a_restart)
