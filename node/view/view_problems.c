@@ -46,12 +46,14 @@ static const char *daemons_advice(const struct backend_view *daemons)
 
 // A daemon that syncs is the usual start of a borrower, and problem_find_borrowing shows its
 // progress.
+// That does not hold while miners still have the daemon's last template.
 static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
     view_borrowing(search->view, coin, &borrowing);
     return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
-           borrowing.own != OWN_DAEMON_FAILING;
+           borrowing.own != OWN_DAEMON_FAILING &&
+           search->mining->work.plan.coins[coin].source != WORK_SOURCE_DAEMON;
 }
 
 // A node without peers could not borrow.
@@ -61,7 +63,8 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
     struct view_network network;
     view_borrowing(search->view, coin, &borrowing);
     view_network(search->view, &network);
-    if (borrowing.own != OWN_DAEMON_SYNCING || network.peers == 0)
+    if (borrowing.own != OWN_DAEMON_SYNCING || network.peers == 0 ||
+        search->view->config->borrow_templates)
         return;
     problem_end_sentence(&search->advice);
     write_format(&search->advice, " To mine meanwhile, set borrow-templates = 1%s.",

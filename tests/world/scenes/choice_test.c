@@ -342,3 +342,16 @@ WORLD_TEST(miner_of_both_coins_reconnects_only_once_for_a_short_extranonce)
         assert_true(rig_works_on(rig, foreign_pool_tip(other)));
     }
 }
+
+WORLD_TEST(last_template_of_a_syncing_daemon_is_a_problem_also_for_a_borrower)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "borrow-templates = 1");
+    scene_start(&scene);
+    coin_daemon_set_headers(scene.aux_daemon, 10);
+    assert_true(shoal_upgrade(scene.node));
+    world_advance(world, MINUTE);
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "choice.aux_source"), "daemon");
+    assert_string_equal(text_at(status, "banner.code"), "aux_daemon");
+}
