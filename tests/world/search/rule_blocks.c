@@ -64,16 +64,22 @@ static bool was_notified(const struct site *site, const struct find *find)
     return false;
 }
 
-// The id of an auxiliary block that no daemon has is known only inside the nodes.
+// The id of an auxiliary block that the network lacks is not known here, so its height stands in.
 static struct json_value find_lost_row(const struct site *site, const struct find *find,
-                                       enum coin coin)
+                                       enum coin coin, const struct block_entry *block)
 {
+    char known_id[65];
+    const char *id = coin == COIN_OWN ? find->share.block_id : NULL;
+    if (block != NULL) {
+        hash_to_display(&block->block.id, known_id);
+        id = known_id;
+    }
     struct json_value blocks = shoal_ask(site->node, "{\"command\":\"blocks\",\"limit\":500}");
     for (struct json_value row =
              json_first(value_at(blocks, coin == COIN_AUX ? "aux.lost" : "lost"));
          json_exists(row); row = json_next(row)) {
-        if (coin == COIN_AUX ? integer_at(row, "height") == find->aux_height
-                             : json_text_equals(json_get(row, "id"), find->share.block_id))
+        if (id == NULL ? integer_at(row, "height") == find->aux_height
+                       : json_text_equals(json_get(row, "id"), id))
             return row;
     }
     return (struct json_value){0};
@@ -137,7 +143,7 @@ static void check_report(struct judge *judge, const struct site *site, const str
     bool has_daemon = own->coins[coin].is_current.is_on;
     if (block != NULL && block->is_active && site == find->device->site) {
         check_payment(judge, find, coin, block->height);
-        if (coin == COIN_OWN && json_exists(find_lost_row(site, find, coin)))
+        if ((coin == COIN_OWN || has_daemon) && json_exists(find_lost_row(site, find, coin, block)))
             judge_fail(judge, "false loss", "node %s lists block %lld of the chain as lost",
                        site->name, (long long)block->height);
     }
@@ -151,7 +157,7 @@ static void check_report(struct judge *judge, const struct site *site, const str
     const char *what =
         world_text(judge->stage->world, "%sblock that device %s found at %s", coin_word(coin),
                    find->device->name, story_time(find->at_ms).text);
-    struct json_value row = find_lost_row(site, find, coin);
+    struct json_value row = find_lost_row(site, find, coin, block);
     bool has_watched = is_witness &&
                        own->coins[coin].is_current.since_ms < find->at_ms - SETTLED_MS &&
                        site->changed_ms < find->at_ms - SETTLED_MS;
