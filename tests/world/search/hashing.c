@@ -89,6 +89,18 @@ static bool is_block_due(const struct stage *stage, enum coin coin, uint64_t ste
     return seeded_below(&rng, steps) == step % steps && !hashing_is_paused(stage, coin);
 }
 
+// The network's chain counts as the true one, so no isolated daemon may gain a clear lead in a
+// pause.
+static bool is_outgrown(const struct stage *stage, enum coin coin)
+{
+    for (size_t i = 0; i < stage->sites_count; i++) {
+        if (coin_daemon_height(stage->sites[i].daemons[coin]) >
+            coin_daemon_height(stage->networks[coin]) + 1)
+            return true;
+    }
+    return false;
+}
+
 void hashing_step(struct stage *stage, uint64_t step)
 {
     uint64_t steps =
@@ -101,7 +113,7 @@ void hashing_step(struct stage *stage, uint64_t step)
             submit(stage, device, stage->pool.easiest_bits, bits_of(stage, stage->coins - 1));
     }
     for (enum coin coin = 0; coin < stage->coins; coin++) {
-        if (is_block_due(stage, coin, step))
+        if (is_block_due(stage, coin, step) || is_outgrown(stage, coin))
             coin_daemon_mine(stage->networks[coin], 1);
     }
 }
