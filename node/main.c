@@ -5,6 +5,7 @@
 #include "node/cli/command/command_help.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_table.h"
+#include "node/io/http/authorities.h"
 
 static bool is_help(const char *word)
 {
@@ -37,6 +38,7 @@ static int run(const char *name, int argc, const char *const *argv)
 
 int main(int argc, char **argv)
 {
+    authorities_outlast_exit();
     if (argc < 2) {
         command_line_run(command_table, command_find(command_table, "help"), 0, NULL);
         return EXIT_MISUSED;

@@ -40,6 +40,11 @@ struct authorities_read {
     const char *unreadable;
 };
 
+void authorities_outlast_exit(void)
+{
+    (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+}
+
 static bool has_openssl(void)
 {
     const char *library = curl_version_info(CURLVERSION_NOW)->ssl_version;

@@ -25,5 +25,8 @@ void authorities_use_on_thread(void *easy);
 // Appends the remedy to libcurl's text for a refused certificate. `authorities` is NULL after
 // authorities_use_on_thread; the call then reads the disk.
 void authorities_advise(const struct authorities *authorities, char *text, size_t capacity);
+// Call it before any use of OpenSSL, which then frees nothing when the process exits. The node does
+// not wait for a thread that reads certificates or connects, so that thread may still run then.
+void authorities_outlast_exit(void);
 
 #endif

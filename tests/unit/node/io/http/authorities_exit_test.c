@@ -1,0 +1,48 @@
+// A program of its own, because only the first use of OpenSSL in a process decides about its exit.
+#include <openssl/crypto.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/io/http/authorities.h"
+
+static void on_cleanup(void)
+{
+    _exit(EXIT_FAILURE);
+}
+
+static int status_of_exit(bool is_prepared)
+{
+    int status;
+    assert_int_equal(fflush(NULL), 0);
+    pid_t child = fork();
+    if (child == 0) {
+        if (is_prepared)
+            authorities_outlast_exit();
+        OPENSSL_init_crypto(OPENSSL_INIT_ADD_ALL_DIGESTS, NULL);
+        OPENSSL_atexit(on_cleanup);
+        exit(EXIT_SUCCESS);
+    }
+    assert_int_equal(waitpid(child, &status, 0), child);
+    return status;
+}
+
+static void exit_frees_nothing_that_an_abandoned_thread_may_use(void **state)
+{
+    (void)state;
+    assert_int_not_equal(status_of_exit(false), 0);
+    assert_int_equal(status_of_exit(true), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(exit_frees_nothing_that_an_abandoned_thread_may_use),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
