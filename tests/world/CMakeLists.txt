@@ -49,6 +49,7 @@ set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
   292 # One refused user name locks all miners out of a fall-back pool.
+  299 # A miner stays with a fall-back pool that takes no new logins.
   635 # The end of a Dogecoin loan disconnects the miners of a working litecoind.
 )
 foreach(seed IN LISTS seeds)

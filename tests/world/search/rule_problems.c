@@ -15,7 +15,7 @@ enum cause {
     CAUSE_ASTRAY,  // although it has set one
     CAUSE_SILENCE, // a daemon of either coin does not answer
     CAUSE_NO_LOAN, // nor a good loan
-    CAUSE_BLOCK, // a block that any site has found has not reached the chain; an orphan is no cause
+    CAUSE_BLOCK,   // a block that any site has found is lost by a fault
     CAUSE_NO_WORK,
     CAUSE_AWAY,    // the devices may be at a fall-back pool
     CAUSE_SPLIT,   // a device cannot take part in it
@@ -303,15 +303,21 @@ static void check_credit(const struct judge *judge, const struct find *find,
     }
 }
 
+// An orphan is no fault. But a finder whose daemon was down cannot know that a peer delivered it.
+static bool is_lost_by_fault(const struct stage *stage, const struct find *find, enum coin coin)
+{
+    const struct block_entry *block = judge_find_block(stage->networks[coin], find, coin);
+    return block == NULL || !block->was_connected ||
+           (!block->is_active && find->is_daemon_down[coin]);
+}
+
 static void read_finds(const struct judge *judge, struct problems_memory *memory)
 {
     const struct stage *stage = judge->stage;
     for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
         for (enum coin coin = 0; coin < stage->coins; coin++) {
-            const struct block_entry *block =
-                find->is_block[coin] ? judge_find_block(stage->networks[coin], find, coin) : NULL;
             memory->has_lost_block[coin] |=
-                find->is_block[coin] && (block == NULL || !block->was_connected);
+                find->is_block[coin] && is_lost_by_fault(stage, find, coin);
         }
     }
     for (; memory->finds_count < stage->finds_count; memory->finds_count++) {
