@@ -26,7 +26,9 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
     for (enum coin coin = 0; coin < (find->aux_height > 0 ? 2u : 1u); coin++) {
         struct u256 target;
         assert_true(target_expand(bits_of(stage, coin), &target));
-        find->is_daemon_down[coin] =
+        find->lacks_daemon[coin] =
+            !device->site->settings.has_daemon[coin] ||
+            stage_find_event(stage, DAEMON_STALLS, device->site->number, coin) != NULL ||
             stage_find_event(stage, DAEMON_FAILS, device->site->number, coin) != NULL;
         find->is_block[coin] = target_is_met(&find->share.hit.hash, &target);
     }

@@ -303,12 +303,12 @@ static void check_credit(const struct judge *judge, const struct find *find,
     }
 }
 
-// An orphan is no fault. But a finder whose daemon was down cannot know that a peer delivered it.
+// ledger.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its delivery.
 static bool is_lost_by_fault(const struct stage *stage, const struct find *find, enum coin coin)
 {
     const struct block_entry *block = judge_find_block(stage->networks[coin], find, coin);
     return block == NULL || !block->was_connected ||
-           (!block->is_active && find->is_daemon_down[coin]);
+           (!block->is_active && find->lacks_daemon[coin]);
 }
 
 static void read_finds(const struct judge *judge, struct problems_memory *memory)

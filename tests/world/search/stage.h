@@ -48,9 +48,9 @@ struct find {
     struct rig_share share;
     bool is_block[COINS_COUNT];
     bool is_on_tip[COINS_COUNT];
-    bool is_daemon_down[COINS_COUNT]; // that of its site
-    int64_t aux_height;               // of its job; 0: none
-    bool is_for_pool;                 // the plan's pool, and not solo
+    bool lacks_daemon[COINS_COUNT]; // its site had none that worked
+    int64_t aux_height;             // of its job; 0: none
+    bool is_for_pool;               // the plan's pool, and not solo
 };
 
 enum event_phase { EVENT_WAITS, EVENT_LASTS, EVENT_IS_OVER };
