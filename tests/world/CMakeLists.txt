@@ -48,6 +48,7 @@ set_source_files_properties(scenes/pool_change_test.c
 set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
+  154 # A kill makes a borrower doubt a Dogecoin block that its lender had confirmed.
   292 # One refused user name locks all miners out of a fall-back pool.
   299 # A miner stays with a fall-back pool that takes no new logins.
   635 # The end of a Dogecoin loan disconnects the miners of a working litecoind.

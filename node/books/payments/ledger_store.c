@@ -240,6 +240,8 @@ void ledger_store_loss(struct ledger *ledger, struct ledger_block *block)
     record_put(ledger->store, RECORD_LOSS, name_of(&key),
                (struct bytes_view){value.data, value.size});
     ledger->books[block->coin].wants_trim = true;
+    if (block_is_found_here(block)) // after a crash, its signs cannot be observed again
+        store_flush(ledger->store);
 }
 
 void ledger_unstore_loss(struct ledger *ledger, struct ledger_block *block)
