@@ -15,7 +15,7 @@ enum cause {
     CAUSE_ASTRAY,  // although it has set one
     CAUSE_SILENCE, // a daemon of either coin does not answer
     CAUSE_NO_LOAN, // nor a good loan
-    CAUSE_BLOCK,   // a block that any site has found is lost by a fault
+    CAUSE_BLOCK,   // a block that any site has found is lost by a fault, or in doubt
     CAUSE_NO_WORK,
     CAUSE_AWAY,    // the devices may be at a fall-back pool
     CAUSE_SPLIT,   // a device cannot take part in it
@@ -311,6 +311,15 @@ static bool is_lost_by_fault(const struct stage *stage, const struct find *find,
            (!block->is_active && find->lacks_daemon[coin]);
 }
 
+// borrowing.md, "Found blocks": a Dogecoin block "may be lost" if no lent template builds on it.
+static bool is_in_doubt(const struct judge *judge, const struct find *find)
+{
+    const struct site_sources *own = &judge->sources.sites[find->device->site->number];
+    return find->is_block[COIN_AUX] && find->lacks_daemon[COIN_AUX] &&
+           !own->coins[COIN_AUX].is_good.is_on &&
+           own->coins[COIN_AUX].is_good.since_ms < find->at_ms + SECOND;
+}
+
 static void read_finds(const struct judge *judge, struct problems_memory *memory)
 {
     const struct stage *stage = judge->stage;
@@ -324,6 +333,7 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
         const struct find *find = &stage->finds[memory->finds_count];
         if (stage_now(stage) - find->at_ms < DELAY_LOOK)
             break;
+        memory->has_lost_block[COIN_AUX] |= is_in_doubt(judge, find);
         if (find->is_for_pool && find->is_on_tip[COIN_OWN])
             check_credit(judge, find, &memory->sites[find->device->site->number]);
     }
