@@ -185,14 +185,23 @@ static const struct block_find *find_block(struct loan *loan)
     return &block->find;
 }
 
+// A new template on the same tip shows that the lender's daemon works, and lacks the block.
+static void renew_after(struct loan *loan, int64_t ms)
+{
+    struct block_template renewed = loan->newest;
+    advance(loan, ms);
+    renewed.time = clock_of(loan);
+    pass_template(loan, COIN_AUX, &renewed);
+}
+
 static void block_is_undelivered_if_the_lender_stays_on_its_prev(void **state)
 {
     expect_function_call(__wrap_swarm_leave_lender);
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
     const struct block_find *find = find_block(loan);
-    lend(loan, COIN_AUX, 1);
-    advance(loan, DELIVERY_MS - 1000);
+    renew_after(loan, 30000);
+    advance(loan, DELIVERY_MS - 31000);
     assert_int_equal(find->fate, BLOCK_ACCEPTED);
     advance(loan, 1000);
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
@@ -289,7 +298,8 @@ static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state
         borrower_hand_over(loan->borrower,
                            &(struct borrowed_block){
                                COIN_AUX, &loan->newest, {{i, 1}}, {(const uint8_t *)"block", 5}});
-    advance(loan, DELIVERY_MS);
+    renew_after(loan, 30000);
+    advance(loan, DELIVERY_MS - 30000);
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
