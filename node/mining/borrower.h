@@ -1,6 +1,6 @@
 // Borrowed templates (docs/borrowing.md): a source of templates beside the daemons. plan.h
 // decides when a coin needs it, and the network chooses the lenders (dht/loans/loan.h). This part
-// sets whom to trust, and keeps the newest template: that of a lender (borrower_check.h), or else
+// applies the trust, and keeps the newest template: that of a lender (borrower_check.h), or else
 // an empty block (borrower_empty.h). Found blocks go to their lender (borrower_handed.h), empty
 // ones to all peers (borrower_offers.h).
 //

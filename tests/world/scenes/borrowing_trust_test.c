@@ -1,4 +1,4 @@
-// Trusted lenders: who is one, and what follows from its absence, its restart and a spoiled block.
+// Trusted lenders: how a node gains trust, and the effects of absence, restart and a spoiled block.
 #include "node/base/coin.h"
 #include "tests/world/actors/cheat.h"
 #include "tests/world/scenes/loans.h"

@@ -8,7 +8,7 @@
 // The ways of COIN_PAUSES.
 enum { PAUSE_OF_OWN_COIN, PAUSE_OF_BOTH_COINS };
 
-// Does what is due in the step of this number.
+// Runs the actions that are due in the step of this number.
 void hashing_step(struct stage *stage, uint64_t step);
 // The device finds a hash that is a block of each coin, if it has a job.
 void hashing_find_block(struct stage *stage, struct device *device);
