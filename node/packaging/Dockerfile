@@ -9,7 +9,7 @@
 FROM debian:12-slim AS build
 WORKDIR /src
 COPY node/packaging/install-packages node/packaging/install-packages
-RUN node/packaging/install-packages build package
+RUN node/packaging/install-packages build web package
 COPY . .
 RUN cmake --preset package \
     && cmake --build --preset package \
