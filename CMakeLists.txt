@@ -1,7 +1,7 @@
 # shoal: one library for each layer and engine (docs/architecture.md), linked into one program.
 # Presets: dev, release, package, asan, tsan, fuzz, arm64 (CMakePresets.json).
 cmake_minimum_required(VERSION 3.25)
-project(shoal VERSION 0.2.0 LANGUAGES C)
+project(shoal VERSION 0.3.0 LANGUAGES C)
 
 option(SHOAL_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SHOAL_TSAN "ThreadSanitizer" OFF)
@@ -20,16 +20,10 @@ foreach(kind RELEASE RELWITHDEBINFO)
   string(REPLACE "-DNDEBUG" "" CMAKE_C_FLAGS_${kind} "${CMAKE_C_FLAGS_${kind}}")
 endforeach()
 
-# A newer compiler or C library has new warnings, which must not stop an installation.
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes
-  -Wmissing-prototypes -Wcast-qual -Wvla -Wundef $<$<NOT:$<CONFIG:Release>>:-Werror>
-  -fno-strict-aliasing)
+include(node/warnings.cmake)
+add_compile_options(-fno-strict-aliasing)
 add_compile_definitions(_GNU_SOURCE SHOAL_VERSION="${PROJECT_VERSION}")
 include_directories(${CMAKE_SOURCE_DIR})
-if(SHOAL_SANITIZE OR SHOAL_TSAN)
-  # What sanitizers put into expressions makes gcc warn of conversions that are none.
-  add_compile_options(-Wno-error)
-endif()
 if(SHOAL_SANITIZE)
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all
     -fno-omit-frame-pointer)

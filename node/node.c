@@ -20,7 +20,7 @@
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "node/view/view.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "sharechain/store/copy.h"
 
 #define STOP_WAIT_MS 1500

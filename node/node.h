@@ -11,7 +11,7 @@
 #include "node/base/log.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 struct node;
 

@@ -12,8 +12,8 @@
 #include "node/base/u256.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/script.h"
-#include "sharechain/header_chain.h"
-#include "sharechain/pool.h"
+#include "sharechain/headers/header_chain.h"
+#include "sharechain/pool/pool.h"
 
 struct payout_weight {
     struct script script;

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "node/base/u256.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // A share whose prev is further than this above its anchor's tip is detached (section 5).
 #define DETACHED_BLOCKS 5

@@ -13,7 +13,7 @@
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"
 #include "node/coin/script.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define SHARE_NODE_TAG_SIZE 16
 #define SHARE_SIZE_MAX      1536 // upper bound for every valid encoding

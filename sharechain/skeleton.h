@@ -7,8 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "sharechain/header_chain.h"
-#include "sharechain/pool.h"
+#include "sharechain/headers/header_chain.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/share.h"
 
 #define SKELETON_REST_MAX 126

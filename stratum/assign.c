@@ -6,7 +6,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_session.h"
 
 // While the node receives too many shares, the largest miners are asked for this factor fewer, in
 // up to RATE_STEPS steps.

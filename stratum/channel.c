@@ -3,7 +3,7 @@
 #include <string.h>
 #include "node/coin/pow/sha256.h"
 #include "stratum/engine.h"
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_session.h"
 
 #define RATE_REPORT_MS   600000
 #define TICK_STEP_MIN_MS 10

@@ -1,4 +1,4 @@
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_session.h"
 
 #include <stdlib.h>
 #include "node/base/env.h"

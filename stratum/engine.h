@@ -19,8 +19,8 @@
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/stratum.h"
-#include "stratum/user_name.h"
-#include "stratum/v2_detect.h"
+#include "stratum/login/user_name.h"
+#include "stratum/v2/v2_detect.h"
 
 #define HOUSEKEEPING_MS         10000
 #define SESSION_RESUME_KEY_SIZE 8

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/error.h"
 #include "stratum/engine.h"
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_session.h"
 
 static size_t min_size(size_t a, size_t b)
 {

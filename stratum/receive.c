@@ -7,8 +7,8 @@
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 #include "stratum/submit.h"
-#include "stratum/v2_detect.h"
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_detect.h"
+#include "stratum/v2/v2_session.h"
 
 #define JUNK_LINES_MAX 3
 

@@ -4,7 +4,7 @@
 #include "node/base/log.h"
 #include "node/base/memory.h"
 #include "stratum/engine.h"
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_session.h"
 
 #define SLOTS_FIRST 64
 

@@ -8,7 +8,7 @@
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 #include "stratum/submit.h"
-#include "stratum/v2_session.h"
+#include "stratum/v2/v2_session.h"
 
 #define OUT_SIZE_MAX          (4u << 20)
 #define SHARES_PER_MINUTE     15   // of a miner

@@ -26,8 +26,8 @@
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"
 #include "node/coin/script.h"
-#include "stratum/miner_options.h"
-#include "stratum/v2_noise.h"
+#include "stratum/login/miner_options.h"
+#include "stratum/v2/v2_noise.h"
 
 struct stratum;
 struct channel;

@@ -7,7 +7,7 @@
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
-#include "stratum/login.h"
+#include "stratum/login/login.h"
 #include "stratum/submit.h"
 
 // Answers.

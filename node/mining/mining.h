@@ -8,18 +8,18 @@
 
 #include "node/base/error.h"
 #include "node/books/books.h"
-#include "node/mining/borrower.h"
+#include "node/mining/loans/borrower.h"
 #include "node/mining/chain_watch.h"
 #include "node/mining/clock.h"
-#include "node/mining/coin_mining.h"
-#include "node/mining/lender.h"
-#include "node/mining/merged.h"
-#include "node/mining/miners.h"
-#include "node/mining/own_shares.h"
-#include "node/mining/self_check.h"
+#include "node/mining/work/coin_mining.h"
+#include "node/mining/loans/lender.h"
+#include "node/mining/work/merged.h"
+#include "node/mining/miners/miners.h"
+#include "node/mining/miners/own_shares.h"
+#include "node/mining/self_check/self_check.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
-#include "node/mining/work.h"
+#include "node/mining/work/work.h"
 
 struct mining {
     struct node_core *core; // borrowed

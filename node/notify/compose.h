@@ -5,7 +5,7 @@
 
 #include "node/notify/kinds.h"
 #include "node/notify/message.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // Writes the message for one audience. payout: only what concerns this address; NULL: everything
 // but the facts of guests. False if that is nothing.

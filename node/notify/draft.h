@@ -6,7 +6,7 @@
 
 #include "node/notify/message.h"
 #include "node/base/text/units.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define DRAFT_NAME_SIZE (NOTIFY_NAME_SIZE + 32)
 

@@ -5,7 +5,7 @@
 #include "node/books/book_clock.h"
 #include "node/io/net/loop.h"
 #include "node/view/view.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/store/record.h"
 
 struct notify_options {

@@ -7,7 +7,7 @@
 #include "node/config/config_table.h"
 #include "node/config/invitation_text.h"
 #include "node/config/proxy_url.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 #define HASHES_PER_DIFFICULTY 4294967296.0 // of the daemons' unit, for all algorithms
 

@@ -3,7 +3,7 @@
 #include "node/base/text/units.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
-#include "node/mining/lender.h"
+#include "node/mining/loans/lender.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_state.h"
 

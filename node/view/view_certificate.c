@@ -1,5 +1,5 @@
 #include "node/view/view_certificate.h"
-#include "node/mining/handshakes.h"
+#include "node/mining/miners/handshakes.h"
 #include "node/view/view_state.h"
 
 void view_certificate(const struct view *view, struct view_certificate *certificate)

@@ -3,7 +3,7 @@
 #define SHOAL_NODE_VIEW_VIEW_CERTIFICATE_H
 
 #include "node/view/view.h"
-#include "stratum/v2_certificate_text.h"
+#include "stratum/v2/v2_certificate_text.h"
 
 struct view_certificate {
     bool has_refused_files;  // at the last reload

@@ -6,7 +6,7 @@
 #include "node/coin/chain_names.h"
 #include "node/config/host_port.h"
 #include "node/io/net/interfaces.h"
-#include "node/mining/miners_tls.h"
+#include "node/mining/miners/miners_tls.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_state.h"
 

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/mining/handshakes.h"
+#include "node/mining/miners/handshakes.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/view/view_state.h"
 #include "node/view/view_upstream.h"

@@ -16,7 +16,7 @@ enum record_kind {
     RECORD_SKELETON,        // the same
     RECORD_OLD_LINK,        // sharechain/old.c
     RECORD_PROOF,           // the same
-    RECORD_HEADER,          // sharechain/header_store.c
+    RECORD_HEADER,          // sharechain/headers/header_store.c
     RECORD_HEADER_INDEX,    // the same
     RECORD_NETWORK,         // mining/swarm/swarm.c
     RECORD_WORK_SALT,       // mining/swarm/swarm_identity.c
@@ -42,8 +42,8 @@ enum record_kind {
     RECORD_COINBASE_SEARCH, // the same
     RECORD_UNREAD,          // books/payments/ledger_store.c
     RECORD_LOSS,            // the same
-    RECORD_HANDED,          // mining/blocks_handed.c
-    RECORD_BARRED,          // mining/borrower_bars.c
+    RECORD_HANDED,          // mining/daemons/blocks_handed.c
+    RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_RULES,           // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c

@@ -13,6 +13,6 @@ shoal_library(miner_scan SOURCES ${sources} LINKS shoal_coin)
 shoal_library(miner_core
   SOURCES channel.c client.c job.c limiter.c pools.c settings.c stats.c v1.c v1_receive.c v2.c
     v2_receive.c
-  LINKS miner_scan testnet_common shoal_stratum_v2)
+  LINKS miner_scan testnet_common shoal_stratum)
 
 shoal_program(miner SOURCES main.c network.c workers.c LINKS miner_core Threads::Threads)

@@ -2,7 +2,7 @@
 
 #include <string.h>
 #include "node/base/backoff.h"
-#include "stratum/v2_url.h"
+#include "stratum/v2/v2_url.h"
 
 #define SCHEME        "stratum+tcp://"
 #define FOLLOW_ONE_IN 8

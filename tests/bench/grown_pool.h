@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define GROWN_LINKS_A_DAY 2880
 #define GROWN_COPIES_MAX  4

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/mining/handshakes.h"
+#include "node/mining/miners/handshakes.h"
 #include "tests/bench/bench.h"
 
 enum { ROUNDS = 3, CROWD = 10000 };

@@ -60,7 +60,7 @@ static void connect_worker(struct farm *farm, size_t i)
     miner_book_connected(farm->node.books.miner_book, &session, net_loop_now(farm->node.loop));
 }
 
-// As for each share of a miner (node/mining/miners.c).
+// As for each share of a miner (node/mining/miners/miners.c).
 static void judge(struct farm *farm, uint64_t session, const char *worker)
 {
     struct now now = net_loop_now(farm->node.loop);

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include "node/base/hex.h"
 #include "node/coin/pow/target.h"
-#include "sharechain/header_chain.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/headers/header_chain.h"
+#include "sharechain/pool/pool_built_in.h"
 
 #define PERIOD             2016
 #define PERIODS_PER_WALK   8

@@ -7,7 +7,7 @@
 #include "node/coin/bech32.h"
 #include "node/config/config_check.h"
 #include "node/config/invitation_text.h"
-#include "sharechain/pool_canonical.h"
+#include "sharechain/pool/pool_canonical.h"
 
 #define FIELDS_SIZE_MAX 700 // more than an invitation holds
 

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 #include "node/base/json.h"
-#include "stratum/login_fields.h"
+#include "stratum/login/login_fields.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,7 +2,7 @@
 #ifndef SHOAL_TESTS_FUZZ_POOL_FORMS_H
 #define SHOAL_TESTS_FUZZ_POOL_FORMS_H
 
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define POOL_FORMS_COUNT 6
 

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 #include "node/base/limits.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 #include "node/base/json.h"
-#include "stratum/upstream.h"
+#include "stratum/client/upstream.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -9,7 +9,7 @@ TABLE = "node/coin/chain_params.c"
 PRODUCT = ("node/", "dht/", "sharechain/", "stratum/")
 EXEMPT = (
     "node/coin/chain_params.",
-    "sharechain/pool_built_in.c",  # a pool names its chain
+    "sharechain/pool/pool_built_in.c",  # a pool names its chain
     "node/config/daemon_setting.c",  # sections and options of a daemon's configuration file
     "node/packaging/",
 )
@@ -50,7 +50,7 @@ RULES = [
         ],
         accepted=[
             ROW | {"node/a.c": '// as in "gold"\nputs("such as gold"); int gold = CHAIN_SIZE;'},
-            ROW | {"tests/a.c": 'find("gold");', "sharechain/pool_built_in.c": '{"gold"}'},
+            ROW | {"tests/a.c": 'find("gold");', "sharechain/pool/pool_built_in.c": '{"gold"}'},
         ],
     )
 ]

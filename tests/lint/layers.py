@@ -41,7 +41,8 @@ NETWORK: dict[str, list[str]] = {
 # These ask node/view. They get no header of node/mining, not even through another header.
 ASKERS = ("node/api/documents/", "node/api/metrics/", "node/notify/")
 # No I/O, threads or clocks.
-PURE = ["node/base", "node/coin", "node/coin/pow", *ENGINES, *NETWORK]
+PURE = ["node/base", "node/coin", "node/coin/pow", *ENGINES, *NETWORK, "sharechain/headers",
+        "sharechain/pool", "stratum/client", "stratum/login", "stratum/v2"]
 
 # Headers of libraries and the paths (prefixes) in the node and the testnet that may include them.
 LIBRARIES = {
@@ -54,7 +55,7 @@ LIBRARIES = {
     "lmdb.h": ["sharechain/store/lmdb"],
     "msgpack": ["dht/"],
     "secp256k1": ["node/coin/"],
-    "sodium.h": ["node/", "dht/", "stratum/v2_", "testnet/"],
+    "sodium.h": ["node/", "dht/", "stratum/v2/", "testnet/"],
 }
 # System headers that PURE may include: no files, no waiting, no clocks.
 PURE_SYSTEM = set(
@@ -233,6 +234,9 @@ RULES = [
         check_circles,
         refused=[
             each_other("node/mining/work", "node/mining/merged"),
+            each_other("node/mining/work/work", "node/mining/work/merged"),
+            own("node/mining/work/a.c", "node/mining/loans/b.h")
+            | own("node/mining/loans/c.c", "node/mining/work/d.h"),
             each_other("node/api/server/a", "node/api/actions/b"),
             each_other("node/mining/work", "node/mining/swarm/a"),
             own("node/mining/a_b.c", "node/mining/c.h") | own("node/mining/c.c", "node/mining/a.h"),

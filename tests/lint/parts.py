@@ -1,13 +1,16 @@
 """The parts of node/, and circles among them.
 
 A part is a subfolder of a layer, or a loose file together with its header and the files that are
-named after that header: miners.h, miners.c and miners_reports.c.
+named after that header: miners.h, miners.c and miners_reports.c. The subfolders in GROUPS hold
+several parts of the second kind, and form no circle as a whole either.
 """
 
 import graphlib
 import posixpath
-from collections.abc import Container, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
 from typing import NamedTuple
+
+GROUPS = [f"node/mining/{name}" for name in ("daemons", "loans", "miners", "self_check", "work")]
 
 
 class Use(NamedTuple):
@@ -19,18 +22,30 @@ class Use(NamedTuple):
 
 def part_of(path: str, paths: Container[str]) -> str:
     names = path.split("/")
-    if len(names) > 3:
+    if len(names) > 3 and posixpath.dirname(path) not in GROUPS:
         return "/".join(names[:3])
     stem = posixpath.splitext(path)[0]
     beginnings = (stem[:i] for i, letter in enumerate(stem) if letter == "_")
     return next((begin for begin in beginnings if f"{begin}.h" in paths), stem)
 
 
-def circles(uses: Iterable[Use], paths: Container[str]) -> Iterator[list[Use]]:
+def group_of(path: str, paths: Container[str]) -> str:
+    folder = posixpath.dirname(path)
+    return folder if folder in GROUPS else part_of(path, paths)
+
+
+def circles(uses: Iterable[Use], paths: Container[str]) -> list[list[Use]]:
+    """Returns the circles among parts, or without any, those among groups."""
+    listed = list(uses)
+    among_parts = list(circles_by(listed, lambda path: part_of(path, paths)))
+    return among_parts or list(circles_by(listed, lambda path: group_of(path, paths)))
+
+
+def circles_by(uses: list[Use], name_of: Callable[[str], str]) -> Iterator[list[Use]]:
     """Yields circles, each as one use of every step, until the rest has none."""
     steps: dict[str, dict[str, Use]] = {}
     for use in uses:
-        user, used = part_of(use.path, paths), part_of(use.other, paths)
+        user, used = name_of(use.path), name_of(use.other)
         if user != used and user.startswith("node/") and used.startswith("node/"):
             steps.setdefault(user, {}).setdefault(used, use)
     while True:

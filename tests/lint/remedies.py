@@ -43,12 +43,12 @@ EXEMPT = {
     "node/api/accounts/access_file.c": ["accounts: "],
     "node/mining/swarm/swarm.c": ["seed: missing", "or --rendezvous", "--rendezvous"],
     "node/mining/swarm/swarm_identity.c": ["the salt of"],
-    "sharechain/pool.c": ["unknown key"],
+    "sharechain/pool/pool.c": ["unknown key"],
     # Only a command names a folder.
     "node/api/backup/backup_document.c": ['"%.300s" has no complete backup'],
     # They reach only the log.
     "node/setup/setup.c": ["that of setup-code", "setup-code has", "another process already"],
-    "node/mining/miners_tls.c": ["the miner "],
+    "node/mining/miners/miners_tls.c": ["the miner "],
     # A browser that is refused, or has no account, must not be able to change that.
     "node/io/http/http_guard.c": ["Without TLS", "The host name"],
     "node/web/page_settings.js": ["Without an account"],

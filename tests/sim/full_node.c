@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/mining/chain_port/chain_port_state.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
 #include "tests/sim/work_model.h"

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/mining/chain_port/chain_port.h"
-#include "node/mining/surge.h"
+#include "node/mining/work/surge.h"
 #include "sharechain/sharechain.h"
 #include "tests/sim/coin_model.h"
 #include "tests/sim/scenario.h"

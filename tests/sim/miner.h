@@ -1,6 +1,6 @@
 // The miners of a full node. They find shares at random, as their hashrate and the targets of the
 // node's mint imply, while the node is synced. As in a real node, jobs change with each link and
-// block and after 30 s, and node/mining/surge.h limits the shares. Devices begin a job half a
+// block and after 30 s, and node/mining/work/surge.h limits the shares. Devices begin a job half a
 // second after the node has made it, except while time is skipped.
 #ifndef SHOAL_TESTS_SIM_MINER_H
 #define SHOAL_TESTS_SIM_MINER_H

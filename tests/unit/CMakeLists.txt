@@ -1,11 +1,6 @@
 # Mirrors the tree.
 
 add_compile_options(${TEST_OPTIONS})
-if(SHOAL_SANITIZE)
-  # The default run compiles most unit tests only in this build. CMake would drop a plain -Werror as
-  # a repetition of the one before -Wno-error.
-  add_compile_options(SHELL:-Werror)
-endif()
 
 # Programs with tests/support/heap.c count what they allocate.
 set(HEAP_LINK_OPTIONS -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)

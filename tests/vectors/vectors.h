@@ -19,7 +19,7 @@
 #include "node/coin/header.h"
 #include "node/coin/script.h"
 #include "node/coin/share_types.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/share.h"
 
 enum case_outcome { CASE_PASSED, CASE_FAILED };

@@ -3,7 +3,7 @@
 #define SHOAL_TESTS_WORLD_SHOAL_H
 
 #include "node/base/json.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "tests/world/world.h"
 
 #define SHOAL_STRATUM_PORT 3333

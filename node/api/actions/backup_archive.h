@@ -6,7 +6,7 @@
 
 #include "node/base/time.h"
 #include "node/config/config.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/store/copy.h"
 
 #define BACKUP_ARCHIVE_FOLDER    "shoal-backup"

@@ -11,8 +11,8 @@
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "node/io/start_failure.h"
-#include "node/mining/v2_keys.h"
-#include "node/mining/miners_tls.h"
+#include "node/mining/miners/v2_keys.h"
+#include "node/mining/miners/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/store/store.h"
 

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/hash.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define BACKUP_DOCUMENT  "backup.json"
 #define BACKUP_POOL      "pool" // the pool file

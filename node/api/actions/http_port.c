@@ -4,7 +4,7 @@
 #include "node/base/memory.h"
 #include "node/io/http/http_server.h"
 #include "node/io/net/tcp.h"
-#include "node/mining/miners.h"
+#include "node/mining/miners/miners.h"
 
 // The request for the reload may have come through the server, and gets its answer first.
 #define CHANGE_AFTER_MS 500

@@ -14,7 +14,7 @@
 #include "node/api/actions/operate_actions.h"
 #include "node/api/documents/report.h"
 #include "node/api/traces/exporter.h"
-#include "node/mining/handshakes.h"
+#include "node/mining/miners/handshakes.h"
 #include "node/mining/upgrade/upgrade.h"
 
 struct reload_keys {

@@ -8,7 +8,7 @@
 #include "node/base/memory.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_earlier.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 struct settings_files {
     char data[CONFIG_TEXT_SIZE];

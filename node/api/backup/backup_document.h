@@ -4,7 +4,7 @@
 
 #include "node/base/error.h"
 #include "node/api/backup/backup_folder.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 struct backup_document {
     struct hash256 pool_id;

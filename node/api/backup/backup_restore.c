@@ -7,8 +7,8 @@
 #include "node/api/backup/replacement.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
-#include "node/mining/v2_keys.h"
-#include "node/mining/miners_tls.h"
+#include "node/mining/miners/v2_keys.h"
+#include "node/mining/miners/miners_tls.h"
 
 struct restoration {
     const char *from, *data;

@@ -6,7 +6,7 @@
 
 #include "node/base/error.h"
 #include "node/config/config.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // The program that receives the backup.
 struct backup_machine {

@@ -15,7 +15,7 @@
 #include "node/io/certificate.h"
 #include "node/io/http/http_request.h"
 #include "node/mining/trial/trial_daemon.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define SETTINGS_TEXT_MAX     8192 // bytes of a member of the request
 #define SETTINGS_RESULT_SIZE  512

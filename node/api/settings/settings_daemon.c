@@ -9,7 +9,7 @@
 #include "node/config/typed.h"
 #include "node/io/daemon/local.h"
 #include "node/mining/trial/trial_daemon.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 enum { KEY_URL, KEY_COOKIE, KEY_USER, KEY_PASSWORD, KEYS_COUNT };
 static const char *const keys[2][KEYS_COUNT] = {

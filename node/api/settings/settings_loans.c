@@ -5,7 +5,7 @@
 #include "node/api/settings/settings_card.h"
 #include "node/coin/chain_names.h"
 #include "node/config/config_check.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 #define ONLY_TRUSTED "On %s, a stranger's template can spoil a found block. "
 

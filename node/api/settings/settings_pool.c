@@ -11,7 +11,7 @@
 #include "node/io/pool/pool_earlier.h"
 #include "node/io/pool/pool_value.h"
 #include "node/mining/swarm/swarm.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 // How a node joins its pool.
 static const char *const joining_keys[] = {"seed", "secret", "first-node", "rendezvous"};

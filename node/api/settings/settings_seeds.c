@@ -11,7 +11,7 @@
 #include "node/io/pool/pool_value.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/trial/trial_seeds.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 static void describe(struct settings_change *change, const struct trial_seeds *trial)
 {

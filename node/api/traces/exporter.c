@@ -8,7 +8,7 @@
 #include "node/base/ring.h"
 #include "node/config/config.h"
 #include "node/view/view_network.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define QUEUE_MAX      32
 #define FIRST_WAIT_MS  1000

@@ -6,7 +6,7 @@
 #include "node/base/coin.h"
 #include "node/books/payments/gaps.h"
 #include "node/coin/script.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/store/record.h"
 
 struct earlier_book {

@@ -3,7 +3,7 @@
 // A block comes from a miner of this node (a *find*), from a share (ledger_shares.c) or from the
 // scan of the daemon's chain (ledger_scan.c), in any order and any number of times. At each new
 // tip, the ledger asks the node's own daemon for the id at the height of each block that can still
-// change. It does no network I/O: node/mining/chain_reader.c carries questions and answers.
+// change. It does no network I/O: node/mining/daemons/chain_reader.c carries questions and answers.
 //
 // The state of a block:
 //

@@ -15,7 +15,7 @@ enum block_state {
     BLOCK_PENDING, // that chain has not reached its height, or the daemon has not answered
 };
 
-// Whether a kept block is being submitted again (node/mining/blocks.c).
+// Whether a kept block is being submitted again (node/mining/daemons/blocks.c).
 enum block_offer {
     OFFER_NONE,
     OFFER_DUE_UNACCEPTED, // no daemon has accepted it; it waits for its bytes from the disk

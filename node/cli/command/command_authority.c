@@ -12,7 +12,7 @@
 #include "node/cli/command/command_text.h"
 #include "node/config/text_file.h"
 #include "node/io/net/loop.h"
-#include "node/mining/v2_keys.h"
+#include "node/mining/miners/v2_keys.h"
 
 #define FILE_MAX   4096 // bytes
 #define DAY_S      86400

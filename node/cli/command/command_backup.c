@@ -21,7 +21,7 @@
 #include "node/base/limits.h"
 #include "node/base/secret.h"
 #include "node/api/documents/report.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/store/copy.h"
 
 #define NICENESS 10 // the node's work for miners comes first

@@ -7,7 +7,7 @@
 #include "node/base/text/calendar.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_operate.h"
-#include "node/mining/v2_keys.h"
+#include "node/mining/miners/v2_keys.h"
 
 static int request(const struct command_line *line)
 {

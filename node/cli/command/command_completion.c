@@ -6,7 +6,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 struct completion_flag {
     const char *name;

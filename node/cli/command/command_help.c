@@ -7,7 +7,7 @@
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
 #include "node/base/text/text.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define WIDTH_MAX   100
 #define NAME_COLUMN 13 // of commands, with the two spaces in front

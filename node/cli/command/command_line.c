@@ -15,7 +15,7 @@
 #include "node/setup/notice.h"
 #include "node/setup/setup.h"
 #include "node/base/text/text.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define FLAGS_MAX   64
 #define PROBLEM_MAX 1024

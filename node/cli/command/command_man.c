@@ -7,7 +7,7 @@
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
 #include "node/base/text/text.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define SOURCE_WIDTH 72
 

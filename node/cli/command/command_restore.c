@@ -14,7 +14,7 @@
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
 #include "node/io/net/loop.h"
-#include "node/mining/v2_keys.h"
+#include "node/mining/miners/v2_keys.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/setup/notice.h"
 

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include "node/cli/command/commands.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // Sections of the help and the man page. The rows of a group are adjacent in the table.
 enum command_group {

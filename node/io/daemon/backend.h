@@ -3,7 +3,7 @@
 //
 // It never serves stale work: if no daemon confirms the tip for unsafe_after_ms, it calls
 // work_unsafe and the node disconnects its miners. Runs on the event loop; created by
-// node/mining/daemons.c.
+// node/mining/daemons/daemons.c.
 #ifndef SHOAL_NODE_IO_DAEMON_BACKEND_H
 #define SHOAL_NODE_IO_DAEMON_BACKEND_H
 

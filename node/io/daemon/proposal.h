@@ -1,5 +1,5 @@
 // Asks the daemon whose template is in use whether a block is valid, apart from its proof of work
-// (BIP 23, getblocktemplate in proposal mode). node/mining/self_check.c decides when.
+// (BIP 23, getblocktemplate in proposal mode). node/mining/self_check/self_check.c decides when.
 //
 // A proposal has an HTTP client of its own, so it takes no connection from a template or a found
 // block. Neither its failure nor the calls that it delays count against the daemon's health.

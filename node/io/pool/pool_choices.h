@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_IO_POOL_POOL_CHOICES_H
 #define SHOAL_NODE_IO_POOL_POOL_CHOICES_H
 
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // The easiest link target for a pool of this expected hashrate (hashes a second).
 uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing);

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_IO_POOL_POOL_COINS_H
 
 #include "node/base/coin.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // NULL if no coin has this number in the pool's records.
 const struct chain_params *pool_coins_chain(const struct pool *pool, enum coin coin);

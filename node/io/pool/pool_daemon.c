@@ -7,7 +7,7 @@
 #include "node/io/daemon/lineage.h"
 #include "node/base/hex.h"
 #include "node/base/log.h"
-#include "sharechain/header_chain.h"
+#include "sharechain/headers/header_chain.h"
 
 // Anchor heights are multiples of this (protocol section 1).
 #define ANCHOR_PERIOD 2016

@@ -5,7 +5,7 @@
 #define SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 
 #include "node/config/config_setup.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 #define POOL_EARLIER_ID_SIZE 17
 #define POOL_EARLIER_MAX     16

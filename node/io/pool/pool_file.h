@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 #include "node/base/error.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 // False with an error that names file, line and key.
 bool pool_file_read(const char *path, struct pool *pool, struct error *error);

@@ -13,7 +13,7 @@
 #include "node/base/hex.h"
 #include "node/base/limits.h"
 #include "node/base/memory.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "sharechain/store/record.h"
 
 #define PATH_SIZE  (CONFIG_PATH_SIZE + 64)

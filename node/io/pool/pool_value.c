@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include "sharechain/pool_built_in.h"
-#include "sharechain/pool_canonical.h"
+#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/pool_canonical.h"
 
 // A broken link counts: its owner meant a file, and did not choose a public pool.
 static bool is_file(const char *path)

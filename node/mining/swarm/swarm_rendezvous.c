@@ -2,7 +2,7 @@
 // when the engine asks for them, and words the reasons why it has found no peer.
 #include <stdio.h>
 #include "node/mining/swarm/swarm_state.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 static const char *const public_hosts[] = {"dht.libtorrent.org:25401",
                                            "dht.transmissionbt.com:6881",

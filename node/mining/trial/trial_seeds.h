@@ -6,7 +6,7 @@
 
 #include "node/base/error.h"
 #include "node/config/config.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 
 struct trial_seeds {
     const struct pool *pool;

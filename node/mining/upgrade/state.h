@@ -5,10 +5,10 @@
 #define SHOAL_NODE_MINING_UPGRADE_STATE_H
 
 #include "node/base/codec.h"
-#include "node/mining/chain_lag.h"
-#include "node/mining/miners.h"
+#include "node/mining/daemons/chain_lag.h"
+#include "node/mining/miners/miners.h"
 #include "node/mining/upstream/upstreams.h"
-#include "node/mining/work.h"
+#include "node/mining/work/work.h"
 
 #define UPGRADE_LOADED        "loaded"
 #define UPGRADE_STATE         "state"

@@ -5,7 +5,7 @@
 
 #include "node/coin/pow/pow.h"
 #include "stratum/stratum.h"
-#include "stratum/upstream.h"
+#include "stratum/client/upstream.h"
 
 // The events that a feed with such work needs. The caller adds the others.
 struct stratum_feed_events foreign_work_events(void);

@@ -6,7 +6,7 @@
 #include "node/base/log.h"
 #include "node/config/pool_url.h"
 #include "node/io/net/loop.h"
-#include "stratum/upstream.h"
+#include "stratum/client/upstream.h"
 
 // Each pool is asked for all 24 bits of BIP 323, because a miner of Stratum V2 may roll them.
 #define POOL_CLIENT_VERSION_MASK 0x1fffffe0u

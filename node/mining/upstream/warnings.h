@@ -6,7 +6,7 @@
 #include "node/base/log.h"
 #include "node/config/pool_url.h"
 #include "node/mining/upstream/credentials.h"
-#include "stratum/upstream.h"
+#include "stratum/client/upstream.h"
 
 // The warnings about all pools together. The caller sets `log`; the rest is zero at first.
 struct warnings {

@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_SIM_SEARCH_ALTER_H
 
 #include "node/base/bytes.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "tests/sim/random.h"
 #include "tests/sim/search/plan.h"
 #include "tests/sim/wire_tap.h"

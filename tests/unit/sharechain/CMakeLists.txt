@@ -1,10 +1,11 @@
 add_subdirectory(store)
+shoal_library(history_fixture SOURCES history_fixture.c killed_store.c LINKS chain_port_fixture)
+
 shoal_test(sharechain_test SOURCES sharechain_test.c LINKS share_maker)
-foreach(name coin_headers link_check links mint own_share versions)
-  shoal_test(sharechain_${name}_test SOURCES ${name}_test.c LINKS share_maker)
+file(GLOB tests CONFIGURE_DEPENDS *_test.c headers/*_test.c pool/*_test.c)
+list(FILTER tests EXCLUDE REGEX /sharechain_test.c$)
+foreach(test IN LISTS tests)
+  get_filename_component(name ${test} NAME_WE)
+  shoal_test(sharechain_${name} SOURCES ${test} LINKS history_fixture)
 endforeach()
-foreach(name header_bits header_chain header_index header_store payout pool pool_canonical retarget
-    share skeleton)
-  shoal_test(sharechain_${name}_test SOURCES ${name}_test.c LINKS shoal_sharechain m)
-endforeach()
-include(network.cmake)
+target_link_options(sharechain_load_test PRIVATE -Wl,--wrap=header_chain_read)

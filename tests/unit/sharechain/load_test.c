@@ -2,7 +2,7 @@
 // passes them on.
 #include <string.h>
 #include "node/mining/chain_port/chain_port_state.h"
-#include "sharechain/header_state.h"
+#include "sharechain/headers/header_state.h"
 #include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/unit/sharechain/history_fixture.h"

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/json.h"
-#include "stratum/login_fields.h"
+#include "stratum/login/login_fields.h"
 #include "stratum/job.h"
 #include "stratum/miner_kind.h"
 #include "stratum/rate.h"

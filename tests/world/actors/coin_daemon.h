@@ -3,7 +3,7 @@
 #ifndef SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
 #define SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
 
-#include "sharechain/pool.h"
+#include "sharechain/pool/pool.h"
 #include "testnet/devchain/daemon.h"
 #include "testnet/devchain/fault.h"
 #include "tests/world/world.h"

@@ -1,6 +1,6 @@
 // The policy of built-in pools: a node mines for the pool only while it is synced with a peer.
 #include <string.h>
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"

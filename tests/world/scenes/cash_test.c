@@ -1,7 +1,7 @@
 // The features of a node on Bitcoin Cash. Its daemon is devchain with that coin's rules, on
 // regtest.
 #include <string.h>
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/mainline_dht.h"
 #include "tests/world/client.h"

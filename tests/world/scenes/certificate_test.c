@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/coin/base58.h"
-#include "stratum/v2_certificate_text.h"
+#include "stratum/v2/v2_certificate_text.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"

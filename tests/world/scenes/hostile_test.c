@@ -10,7 +10,7 @@
 #include "node/coin/pow/sha256.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/swarm/identity_file.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/socks_proxy.h"
 #include "tests/world/scenes/cluster.h"
 

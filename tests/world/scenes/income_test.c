@@ -2,7 +2,7 @@
 #include <math.h>
 #include <string.h>
 #include "node/base/text/units.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"

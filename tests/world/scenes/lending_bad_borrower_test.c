@@ -2,7 +2,7 @@
 #include <string.h>
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/target.h"
-#include "node/mining/lender.h"
+#include "node/mining/loans/lender.h"
 #include "tests/world/actors/cheat.h"
 #include "tests/world/scenes/loans.h"
 

@@ -1,5 +1,5 @@
 // Honest lenders and borrowers: blocks on their way to the daemons, and the lent templates.
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/scenes/loans.h"
 
 #define RECEIVED "block received from peer"

@@ -1,6 +1,6 @@
 // The status and settings of a node with a proxy (docs/tor.md).
 #include <string.h>
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/socks_proxy.h"
 #include "tests/world/client.h"

@@ -1,6 +1,6 @@
 // Nodes without seeds find each other in a mainline DHT, and the status says why they do not.
 #include <string.h>
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/mainline_dht.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"

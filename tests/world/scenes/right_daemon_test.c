@@ -1,6 +1,6 @@
 // A running node and daemons of the coins that share Bitcoin's first block, chain name and port.
 #include <string.h>
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 

@@ -1,5 +1,5 @@
 // Seeds without a key, and nodes behind routers.
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
 

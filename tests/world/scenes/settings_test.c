@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/mining/swarm/identity_file.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "sharechain/store/store.h"
 #include "tests/support/raw_store.h"
 #include "tests/world/actors/foreign_pool.h"

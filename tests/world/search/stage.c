@@ -6,7 +6,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "node/io/private_file.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 
 // Scrypt takes most of a story's time, so these are as cheap as three different targets can be.
 #define SCRYPT_LINK_BITS   0x207fffffu // 2 hashes

@@ -15,7 +15,7 @@
 #include "node/base/memory.h"
 #include "node/config/config_setup.h"
 #include "node/io/net/tcp.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/support/test_folder.h"
 
 // No node starts with these; the addresses are only bound for a moment.

@@ -14,7 +14,7 @@
 #include "node/io/daemon/daemon.h"
 #include "node/io/pool/pool_daemon.h"
 #include "node/mining/trial/trial_daemon.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/support/fake_daemon.h"
 #include "tests/support/test_folder.h"
 

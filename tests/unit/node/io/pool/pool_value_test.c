@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/pool/pool_value.h"
-#include "sharechain/pool_built_in.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/support/test_folder.h"
 
 #define LITECOIN_ID "272096428f1d5edbfb5d966e44f246ee635b41ebcff3ffc027f10cdb6a502a30"

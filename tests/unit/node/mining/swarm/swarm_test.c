@@ -13,7 +13,7 @@
 #include <cmocka.h>
 #include "node/base/hex.h"
 #include "node/config/config_check.h"
-#include "node/mining/jobs.h"
+#include "node/mining/work/jobs.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm_state.h"

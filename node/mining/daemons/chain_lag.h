@@ -1,0 +1,62 @@
+// Finds a daemon that answers, but does not get the coin's new blocks. Such a daemon reports no
+// trouble itself, and all work on its templates is wasted. node/io/daemon/health.c compares a
+// daemon with its own headers and with other daemons; this part compares it with the pool.
+//
+//   state      the pool's own coin                       the auxiliary chain, which has no headers
+//   UNKNOWN    no template on a known header yet         no new tip since a start
+//   NONE       the headers lead by less than two blocks' the last new tip is recent
+//              work, or the daemon refuses their branch
+//   SUSPECTED  they lead by that work
+//   BEHIND     they have led for ten minutes             no new tip for 20 minutes
+//
+// A block of this pool is no new tip here, because it reaches the daemon without the coin's peers.
+// A lag outlasts a restart of the daemon and a live upgrade, because neither solves it.
+//
+// Two signs of the own coin are too weak to move miners, and only warn: `is_on_fork`, `is_still`.
+//
+// Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
+// another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if
+// the share of another node names a higher tip.
+#ifndef SHOAL_NODE_MINING_DAEMONS_CHAIN_LAG_H
+#define SHOAL_NODE_MINING_DAEMONS_CHAIN_LAG_H
+
+#include "node/io/daemon/backend.h"
+#include "node/mining/core.h"
+
+struct ledger;
+
+enum lag_state { LAG_UNKNOWN, LAG_NONE, LAG_SUSPECTED, LAG_BEHIND };
+
+// It begins as zeros.
+struct chain_lag {
+    enum lag_state state;
+    struct mono_time since; // the headers have led, or the auxiliary tip has stood still
+    struct hash256 tip;     // of the daemon; zero before its first template
+    int64_t height;         // of that tip
+    // Of the best header, or of the highest auxiliary tip in a share since the daemon's last one.
+    int64_t pool_height;
+    bool
+        is_on_fork; // it refuses a branch that is far ahead, so its own rules may be the wrong ones
+    bool is_still;  // it has had no new block for hours, although no header leads it
+    struct mono_time tip_at; // when its last tip came from the coin's network
+    struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
+};
+
+struct lag_evidence {
+    const struct node_core *core;
+    struct ledger *ledger;
+    struct backend *backend;
+    enum coin coin;
+    const struct block_template *block_template; // the daemon's newest
+};
+
+// Call it at each turn of the loop in which the daemon has a template.
+void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence, struct now now);
+// The daemon's template has expired. The time until its next one counts for a lag that this shows.
+void chain_lag_interrupt(struct chain_lag *lag);
+// Writes or reads the state for a live upgrade.
+void chain_lag_fields(struct codec *codec, struct chain_lag *lag);
+// Notes the auxiliary tip of a share.
+void chain_lag_note_share(struct chain_lag *lag, const struct new_share *news);
+
+#endif

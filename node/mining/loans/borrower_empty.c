@@ -1,0 +1,81 @@
+#include "node/mining/loans/borrower_empty.h"
+
+#define VERSION_NO_SIGNAL 0x20000000 // BIP 9
+
+// The first block of a test chain can be years older than its pool.
+static bool is_old(const struct pool *pool, const struct header_node *header, struct now now)
+{
+    bool is_before_pool = chain_is_toy(pool->chain) && header->time < pool->genesis_time;
+    int64_t time = is_before_pool ? pool->genesis_time : header->time;
+    return wall_seconds(now.wall) - time >= EMPTY_AGE_MAX_S;
+}
+
+static bool has_more_work(const struct header_node *a, const struct header_node *b)
+{
+    return u256_compare(&a->chainwork, &b->chainwork) > 0;
+}
+
+static const struct header_node *follow(struct empty_choice *choice, const struct sharechain *chain,
+                                        const struct loan_tip *tips, size_t count, struct now now)
+{
+    const struct pool *pool = sharechain_pool(chain);
+    const struct header_chain *headers = sharechain_headers(chain);
+    const struct header_node *followed = header_chain_find(headers, &choice->followed);
+    const struct mono_time until = mono_after(now.mono, EMPTY_FOLLOWED_MS);
+    if (followed != NULL &&
+        (mono_is_due(choice->followed_until, now) || is_old(pool, followed, now))) {
+        // It has had its minute, also if it is the best header.
+        choice->is_led = true;
+        choice->led_since = mono_after(now.mono, -EMPTY_FOLLOWED_MS);
+        followed = NULL;
+    }
+    choice->has_old_tip = false;
+    for (size_t i = 0; i < count; i++) {
+        const struct header_node *tip = header_chain_find(headers, &tips[i].prev);
+        if (tip == NULL || is_old(pool, tip, now)) {
+            choice->has_old_tip = true;
+            continue;
+        }
+        if (tips[i].takes_empty_blocks)
+            choice->solo_until = until;
+        if (followed != NULL && tip != followed && !has_more_work(tip, followed))
+            continue;
+        followed = tip;
+        choice->followed = tip->id;
+        choice->followed_until = until;
+    }
+    return followed;
+}
+
+const struct header_node *borrower_empty_choose(struct empty_choice *choice,
+                                                const struct sharechain *chain,
+                                                const struct loan_tip *tips, size_t count,
+                                                struct now now)
+{
+    const struct header_node *followed = follow(choice, chain, tips, count, now);
+    const struct header_node *best = header_chain_best(sharechain_headers(chain));
+    if (followed == NULL)
+        return NULL;
+    // Further headers do not prolong the minute: on testnet4 they cost next to nothing.
+    if (!choice->is_led)
+        choice->led_since = now.mono;
+    choice->is_led = has_more_work(best, followed) && !is_old(sharechain_pool(chain), best, now);
+    bool is_new = !mono_is_due(mono_after(choice->led_since, EMPTY_FOLLOWED_MS), now);
+    return choice->is_led && is_new ? best : followed;
+}
+
+struct block_template *borrower_empty_template(const struct sharechain *chain,
+                                               const struct header_node *prev, struct now now)
+{
+    const struct header_chain *headers = sharechain_headers(chain);
+    int64_t clock = wall_seconds(now.wall);
+    uint32_t min_time = header_chain_time_min(headers, prev);
+    struct header header = {.version = VERSION_NO_SIGNAL,
+                            .prev = prev->id,
+                            .time = clock > min_time ? (uint32_t)clock : min_time};
+    header.bits = header_chain_required_bits(headers, prev, header.time);
+    struct block_template *made = block_template_new_empty(sharechain_pool(chain)->chain, &header,
+                                                           prev->height + 1, min_time);
+    block_template_mark_empty_block(made);
+    return made;
+}

@@ -1,0 +1,40 @@
+// Chooses the header for empty blocks, and makes their template (docs/borrowing.md, Empty blocks).
+// Of a peer's template only the prev counts. All other fields come from the headers and the clock.
+//
+// A header proves work, but its block may be invalid or withheld. So the choice is:
+//
+//   1. none, if no peer's template has followed a header within the last minute;
+//   2. the best header, for the first minute in which it leads the followed ones;
+//   3. the followed header with the most work; of equal ones the first.
+//
+// A header whose time is two hours ago does not count: the node may be cut off from the chain.
+#ifndef SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H
+#define SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H
+
+#include "dht/loans/loan.h"
+#include "node/coin/block_template.h"
+#include "sharechain/sharechain.h"
+
+#define EMPTY_FOLLOWED_MS 60000
+#define EMPTY_AGE_MAX_S   7200
+
+// It begins as zeros.
+struct empty_choice {
+    struct hash256 followed;
+    struct mono_time followed_until;
+    bool is_led; // the best header has more work than the followed one
+    struct mono_time led_since;
+    struct mono_time solo_until; // a peer with a daemon accepts blocks without a share
+    bool has_old_tip;            // the last call has left out a tip for its age
+};
+
+// Takes the present tips of the peers, and returns the header to build on, or NULL.
+const struct header_node *borrower_empty_choose(struct empty_choice *choice,
+                                                const struct sharechain *chain,
+                                                const struct loan_tip *tips, size_t count,
+                                                struct now now);
+// The chain must allow empty blocks.
+struct block_template *borrower_empty_template(const struct sharechain *chain,
+                                               const struct header_node *prev, struct now now);
+
+#endif

@@ -1,0 +1,126 @@
+// What the Stratum engine reports about miners: to the log, as events, and to
+// node/mining/devices.
+#include "node/books/books.h"
+#include "node/mining/devices/devices.h"
+#include "node/mining/miners/miners.h"
+#include "node/io/net/tls_stream.h"
+#include "node/mining/work/coin_mining.h"
+#include "node/mining/self_check/self_check.h"
+#include "node/mining/upstream/feeds.h"
+
+static void on_share_checked(void *context, const struct stratum_checked_share *checked)
+{
+    struct node_miners *miners = context;
+    struct net_connection *connection = miners_connection(miners, checked->session);
+    if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest)
+        net_connection_prefer(connection);
+    for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
+        self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
+    core_publish(miners->core, &(struct event){.kind = EVENT_SHARE, .share = checked});
+    if (log_wants(miners->core->log, LOG_DEBUG))
+        log_event(miners->core->log, LOG_DEBUG, "stratum", "share judged",
+                  LOG_U64("session", checked->session),
+                  LOG_TEXT("verdict", stratum_verdict_text(checked->verdict)),
+                  LOG_NUMBER("difficulty", checked->difficulty),
+                  LOG_BOOL("grain", checked->is_grain), LOG_BOOL("block", checked->is_block));
+}
+
+static void on_session_authorized(void *context, const struct stratum_session_view *session)
+{
+    struct node_miners *miners = context;
+    const struct net_connection *connection = miners_connection(miners, session->session);
+    core_publish(miners->core, &(struct event){.kind = EVENT_MINER_UP, .miner = session});
+    feeds_miner_connected(miners->feeds);
+    enum log_level level = stratum_log_level(miners->stratum, session->is_guest, LOG_INFO);
+    log_event(miners->core->log, level, "stratum", "miner connected",
+              LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
+              LOG_TEXT("device", session->kind), LOG_TEXT("user_agent", session->user_agent),
+              LOG_BOOL("tls", connection != NULL && tls_stream_is(connection)));
+}
+
+static void on_session_closed(void *context, const struct stratum_session_view *session,
+                              enum stratum_close reason)
+{
+    struct node_miners *miners = context;
+    core_publish(miners->core, &(struct event){.kind = EVENT_MINER_DOWN,
+                                               .miner = session,
+                                               .reason = stratum_close_text(reason)});
+    enum log_level level = stratum_log_level(miners->stratum, session->is_guest,
+                                             session->is_authorized ? LOG_INFO : LOG_DEBUG);
+    log_event(miners->core->log, level, "stratum", "miner disconnected",
+              LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
+              LOG_TEXT("reason", stratum_close_text(reason)),
+              LOG_U64("accepted", session->shares[STRATUM_ACCEPTED]));
+}
+
+static void on_device_refused(void *context, const struct stratum_refused_device *device)
+{
+    struct node_miners *miners = context;
+    enum log_level level = stratum_log_level(miners->stratum, device->is_guest, LOG_WARN);
+    log_event(miners->core->log, level, "stratum", "device cannot process this pool's coinbase",
+              LOG_TEXT("peer", device->address), LOG_TEXT("user", device->user),
+              LOG_TEXT("device", device->kind), LOG_TEXT("user_agent", device->user_agent),
+              LOG_U64("coinbase_max", device->coinbase_max), LOG_TEXT("reason", device->reason));
+}
+
+static double on_worker_rate_find(void *context, uint64_t session)
+{
+    const struct node_miners *miners = context;
+    return miner_book_speed(miners->books->miner_book, session);
+}
+
+static void on_worker_rate_changed(void *context, uint64_t session, double hashrate)
+{
+    struct node_miners *miners = context;
+    miner_book_set_speed(miners->books->miner_book, session, hashrate);
+}
+
+void miners_fill_reports(struct stratum_events *events)
+{
+    events->share_checked = on_share_checked;
+    events->session_authorized = on_session_authorized;
+    events->session_closed = on_session_closed;
+    events->device_refused = on_device_refused;
+    events->worker_rate_find = on_worker_rate_find;
+    events->worker_rate_changed = on_worker_rate_changed;
+}
+
+struct visit {
+    const struct node_miners *miners;
+    device_session_seen *seen;
+    void *visitor;
+};
+
+static void see(void *context, const struct stratum_session_line *view)
+{
+    const struct visit *visit = context;
+    const struct net_connection *connection = miners_connection(visit->miners, view->session);
+    if (view->payee == NULL || view->peer->is_guest || connection == NULL)
+        return;
+    struct device_session session = {
+        .address = net_connection_peer(connection),
+        .is_proxied = net_connection_is_proxied(connection),
+        .payout = &view->payee->payout,
+        .worker = view->worker,
+    };
+    visit->seen(visit->visitor, &session);
+}
+
+static void each_session(void *context, device_session_seen *seen, void *visitor)
+{
+    const struct node_miners *miners = context;
+    struct visit visit = {miners, seen, visitor};
+    stratum_each_line(miners->stratum, net_loop_now(miners->core->loop), see, &visit);
+}
+
+void miners_configure_devices(struct node_miners *miners)
+{
+    struct devices_options options = {.loop = miners->core->loop,
+                                      .env = miners->core->env,
+                                      .each_session = each_session,
+                                      .context = miners};
+    if (miners->core->config->devices == (miners->devices != NULL))
+        return;
+    devices_free(miners->devices);
+    miners->devices = miners->core->config->devices ? devices_new(&options) : NULL;
+}

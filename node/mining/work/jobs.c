@@ -1,0 +1,79 @@
+#include "node/mining/work/jobs.h"
+#include "node/mining/work/merged.h"
+#include "node/mining/work/solo.h"
+#include "node/mining/swarm/swarm.h"
+
+// While this node needs a share that proves its work, one job in this many carries the node tag
+// instead of the miner's team.
+#define JOBS_PER_PROOF 8
+
+// A job that proves this node's work ignores the rest of its address: a small node beside large
+// ones would wait too long for a share.
+static uint8_t choose_shift(const struct node_work *work, const struct mint *mint,
+                            const struct stratum_job_request *request, bool is_proof)
+{
+    struct grain_wish wish = {.hashrate = request->hashrate,
+                              .difficulty_min = request->difficulty_min};
+    if (!is_proof) {
+        wish.part = address_parts_get(&work->parts, &request->payee->payout);
+        wish.window_links = work->parts.window_links;
+    }
+    return grain_shift_choose(work->core->pool, mint, &wish);
+}
+
+struct payee jobs_payee(const struct node_workbase *base, const struct payee *payee)
+{
+    struct payee paid = *payee;
+    if (base->aux_template == NULL)
+        paid.aux = (struct script){0};
+    return paid;
+}
+
+void jobs_share_info(const struct node_workbase *base, const struct payee *payee,
+                     const struct stratum_commitment *commitment, struct share_info *info)
+{
+    const struct payee paid = jobs_payee(base, payee);
+    mint_share_info(base->mint, &paid, commitment->grain_shift, info);
+    if (commitment->tag != 0) {
+        struct team team = team_of_number(commitment->tag);
+        team_to_tag(&team, info->node_tag);
+    }
+}
+
+bool jobs_commitment(struct node_work *work, const struct stratum_job_request *request,
+                     struct stratum_commitment *commitment, struct buffer *own_prefix)
+{
+    const struct node_workbase *base = request->owner;
+    const struct mint *mint = base->mint;
+    struct share_info info;
+    if (base->aux_template == NULL && stratum_group_of(request->payee) == STRATUM_BOTH_COINS &&
+        work_refuses_both_coins(work)) {
+        merged_log_refusal(work->merged);
+        return false;
+    }
+    const struct payee paid = jobs_payee(base, request->payee);
+    bool is_denied = request->is_solo && !work->plan.allows_solo;
+    work->has_denied_solo |= is_denied;
+    if (is_denied && request->needs_solo)
+        return false;
+    if ((request->is_solo && !is_denied) || mint->is_alone) {
+        solo_commitment(base, &paid, commitment, own_prefix);
+        return !own_prefix->failed;
+    }
+    // Shares with a team tag do not identify the node, so some jobs carry the node tag as proof.
+    bool is_proof = swarm_wants_proof(work->swarm) && ++work->jobs_made % JOBS_PER_PROOF == 0;
+    commitment->tag = is_proof ? 0 : team_to_number(request->team);
+    commitment->grain_shift = choose_shift(work, mint, request, is_proof);
+    jobs_share_info(base, request->payee, commitment, &info);
+    share_info_hash(&info, &commitment->share_info_hash);
+    mint_grain_target(mint, commitment->grain_shift, &commitment->grain_target);
+    commitment->surge_shift = surge_job_shift(&work->surge, &commitment->grain_target,
+                                              net_loop_now(work->core->loop).mono);
+    commitment->link_target = mint->link_target;
+    commitment->time_max = mint->header_time_max;
+    if (mint->is_solo)
+        mint_write_prefix(mint, &paid, own_prefix);
+    else if (mint->is_aux_solo)
+        mint_write_head(mint, &paid, own_prefix);
+    return !own_prefix->failed;
+}

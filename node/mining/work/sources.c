@@ -1,0 +1,123 @@
+#include "node/mining/work/sources.h"
+#include "node/books/books.h"
+#include "node/mining/loans/borrower.h"
+
+#define DAEMON_START_MS 5000 // for the first template of a daemon that has not failed
+#define FIRST_LOAN_MS   3000 // for a connected peer to lend a template
+
+void sources_open(struct coin_sources *sources)
+{
+    sources->starting_until =
+        mono_after(net_loop_now(sources->daemons->core->loop).mono, DAEMON_START_MS);
+}
+
+void sources_drop_own(struct coin_sources *sources)
+{
+    block_template_release(sources->own);
+    sources->own = NULL;
+}
+
+void sources_template_changed(void *context, struct block_template *block_template,
+                              bool is_new_block)
+{
+    struct coin_sources *sources = context;
+    block_template_hold(block_template);
+    sources_drop_own(sources);
+    sources->own = block_template;
+    sources->is_new_block |= is_new_block;
+    sources->is_doubted = false;
+    error_clear(&sources->expiry);
+}
+
+void sources_template_expired(void *context, const char *reason)
+{
+    struct coin_sources *sources = context;
+    error_set(&sources->expiry, "%s", reason);
+    chain_lag_interrupt(&sources->daemons->lag);
+}
+
+bool sources_continue(struct coin_sources *sources, struct block_template *block_template)
+{
+    struct node_daemons *daemons = sources->daemons;
+    if (block_template_is_borrowed(block_template)) {
+        borrower_continue(sources->borrower, daemons->coin, block_template);
+        return true;
+    }
+    if (block_template == NULL || (daemons->backend == NULL && !daemons_adopt(daemons)))
+        return false;
+    backend_continue(daemons->backend, block_template);
+    sources_template_changed(sources, block_template, false);
+    return true;
+}
+
+static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct now now)
+{
+    struct node_daemons *daemons = sources->daemons;
+    bool is_expired = error_is_set(&sources->expiry);
+    if (sources->own == NULL && (is_expired || daemons_fail(daemons)))
+        return DAEMON_OFFER_NONE;
+    if (sources->own == NULL)
+        return mono_is_due(sources->starting_until, now) ? DAEMON_OFFER_LATE
+                                                         : DAEMON_OFFER_STARTING;
+    if (is_expired)
+        return DAEMON_OFFER_EXPIRED;
+    // A daemon that answers again may have another tip by now, so only a template ends the doubt.
+    sources->is_doubted |= daemons_fail(daemons);
+    const struct lag_evidence evidence = {daemons->core, sources->books->ledger, daemons->backend,
+                                          daemons->coin, sources->own};
+    if (!sources->is_doubted)
+        chain_lag_judge(&daemons->lag, &evidence, now);
+    if (daemons->lag.state == LAG_BEHIND)
+        return DAEMON_OFFER_BEHIND;
+    if (sources->is_doubted)
+        return DAEMON_OFFER_DOUBTED;
+    return daemons->lag.state == LAG_NONE ? DAEMON_OFFER_GOOD : DAEMON_OFFER_TRAILING;
+}
+
+static enum peers_offer look_at_peers(const struct coin_sources *sources, struct now now)
+{
+    enum coin coin = sources->daemons->coin;
+    const struct block_template *lent = borrower_template(sources->borrower, coin);
+    if (!borrower_is_allowed(sources->borrower, coin))
+        return PEERS_OFFER_FORBIDDEN;
+    if (lent == NULL)
+        return sources->seeks_peers && mono_is_due(sources->untried_until, now)
+                   ? PEERS_OFFER_NONE
+                   : PEERS_OFFER_UNTRIED;
+    return sources->own != NULL && lent->height <= sources->own->height ? PEERS_OFFER_LEVEL
+                                                                        : PEERS_OFFER_AHEAD;
+}
+
+struct coin_facts sources_look(struct coin_sources *sources, struct now now)
+{
+    const struct chain_lag *lag = &sources->daemons->lag;
+    enum daemon_offer daemon = look_at_daemons(sources, now);
+    return (struct coin_facts){.daemon = daemon,
+                               .peers = look_at_peers(sources, now),
+                               .is_dubious = lag->is_on_fork || lag->is_still,
+                               .is_refused = sources->is_refused};
+}
+
+struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,
+                                      struct now now)
+{
+    enum coin coin = sources->daemons->coin;
+    const struct chosen_template own = {sources->own, sources->is_new_block};
+    sources->is_new_block = false;
+    if (plan->seeks_peers && !sources->seeks_peers)
+        sources->untried_until = mono_after(now.mono, FIRST_LOAN_MS);
+    sources->seeks_peers = plan->seeks_peers;
+    borrower_want(sources->borrower, coin, plan->seeks_peers);
+    if (plan->source == WORK_SOURCE_DAEMON)
+        return own;
+    if (error_is_set(&sources->expiry))
+        sources_drop_own(sources);
+    return (struct chosen_template){.block_template = borrower_template(sources->borrower, coin)};
+}
+
+struct mono_time sources_deadline(const struct coin_sources *sources, struct now now)
+{
+    return mono_min(mono_is_due(sources->starting_until, now) ? MONO_NEVER
+                                                              : sources->starting_until,
+                    mono_is_due(sources->untried_until, now) ? MONO_NEVER : sources->untried_until);
+}

@@ -1,0 +1,50 @@
+// The two sources of one coin's templates: the owner's daemons, and the peers (borrower.h). Each
+// keeps its own newest template. Events only change the facts here; plan_choose picks the source.
+#ifndef SHOAL_NODE_MINING_WORK_SOURCES_H
+#define SHOAL_NODE_MINING_WORK_SOURCES_H
+
+#include "node/mining/daemons/daemons.h"
+#include "node/mining/plan.h"
+
+struct books;
+struct node_borrower;
+
+struct coin_sources {
+    // Borrowed
+    struct node_daemons *daemons;
+    struct node_borrower *borrower;
+    const struct books *books;
+    // State
+    struct block_template *own; // the daemons' newest, or a provisional one; NULL: none
+    bool is_new_block;          // the daemons have reported one since the last sources_follow
+    bool is_doubted;            // all daemons have failed since `own` came
+    struct error expiry;        // why `own` has expired; empty if it has not
+    bool is_refused;            // the self-check has stopped the work on the daemons' templates
+    bool seeks_peers;
+    struct mono_time starting_until; // the daemons have until then for their first template
+    struct mono_time untried_until;  // the peers have until then for theirs, while they are sought
+};
+
+void sources_open(struct coin_sources *sources);
+// Forgets the daemons' template.
+void sources_drop_own(struct coin_sources *sources);
+
+// The events template_changed and work_unsafe of the daemons. The context is the struct above.
+void sources_template_changed(void *context, struct block_template *block_template,
+                              bool is_new_block);
+void sources_template_expired(void *context, const char *reason);
+// Gives a template of the process that this one continues to its source. False if that is gone.
+bool sources_continue(struct coin_sources *sources, struct block_template *block_template);
+
+// Call these two at each turn of the loop, before and after plan_choose.
+struct coin_facts sources_look(struct coin_sources *sources, struct now now);
+struct chosen_template {
+    struct block_template *block_template; // borrowed; NULL: none
+    bool is_new_block;                     // its daemon has reported it as that of a new block
+};
+struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,
+                                      struct now now);
+// When the facts change without an event.
+struct mono_time sources_deadline(const struct coin_sources *sources, struct now now);
+
+#endif

@@ -1,0 +1,426 @@
+#include "node/mining/work/work.h"
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/mining/clock.h"
+#include "node/mining/work/coin_mining.h"
+#include "node/base/log_limit.h"
+#include "node/mining/work/merged.h"
+#include "node/coin/pow/target.h"
+#include "node/mining/stopwatch.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/mining/upstream/feeds.h"
+
+// Work is renewed with the daemon's template, every 30 s. This is the limit if that template is
+// late.
+#define WORK_AGE_MAX_MS 35000
+#define WORK_RETRY_MS   1000
+// Longest time that work on an old block is served.
+#define WORK_STALE_MAX_MS 60000
+// Longest wait for a new template when the template does not match its headers.
+#define TEMPLATE_WAIT_MS 10000
+// Time for the daemon to send a template on a block that was found here.
+#define NEXT_BLOCK_MS     1000
+#define STORE_PENDING_MAX (256u << 20)
+
+bool work_is_alone(const struct node_work *work)
+{
+    return work->mint != NULL && work->mint->is_alone && !hash_is_zero(&work->prev);
+}
+
+// Solo work ends without an event when a sync has come close enough, so the timer polls.
+static void on_timer(void *context, struct now now)
+{
+    struct node_work *work = context;
+    if (!mono_is_due(work->renew_at, now) && work->plan.jobs == WORK_JOBS_SOLO &&
+        swarm_refuses_work(work->swarm) != NULL)
+        net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
+    else
+        work_want(work);
+}
+
+// This timer only causes a turn of the loop.
+static void on_facts_due(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+}
+
+void work_open(struct node_work *work)
+{
+    work->stale_since = MONO_NEVER;
+    work->timer = net_timer_new(work->core->loop, on_timer, work);
+    work->facts_timer = net_timer_new(work->core->loop, on_facts_due, NULL);
+    work->facts.pools = feeds_offer(work->feeds);
+    work->plan = plan_choose(&work->facts);
+    feeds_follow(work->feeds, &work->plan);
+    work_want(work);
+}
+
+void work_close(struct node_work *work)
+{
+    mint_release(work->mint);
+    block_template_release(work->block_template);
+    address_parts_clear(&work->parts);
+    net_timer_free(work->timer);
+    net_timer_free(work->facts_timer);
+}
+
+void work_want(struct node_work *work)
+{
+    work->is_wanted = true;
+}
+
+bool work_is_almost_replaced(const struct node_work *work)
+{
+    return work->block_template != NULL && work->block_template->is_provisional &&
+           work->coins[COIN_OWN].daemons.backend != NULL &&
+           backend_is_parsing(work->coins[COIN_OWN].daemons.backend);
+}
+
+// A found block that is also a link needs no new job yet: a job on that link would still build on
+// the previous block, and notifying all miners would delay the block on its way to the daemon.
+void work_leave_to_next_block(struct node_work *work)
+{
+    struct mono_time now = net_loop_now(work->core->loop).mono;
+    work->is_wanted = false;
+    work->renew_at = now;
+    net_timer_start(work->timer, mono_after(now, NEXT_BLOCK_MS));
+}
+
+void work_clear_base(struct node_workbase *base)
+{
+    mint_release(base->mint);
+    block_template_release(base->block_template);
+    block_template_release(base->aux_template);
+    buffer_clear(&base->prefix);
+}
+
+void work_released(void *context, void *owner)
+{
+    (void)context;
+    work_clear_base(owner);
+    free(owner);
+}
+
+const char *work_drain_reason(const struct node_work *work)
+{
+    return work->facts.is_drained ? work->plan.text : NULL;
+}
+
+bool work_refuses_both_coins(const struct node_work *work)
+{
+    return work->facts.is_aux_required && !work->plan.coins[COIN_AUX].is_mined &&
+           work->plan.supply[STRATUM_BOTH_COINS] == SUPPLY_NONE;
+}
+
+void work_drain(struct node_work *work)
+{
+    work_stay_drained(work);
+    stratum_send_away(work->stratum, work->plan.text, net_loop_now(work->core->loop));
+    work_make(work);
+}
+
+void work_undrain(struct node_work *work)
+{
+    work->facts.is_drained = false;
+    work->plan = plan_choose(&work->facts);
+    work_want(work);
+}
+
+void work_stay_drained(struct node_work *work)
+{
+    work->facts.is_drained = true;
+    work->plan = plan_choose(&work->facts);
+}
+
+static void name_daemon(struct node_workbase *base, const struct node_daemons *daemons,
+                        const struct block_template *block_template)
+{
+    if (!block_template_is_borrowed(block_template))
+        snprintf(base->daemons[daemons->coin], PROPOSAL_URL_SIZE, "%s",
+                 proposal_daemon(daemons->backend));
+}
+
+static struct node_workbase *work_new(const struct node_work *work, struct mint *mint)
+{
+    struct node_workbase *base = memory_new(1, sizeof(*base));
+    buffer_init(&base->prefix, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    // If each miner has its own prefix, this one is never served.
+    static const struct payee no_payee;
+    mint_write_prefix(mint, &no_payee, &base->prefix);
+    base->mint = mint_hold(mint);
+    base->block_template = block_template_hold(work->block_template);
+    if (mint->aux_work.height > 0)
+        base->aux_template = block_template_hold(work->merged->block_template);
+    name_daemon(base, &work->coins[COIN_OWN].daemons, base->block_template);
+    name_daemon(base, &work->coins[COIN_AUX].daemons, base->aux_template);
+    if (!base->prefix.failed)
+        return base;
+    work_released(NULL, base);
+    return NULL;
+}
+
+// Work is tried every second and may fail and succeed in turn, so the message appears once a
+// minute.
+static void log_mint_failure(struct node_work *work, enum mint_result result)
+{
+    if (result == MINT_OK || result == MINT_PREV_UNKNOWN)
+        return;
+    if (result != work->mint_logged)
+        work->mint_log_again_at = (struct mono_time){INT64_MIN};
+    if (!log_take_turn(&work->mint_log_again_at, net_loop_now(work->core->loop)))
+        return;
+    work->mint_logged = result;
+    log_event(work->core->log, LOG_ERROR, "work", "cannot create new work",
+              LOG_TEXT("reason", mint_result_text(result)));
+}
+
+// Stops serving work on an old block if there has been no work on the newest block for a minute.
+static void stop_if_stale(struct node_work *work, const char *reason)
+{
+    struct mono_time now = net_loop_now(work->core->loop).mono;
+    if (hash_is_zero(&work->prev) || work->stale_since.ms == MONO_NEVER.ms ||
+        now.ms - work->stale_since.ms < WORK_STALE_MAX_MS)
+        return;
+    log_event(work->core->log, LOG_ERROR, "work", "no work on the newest block for miners",
+              LOG_TEXT("reason", reason));
+    work->facts.no_jobs = reason;
+}
+
+static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_aux)
+{
+    const struct block_template *block_template = work->block_template;
+    struct mint_spec spec = {
+        .prev = block_template->prev,
+        .coinbase_value = block_template->coinbase_value,
+        .has_witness = block_template->has_witness,
+        .witness_commitment = block_template->witness_commitment,
+        .now = net_loop_now(work->core->loop).wall,
+        .is_alone = is_alone,
+    };
+    struct aux_work aux_work;
+    if (wants_aux && merged_work(work->merged, &aux_work))
+        spec.aux_work = &aux_work;
+    memcpy(spec.node_tag, swarm_node_tag(work->swarm), sizeof(spec.node_tag));
+    struct mint *mint = NULL;
+    enum mint_result result = sharechain_mint(work->core->sharechain, &spec, &mint);
+    log_mint_failure(work, result);
+    if (result == MINT_PREV_UNKNOWN && !work->is_fetching_headers)
+        work_fetch_headers(work, &block_template->prev);
+    if (result != MINT_OK)
+        stop_if_stale(work, mint_result_text(result));
+    return mint;
+}
+
+// The daemon's template and the pool's reading of the coin's rules must agree; otherwise every
+// share would be worthless.
+static bool template_agrees(const struct node_work *work, const struct mint *mint)
+{
+    const struct block_template *block_template = work->block_template;
+    return mint->height == block_template->height && mint->header_bits == block_template->bits;
+}
+
+// On testnet4 a template expires 20 minutes after the last block, when the minimum difficulty
+// applies. The next template has the new bits. The work that miners have stays valid for its range
+// of times.
+static void wait_for_template(struct node_work *work, const struct mint *mint)
+{
+    const struct block_template *block_template = work->block_template;
+    struct mono_time now = net_loop_now(work->core->loop).mono;
+    if (work->stale_since.ms == MONO_NEVER.ms)
+        work->stale_since = now;
+    if (block_template_is_borrowed(block_template)) { // a lender cannot be asked for a new one
+        stop_if_stale(work, "the borrowed template has expired");
+        return;
+    }
+    backend_refresh(work->coins[COIN_OWN].daemons.backend);
+    if (now.ms - work->stale_since.ms < TEMPLATE_WAIT_MS)
+        return;
+    work->facts.no_jobs =
+        "the daemon's template does not match the pool: check that the daemon runs the "
+        "chain named in the pool file";
+    if (!log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
+        return;
+    log_event(
+        work->core->log, LOG_ERROR, "work", "block template does not match the headers",
+        LOG_I64("height", block_template->height), LOG_I64("height_by_headers", mint->height),
+        LOG_U64("bits", block_template->bits), LOG_U64("bits_by_rules", mint->header_bits),
+        LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool file"));
+}
+
+struct node_workbase *work_draft(struct node_work *work, enum coin coin)
+{
+    if (work->block_template == NULL || work->block_template->is_provisional ||
+        work->plan.coins[coin].seeks_peers)
+        return NULL;
+    struct mint *mint =
+        make_mint(work, work->core->is_built_in && swarm_refuses_work(work->swarm) != NULL,
+                  coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
+    bool is_usable = mint != NULL && template_agrees(work, mint) &&
+                     (coin != COIN_AUX || mint->aux_work.height > 0);
+    struct node_workbase *base = is_usable ? work_new(work, mint) : NULL;
+    mint_release(mint);
+    return base;
+}
+
+static uint32_t time_min(const struct node_workbase *base)
+{
+    uint32_t of_pool = base->mint->header_time_min, of_daemon = base->block_template->min_time;
+    return of_pool > of_daemon ? of_pool : of_daemon;
+}
+
+// The earlier of the daemon's clock and this machine's clock. With a clock that is hours ahead,
+// miners could not roll the time any further and other nodes would refuse the blocks.
+uint32_t work_time(const struct node_workbase *base)
+{
+    uint32_t of_node = base->mint->info.time, of_daemon = base->block_template->time;
+    uint32_t time = of_node < of_daemon ? of_node : of_daemon;
+    return time > time_min(base) ? time : time_min(base);
+}
+
+enum trace_source work_template_source(const struct block_template *block_template)
+{
+    if (block_template_is_borrowed(block_template))
+        return TRACE_LENDER;
+    return block_template->is_provisional ? TRACE_PROVISIONAL : TRACE_DAEMON;
+}
+
+static void serve(struct node_work *work, struct node_workbase *base)
+{
+    struct mint *mint = base->mint;
+    struct block_template *block_template = work->block_template;
+    struct u256 network_target;
+    bool is_good = target_expand(block_template->bits, &network_target);
+    assert(is_good); // header_chain has verified these bits
+    // Compared with the last work served, also before a pause: shares on it are still valid.
+    bool is_new_block = work->mint == NULL || !hash_equal(&work->mint->prev, &block_template->prev);
+    struct stratum_work stratum_work = {
+        .prev = block_template->prev,
+        .height = block_template->height,
+        .version = block_template->version,
+        .bits = block_template->bits,
+        .time = work_time(base),
+        .min_time = time_min(base),
+        .branch = block_template->branch,
+        .network_target = network_target,
+        .has_toy_blocks = chain_is_toy(work->core->pool->chain),
+        .is_clean = is_new_block,
+        .prefix = base->prefix.data,
+        .prefix_size = base->prefix.size,
+        .new_template_size = work->is_template_new ? block_template_memory_size(block_template) : 0,
+        .owner = base,
+    };
+    work->is_template_new = false;
+    merged_serve(work->merged, base->aux_template, &stratum_work);
+    stratum_work.is_urgent |= work->is_loan_broken;
+    work->is_loan_broken = false;
+    work->prev = block_template->prev;
+    work->stale_since = MONO_NEVER;
+    mint_release(work->mint);
+    work->mint = mint_hold(mint);
+    const struct trace_block tip = {COIN_OWN, block_template->prev, block_template->height - 1,
+                                    work_template_source(block_template)};
+    stopwatch_work_made(work->stopwatch, is_new_block ? &tip : NULL);
+    stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->core->loop));
+    core_publish(work->core,
+                 &(struct event){.kind = EVENT_JOB, .job = mint, .is_new_block = is_new_block});
+    // After the first jobs, which must not wait for it: the parts change slowly.
+    address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
+}
+
+// These facts take longer to find than those of the sources, so they are renewed only with the
+// work.
+static void look_at_node(struct node_work *work)
+{
+    struct work_facts *facts = &work->facts;
+    size_t pending = store_pending_bytes(work->core->store);
+    if (pending >= STORE_PENDING_MAX && !facts->is_disk_full)
+        log_event(work->core->log, LOG_ERROR, "work",
+                  "too much data waits for the disk, no work for miners",
+                  LOG_U64("pending_bytes", pending));
+    facts->is_disk_full = pending >= STORE_PENDING_MAX;
+    facts->is_built_in = work->core->is_built_in;
+    facts->wrong_clock = clock_refuses_work(work->clock, work->block_template);
+    facts->not_synced = swarm_refuses_work(work->swarm);
+    facts->is_sync_long = facts->not_synced != NULL && swarm_lacks_many_links(work->swarm);
+}
+
+// The work of the plan that holds if jobs can be made; NULL if there is none. Only an attempt shows
+// whether they can, so this renews the fact `no_jobs`.
+static struct node_workbase *try_plan(struct node_work *work)
+{
+    struct work_facts hoped = work->facts;
+    hoped.no_jobs = NULL;
+    const struct work_plan plan = plan_choose(&hoped);
+    struct node_workbase *base = NULL;
+    struct mint *mint = NULL;
+    if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !merged_is_awaited(work->merged)))
+        mint = make_mint(work, plan.jobs == WORK_JOBS_SOLO, plan.coins[COIN_AUX].is_mined);
+    if (mint != NULL && template_agrees(work, mint))
+        base = work_new(work, mint);
+    else if (mint != NULL)
+        wait_for_template(work, mint);
+    mint_release(mint);
+    if (base != NULL || plan.jobs == WORK_JOBS_NONE)
+        work->facts.no_jobs = NULL;
+    else if (work->facts.no_jobs == NULL && hash_is_zero(&work->prev))
+        work->facts.no_jobs = "preparing the first work";
+    return base;
+}
+
+// The other reasons for a stop have a line of their own, with details.
+static bool is_refusal(enum work_reason reason)
+{
+    return reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED;
+}
+
+static void log_plan(struct node_work *work)
+{
+    const struct work_plan *plan = &work->plan, *logged = &work->logged;
+    struct log *log = work->core->log;
+    if (plan->jobs == WORK_JOBS_NONE && !is_refusal(plan->reason))
+        return;
+    bool is_news = plan->reason != logged->reason || strcmp(plan->text, logged->text) != 0;
+    if (is_refusal(plan->reason) && is_news)
+        log_event(log, LOG_WARN, "work", "not serving miners", LOG_TEXT("reason", plan->text));
+    if (is_refusal(logged->reason) && plan->jobs != WORK_JOBS_NONE)
+        log_plain(log, LOG_INFO, "work", "serving miners");
+    if (plan->reason == REASON_ALONE && is_news)
+        log_event(log, LOG_WARN, "work",
+                  plan->supply[STRATUM_ONE_COIN] == SUPPLY_OWN
+                      ? "miners mine solo until the node has synced with a peer"
+                      : "own work is solo until the node has synced with a peer",
+                  LOG_TEXT("reason", plan->text));
+    if (logged->jobs == WORK_JOBS_SOLO && plan->jobs == WORK_JOBS_POOL)
+        log_plain(log, LOG_INFO, "work", "synced with a peer, miners work for the pool");
+    work->logged = *plan;
+}
+
+void work_make(struct node_work *work)
+{
+    struct now now = net_loop_now(work->core->loop);
+    work->is_wanted = false;
+    work->renew_at = now.mono;
+    net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
+    work_fetch_lost_header(work, now);
+    look_at_node(work);
+    struct node_workbase *base = try_plan(work);
+    work->plan = plan_choose(&work->facts);
+    log_plan(work);
+    feeds_follow(work->feeds, &work->plan);
+    // A template expires only after it has been of doubtful use for this long.
+    if (work->block_template == NULL && !hash_is_zero(&work->prev))
+        feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->core->config));
+    if (work->plan.jobs == WORK_JOBS_NONE)
+        memset(&work->prev, 0, sizeof(work->prev));
+    if (base == NULL)
+        return;
+    serve(work, base);
+    work->renew_at =
+        mono_after(now.mono, surge_job_ms(&work->surge, work->mint, now, WORK_AGE_MAX_MS));
+    if (work->plan.jobs == WORK_JOBS_POOL)
+        net_timer_start(work->timer, work->renew_at);
+}

@@ -1,0 +1,127 @@
+// The share-chain needs the header of the block that a template builds on. This file fetches it
+// from the daemon, and makes the provisional template of a new tip.
+#include <string.h>
+#include "node/base/log_limit.h"
+#include "node/mining/work/coin_mining.h"
+#include "node/mining/stopwatch.h"
+#include "node/mining/work/work.h"
+
+#define LOST_HEADER_EVERY_MS 60000
+
+void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
+{
+    work->is_fetching_headers = true;
+    backend_fetch_headers(work->coins[COIN_OWN].daemons.backend, tip);
+}
+
+void work_daemons_changed(struct node_work *work)
+{
+    work->is_fetching_headers = false;
+    work_want(work);
+}
+
+static struct block_template *make_empty(const struct node_work *work,
+                                         const struct header_node *tip)
+{
+    int64_t clock = wall_seconds(net_loop_now(work->core->loop).wall);
+    const struct header_chain *headers = sharechain_headers(work->core->sharechain);
+    uint32_t min_time = header_chain_time_min(headers, tip);
+    struct header header = {
+        // The latest one stays valid: a change of the wanted version bits is no consensus rule.
+        .version = work->coins[COIN_OWN].sources.own->version,
+        .prev = tip->id,
+        .time = clock > min_time ? (uint32_t)clock : min_time,
+    };
+    header.bits = header_chain_required_bits(headers, tip, header.time);
+    return block_template_new_empty(work->core->pool->chain, &header, tip->height + 1, min_time);
+}
+
+static void use_new_tip(struct node_work *work)
+{
+    const struct header_node *tip =
+        header_chain_find(sharechain_headers(work->core->sharechain), &work->new_tip);
+    memset(&work->new_tip, 0, sizeof(work->new_tip));
+    struct coin_sources *sources = &work->coins[COIN_OWN].sources;
+    if (tip == NULL || sources->own == NULL || tip->height < sources->own->height ||
+        sources->seeks_peers)
+        return;
+    struct block_template *empty = make_empty(work, tip);
+    if (empty == NULL)
+        return;
+    log_event(work->core->log, LOG_DEBUG, "work",
+              "new tip: empty block until the daemon's template", LOG_I64("height", empty->height));
+    sources_template_changed(sources, empty, true);
+    backend_use_provisional(sources->daemons->backend, empty);
+    block_template_release(empty);
+}
+
+void work_tip_changed(void *context, const struct hash256 *tip)
+{
+    struct node_work *work = context;
+    stopwatch_tip_seen(work->stopwatch);
+    work->new_tip = *tip;
+    if (work_has_header(work, tip)) {
+        use_new_tip(work);
+        return;
+    }
+    work_fetch_headers(work, tip);
+}
+
+void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
+{
+    struct node_work *work = context;
+    enum verdict verdict = sharechain_add_daemon_headers(work->core->sharechain, headers, count);
+    if (verdict == VERDICT_INVALID &&
+        log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
+        log_event(work->core->log, LOG_ERROR, "work",
+                  "coin daemon is on a chain that violates the pool's rules",
+                  LOG_TEXT("chain", work->core->pool->chain->name),
+                  LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool "
+                                         "file and that this chain contains the pool's anchor "
+                                         "header"));
+}
+
+bool work_has_header(void *context, const struct hash256 *id)
+{
+    struct node_work *work = context;
+    const struct header_node *node; // after a late read, the daemon is asked for the header
+    return header_chain_recall(sharechain_headers(work->core->sharechain), id, &node) == FOUND_YES;
+}
+
+void work_fetch_lost_header(struct node_work *work, struct now now)
+{
+    struct hash256 id;
+    if (work->is_fetching_headers ||
+        !header_chain_lost(sharechain_headers(work->core->sharechain), &id) ||
+        (hash_equal(&id, &work->lost_header) && now.mono.ms < work->lost_header_due.ms))
+        return;
+    work->lost_header = id;
+    work->lost_header_due = mono_after(now.mono, LOST_HEADER_EVERY_MS);
+    work_fetch_headers(work, &id);
+}
+
+void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result)
+{
+    struct node_work *work = context;
+    work->is_fetching_headers = false;
+    if (result == HEADERS_NO_ANCHOR &&
+        log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
+        log_event(work->core->log, LOG_ERROR, "work",
+                  "the daemon's chain lacks the pool's anchor header",
+                  LOG_U64("anchor_height", work->core->pool->anchor_height),
+                  LOG_TEXT("what_to_do", "the daemon runs another chain than the one in the pool "
+                                         "file; correct one of them"));
+    if (result == HEADERS_NO_ANCHOR && work->mint == NULL)
+        work->facts.no_jobs = "the coin daemon has another chain than the one in the pool file";
+    use_new_tip(work);
+    if (work->block_template == NULL || result == HEADERS_NO_ANCHOR)
+        return;
+    const struct hash256 *prev = &work->block_template->prev;
+    if (hash_equal(&work->prev, prev))
+        return; // miners have work on it
+    bool has_moved_on = result == HEADERS_DONE && !hash_equal(tip, prev);
+    // Asking again does not help if the pool's rules refuse the header. The timer retries in a
+    // second.
+    if (has_moved_on || work_has_header(work, prev))
+        work_want(work);
+}

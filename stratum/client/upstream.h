@@ -1,0 +1,124 @@
+// Client side of Stratum V1: one connection to another pool with one user name, as an engine
+// without I/O (node/mining/upstream owns sockets, chooses the pool and reconnects). It logs in,
+// keeps the pool's current job, and submits shares.
+//
+// The caller closes the connection after `ended`. Events may submit shares, but not call other
+// functions that change the engine.
+#ifndef SHOAL_STRATUM_CLIENT_UPSTREAM_H
+#define SHOAL_STRATUM_CLIENT_UPSTREAM_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/error.h"
+#include "node/base/hash.h"
+#include "node/base/time.h"
+#include "node/coin/header.h"
+
+#define UPSTREAM_EXTRANONCE_MAX 32    // bytes of each part
+#define UPSTREAM_COINBASE_MAX   65536 // the same
+#define UPSTREAM_WORDS_SIZE     160   // A longer text of the pool is cut.
+// The first job waits so long for a difficulty and a version mask that the pool sends after it.
+#define UPSTREAM_SETTLE_MS 2000
+
+// A job of the pool. Its coinbase consists of before, extranonce1, extranonce2 and after; only
+// extranonce2 is free. All pointers are borrowed.
+struct upstream_job {
+    // Of this job; never reused, also not by later connections with another `number`.
+    uint64_t id;
+    struct hash256 prev; // as in the header
+    const uint8_t *before;
+    size_t before_size;
+    uint8_t extranonce1[UPSTREAM_EXTRANONCE_MAX];
+    size_t extranonce1_size;
+    size_t extranonce2_size; // 1 to UPSTREAM_EXTRANONCE_MAX; a share contains exactly as many bytes
+    const uint8_t *after;
+    size_t after_size;
+    struct merkle_branch branch;
+    uint32_t version;
+    uint32_t version_mask; // bits that the pool grants and `version` does not set; 0: none
+    uint32_t bits;
+    uint32_t time;
+    bool is_clean;     // earlier jobs are stale
+    double difficulty; // of a share; submit no easier one
+};
+
+struct upstream_share {
+    uint64_t job; // its id
+    const uint8_t *extranonce2;
+    uint32_t time;
+    uint32_t nonce;
+    uint32_t version; // of the header
+    uint64_t miner;   // any number of the caller's, which the answer repeats
+};
+
+// The pool's answer to a share.
+struct upstream_answer {
+    uint64_t miner;
+    bool was_stale;        // the pool had replaced the share's job before the share was sent
+    const char *rejection; // the pool's reason, in printable ASCII; NULL: accepted
+};
+
+enum upstream_end {
+    UPSTREAM_OPEN,    // not ended
+    UPSTREAM_SILENT,  // a request had no answer in time
+    UPSTREAM_NO_JOB,  // no job after the login, or no new one for a long time
+    UPSTREAM_REFUSED, // the pool refuses this user name
+    UPSTREAM_INVALID, // the pool sent something that is not Stratum, or an unusable job
+    UPSTREAM_MEMORY,
+    // Found by the owner of the connection
+    UPSTREAM_UNREACHABLE, // no connection, or a certificate that is not valid
+    UPSTREAM_REJECTING,   // the pool rejects most shares
+    UPSTREAM_CLOSED,      // by the pool
+    UPSTREAM_RECONNECT,   // the pool asks too often to connect again
+    UPSTREAM_ENDS_COUNT
+};
+const char *upstream_end_text(enum upstream_end end); // "silent"
+
+// The pool's request to connect again (client.reconnect).
+struct upstream_reconnect {
+    const char *host; // printable ASCII; "": the same
+    uint16_t port;    // 0: the same
+    int64_t wait_ms;  // before the new connection
+};
+
+struct upstream_events {
+    void *context;
+    void (*send)(void *context, const void *bytes, size_t size);
+    void (*job)(void *context, const struct upstream_job *job);
+    void (*answered)(void *context, const struct upstream_answer *answer);
+    // A text of the pool for its miners, or a request that is not followed. Printable ASCII.
+    void (*message)(void *context, const char *text);
+    // The connection stays usable until the caller or the pool closes it.
+    void (*reconnect)(void *context, const struct upstream_reconnect *request);
+    // The last event. The error's text contains the pool's own text, if there is one.
+    void (*ended)(void *context, enum upstream_end end, const struct error *error);
+};
+
+struct upstream_options {
+    const char *user;
+    const char *password;
+    const char *agent;     // "shoal/1.2"
+    uint32_t version_mask; // bits that miners want to change
+    uint32_t number;       // of the connection; part of the ids of its jobs
+    int64_t answer_ms;     // longest wait for an answer
+    int64_t first_job_ms;  // longest wait for the first job after the login
+    int64_t job_ms;        // the same for each further job
+};
+
+struct upstream;
+
+// The connection is established: sends the first requests. Copies events and options.
+struct upstream *upstream_new(const struct upstream_events *events,
+                              const struct upstream_options *options, struct now now);
+void upstream_free(struct upstream *upstream); // sends nothing; accepts NULL
+void upstream_receive(struct upstream *upstream, const void *bytes, size_t size, struct now now);
+void upstream_tick(struct upstream *upstream, struct now now);
+struct mono_time upstream_next_deadline(const struct upstream *upstream);
+
+// Sends a share, even if a clean job has replaced its own: the pool decides whether it is stale.
+// False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
+// follows, unless the connection ends first.
+bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now);
+
+#endif

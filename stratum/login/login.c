@@ -1,0 +1,267 @@
+// Checks the user name and password of a miner against the pool's chains, and applies them to its
+// channel.
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include "node/base/log.h"
+#include "node/base/memory.h"
+#include "node/coin/address_typed.h"
+#include "stratum/login/login.h"
+#include "stratum/login/option_text.h"
+
+static const struct chain_params *aux_params(const struct channel *channel)
+{
+    const struct aux_chain *chain = channel->session->engine->config.aux_chain;
+    return chain != NULL ? &chain->params : NULL;
+}
+
+static const char *aux_key(const struct channel *channel)
+{
+    const struct aux_chain *chain = channel->session->engine->config.aux_chain;
+    return chain != NULL ? chain->password_key : NULL;
+}
+
+static bool has_address(const struct channel *channel, const struct user_name *name,
+                        struct script *payout)
+{
+    return address_decode(channel->session->engine->config.chain, name->text, name->address_size,
+                          payout) == ADDRESS_OK;
+}
+
+// A refused login delays only this connection, with a time that doubles. The address is not
+// penalised, so corrected miners and all others behind it are served at once. The log repeats the
+// reason rarely: a whole farm can have the same typing error.
+static void record(struct channel *channel, const struct login *login, const char *why)
+{
+    struct stratum *stratum = channel->session->engine;
+    const struct user_name *name = &login->fields.name;
+    const char *aux = login->fields.aux;
+    bool is_secret = address_typed_is_secret(name->text, name->address_size);
+    struct stratum_refused_device device = device_describe(channel, why);
+    snprintf(device.user, sizeof(device.user), "%s", is_secret ? "(a private key)" : name->text);
+    snprintf(device.aux_address, sizeof(device.aux_address), "%s",
+             address_typed_is_secret(aux, strlen(aux)) ? "(a private key)" : aux);
+    bool is_due =
+        refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono);
+    log_event(stratum->env->log, is_due ? session_log_level(channel->session, LOG_WARN) : LOG_DEBUG,
+              "stratum", "user name refused", LOG_TEXT("address", channel->session->peer.text),
+              LOG_TEXT("user", device.user), LOG_TEXT("why", why));
+    if (!session_has_miner(channel->session))
+        failover_begin(channel->session, name->text);
+}
+
+// Sets the miner's script on the auxiliary chain. Returns false and the reason if it has none and
+// did not give it up. Further workers of a connection need not repeat it.
+static bool read_aux(const struct channel *channel, struct login *login, struct error *why)
+{
+    const struct chain_params *params = aux_params(channel);
+    const char *text = login->fields.aux;
+    if (params == NULL || strcasecmp(text, "none") == 0)
+        return true;
+    if (text[0] == '\0' && channel->is_authorized) {
+        login->payee.aux = channel->paid->payee.aux;
+        return true;
+    }
+    if (text[0] == '\0') {
+        bool has_password = channel->v2 == NULL;
+        error_set(why,
+                  "none given; add %s%s=ADDRESS to the %s, with an address that begins with "
+                  "%s, or %s=none to give these coins up",
+                  has_password ? "" : "+", aux_key(channel),
+                  has_password ? "password" : "user name", params->address_beginnings,
+                  aux_key(channel));
+        return channel->session->engine->config.is_aux_optional;
+    }
+    if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {
+        address_typed_explain(params, text, why);
+        return false;
+    }
+    return address_typed_check_aux(params, &login->payee.payout, &login->payee.aux, why);
+}
+
+// True if a user name has no address of the auxiliary chain, or that of the channel.
+static bool is_own_aux(const struct channel *channel, const char *text)
+{
+    struct script aux = {0};
+    if (text[0] == '\0')
+        return true;
+    address_decode(aux_params(channel), text, strlen(text), &aux);
+    return script_equal(&aux, &channel->paid->payee.aux);
+}
+
+static void count_user(struct channel *channel, const struct user_name *name)
+{
+    names_add(&channel->users, name, channel->session->engine->duplicates_seed);
+}
+
+// The list is allocated on demand, because most miners have none.
+static void add_ignored(struct channel *channel, const char *entries)
+{
+    if (entries[0] == '\0')
+        return;
+    if (channel->ignored_options == NULL)
+        channel->ignored_options = memory_new(MINER_OPTIONS_IGNORED_SIZE, 1);
+    login_fields_add_ignored(channel->ignored_options, entries);
+}
+
+const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
+                                        struct user_name *other)
+{
+    struct login_fields fields;
+    struct script payout;
+    const struct user_name *user = &channel->user;
+    if (!channel->is_authorized)
+        return NULL;
+    login_fields_parse_name(text, channel->session->engine->config.aux_chain, &fields);
+    if (!is_own_aux(channel, fields.aux))
+        return NULL;
+    *other = fields.name;
+    bool is_same_text = other->address_size == user->address_size &&
+                        memcmp(other->text, user->text, user->address_size) == 0;
+    if (!is_same_text && (!has_address(channel, other, &payout) ||
+                          !script_equal(&payout, &channel->paid->payee.payout)))
+        return NULL;
+    if (fields.options.solo_percent > 0 && channel->solo_percent == 0)
+        add_ignored(channel, "(solo of a further worker)");
+    // Some firmware omits the worker name in submits.
+    return other->worker_at < other->size ? other : user;
+}
+
+static void report_ignored(struct channel *channel, const struct login_fields *fields)
+{
+    struct log *log = channel->session->engine->env->log;
+    const char *peer = channel->session->peer.text;
+    if (fields->bad_team_in != NULL)
+        log_event(log, session_log_level(channel->session, LOG_INFO), "stratum",
+                  "invalid team name ignored", LOG_TEXT("address", peer),
+                  LOG_TEXT("user", channel->user.text), LOG_TEXT("where", fields->bad_team_in),
+                  LOG_TEXT("rule", TEAM_NAME_RULE));
+    else if (fields->ignored[0] != '\0')
+        log_event(log, LOG_DEBUG, "stratum", "options ignored", LOG_TEXT("address", peer),
+                  LOG_TEXT("user", channel->user.text), LOG_TEXT("options", fields->ignored));
+}
+
+static void set_options(struct channel *channel, const struct login_fields *fields)
+{
+    const struct miner_options *options = &fields->options;
+    channel->team = options->team;
+    channel->solo_percent = options->solo_percent;
+    channel->wishes.fixed = options->fixed;
+    channel->wishes.start = options->start;
+    if (options->min > 0)
+        channel->wishes.min = options->min;
+    add_ignored(channel, fields->ignored);
+    report_ignored(channel, fields);
+}
+
+// The messages repeat nothing of the password: they are logged and shown on public pages.
+static void explain_fault(const struct channel *channel, enum login_fields_fault fault,
+                          struct error *message)
+{
+    switch (fault) {
+    case LOGIN_FIELDS_OK:
+        break;
+    case LOGIN_FIELDS_TOO_LONG:
+        error_set(message, "Invalid user name or password: shorten it to %d bytes",
+                  OPTION_TEXT_MAX);
+        break;
+    case LOGIN_FIELDS_UNCLEAR_SOLO:
+        error_set(message,
+                  "Invalid option solo: write solo to mine solo, or a percentage of the time "
+                  "from 1 to 100, as in solo=20. To mine for the pool, remove the option. In a "
+                  "user name, write +solo");
+        break;
+    case LOGIN_FIELDS_TWO_MODES:
+        error_set(message, "Invalid options: they name two modes. Write only one of solo, solo=20 "
+                           "and m=pool");
+        break;
+    case LOGIN_FIELDS_SECOND_ADDRESS:
+        error_set(message, "Invalid option: it has an address that would not be paid. Begin the "
+                           "user name with the payout address");
+        if (aux_key(channel) != NULL)
+            error_append(message, ", write %s=ADDRESS once", aux_key(channel));
+        error_append(message, ", and remove other addresses");
+        break;
+    }
+}
+
+bool login_read(struct channel *channel, const struct line_value *name,
+                const struct line_value *password, struct login *login, struct error *message)
+{
+    const struct stratum_config *config = &channel->session->engine->config;
+    struct login_fields *fields = &login->fields;
+    struct error why;
+    memset(login, 0, sizeof(*login));
+    login_fields_parse(name, password, config->aux_chain, fields);
+    if (!has_address(channel, &fields->name, &login->payee.payout)) {
+        address_typed_explain(config->chain, fields->name.text, &why);
+        error_set(message, "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why.text);
+        record(channel, login, why.text);
+        return false;
+    }
+    if (fields->fault != LOGIN_FIELDS_OK)
+        explain_fault(channel, fields->fault, message);
+    else if (!read_aux(channel, login, &why))
+        error_set(message, "Invalid %s address: %s", aux_params(channel)->name, why.text);
+    else
+        return true;
+    record(channel, login, message->text);
+    return false;
+}
+
+bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id)
+{
+    if (channel->is_resumed && !payee_equal(&channel->paid->payee, &login->payee))
+        channel->is_resumed = false; // the rate of another miner is not useful here
+    channel->user = login->fields.name;
+    channel_set_payee(channel, &login->payee);
+    set_options(channel, &login->fields);
+    if (channel->session->is_subscribed && !device_check(channel, id))
+        return false;
+    channel_set_authorized(channel, true);
+    count_user(channel, &channel->user);
+    return true;
+}
+
+// Lists the options of a further worker that differ from those of its connection.
+static void ignore_further(struct channel *channel, const struct miner_options *wanted)
+{
+    const struct difficulty_wishes *wishes = &channel->wishes;
+    struct miner_options other = {.fixed = wanted->fixed != wishes->fixed ? wanted->fixed : 0,
+                                  .start = wanted->start != wishes->start ? wanted->start : 0,
+                                  .min = wanted->min != wishes->min ? wanted->min : 0};
+    char text[MINER_OPTIONS_TEXT_SIZE];
+    struct buffer out;
+    if (strcmp(wanted->team.name, channel->team.name) != 0)
+        other.team = wanted->team;
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    miner_options_write(&other, NULL, &out);
+    text[out.size] = '\0';
+    if (strcmp(text, "x") != 0)
+        add_ignored(channel, text);
+}
+
+const char *login_add_worker(struct channel *channel, const struct login *login)
+{
+    const struct login_fields *fields = &login->fields;
+    if (!payee_equal(&channel->paid->payee, &login->payee))
+        return "Connection in use for another address: open a second connection";
+    if (fields->has_mode && fields->options.solo_percent != channel->solo_percent) {
+        const char *why = "Connection in use with another option solo: open a second connection";
+        record(channel, login, why);
+        return why;
+    }
+    add_ignored(channel, fields->ignored);
+    ignore_further(channel, &fields->options);
+    count_user(channel, &fields->name);
+    return NULL;
+}
+
+void login_begin(struct channel *channel)
+{
+    struct stratum *stratum = channel->session->engine;
+    struct stratum_session_view view;
+    report_channel(channel, stratum->now, &view);
+    stratum->events.session_authorized(stratum->events.context, &view);
+    assign_begin(channel);
+}

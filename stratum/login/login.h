@@ -1,0 +1,32 @@
+// The login of a miner: its user name and options, whichever protocol carries them.
+#ifndef SHOAL_STRATUM_LOGIN_LOGIN_H
+#define SHOAL_STRATUM_LOGIN_LOGIN_H
+
+#include "node/coin/address_typed.h"
+#include "stratum/login/login_fields.h"
+#include "stratum/engine.h"
+
+struct login {
+    struct login_fields fields;
+    struct payee payee;
+};
+
+// Returns false if the login has no valid payout address, or an option that may change the payee
+// and cannot be obeyed. Then `message` tells the miner why, the refusal is recorded, and a
+// connection without another miner will be closed. `password` is NULL in Stratum V2.
+bool login_read(struct channel *channel, const struct line_value *name,
+                const struct line_value *password, struct login *login, struct error *message);
+// Authorizes the channel. Returns false if its device is refused; `id` is answered then. Else
+// answer the request, then call login_begin: miners take the first message for the answer.
+bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id);
+void login_begin(struct channel *channel);
+// Adds a further worker to an authorized channel; a proxy with hundreds of them may send more
+// shares. Returns NULL, or the message for a worker that wants to be paid in another way.
+const char *login_add_worker(struct channel *channel, const struct login *login);
+// The user name for a share. Every worker of the channel's address is accepted, authorized or not.
+// Returns NULL for another address. `other` stores the name if it is not the channel's own.
+// The work is done, so another mode in the name is only listed as ignored.
+const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
+                                        struct user_name *other);
+
+#endif

@@ -1,0 +1,446 @@
+// Jobs and shares of Stratum V2, and the other messages that the engine starts.
+#include <float.h>
+#include <math.h>
+#include <string.h>
+#include "node/coin/pow/target.h"
+#include "stratum/login/login.h"
+#include "stratum/submit.h"
+#include "stratum/v2/v2_session.h"
+
+#define GROUP_STANDARD 0x80000001
+// Seconds by which a job's time may be raised. A larger step back corrects a wrong clock.
+#define TIME_RAISE_MAX 600
+
+// The bytes of a job behind the rolled ones must be the same for a whole group.
+static bool has_same_parts(struct extranonce_parts a, struct extranonce_parts b)
+{
+    return a.fixed == EXTRANONCE_NUMBER_SIZE && b.fixed == a.fixed && a.rolled == b.rolled;
+}
+
+// The id of the channel's group. Extended channels with the same payout, team, solo part and length
+// of the extranonce form a group, which receives one job for all. Standard channels have their own
+// jobs.
+static uint32_t find_group(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    if (channel->is_standard)
+        return GROUP_STANDARD;
+    for (size_t i = 0; i < session->channels_count; i++) {
+        const struct channel *other = session->channels[i];
+        if (!other->is_standard && !other->v2->is_opening &&
+            payee_equal(&other->paid->payee, &channel->paid->payee) &&
+            strcmp(other->team.name, channel->team.name) == 0 &&
+            other->solo_percent == channel->solo_percent &&
+            has_same_parts(other->extranonce, channel->extranonce))
+            return other->v2->group;
+    }
+    return GROUP_STANDARD + channel->v2->number;
+}
+
+void v2_group_raise(const struct channel *channel, struct stratum_job_request *request)
+{
+    const struct session *session = channel->session;
+    for (size_t i = 0; i < session->channels_count && !channel->is_standard; i++) {
+        const struct channel *other = session->channels[i];
+        if (other->v2->group != channel->v2->group || other->v2->is_opening)
+            continue;
+        request->hashrate = fmax(request->hashrate, channel_hashrate(other));
+        request->difficulty_min = fmax(request->difficulty_min, other->difficulty_min);
+    }
+}
+
+// Bitaxe 2.14 and NerdQAxe compute the difficulty from the target in floating point and cut off its
+// fraction. Where rounding leaves it just below the whole number, they would send shares that are
+// too easy. A target without the bits that a double cannot hold avoids that.
+static struct u256 exact_target(const struct channel *channel, const struct job *job)
+{
+    const struct u256 *target = &job->target;
+    unsigned length = u256_bit_length(target);
+    if (job->difficulty < 1 || length <= DBL_MANT_DIG ||
+        target_to_difficulty(target, channel->session->engine->algorithm) >= job->difficulty)
+        return *target;
+    struct u256 top = u256_shift_right(target, length - DBL_MANT_DIG);
+    return u256_shift_left(&top, length - DBL_MANT_DIG);
+}
+
+static struct u256 sent_target(const struct channel *channel, const struct job *job)
+{
+    const struct u256 *most = &channel->v2->max_target;
+    struct u256 target = exact_target(channel, job);
+    return u256_compare(&target, most) > 0 ? *most : target;
+}
+
+static bool has_target(const struct channel *channel, const struct job *job)
+{
+    struct u256 target = sent_target(channel, job);
+    return u256_compare(&target, &channel->v2->target) == 0;
+}
+
+static void write_opened(struct channel *channel, const struct job *job)
+{
+    uint8_t prefix[COINBASE_EXTRANONCE_SIZE];
+    size_t rolled = channel->is_standard ? 0 : channel->extranonce.rolled;
+    size_t total = (size_t)channel->extranonce.fixed + channel->extranonce.rolled;
+    extranonce_write(channel->extranonce, channel->number, NULL, prefix);
+    channel->v2->target = sent_target(channel, job);
+    channel->v2->group = find_group(channel);
+    struct v2_message success = {
+        .type = channel->is_standard ? V2_OPEN_STANDARD_CHANNEL_SUCCESS
+                                     : V2_OPEN_EXTENDED_CHANNEL_SUCCESS,
+        .open_channel_success = {.request_id = channel->v2->request,
+                                 .channel_id = channel->v2->number,
+                                 .target = channel->v2->target,
+                                 .extranonce_size = (uint16_t)rolled,
+                                 .extranonce_prefix = {prefix, total - rolled},
+                                 .group_channel_id = channel->v2->group}};
+    v2_session_write(channel->session, &success);
+}
+
+static void write_standard_job(struct channel *channel, const struct job *job, bool is_future)
+{
+    struct v2_message message = {.type = V2_NEW_JOB,
+                                 .new_job = {.channel_id = channel->v2->number,
+                                             .job_id = job->id,
+                                             .min_ntime = {!is_future, job->time},
+                                             .version = job->work->version,
+                                             .merkle_root = job->complete->root}};
+    v2_session_write(channel->session, &message);
+}
+
+// `receiver` is the channel or its group.
+static void write_extended_job(struct channel *channel, uint32_t receiver, const struct job *job,
+                               bool is_future)
+{
+    struct buffer before, after;
+    size_t size_max = job_coinbase_size(job);
+    buffer_init(&before, size_max);
+    buffer_init(&after, size_max);
+    job_write_coinbase(job, channel->number, &before, &after);
+    const struct merkle_branch *branch = &job->work->branch;
+    struct v2_message message = {
+        .type = V2_NEW_EXTENDED_JOB,
+        .new_extended_job = {.channel_id = receiver,
+                             .job_id = job->id,
+                             .min_ntime = {!is_future, job->time},
+                             .version = job->work->version,
+                             .version_rolling_allowed = job->work->version_fixed != UINT32_MAX,
+                             .merkle_path = {branch->hashes, 32 * branch->count},
+                             .coinbase_tx_prefix = {before.data, before.size},
+                             .coinbase_tx_suffix = {after.data, after.size}}};
+    if (before.failed || after.failed)
+        session_close(channel->session, STRATUM_CLOSE_MEMORY);
+    else
+        v2_session_write(channel->session, &message);
+    buffer_clear(&before);
+    buffer_clear(&after);
+}
+
+static void write_target(struct channel *channel, const struct job *job)
+{
+    struct v2_message target = {.type = V2_SET_TARGET,
+                                .set_target = {.channel_id = channel->v2->number,
+                                               .maximum_target = sent_target(channel, job)}};
+    if (has_target(channel, job))
+        return;
+    channel->v2->target = target.set_target.maximum_target;
+    v2_session_write(channel->session, &target);
+}
+
+// A group's miners can be on different feeds while some of them change.
+static bool has_one_feed(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    for (size_t i = 0; i < session->channels_count; i++) {
+        const struct channel *other = session->channels[i];
+        if (other->v2->group == channel->v2->group && other->feed != channel->feed)
+            return false;
+    }
+    return true;
+}
+
+static bool is_other_member(const struct channel *other, const struct channel *channel)
+{
+    return other != channel && other->v2->group == channel->v2->group && !other->v2->is_opening;
+}
+
+static void note_sent(struct v2_channel *v2, const struct job *job)
+{
+    v2->era = job->work->era;
+    v2->time = job->time;
+    v2->bits = job->work->bits;
+}
+
+// Gives a job of this channel to the others of its group. Returns false if there are none.
+static bool share_job(struct channel *channel, const struct job *job)
+{
+    const struct session *session = channel->session;
+    bool is_shared = false;
+    for (size_t i = 0; i < session->channels_count; i++) {
+        struct channel *other = session->channels[i];
+        if (!is_other_member(other, channel))
+            continue;
+        const struct job *copy = assign_copy(other, job);
+        write_target(other, copy);
+        other->difficulty_sent = copy->difficulty;
+        note_sent(other->v2, job);
+        is_shared = true;
+    }
+    return is_shared;
+}
+
+// True if the job can follow the channel's last one without a SetNewPrevHash. That message sets the
+// bits and the earliest time: clients discard shares with an earlier one.
+static bool can_follow(const struct v2_channel *v2, const struct job *job)
+{
+    return !v2->is_opening && v2->era == job->work->era && v2->bits == job->work->bits &&
+           v2->time <= job->commitment.time_max && v2->time <= (uint64_t)job->time + TIME_RAISE_MAX;
+}
+
+// Raises the job's time to that of the last job of each receiver, because a new work can be older:
+// it has the time of its template. Returns false if a receiver needs a SetNewPrevHash instead.
+static bool continue_block(const struct channel *channel, bool is_for_all, struct job *job)
+{
+    const struct session *session = channel->session;
+    uint32_t time = channel->v2->time;
+    if (!can_follow(channel->v2, job))
+        return false;
+    for (size_t i = 0; i < session->channels_count && is_for_all; i++) {
+        const struct channel *other = session->channels[i];
+        if (!is_other_member(other, channel))
+            continue;
+        if (!can_follow(other->v2, job))
+            return false;
+        time = other->v2->time > time ? other->v2->time : time;
+    }
+    job->time = time > job->time ? time : job->time;
+    return true;
+}
+
+// The first job for a block is a "future job", which SetNewPrevHash then starts. Some clients crash
+// on another order.
+static void write_job(struct channel *channel, struct job *job, bool is_clean)
+{
+    (void)is_clean;
+    const struct workbase *work = job->work;
+    struct v2_channel *v2 = channel->v2;
+    // Another difficulty within a block concerns one channel only.
+    bool is_for_all = !channel->is_standard && !v2->is_opening &&
+                      (!can_follow(v2, job) || has_target(channel, job)) && has_one_feed(channel);
+    bool is_future = !continue_block(channel, is_for_all, job);
+    uint32_t receiver = is_for_all && share_job(channel, job) ? v2->group : v2->number;
+    if (v2->is_opening)
+        write_opened(channel, job);
+    else
+        write_target(channel, job);
+    if (channel->is_standard)
+        write_standard_job(channel, job, is_future);
+    else
+        write_extended_job(channel, receiver, job, is_future);
+    struct v2_message start = {.type = V2_SET_NEW_PREV_HASH,
+                               .set_new_prev_hash = {.channel_id = receiver,
+                                                     .job_id = job->id,
+                                                     .prev_hash = work->prev,
+                                                     .min_ntime = job->time,
+                                                     .nbits = work->bits}};
+    if (is_future)
+        v2_session_write(channel->session, &start);
+    v2->is_opening = false;
+    note_sent(v2, job);
+}
+
+// Standard channels receive complete jobs. Others learn their extranonce with the first job.
+static bool has_changed_extranonce(struct channel *channel)
+{
+    return channel->is_standard || channel->v2->is_opening;
+}
+
+static void write_refused(struct channel *channel, const struct request_id *id, const char *reason,
+                          const char *code)
+{
+    (void)reason;
+    if (id != NULL)
+        v2_channel_write_error(channel->session, v2_request_number(id), code);
+    else
+        v2_channel_refuse(channel, code);
+}
+
+static void write_message(struct session *session, const char *text)
+{
+    (void)session;
+    (void)text;
+}
+
+static void write_reconnect(struct session *session)
+{
+    struct v2_message message = {.type = V2_RECONNECT}; // to the same address
+    v2_session_write(session, &message);
+}
+
+#define TLV_HEAD_SIZE       5
+#define FIELD_WORKER_NAME   1
+#define WORKER_IDENTITY_MAX (LIMIT_USER_NAME + 34)
+
+static void write_share_error(struct session *session, uint32_t channel, uint32_t share,
+                              const char *code)
+{
+    struct v2_message error = {.type = V2_SUBMIT_ERROR,
+                               .submit_error = {.channel_id = channel,
+                                                .sequence_number = share,
+                                                .error_code = v2_text(code)}};
+    v2_session_write(session, &error);
+}
+
+// The name of the worker behind an extended channel, from the fields of extensions. Returns false
+// if there is none. The specification's example has big-endian numbers, SRI writes little-endian
+// ones.
+static bool find_worker(const struct v2_bytes *fields, struct v2_bytes *name)
+{
+    struct reader reader = reader_init(fields->data, fields->size);
+    const uint8_t *head;
+    while ((head = read_view(&reader, TLV_HEAD_SIZE)) != NULL) {
+        bool is_little = head[0] != 0;
+        name->size = is_little ? head[3] | (size_t)head[4] << 8 : head[4] | (size_t)head[3] << 8;
+        name->data = read_view(&reader, name->size);
+        if (!reader.failed && (head[0] | head[1]) == V2_EXTENSION_WORKERS &&
+            head[2] == FIELD_WORKER_NAME)
+            return name->size > 0;
+    }
+    return false;
+}
+
+static const struct user_name *find_user(struct channel *channel, const struct v2_message *message,
+                                         struct user_name *other)
+{
+    const struct user_name *user = &channel->user;
+    struct v2_bytes worker;
+    char text[WORKER_IDENTITY_MAX];
+    struct buffer identity;
+    if (channel->is_standard || !find_worker(&message->rest, &worker))
+        return user;
+    buffer_init_fixed(&identity, text, sizeof(text));
+    write_bytes(&identity, user->text, user->address_size);
+    write_u8(&identity, '.');
+    write_bytes(&identity, worker.data, worker.size);
+    struct line_value value = {.kind = LINE_TEXT, .text = text, .size = (uint32_t)identity.size};
+    const struct user_name *found =
+        identity.failed ? NULL : login_find_user(channel, &value, other);
+    return found != NULL ? found : user;
+}
+
+static enum stratum_verdict read_share(struct channel *channel, const struct v2_message *message,
+                                       struct submit *submit)
+{
+    const struct v2_submit *share = &message->submit;
+    struct job_solution *solution = &submit->solution;
+    bool is_standard = message->type == V2_SUBMIT_STANDARD;
+    size_t rolled = channel->is_standard ? 0 : channel->extranonce.rolled;
+    for (size_t i = 0; i < channel->jobs_count && submit->job == NULL; i++) {
+        if (channel->jobs[i]->id == share->job_id)
+            submit->job = channel->jobs[i];
+    }
+    if (is_standard != channel->is_standard || share->extranonce.size != rolled)
+        return STRATUM_MALFORMED;
+    if (submit->job == NULL)
+        return STRATUM_JOB_UNKNOWN;
+    solution->time = share->ntime;
+    solution->nonce = share->nonce;
+    solution->version = share->version;
+    if (is_standard) {
+        memcpy(solution->extranonce, submit->job->complete->extranonce,
+               sizeof(solution->extranonce));
+    } else {
+        extranonce_write(submit->job->extranonce, channel->number, share->extranonce.data,
+                         solution->extranonce);
+    }
+    return STRATUM_ACCEPTED;
+}
+
+void v2_share_submit(struct session *session, const struct v2_message *message)
+{
+    const struct stratum_events *events = &session->engine->events;
+    const struct v2_submit *share = &message->submit;
+    struct channel *channel = v2_channel_find(session, share->channel_id);
+    struct user_name other;
+    if (channel == NULL) {
+        write_share_error(session, share->channel_id, share->sequence_number, "invalid-channel-id");
+        return;
+    }
+    struct submit submit = {.user = find_user(channel, message, &other),
+                            .answer = {.id = v2_request_id(share->sequence_number),
+                                       .mark = events->submit_arrived(events->context)}};
+    enum stratum_verdict verdict = read_share(channel, message, &submit);
+    if (verdict == STRATUM_ACCEPTED)
+        submit_share(channel, &submit);
+    else
+        submit_reject(channel, &submit, verdict);
+}
+
+// One message acknowledges all shares that are on disk at the same time.
+static void write_accepted(struct channel *channel, const struct request_id *id, double difficulty)
+{
+    struct v2_channel *v2 = channel->v2;
+    struct stratum *stratum = channel->session->engine;
+    if (v2->shares++ == 0) {
+        v2->next_acknowledged = stratum->acknowledged;
+        stratum->acknowledged = channel;
+    }
+    // The order changes if too many answers wait for the disk.
+    uint32_t number = v2_request_number(id);
+    v2->last_share = number > v2->last_share ? number : v2->last_share;
+    v2->difficulty += difficulty;
+}
+
+void v2_share_acknowledge(struct stratum *stratum)
+{
+    while (stratum->acknowledged != NULL) {
+        struct channel *channel = stratum->acknowledged;
+        struct v2_channel *v2 = channel->v2;
+        double whole = floor(v2->difficulty);
+        struct v2_message success = {.type = V2_SUBMIT_SUCCESS,
+                                     .submit_success = {.channel_id = v2->number,
+                                                        .last_sequence_number = v2->last_share,
+                                                        .new_submits_accepted_count = v2->shares,
+                                                        .new_shares_sum = (uint64_t)whole}};
+        stratum->acknowledged = v2->next_acknowledged;
+        v2->shares = 0;
+        v2->difficulty -= whole;
+        if (!channel->is_closed)
+            v2_session_write(channel->session, &success);
+    }
+}
+
+// The codes of SRI, which devices show to their owners.
+static const char *const codes[STRATUM_VERDICTS_COUNT] = {
+    [STRATUM_NOT_SUBSCRIBED] = "invalid-channel-id",
+    [STRATUM_MALFORMED] = "bad-extranonce-size",
+    [STRATUM_JOB_UNKNOWN] = "invalid-job-id",
+    [STRATUM_STALE] = "stale-share",
+    [STRATUM_TIME_INVALID] = "invalid-share",
+    [STRATUM_VERSION_INVALID] = "invalid-non-rollable-version-bit",
+    [STRATUM_DUPLICATE] = "duplicate-share",
+    [STRATUM_BUSY] = "busy",
+    [STRATUM_LOW_DIFFICULTY] = "difficulty-too-low",
+    [STRATUM_UNAUTHORIZED] = "unauthorized",
+};
+
+static void write_rejected(struct channel *channel, const struct request_id *id,
+                           enum stratum_verdict verdict)
+{
+    write_share_error(channel->session, channel->v2->number, v2_request_number(id), codes[verdict]);
+    // The device has tried all values of its job.
+    if (verdict == STRATUM_DUPLICATE && channel->is_standard) {
+        channel->job_until = channel->session->engine->now.mono;
+        channel_reschedule(channel);
+    }
+}
+
+const struct dialect dialect_v2 = {
+    .extranonce = has_changed_extranonce,
+    .job = write_job,
+    .accepted = write_accepted,
+    .rejected = write_rejected,
+    .refused = write_refused,
+    .message = write_message,
+    .reconnect = write_reconnect,
+    .accepts_earlier = true,
+};

@@ -1,0 +1,55 @@
+// Connections of Stratum V2, between the engine and the frames of v2_frame.h.
+#ifndef SHOAL_STRATUM_V2_V2_SESSION_H
+#define SHOAL_STRATUM_V2_V2_SESSION_H
+
+#include "stratum/engine.h"
+#include "stratum/v2/v2_message.h"
+
+#define V2_EXTENSION_WORKERS 2 // names of workers behind an extended channel
+
+struct v2_session {
+    struct v2_frame_cipher cipher; // to the client
+    struct v2_frame_reader reader;
+    uint32_t next_number; // of a channel or group
+    bool is_set_up;
+    bool wants_standard_jobs; // its devices cannot read extended jobs
+};
+
+// Begins encryption after the handshake.
+void v2_session_begin(struct session *session, const struct v2_noise_keys *keys);
+void v2_session_free(struct v2_session *v2); // accepts NULL
+// Handles the frames in these bytes while the session may have more pending hashes. Returns the
+// number of bytes used.
+size_t v2_session_receive(struct session *session, const uint8_t *bytes, size_t size);
+void v2_session_write(struct session *session, const struct v2_message *message);
+
+// The number of a request or share, as the id that its answer repeats.
+struct request_id v2_request_id(uint32_t number);
+uint32_t v2_request_number(const struct request_id *id);
+
+typedef void v2_handler(struct session *session, const struct v2_message *message);
+
+// v2_channel.c
+v2_handler v2_channel_open, v2_channel_update, v2_channel_close;
+// Answers a request to open a channel.
+void v2_channel_write_error(struct session *session, uint32_t request, const char *code);
+struct channel *v2_channel_find(const struct session *session, uint32_t number); // NULL: unknown
+// Tells the miner and closes the channel.
+void v2_channel_end(struct channel *channel, enum stratum_close reason);
+// The same with this error code. If the channel is the only one, the connection is closed, so that
+// the miner fails over.
+void v2_channel_refuse(struct channel *channel, const char *code);
+#define V2_EXTRANONCE_TOO_LARGE "min-extranonce-size-too-large"
+void v2_channel_free(struct channel *channel);
+
+// v2_job.c
+extern const struct dialect dialect_v2;
+// A job serves the whole group, so its grains must suit the largest miner.
+void v2_group_raise(const struct channel *channel, struct stratum_job_request *request);
+
+v2_handler v2_share_submit;
+// Acknowledges accepted shares: one message for all shares of a channel that are
+// on disk at the same time.
+void v2_share_acknowledge(struct stratum *stratum);
+
+#endif
