@@ -404,7 +404,7 @@ static void slow_senders_hold_bounded_memory_and_keep_no_block_out(void **state)
 {
     (void)state;
     static const struct {
-        enum peer_message_type type;
+        uint8_t type;
         unsigned senders_count;
     } cases[] = {{PEER_AUX_BLOCK, 5}, {PEER_BLOCK, 20}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -7,8 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-static const uint8_t secret[TOTP_SECRET_SIZE] = "1234567890123456789"
-                                                "0";
+static const uint8_t secret[TOTP_SECRET_SIZE + 1] = "12345678901234567890";
 
 struct vector {
     int64_t seconds;
