@@ -198,6 +198,7 @@ const struct column *schema_get(const struct schema *schema, const char *path);
     .size = sizeof(*ROW_MEMBER(row, member))
 #define ROWS_BY(function, kind) \
     .type = COLUMN_##kind, .storage = STORED_NOWHERE, .source = (function)
+// The associations of _Generic allow no parentheses. NOLINTBEGIN(bugprone-macro-parentheses)
 #define HOLDS_BOOL(size) bool *: STORED_BOOL
 #define HOLDS_INTEGER(size) \
     int *: STORED_SIGNED, long *: STORED_SIGNED, long long *: STORED_SIGNED, \
@@ -216,6 +217,7 @@ const struct column *schema_get(const struct schema *schema, const char *path);
 #define HOLDS_BLOCK_ID(size) struct hash256 *: STORED_IN_PLACE
 #define HOLDS_HEX(size)      uint8_t (*)[size]: STORED_IN_PLACE, struct column_bytes *: STORED_BYTES
 #define HOLDS_BITS(size)     uint32_t *: STORED_UNSIGNED
+// NOLINTEND(bugprone-macro-parentheses)
 // clang-format on
 
 #endif

@@ -71,9 +71,11 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
     COLUMN_IDLE("away", row, counts, WORKER_AWAY, whose), \
     COLUMN_IDLE("silent", row, counts, WORKER_SILENT, whose), \
     COLUMN_IDLE("low", row, counts, WORKER_LOW, whose)
+// A member allows no parentheses. NOLINTBEGIN(bugprone-macro-parentheses)
 #define COLUMN_IDLE(word, row, counts, state, whose) \
     COLUMN("workers_" word, row, counts.of[state], COUNT, \
            "Workers in the state " word " (see Worker)" whose ".")
+// NOLINTEND(bugprone-macro-parentheses)
 #define REPORT_LOSSES "race unknown rejected undelivered stale"
 // The column "place" of a block.
 #define COLUMN_BLOCK_STATE(row, member) \

@@ -248,6 +248,7 @@ static inline void raw_call_well(struct raw_end *raw, struct end *listener,
     raw_call(raw, listener, identity, payload);
 }
 
+// A struct would not make the calls simpler. NOLINTNEXTLINE(readability-function-size)
 static inline void raw_send_at(struct raw_end *raw, struct end *listener, uint8_t type,
                                const void *payload, size_t size, struct now now)
 {
