@@ -248,7 +248,7 @@ struct channel_ranking {
         uint64_t channel; // its id
         uint32_t key;
         uint32_t index; // in rank_list_channels
-    } * items;
+    } *items;
     size_t count;
     size_t first_count;
 };

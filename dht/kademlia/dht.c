@@ -218,7 +218,7 @@ static void change_own(struct dht *dht, struct now now)
 void dht_set_endpoint(struct dht *dht, const struct endpoint *endpoint, struct now now)
 {
     if (endpoint->address.family == IP_NONE) {
-        dht->own.flags &= (uint8_t) ~(RECORD_HAS_IPV4 | RECORD_HAS_IPV6);
+        dht->own.flags &= (uint8_t)~(RECORD_HAS_IPV4 | RECORD_HAS_IPV6);
         memset(&dht->own.ipv4, 0, sizeof dht->own.ipv4);
         memset(&dht->own.ipv6, 0, sizeof dht->own.ipv6);
     }

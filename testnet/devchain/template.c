@@ -172,7 +172,7 @@ static void write_coinbase(const struct template *template, const struct env *en
         write_bytes(out, "\x01\x20", 2);
         write_bytes(out, zeros, sizeof zeros);
     }
-    write_u32(out, template->has_bip54 ? (uint32_t) template->height - 1 : 0);
+    write_u32(out, template->has_bip54 ? (uint32_t)template->height - 1 : 0);
 }
 
 #define NONCES_ALONE 4

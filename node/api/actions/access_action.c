@@ -10,7 +10,7 @@
 
 #define PARAMETER_HASH                                                                             \
     "hash", API_NAME, .min = 1, .max = PASSWORD_HASH_SIZE - 1,                                     \
-                      .meaning = "Password hash (argon2id).", .is_required = true
+        .meaning = "Password hash (argon2id).", .is_required = true
 
 static const struct column name_columns[] = {COLUMN("name", api_value, text, TEXT, NULL)};
 const struct schema access_name_schema = SCHEMA(api_value, name_columns);

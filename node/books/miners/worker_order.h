@@ -17,7 +17,7 @@ struct worker_order {
     struct worker_block {
         struct worker **items;
         size_t count, capacity;
-    } * blocks;
+    } *blocks;
     size_t blocks_count;
     size_t count;
 };

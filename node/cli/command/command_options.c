@@ -124,13 +124,11 @@ const struct command_verb command_certificate_verbs[] = {
     }
 
 #define FORMAT_OPTION                                                                              \
-    {                                                                                              \
-        "format", "comma|semicolon|decimal-comma|plain",                                           \
-            "CSV format that your spreadsheet expects. Most of Europe and South "                  \
-            "America: decimal-comma; Switzerland: semicolon; databases and programs: plain. "      \
-            "Default: comma",                                                                      \
-            false                                                                                  \
-    }
+    {"format", "comma|semicolon|decimal-comma|plain",                                              \
+     "CSV format that your spreadsheet expects. Most of Europe and South "                         \
+     "America: decimal-comma; Switzerland: semicolon; databases and programs: plain. "             \
+     "Default: comma",                                                                             \
+     false}
 
 const struct command_option command_payouts_options[] = {
     {"csv", NULL, "print all payments as a CSV file, for tax records", false},

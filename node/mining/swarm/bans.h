@@ -17,7 +17,7 @@ struct ban_list {
     struct stored_ban {
         struct ip address;
         int64_t until_s;
-    } * items;
+    } *items;
     size_t count, capacity;
 };
 

@@ -22,7 +22,7 @@ struct pair {
 // A test that runs in one version of the protocol, or once in each. It begins with pair_open.
 #define IN_VERSION(test, version)                                                                  \
     {                                                                                              \
-#test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \
+        #test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \
         {                                                                                          \
             version                                                                                \
         }                                                                                          \

@@ -22,7 +22,7 @@ void __wrap_qsort(void *items, size_t count, size_t size, comparison *compare);
 
 static struct work_done {
     size_t estimates, sorted;
-} * work_done(void)
+} *work_done(void)
 {
     static struct work_done done;
     return &done;

@@ -306,11 +306,11 @@ static void dial(struct net_connection *connection)
 static void on_timer(void *context, struct now now)
 {
     (void)now;
-    static void (*const steps[])(struct net_connection * connection) = {[DIALING] = dial,
-                                                                        [MET] = report_met,
-                                                                        [ARRIVED] = accept_arrived,
-                                                                        [OPEN] = serve,
-                                                                        [ENDED] = report_end};
+    static void (*const steps[])(struct net_connection *connection) = {[DIALING] = dial,
+                                                                       [MET] = report_met,
+                                                                       [ARRIVED] = accept_arrived,
+                                                                       [OPEN] = serve,
+                                                                       [ENDED] = report_end};
     struct net_connection *connection = context;
     steps[connection->state](connection);
 }

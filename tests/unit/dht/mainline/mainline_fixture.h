@@ -30,7 +30,7 @@ static inline struct mainline_node valid_node(size_t number)
 static inline struct mainline_node spy_node(size_t number)
 {
     struct mainline_node node = {.endpoint = public_endpoint(number)};
-    node.id.bytes[18] = (uint8_t) ~(number >> 8);
+    node.id.bytes[18] = (uint8_t)~(number >> 8);
     node.id.bytes[19] = (uint8_t)~number;
     return node;
 }

@@ -9,7 +9,7 @@
 #include <string.h>
 #include "tests/unit/dht/sync/sync_toynet.h"
 
-#define REQUESTS(node, type) ((node)->requests[(type)-PEER_HELLO])
+#define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])
 
 static const struct toy_growth plain = {.links = 200, .grains = 10, .work = 1000};
 

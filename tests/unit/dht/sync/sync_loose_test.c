@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include "tests/unit/dht/sync/sync_toynet.h"
 
-#define REQUESTS(node, type) ((node)->requests[(type)-PEER_HELLO])
+#define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])
 
 static const struct toy_growth plain = {.links = 30, .grains = 2, .work = 1000};
 

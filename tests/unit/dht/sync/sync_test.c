@@ -7,7 +7,7 @@
 #include <string.h>
 #include "tests/unit/dht/sync/sync_toynet.h"
 
-#define REQUESTS(node, type) ((node)->requests[(type)-PEER_HELLO])
+#define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])
 
 static const struct toy_growth plain = {.links = 300, .grains = 20, .work = 1000};
 

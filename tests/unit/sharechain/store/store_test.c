@@ -444,22 +444,23 @@ static void many_random_changes_agree_with_a_plain_array(void **state)
 #define ALL_TESTS(set_up)                                                                          \
     {                                                                                              \
         WITH(set_up, value_is_read_back_at_once_and_when_settled),                                 \
-            WITH(set_up, missing_key_is_not_found),                                                \
-            WITH(set_up, later_put_replaces_the_earlier_one),                                      \
-            WITH(set_up, removed_key_is_gone_until_it_is_put_again),                               \
-            WITH(set_up, removal_of_a_missing_key_is_done_and_durable),                            \
-            WITH(set_up, empty_value_is_there),                                                    \
-            WITH(set_up, value_is_appended_to_what_the_buffer_holds),                              \
-            WITH(set_up, tables_do_not_see_each_other),                                            \
-            WITH(set_up, key_and_value_may_hold_any_byte_and_the_longest_key_fits),                \
-            WITH(set_up, callers_memory_may_change_after_the_put),                                 \
-            WITH(set_up, each_visits_keys_in_the_order_of_bytes),                                  \
-            WITH(set_up, each_starts_at_the_first_key_not_smaller_than_from),                      \
-            WITH(set_up, each_merges_what_is_settled_with_what_is_not),                            \
-            WITH(set_up, each_stops_when_the_visitor_says_so),                                     \
-            WITH(set_up, visitor_may_look_up_other_entries),                                       \
-            WITH(set_up, sequence_grows_and_becomes_durable), WITH(set_up, schema_is_on_record),   \
-            WITH(set_up, many_random_changes_agree_with_a_plain_array),                            \
+        WITH(set_up, missing_key_is_not_found),                                                    \
+        WITH(set_up, later_put_replaces_the_earlier_one),                                          \
+        WITH(set_up, removed_key_is_gone_until_it_is_put_again),                                   \
+        WITH(set_up, removal_of_a_missing_key_is_done_and_durable),                                \
+        WITH(set_up, empty_value_is_there),                                                        \
+        WITH(set_up, value_is_appended_to_what_the_buffer_holds),                                  \
+        WITH(set_up, tables_do_not_see_each_other),                                                \
+        WITH(set_up, key_and_value_may_hold_any_byte_and_the_longest_key_fits),                    \
+        WITH(set_up, callers_memory_may_change_after_the_put),                                     \
+        WITH(set_up, each_visits_keys_in_the_order_of_bytes),                                      \
+        WITH(set_up, each_starts_at_the_first_key_not_smaller_than_from),                          \
+        WITH(set_up, each_merges_what_is_settled_with_what_is_not),                                \
+        WITH(set_up, each_stops_when_the_visitor_says_so),                                         \
+        WITH(set_up, visitor_may_look_up_other_entries),                                           \
+        WITH(set_up, sequence_grows_and_becomes_durable),                                          \
+        WITH(set_up, schema_is_on_record),                                                         \
+        WITH(set_up, many_random_changes_agree_with_a_plain_array),                                \
     }
 
 int main(void)

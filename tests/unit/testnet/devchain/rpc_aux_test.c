@@ -205,7 +205,7 @@ static void block_of_the_pool_is_accepted(void **state)
                             .prev = template.parent->block.id,
                             .time = template.time,
                             .bits = template.bits,
-                            .height = (uint32_t) template.height,
+                            .height = (uint32_t)template.height,
                             .value = template.coinbase_value};
     struct hash256 txids[20];
     for (size_t i = 0; i < template.txs_count; i++)

@@ -13,8 +13,8 @@
     "{'name':'%s%zu','role':'admin','password':'%s','created_at':1,'totp':{'secret':'"             \
     "ABCDEFGHABCDEFGHABCDEFGHABCDEFGH','step':2}}"
 #define TOKEN                                                                                      \
-    "{'id':'%016zx','label':'ci','role':'viewer','owner':'local','hash':'" HEX_16 HEX_16 HEX_16    \
-        HEX_16 "','created_at':3,'expires_at':4}"
+    "{'id':'%016zx','label':'ci','role':'viewer','owner':'local','hash':'" HEX_16 HEX_16           \
+        HEX_16 HEX_16 "','created_at':3,'expires_at':4}"
 
 // The file has ' in place of ". The caller clears it.
 static struct buffer make_file(size_t accounts, size_t tokens)

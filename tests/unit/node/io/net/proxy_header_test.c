@@ -20,9 +20,7 @@ struct sample {
 };
 
 #define SAMPLE(header, source)                                                                     \
-    {                                                                                              \
-        header "{\"id\":1}\n", sizeof(header "{\"id\":1}\n") - 1, sizeof(header) - 1, source       \
-    }
+    {header "{\"id\":1}\n", sizeof(header "{\"id\":1}\n") - 1, sizeof(header) - 1, source}
 
 static const struct sample samples[] = {
     SAMPLE("PROXY TCP4 192.0.2.7 198.51.100.1 40312 3333\r\n", "192.0.2.7:40312"),
@@ -67,10 +65,8 @@ static void header_is_read_however_much_of_it_has_come(void **state)
 }
 
 #define LONG_BLANK "                                                                              "
-#define BAD(reason, bytes)                                                                         \
-    {                                                                                              \
-        bytes, sizeof(bytes) - 1, PROXY_HEADER_##reason                                            \
-    }
+
+#define BAD(reason, bytes) {bytes, sizeof(bytes) - 1, PROXY_HEADER_##reason}
 
 static void what_is_no_header_is_refused(void **state)
 {

@@ -7,10 +7,7 @@
 
 #define SCRIPT_STEPS_MAX 4
 // An answer; an empty one closes the connection.
-#define ANSWER(text)                                                                               \
-    {                                                                                              \
-        (const uint8_t *)(text), sizeof(text) - 1                                                  \
-    }
+#define ANSWER(text)    {(const uint8_t *)(text), sizeof(text) - 1}
 #define ANSWERS_LOGIN   ANSWER("\5\2"), ANSWER("\1\0")
 #define REPLY_CONNECTED "\5\0\0\1\0\0\0\0\0\0"
 
