@@ -29,6 +29,8 @@ def check_coins(tree: Tree) -> Iterator[Finding]:
         if not path.startswith(PRODUCT) or path.startswith(EXEMPT):
             continue
         text = tree.texts[path]
+        if not any(mark in text for mark in marks | codes):
+            continue
         for match in TOKENS.finditer(text):
             _, literal, before, word, colon = match.groups()
             if literal in marks or word in codes or (before and colon and word in marks):

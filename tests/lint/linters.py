@@ -1,4 +1,4 @@
-"""Linters and type checkers of JavaScript, shell and Python.
+"""Linters and type checkers of JavaScript, shell, Python and workflows.
 
 Each one also gets a sample with a fault that it must find. A linter that passed is skipped until a
 file changes that it reads; build/lint/ has the marks.
@@ -15,12 +15,14 @@ import subprocess
 from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
 
-from tree import Tree
+from tree import Skipped, Tree
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CACHE = "build/lint"
 MODULES = "tests/lint/node_modules/.bin"
 API = "build/openapi.json"
+WORKFLOWS = ".github/workflows/"
+NPM_INSTALL = ["tests/support/npm_install", "tests/lint"]
 SETTINGS = [
     "tests/lint/linters.py",
     "tests/lint/eslint.config.mjs",
@@ -36,11 +38,14 @@ SAMPLES = {
     "js": "/** @param {Api['Status']} status */\nexport const a = (status) => status.b + c;\n",
     "sh": "#!/bin/sh\necho $1\n",
     "py": "import os\n\n\ndef a(b: int) -> str:\n    return b\n",
+    "yml": "on: push\njobs:\n  a:\n    steps:\n      - run: echo\n",
 }
 FINDING = re.compile(r"([^\s:(]+)[:(](\d+)\S* (.+)")
 
 
 def language_of(path: str, text: str) -> str | None:
+    if path.startswith(WORKFLOWS) and path.endswith((".yml", ".yaml")):
+        return "yml"
     shebang = SHEBANG.match(text)
     return LANGUAGES.get(shebang.group(1) if shebang else path.rpartition(".")[2])
 
@@ -50,11 +55,14 @@ Commands = Iterator[tuple[list[str], str]]  # with their working folders
 
 def eslint(paths: list[str]) -> Commands:
     config = ["--config", "tests/lint/eslint.config.mjs", "--format", "json"]
-    yield [f"{MODULES}/eslint", *config, *paths], "."
+    cache = ["--cache", "--cache-strategy", "content", "--cache-location", f"{CACHE}/eslint"]
+    yield NPM_INSTALL, "."
+    yield [f"{MODULES}/eslint", *config, *cache, *paths], "."
 
 
 def typescript(_paths: list[str]) -> Commands:
     """Checks the dashboard; the types of its documents are those that the API describes."""
+    yield NPM_INSTALL, "."
     yield [f"{MODULES}/openapi-typescript", API, "--output", f"{CACHE}/api.d.ts"], "."
     yield [f"{MODULES}/tsc", "--project", "node/web", "--pretty", "false"], "."
 
@@ -78,6 +86,12 @@ def mypy(paths: list[str]) -> Commands:
         yield ["mypy", *options, *names], folder
 
 
+def actionlint(paths: list[str]) -> Commands:
+    if not shutil.which("actionlint"):
+        raise Skipped("it is not in PATH; Debian has no package of it, but conda-forge has")
+    yield ["actionlint", "-oneline", "-no-color", *paths], "."
+
+
 class Linter(NamedTuple):
     language: str
     text: str  # part of the finding in the sample
@@ -90,6 +104,7 @@ LINTERS = {  # by the name of the program
     "shellcheck": Linter("sh", "SC2086", shellcheck),
     "pyflakes3": Linter("py", "'os' imported but unused", pyflakes),
     "mypy": Linter("py", "Incompatible return value type", mypy),
+    "actionlint": Linter("yml", '"runs-on" section is missing', actionlint),
 }
 
 
@@ -116,6 +131,9 @@ def run(linter: Linter, paths: list[str]) -> Iterator[str]:
     sample = sample_of(linter.language)
     has_found_sample = False
     for command, folder in linter.commands([*paths, sample]):
+        if "/" not in command[0] and not shutil.which(command[0]):
+            yield f"{command[0]} is missing: run `node/packaging/install-packages lint`"
+            return
         done = subprocess.run(
             command, cwd=ROOT / folder, capture_output=True, text=True, check=False
         )
@@ -124,6 +142,7 @@ def run(linter: Linter, paths: list[str]) -> Iterator[str]:
         yield from (one for one in found if not one.startswith(sample))
         if done.returncode != 0 and not found:
             yield f"{command[0]}: {done.stdout}{done.stderr}"
+            return
     if not has_found_sample:
         yield f"accepts a sample that it must refuse: {sample}"
 
@@ -161,4 +180,3 @@ def prepare() -> None:
     (ROOT / CACHE).mkdir(parents=True, exist_ok=True)
     for language, text in SAMPLES.items():
         (ROOT / sample_of(language)).write_text(text, encoding="utf-8")
-    subprocess.run(["tests/support/npm_install", "tests/lint"], cwd=ROOT, check=True)

@@ -142,6 +142,8 @@ def check_messages(tree: Tree) -> Iterator[Finding]:
         # An error about a value begins with its key, which is its subject and no remedy.
         rest = re.sub(r"^[a-z-]+(: | = .*\\n$)", "", text)
         for phrase in phrases:
+            if phrase not in rest:
+                continue
             rest, count = re.subn(rf"(?<![\w./-](?=\w)){re.escape(phrase)}(?![\w-])", "…", rest)
             unused -= {phrase} if count else set()
         for found in remedy.findall(rest):

@@ -3,6 +3,7 @@
 clang-tidy limits the number of parameters; a NOLINT comment with a reason allows more.
 """
 
+import re
 from collections.abc import Iterator
 
 from tree import Finding, Rule, Tree, functions
@@ -43,8 +44,9 @@ def deepest_block(body: str) -> tuple[int, int]:
     """(depth, index) of the most nested block of statements; the function's own has depth 0."""
     deepest = (0, 0)
     kinds: list[bool] = []
-    for index, char in enumerate(body):
-        if char == "{":
+    for brace in re.finditer("[{}]", body):
+        index = brace.start()
+        if brace[0] == "{":
             # Braces that hold values follow "=", a comma, or without a space a type.
             before = body[:index].rstrip()[-1:]
             is_value = before in ("=", ",") or (before == ")" and body[index - 1] == ")")
@@ -52,7 +54,7 @@ def deepest_block(body: str) -> tuple[int, int]:
             kinds.append(not (is_value or is_in_value))
             if kinds[-1] and kinds.count(True) - 1 > deepest[0]:
                 deepest = (kinds.count(True) - 1, index)
-        elif char == "}":
+        else:
             kinds.pop()
     return deepest
 

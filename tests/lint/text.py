@@ -1,9 +1,11 @@
 """Rules for the text of all files and for the tree as a whole."""
 
+import json
 import posixpath
 import re
 from collections.abc import Iterator
 
+from linters import ROOT
 from tree import Finding, Rule, Tree, line_of
 
 # See docs/architecture.md. CMake reads presets only from the top folder.
@@ -12,21 +14,20 @@ TOP = set(
     "node dht sharechain stratum tests testnet docs".split()
 )
 DATA = ("tests/vectors/cases/", "tests/fuzz/corpus/")
+# A pattern is slow, so it is applied only to texts that have one of its words, in any case.
 REMARKS = [
-    (re.compile(r"\b(TODO|FIXME|XXX|HACK)\b"), "do it, or write down an issue"),
-    (re.compile(r"(?<![\w.])/(work|root|Users)/"), "a path of one machine"),
-    (re.compile(r"^ *(//|#) *[-=*]{3,}", re.M), "a banner: split the file, or write a sentence"),
-    (re.compile(r"/tmp/b-\w"), "a path of one machine"),
-    (re.compile(r"\b(the|this|your|my) (brief|prompt|assistant)\b", re.I), "talk about the work"),
-    (re.compile(r"\bas (asked|requested|instructed)\b", re.I), "talk about the work"),
+    ("todo fixme xxx hack", r"\b(TODO|FIXME|XXX|HACK)\b", "do it, or write down an issue"),
+    ("/work/ /root/ /users/", r"(?<![\w.])/(work|root|Users)/", "a path of one machine"),
+    ("// #", r"(?m)^ *(//|#) *[-=*]{3,}", "a banner: split the file, or write a sentence"),
+    ("/tmp/", r"/tmp/b-\w", "a path of one machine"),
+    ("brief prompt assistant", r"(?i)\b(the|this|your|my) (brief|prompt|assistant)\b",
+     "talk about the work"),
+    ("asked requested instructed", r"(?i)\bas (asked|requested|instructed)\b",
+     "talk about the work"),
 ]
 GUARD = re.compile(r"^#ifndef (\w+)\n#define (\w+)$", re.MULTILINE)
-WHOLE_FOLDER = re.compile(r"^shoal_(layer|test_folder)\(([\w/]+)", re.MULTILINE)
-GLOB = re.compile(r"^file\(GLOB \w+ CONFIGURE_DEPENDS ([^)]*)\)", re.MULTILINE)
+COMMANDS = "build/compile_commands.json"
 CMAKE_COMMENT = re.compile(r"#[^\n]*")
-CMAKE_SET = re.compile(r"\bset\((\w+)\s+([^)]*)\)")
-FOREACH = re.compile(r"foreach\((\w+)\s+([^)]*)\)(.*?)endforeach\(\)", re.DOTALL)
-CMAKE_SOURCE = re.compile(r"[\w./${}-]+\.c\b")
 TOOLCHAIN = re.compile(r'"toolchainFile": "([^"]*)"')
 SUBDIRECTORY = re.compile(r"add_subdirectory\(([\w/]+)[\s)]")
 SCRIPT = re.compile(r"[\w-]+\.cmake\b")
@@ -59,8 +60,11 @@ def check_remarks(tree: Tree) -> Iterator[Finding]:
     for path, text in tree.texts.items():
         if is_data(path) or path == "tests/lint/text.py":
             continue
-        for pattern, why in REMARKS:
-            for match in pattern.finditer(text):
+        lowered = text.lower()
+        for words, pattern, why in REMARKS:
+            if not any(word in lowered for word in words.split()):
+                continue
+            for match in re.finditer(pattern, text):
                 yield Finding(path, line_of(text, match.start()), f"{match.group(0)!r}: {why}")
 
 
@@ -74,52 +78,22 @@ def check_guards(tree: Tree) -> Iterator[Finding]:
             yield Finding(path, tree.texts[path].count("\n"), "text after the header guard")
 
 
-def listed_sources(folder: str, text: str) -> Iterator[str]:
-    """Returns the paths of the C files in a CMake file."""
-    text = CMAKE_COMMENT.sub("", text).replace("${CMAKE_CURRENT_SOURCE_DIR}/", "")
-    for variable, value in CMAKE_SET.findall(text):
-        text = text.replace("${%s}" % variable, value)
-
-    def unroll(match: re.Match[str]) -> str:
-        variable, items, body = match.groups()
-        return " ".join(body.replace("${%s}" % variable, item) for item in items.split())
-
-    for name in CMAKE_SOURCE.findall(FOREACH.sub(unroll, text)):
-        if name.startswith("${CMAKE_SOURCE_DIR}/"):
-            yield name.removeprefix("${CMAKE_SOURCE_DIR}/")
-        else:
-            yield posixpath.normpath(posixpath.join(folder, name))
-
-
 def check_sources_are_built(tree: Tree) -> Iterator[Finding]:
-    listed: set[str] = set()
-    for path in tree.paths("CMakeLists.txt", ".cmake"):
-        listed.update(listed_sources(posixpath.dirname(path), tree.texts[path]))
-    folders = [
-        (posixpath.join(posixpath.dirname(path), folder), kind == "layer")
-        for path in tree.paths("CMakeLists.txt")
-        for kind, folder in WHOLE_FOLDER.findall(CMAKE_COMMENT.sub("", tree.texts[path]))
-    ]
-    folders += [
-        (posixpath.dirname(posixpath.join(posixpath.dirname(path), pattern)), False)
-        for path in tree.paths("CMakeLists.txt")
-        for patterns in GLOB.findall(tree.texts[path])
-        for pattern in patterns.split()
-        if posixpath.basename(pattern) == "*.c"
-    ]
+    if COMMANDS not in tree.texts and not (ROOT / COMMANDS).exists():
+        yield Finding(COMMANDS, 1, "is missing: run `cmake --preset dev`")
+        return
+    commands = json.loads(tree.texts.get(COMMANDS) or (ROOT / COMMANDS).read_bytes())
+    built = {(ROOT / entry["file"]).resolve() for entry in commands}
     for path in tree.paths(".c"):
-        is_in_folder = any(
-            path.startswith(f"{folder}/") if is_deep else posixpath.dirname(path) == folder
-            for folder, is_deep in folders
-        )
-        if path not in listed and not is_in_folder:
-            yield Finding(path, 1, "in no CMakeLists.txt, so it is never built")
+        if ROOT / path not in built:
+            yield Finding(path, 1, "not built: add it to a CMakeLists.txt, and configure again")
 
 
 def check_folders_are_built(tree: Tree) -> Iterator[Finding]:
     toolchains = TOOLCHAIN.findall(tree.texts.get("CMakePresets.json", ""))
+    top = CMAKE_COMMENT.sub("", tree.texts.get("CMakeLists.txt", ""))
     for path in tree.paths("CMakeLists.txt", ".cmake"):
-        if path in toolchains:
+        if path in toolchains or f"include({path})" in top:
             continue
         folder, name = posixpath.split(path)
         if name == "CMakeLists.txt":
@@ -178,22 +152,8 @@ RULES = [
     Rule(
         "every source is built",
         check_sources_are_built,
-        refused=[
-            {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c)"},
-            {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c) # a.c"},
-            {"node/a.c": "", "CMakeLists.txt": "shoal_library(x SOURCES a.c)"},
-            {"tests/a/b/c.c": "", "tests/CMakeLists.txt": "shoal_test_folder(a x)"},
-            {"tests/a/b.c": "", "tests/CMakeLists.txt": "file(GLOB x CONFIGURE_DEPENDS *.c)"},
-        ],
-        accepted=[
-            {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c a.c)"},
-            {"node/a/b/c.c": "", "node/CMakeLists.txt": "shoal_layer(a x)"},
-            {"tests/a/b.c": "", "tests/CMakeLists.txt": "file(GLOB x CONFIGURE_DEPENDS a/*.c)"},
-            {"node/a.c": "", "node/CMakeLists.txt": "foreach(p b a)\nx(${p}.c)\nendforeach()"},
-            {"node/a.c": "", "tests/x.cmake": "x(${CMAKE_CURRENT_SOURCE_DIR}/../node/a.c)"},
-            {"node/a.c": "", "tests/x.cmake": "x(${CMAKE_SOURCE_DIR}/node/a.c)"},
-            {"node/a.c": "", "tests/x.cmake": "set(n ../node) x(${n}/a.c)"},
-        ],
+        refused=[{"node/a.c": "", COMMANDS: '[{"file": "node/b.c"}, {"file": "dht/a.c"}]'}],
+        accepted=[{"node/a.c": "", "node/a.h": "", COMMANDS: '[{"file": "node/a.c"}]'}],
     ),
     Rule(
         "every folder is built",
@@ -209,6 +169,7 @@ RULES = [
                 "node/CMakeLists.txt": "include(a.cmake)",
                 "node/a.cmake": "",
             },
+            {"CMakeLists.txt": "include(node/a.cmake)", "node/a.cmake": ""},
             {"CMakePresets.json": '{"toolchainFile": "tests/a.cmake"}', "tests/a.cmake": ""},
         ],
     ),

@@ -8,6 +8,7 @@ import functools
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 from collections.abc import Callable, Iterable, Iterator
 from typing import NamedTuple
@@ -24,6 +25,10 @@ class Rule(NamedTuple):
     check: Callable[["Tree"], Iterable[Finding]]
     refused: list[dict[str, str]]
     accepted: list[dict[str, str]]
+
+
+class Skipped(Exception):
+    """A check cannot run on this machine; the text says why."""
 
 
 class Function(NamedTuple):
@@ -95,12 +100,17 @@ def top_level_items(code: str) -> Iterator[tuple[int, int, int | None]]:
             start = index + 1
 
 
-def functions(code: str) -> Iterator[Function]:
+@functools.cache
+def functions(code: str) -> list[Function]:
+    return list(find_functions(code))
+
+
+def find_functions(code: str) -> Iterator[Function]:
     for start, end, body in top_level_items(code):
         if body is None:
             continue
         opening = opening_of(code, start + len(code[start:body].rstrip()) - 1)
-        named = re.search(r"\w+\s*$", code[start:opening])
+        named = re.search(r"\b\w+\s*$", code[start:opening])
         name_at = start + named.start() if named else start
         yield Function(
             named.group(0).strip() if named else "?",
@@ -120,18 +130,20 @@ def opening_of(code: str, closing: int) -> int:
     return closing
 
 
+def git_paths(root: pathlib.Path, *arguments: str) -> list[str] | None:
+    """The paths that git prints with -z. None if it fails, or if the root is no repository."""
+    if not shutil.which("git"):
+        return None
+    # Neither a folder above the root nor the variables of a hook may select another repository.
+    command = ["git", "--git-dir=.git", *arguments]
+    environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
+    done = subprocess.run(command, cwd=root, env=environment, capture_output=True, check=False)
+    return list(filter(None, os.fsdecode(done.stdout).split("\0"))) if not done.returncode else None
+
+
 def repository(root: pathlib.Path) -> Tree:
     """The files in git and new ones that are not ignored; without git, all but build output."""
-    listed = subprocess.run(
-        ["git", "-c", "safe.directory=*", "ls-files", "-coz", "--exclude-standard"],
-        cwd=root,
-        capture_output=True,
-        check=False,
-    )
-    if listed.returncode == 0:
-        paths = set(filter(None, listed.stdout.decode().split("\0")))
-    else:
-        paths = set(walked(root))
+    paths = git_paths(root, "ls-files", "-coz", "--exclude-standard") or walked(root)
     texts = {}
     for path in paths:
         try:
