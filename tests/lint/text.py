@@ -85,7 +85,10 @@ def check_sources_are_built(tree: Tree) -> Iterator[Finding]:
     commands = json.loads(tree.texts.get(COMMANDS) or (ROOT / COMMANDS).read_bytes())
     built = {(ROOT / entry["file"]).resolve() for entry in commands}
     for path in tree.paths(".c"):
-        if ROOT / path not in built:
+        # The sources for other processors have no command, but the file of their folder names them.
+        folder, name = posixpath.split(path)
+        beside = CMAKE_COMMENT.sub("", tree.texts.get(f"{folder}/CMakeLists.txt", ""))
+        if ROOT / path not in built and name not in re.split(r"[\s()]", beside):
             yield Finding(path, 1, "not built: add it to a CMakeLists.txt, and configure again")
 
 
@@ -152,8 +155,14 @@ RULES = [
     Rule(
         "every source is built",
         check_sources_are_built,
-        refused=[{"node/a.c": "", COMMANDS: '[{"file": "node/b.c"}, {"file": "dht/a.c"}]'}],
-        accepted=[{"node/a.c": "", "node/a.h": "", COMMANDS: '[{"file": "node/a.c"}]'}],
+        refused=[
+            {"node/a.c": "", COMMANDS: '[{"file": "node/b.c"}, {"file": "dht/a.c"}]'},
+            {"node/a.c": "", COMMANDS: "[]", "node/CMakeLists.txt": "x(ba.c) # a.c"},
+        ],
+        accepted=[
+            {"node/a.c": "", "node/a.h": "", COMMANDS: '[{"file": "node/a.c"}]'},
+            {"node/a.c": "", COMMANDS: "[]", "node/CMakeLists.txt": "x(b.c a.c)"},
+        ],
     ),
     Rule(
         "every folder is built",
