@@ -1,5 +1,4 @@
-# Embeds the files of the dashboard in the program. d3.js is joined from the parts of D3 that the
-# charts use, qrcode.js from qrcode-generator.
+# Embeds the files of the dashboard in the program.
 set(files index.html markdown.js page_manual.js remedies.js
   style.css theme.js app.js banners.js bans.js chain_picture.js
   chart.js connect.js documents.js dom.js earnings.js feed.js forms.js health.js history_chart.js
@@ -15,42 +14,10 @@ set(files index.html markdown.js page_manual.js remedies.js
   connect_devices.js connect_form.js copy.js field_notes.js setup_odds.js setup_running.js
   setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js
   settings_kinds_loans.js)
-
-# From Debian's packages node-d3-shape and node-d3-scale, after the parts that they depend on.
-set(d3_parts array collection color format interpolate path shape time time-format scale)
-set(SHOAL_D3_PATH /usr/share/nodejs CACHE PATH "Folder with d3-shape, d3-scale, ...")
-set(d3_files "")
-foreach(part IN LISTS d3_parts)
-  set(file ${SHOAL_D3_PATH}/d3-${part}/dist/d3-${part}.min.js)
-  if(NOT EXISTS ${file})
-    message(FATAL_ERROR "${file} not found: install Debian's node-d3-shape and node-d3-scale, "
-      "or set SHOAL_D3_PATH to the folder that contains d3-${part}")
-  endif()
-  list(APPEND d3_files ${file})
-endforeach()
-
-set(SHOAL_QRCODE_PATH /usr/share/nodejs/qrcode-generator CACHE PATH "Folder with qrcode.js")
-if(NOT EXISTS ${SHOAL_QRCODE_PATH}/qrcode.js)
-  message(FATAL_ERROR "${SHOAL_QRCODE_PATH}/qrcode.js not found: install Debian's "
-    "node-qrcode-generator, or set SHOAL_QRCODE_PATH to the folder that contains qrcode.js")
-endif()
-
-# join_module(NAME EXPORT scripts...): makes the module NAME.js, and adds it to the files.
-function(join_module name export)
-  set(module ${CMAKE_CURRENT_BINARY_DIR}/${name}.js)
-  add_custom_command(
-    OUTPUT ${module}
-    COMMAND ${CMAKE_COMMAND} -DOUT=${module} "-DFILES=${ARGN}" -DEXPORT=${export}
-      -P ${CMAKE_CURRENT_SOURCE_DIR}/join_module.cmake
-    DEPENDS ${ARGN} join_module.cmake
-    COMMENT "Joining ${name}.js"
-    VERBATIM)
-  set(files ${files} ${module} PARENT_SCOPE)
-endfunction()
-
 list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-join_module(d3 globalThis.d3 ${d3_files})
-join_module(qrcode qrcode ${SHOAL_QRCODE_PATH}/qrcode.js)
+
+include(scripts.cmake)
+list(APPEND files ${script_modules})
 
 # The pages of the manual that an owner needs, in the order of their contents.
 set(manual_pages start install daemons joining tor bitcoin-cash dogecoin payments miners dashboard

@@ -1,12 +1,15 @@
 // Charts over time. d3-scale and d3-shape compute axes and curves; this file draws them as SVG with
 // the colours of the style sheet, so that themes and forced colours work and no inline style is
 // needed. The chart libraries in Debian draw on a canvas, which offers neither, nor any content for
-// screen readers. The data of a chart is also in its label and in the table below it.
+// screen readers. The data of a chart is also in its label and in the table below it. A build
+// without D3 shows that table in place of the picture.
 import d3 from './d3.js';
 import { make, rebuild, setText } from './dom.js';
-import { fillTable, makeTable } from './table.js';
+import { fillPlace, makeTablePlace } from './table.js';
 import { average, exactTime } from './units.js';
 
+const CAN_DRAW = d3 !== null;
+const ROWS_FOLDED = 4; // about as high as the picture that they replace
 const SVG = 'http://www.w3.org/2000/svg';
 const HEIGHT = 220;
 const MARGIN = { top: 18, right: 6, bottom: 24, left: 0 };
@@ -29,7 +32,7 @@ const GAP = 0.35; // between two bars
  */
 /**
  * @typedef {Options & { plot: SVGElement, readout: HTMLElement, details: HTMLDetailsElement,
- *     table: { body: HTMLElement, columns: Column<Point>[] }, points: Point[], last: number,
+ *     table: TablePlace<Point>, points: Point[], last: number,
  *     pointed: number | null, width: number }} Chart
  */
 /** @typedef {ReturnType<typeof scalesOf>} Scales */
@@ -59,10 +62,13 @@ export function makeChart(parent, options) {
         { label: options.label, kind: 'number', cell: ({ value, note }) => ({
             main: options.unit(value), note }) },
     ];
-    const table = makeTable(options.label, columns);
-    const details = make('details', {}, make('summary', {}, 'Show as table'), table.table);
+    const details = make('details', {});
+    const table = makeTablePlace(details, options.label, columns);
+    details.prepend(make('summary', {},
+                         CAN_DRAW ? 'Show as table' : 'Table (this build has no charts)'));
+    details.open = !CAN_DRAW;
     parent.classList.add('chart');
-    parent.replaceChildren(plot, readout, details);
+    parent.replaceChildren(...(CAN_DRAW ? [plot] : []), readout, details);
     /** @type {Chart} */
     const chart = { ...options, plot, readout, details, table, points: [], last: 0,
                     pointed: null, width: 0 };
@@ -80,7 +86,8 @@ export function makeChart(parent, options) {
 /** @param {Chart} chart */
 function fillDetails({ details, table, points }) {
     if (details.open)
-        fillTable(table, points.toReversed(), (each) => each.at);
+        fillPlace(table, points.toReversed(), { key: (each) => each.at, empty: '',
+                                                shownMax: CAN_DRAW ? Infinity : ROWS_FOLDED });
 }
 
 /**
@@ -125,7 +132,8 @@ function showReadout(chart) {
         setText(chart.readout, [`${exactTime(points[pointed].at)}: ${unit(values[pointed])}`,
                                 points[pointed].note].filter(Boolean).join(', '));
     else
-        setText(chart.readout, [averageWords(chart), chart.bars].filter(Boolean).join(' '));
+        setText(chart.readout,
+                [averageWords(chart), CAN_DRAW && chart.bars].filter(Boolean).join(' '));
 }
 
 /** @param {Chart} chart */
@@ -233,7 +241,7 @@ function redraw(chart) {
     plot.classList.toggle('is-empty', points.length === 0);
     chart.details.hidden = points.length === 0;
     showReadout(chart);
-    const isDrawn = points.length > 0 && width > MARGIN.left + MARGIN.right;
+    const isDrawn = CAN_DRAW && points.length > 0 && width > MARGIN.left + MARGIN.right;
     rebuild(plot, { points, last: chart.last, width, pointed: chart.pointed, isDrawn },
             () => (isDrawn ? pictureOf(chart) : []));
 }

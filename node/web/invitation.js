@@ -12,9 +12,15 @@ import { sentence } from './units.js';
 const SVG = 'http://www.w3.org/2000/svg';
 const QUIET_ZONE = 4; // light modules around a QR code, which readers need
 
-/** @param {string} text - Capitals make the code smaller. */
+/**
+ * @param {string} text - Capitals make the code smaller.
+ * @returns {Promise<SVGElement | null>} Null in a build without qrcode-generator.
+ */
 async function makeQrCode(text) {
-    const code = (await import('./qrcode.js')).default(0, 'M');
+    const { default: qrcode } = await import('./qrcode.js');
+    if (qrcode === null)
+        return null;
+    const code = qrcode(0, 'M');
     code.addData(text.toUpperCase(), 'Alphanumeric');
     code.make();
     const size = code.getModuleCount();
@@ -55,7 +61,7 @@ async function makeShown(invitation, value) {
         setTone(outcome, isCopied ? 'ok' : 'bad');
         setText(outcome, isCopied ? 'Copied.' : 'The browser refused. Copy the selected text.');
     });
-    return make('div', { class: 'invitation' }, await makeQrCode(value),
+    return make('div', { class: 'invitation' }, await makeQrCode(value) ?? '',
         make('div', {}, text, make('div', { class: 'form' }, button, outcome),
              make('p', { class: 'after' }, [...notesOf(invitation)].join(' '))));
 }

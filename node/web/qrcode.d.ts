@@ -5,6 +5,6 @@ interface QrCode {
     getModuleCount(): number;
     isDark(row: number, column: number): boolean;
 }
-/** Version 0 is the smallest one that holds the data. */
-declare function qrcode(version: 0, correction: 'L' | 'M' | 'Q' | 'H'): QrCode;
+/** Version 0 is the smallest one that holds the data. Null in a build without the library. */
+declare const qrcode: ((version: 0, correction: 'L' | 'M' | 'Q' | 'H') => QrCode) | null;
 export default qrcode;
