@@ -14,6 +14,6 @@ elseif(changes)
   string(APPEND commit -modified)
 endif()
 file(CONFIGURE OUTPUT ${OUT} CONTENT [[
-#include "node/cli/command/commit.h"
+#include "node/base/commit.h"
 const char commit_id[] = "@commit@";
 ]])

@@ -102,6 +102,19 @@ void metrics_write(struct metrics_text *text, const char *name, const char *help
     metrics_add(text, NULL, number);
 }
 
+void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
+                        const struct metrics_label *labels, size_t count)
+{
+    metrics_begin(text, name, help, NULL);
+    write_format(text->out, "%s{", name);
+    for (size_t i = 0; i < count; i++) {
+        write_format(text->out, "%s%s=\"", i > 0 ? "," : "", labels[i].name);
+        metrics_write_label(text->out, labels[i].value);
+        write_u8(text->out, '"');
+    }
+    write_text(text->out, "} 1\n");
+}
+
 void metrics_begin_histogram(struct metrics_text *text, const char *name, const char *help,
                              const char *label)
 {

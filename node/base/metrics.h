@@ -12,6 +12,10 @@ struct metrics_text {
     const char *name, *label; // of the metric that was begun last
 };
 
+struct metrics_label {
+    const char *name, *value;
+};
+
 // Writes a metric without a label. name: "shoal_shares_total", with the base unit; counters, and no
 // others, end with "_total". help: one sentence. number: NaN if unknown.
 void metrics_write(struct metrics_text *text, const char *name, const char *help, double number);
@@ -19,6 +23,9 @@ void metrics_write(struct metrics_text *text, const char *name, const char *help
 void metrics_begin(struct metrics_text *text, const char *name, const char *help,
                    const char *label);
 void metrics_add(struct metrics_text *text, const char *value, double number);
+// Writes a metric that is always 1, and has its facts in several labels.
+void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
+                        const struct metrics_label *labels, size_t count);
 // Appends the value of a label without its quotes.
 void metrics_write_label(struct buffer *out, const char *value);
 

@@ -160,7 +160,9 @@ function showTop(status) {
     setText(byId('pool-name'), status.pool.name);
     const chains = OWN_MONEY.chain() + (status.pool.aux_chain ? ` and ${AUX_MONEY.chain()}` : '');
     setText(byId('pool-facts'), `${chains}, ${status.pool.algorithm}`);
-    setText(byId('foot'), `shoal ${status.version}, up ${duration(status.uptime_s)}.`);
+    const commit = status.commit.replace(/^([0-9a-f]{8})[0-9a-f]+/, '$1');
+    setText(byId('foot'),
+            `shoal ${status.version} (commit ${commit}), up ${duration(status.uptime_s)}.`);
 }
 
 // Whether the node shows its data only after signing in.

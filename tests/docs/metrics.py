@@ -22,9 +22,10 @@ POOL = ["--name=docs", "--chain=devchain-scrypt", "--aux-chain=devchain-aux", "-
         f"--anchor-header={ANCHOR}"]
 METRIC = re.compile(
     r"^# HELP (?P<name>\w+) (?P<help>.*)\n# TYPE \w+ (?P<kind>\w+)\n"
-    r"(?:\w+\{(?!le=)(?P<label>\w+)=)?",
+    r"(?:\w+\{(?P<labels>.*)\})?",
     re.MULTILINE,
 )
+LABEL = re.compile(r'\b(?!le=)(\w+)="')
 
 
 def scrape(node: "subprocess.Popen[bytes]", url: str) -> str:
@@ -67,7 +68,8 @@ def served() -> dict[str, str]:
 
 
 def of_node() -> str:
-    rows = [f"| `{m['name']}` | {m['kind']} | {m['label'] or ''} | {m['help']} |\n"
+    rows = [f"| `{m['name']}` | {m['kind']} | {', '.join(LABEL.findall(m['labels'] or ''))} "
+            f"| {m['help']} |\n"
             for m in METRIC.finditer(served()["/metrics"])]
     return "| name | kind | label | what |\n|---|---|---|---|\n" + "".join(rows)
 

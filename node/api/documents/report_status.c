@@ -1,6 +1,7 @@
 // The document "status": a summary of the whole node. Its larger members have files of their own.
 #include "node/api/documents/report_parts.h"
 #include "node/api/documents/report_problems.h"
+#include "node/base/commit.h"
 #include "node/coin/chain_names.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_connect.h"
@@ -232,7 +233,7 @@ const struct schema report_upgrade_schema =
            .doc = "The last live upgrade of the running node.");
 
 struct status_page {
-    const char *version;
+    const char *version, *commit;
     struct view_node node;
     struct pool_row pool;
     struct link_view tip;
@@ -273,6 +274,9 @@ static void put_delivery(struct sink *sink, const void *parent)
 
 static const struct column status_columns[] = {
     COLUMN("version", status_page, version, TEXT, "Version of shoal."),
+    COLUMN("commit", status_page, commit, TEXT,
+           "Commit of its source: 40 hex digits, followed by `-modified` if the tree had changes; "
+           "or `unknown`."),
     COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
@@ -356,6 +360,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
     struct view_node node = view_node(view);
     struct status_page page = {
         .version = SHOAL_VERSION,
+        .commit = commit_id,
         .role = call->role,
         .node = node,
         .pool = make_pool(sources->pool),

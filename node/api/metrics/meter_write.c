@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "node/api/metrics/meter_state.h"
 #include "node/api/traces/exporter.h"
+#include "node/base/commit.h"
 #include "node/io/net/log_output.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_daemons.h"
@@ -350,9 +351,10 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
     metrics_write(text, "process_start_time_seconds",
                   "Start time of the process, in seconds since 1970.",
                   (double)view_node(meter->sources->view).started.ms / 1e3);
-    metrics_begin(text, "shoal_build_info", "1, with the version of the program as label.",
-                  "version");
-    metrics_add(text, SHOAL_VERSION, 1);
+    const struct metrics_label build[] = {{"version", SHOAL_VERSION}, {"commit", commit_id}};
+    metrics_write_info(text, "shoal_build_info",
+                       "1, with the version and the commit of the program as labels.", build,
+                       sizeof(build) / sizeof(build[0]));
     metrics_begin(text, "shoal_pool_info", "1, with the name of the pool as label.", "pool");
     metrics_add(text, meter->sources->pool->name, 1);
     metrics_write(text, "shoal_log_lines_dropped_total",

@@ -1,8 +1,8 @@
 // `shoal help` and `shoal version`.
-#include "node/cli/command/commit.h"
 #include "node/cli/command/command_help.h"
 #include <stdio.h>
 #include <string.h>
+#include "node/base/commit.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"

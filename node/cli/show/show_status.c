@@ -354,12 +354,24 @@ static void show_proxy(struct json_value proxy, struct show_out *out)
                                                 : show_get_text(proxy, "problem").value);
 }
 
+// The version with its short commit. A running node of an earlier release reports no commit.
+static void show_program(struct json_value document, struct show_out *out)
+{
+    struct show_text version = show_get_text(document, "version");
+    struct show_text commit = show_get_text(document, "commit");
+    char uptime[UNITS_TEXT_SIZE];
+    units_duration(show_get_number(document, "uptime_s"), uptime);
+    if (commit.value[0] == '\0')
+        show_line(out, "shoal", "%s, running for %s", version.value, uptime);
+    else
+        show_line(out, "shoal", "%s (commit %.8s%s), running for %s", version.value, commit.value,
+                  strchr(commit.value, '-') != NULL ? "-modified" : "", uptime);
+}
+
 static void show_pool(struct json_value document, struct show_out *out)
 {
     struct json_value pool = json_get(document, "pool"), tip = json_get(document, "tip");
-    char uptime[UNITS_TEXT_SIZE];
     bool has_rate = show_get_double(document, "pool_hashrate") > 0;
-    units_duration(show_get_number(document, "uptime_s"), uptime);
     show_line(out, "pool", "%s on %s (%s), hashrate %s", show_get_text(pool, "name").value,
               show_get_text(pool, "chain").value, show_get_text(pool, "algorithm").value,
               has_rate ? show_get_hashrate(document, "pool_hashrate").value : "not known yet");
@@ -367,7 +379,7 @@ static void show_pool(struct json_value document, struct show_out *out)
               show_get_number(tip, "height"),
               show_get_link_age(tip, show_get_number(document, "now")).value,
               show_get_count(tip, "grains", "grain").value, show_get_number(tip, "block_height"));
-    show_line(out, "shoal", "%s, running for %s", show_get_text(document, "version").value, uptime);
+    show_program(document, out);
 }
 
 void show_overview(struct json_value document, struct show_out *out)

@@ -477,6 +477,7 @@ static void pool_with_an_odd_name_is_one_series(void **state)
     test->meter = meter_new(idle_node_sources(node), NULL);
     node->meter = test->meter;
     idle_node_sources(node);
+    assert_value(test, "shoal_build_info{version=\"" SHOAL_VERSION "\",commit=\"unknown\"}", 1);
     assert_value(test, "shoal_pool_info{pool=\"a\\\"b\\\\\"}", 1);
 }
 

@@ -126,6 +126,17 @@ static void figures_have_their_units(void **state)
                  "1 min ago  0.00000001  1 confirmation  50 %");
 }
 
+static void status_names_the_commit_if_the_node_reports_one(void **state)
+{
+    (void)state;
+    assert_shows("status", "{\"version\":\"1.2.3\",\"commit\":\"0123456789abcdef\"}",
+                 "1.2.3 (commit 01234567), running");
+    assert_shows("status", "{\"commit\":\"0123456789abcdef-modified\"}",
+                 "(commit 01234567-modified)");
+    assert_shows("status", "{\"commit\":\"unknown\"}", "(commit unknown)");
+    assert_shows("status", "{\"version\":\"0.2.0\"}", "0.2.0, running");
+}
+
 static void status_is_said_in_words(void **state)
 {
     (void)state;
@@ -505,6 +516,7 @@ int main(void)
         cmocka_unit_test(whatever_a_document_holds_it_can_be_shown),
         cmocka_unit_test(unknown_figures_are_a_dash),
         cmocka_unit_test(figures_have_their_units),
+        cmocka_unit_test(status_names_the_commit_if_the_node_reports_one),
         cmocka_unit_test(status_is_said_in_words),
         cmocka_unit_test(rare_blocks_are_shown_by_chance_and_size),
         cmocka_unit_test(address_shows_no_amount_that_does_not_arrive),
