@@ -23,6 +23,7 @@ const DAEMONS = {
     '7ad9790': { coin: ['--hashrate', '3M', '--spacing', '5'] },
     '7abf79fc': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
     b0f5d6d9: { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
+    '6cc9c0f1': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
 };
 // The stored receivers of notifications have this port of the loopback address.
 const RECEIVERS_PORT = 42999;
@@ -108,7 +109,8 @@ async function judgePayments(node) {
 }
 
 /**
- * b0f5d6d9 put the payments of a pool aside with its store. One of these pools has another coin.
+ * b0f5d6d9 put the payments of a pool aside with its store, and later releases keep a copy. One of
+ * the pools of b0f5d6d9 has another coin.
  * @param {Node} node @param {{address: string, payments: any[]}[]} pools
  */
 async function judgeEarlierPools(node, pools) {
@@ -121,16 +123,29 @@ async function judgeEarlierPools(node, pools) {
     }
 }
 
+/**
+ * Only the real program has a commit; that of the test programs is unknown.
+ * @param {Node} node @param {string} metrics
+ */
+async function judgeVersion(node, metrics) {
+    const { version, commit } = await node.report('status');
+    check('status and metric name the build that runs now',
+          (await shoal('version')).out.startsWith(`shoal ${version}\nCommit: ${commit}\n`) &&
+          metrics.includes(`shoal_build_info{version="${version}",commit="${commit}"} 1`), commit);
+}
+
 /** @param {string} release */
 async function judgeRelease(release) {
     const node = await startOn(release);
     const [, port] = node.flags['http-listen'].split(':');
-    const current = await publicNames((await httpAnswer(port, '/metrics')).body);
+    const metrics = (await httpAnswer(port, '/metrics')).body;
+    const current = await publicNames(metrics);
     if (process.env.E2E_RECORD !== undefined) {
         writeFileSync(join(process.env.E2E_RECORD, 'names.json'),
                       `${JSON.stringify(current, null, 1)}\n`);
     }
     const expected = readJson(join(RELEASES, release, 'expected.json'));
+    await judgeVersion(node, metrics);
     await judgeData(node, expected);
     await judgePayments(node);
     if (expected.earlier_pools !== undefined)

@@ -304,7 +304,7 @@ static void drained_node_is_taken_over_whole(void **state)
 
 int main(void)
 {
-    char releases[][9] = {"7abf79fc", "b0f5d6d9"};
+    char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1"};
     int failed = 0;
     for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
         const struct CMUnitTest tests[] = {
