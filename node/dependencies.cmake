@@ -4,6 +4,10 @@ include(CheckIncludeFile)
 
 set(missing "")
 
+if(NOT PKG_CONFIG_FOUND)
+  string(APPEND missing " shoal needs pkg-config to find its libraries (Debian: pkg-config).\n")
+endif()
+
 # shoal_needs(TARGET MODULE VERSION DEBIAN_PACKAGE): defines PkgConfig::TARGET.
 function(shoal_needs target module version package)
   pkg_check_modules(${target} QUIET IMPORTED_TARGET GLOBAL ${module}>=${version})
@@ -12,7 +16,14 @@ function(shoal_needs target module version package)
   endif()
   execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --modversion ${module}
     OUTPUT_VARIABLE found OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
-  if(found)
+  execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --print-errors --exists ${module}
+    ERROR_VARIABLE errors)
+  if(NOT PKG_CONFIG_FOUND)
+    set(problem "cannot look for it (Debian: ${package})")
+  elseif(errors MATCHES "'([^']+)', required by '[^']+', not found"
+      AND NOT CMAKE_MATCH_1 STREQUAL module)
+    set(problem "it requires ${CMAKE_MATCH_1}, whose development files are not installed")
+  elseif(found)
     set(problem "this system has ${found}")
   else()
     set(problem "its development files are not installed (Debian: ${package})")
@@ -63,5 +74,5 @@ endif()
 
 if(missing)
   message(FATAL_ERROR "${missing}"
-    " On Debian 12 and later, node/packaging/install-packages build installs all that is needed.")
+    " On Debian 12 and later, `node/packaging/install-packages build` installs all of these.")
 endif()

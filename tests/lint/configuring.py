@@ -1,0 +1,65 @@
+"""What CMake decides on other systems: node/warnings.cmake and node/dependencies.cmake."""
+
+import os
+import pathlib
+import subprocess
+import tempfile
+from collections.abc import Iterator
+
+from linters import ROOT
+
+# Compiler, version, a setting, and whether warnings are errors then.
+COMPILERS = [
+    ("GNU", "12.2.0", "CMAKE_BUILD_TYPE=Debug", True),
+    ("GNU", "14.2.0", "CMAKE_BUILD_TYPE=Debug", True),
+    ("GNU", "14.3.0", "CMAKE_BUILD_TYPE=Debug", False),
+    ("Clang", "12.2.0", "CMAKE_BUILD_TYPE=Debug", False),
+    ("GNU", "12.2.0", "CMAKE_BUILD_TYPE=Release", False),
+    ("GNU", "12.2.0", "SHOAL_WERROR=OFF", False),
+    ("GNU", "99.1.0", "SHOAL_WERROR=ON", True),
+]
+PRINT_OPTIONS = """cmake_minimum_required(VERSION 3.25)
+function(add_compile_options)
+  message("${ARGV}")
+endfunction()
+include(node/warnings.cmake)
+"""
+# The only modules that pkg-config has, and what the one message must contain then.
+MODULES = {
+    "libuv": "Version: 1.43",
+    "lmdb": "Version: 1.0.0",
+    "libcurl": "Version: 8.0\nRequires: libabsent",
+}
+NAMED = ["libuv 1.44 or later, but this system has 1.43", "LMDB 1.0", "libabsent", "libsodium-dev"]
+
+
+def cmake(folder: pathlib.Path, *arguments: str) -> str:
+    """Returns the messages."""
+    environment = {**os.environ, "PKG_CONFIG_LIBDIR": str(folder), "PKG_CONFIG_PATH": ""}
+    return subprocess.run(
+        ["cmake", *arguments], cwd=ROOT, env=environment, capture_output=True, text=True
+    ).stderr
+
+
+def check_warnings(folder: pathlib.Path) -> Iterator[str]:
+    script = folder / "options.cmake"
+    script.write_text(PRINT_OPTIONS, encoding="utf-8")
+    for name, version, setting, is_strict in COMPILERS:
+        compiler = [f"-DCMAKE_C_COMPILER_ID={name}", f"-DCMAKE_C_COMPILER_VERSION={version}"]
+        options = cmake(folder, *compiler, f"-D{setting}", "-P", str(script))
+        if ("-Werror" in options) != is_strict:
+            yield f"{name} {version} with {setting} gets the wrong options: {options}"
+
+
+def check_libraries(folder: pathlib.Path) -> Iterator[str]:
+    for name, fields in MODULES.items():
+        text = f"Name: {name}\nDescription: -\n{fields}\n"
+        (folder / f"{name}.pc").write_text(text, encoding="utf-8")
+    message = cmake(folder, "-B", str(folder / "build"))
+    if message.count("CMake Error") != 1 or not all(part in message for part in NAMED):
+        yield f"one message must name {NAMED}: {message}"
+
+
+def failures() -> list[str]:
+    with tempfile.TemporaryDirectory() as folder:
+        return [*check_warnings(pathlib.Path(folder)), *check_libraries(pathlib.Path(folder))]
