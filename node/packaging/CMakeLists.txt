@@ -1,7 +1,7 @@
-# Installed files besides the program, and the Debian package: build preset "package", then run
-# `cpack --config build/package/CPackConfig.cmake`.
+# Installed files besides the program, and the Debian package, which build-package makes.
 include(GNUInstallDirs)
-set(SHOAL_CONTACT "shoal maintainers <maintainers@shoal.example>" CACHE STRING
+# A package must name an address. The domain "invalid" is reserved for those that do not exist.
+set(SHOAL_CONTACT "no contact <none@shoal.invalid>" CACHE STRING
   "maintainer of packages built here: Name <address>")
 set(SHOAL_LICENSES "" CACHE PATH "folder with the licences of libraries that are linked statically")
 
@@ -55,7 +55,7 @@ if(SHOAL_LICENSES)
 endif()
 # The operator's pages and all that they link to: everything except the developers' pages.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR}
-  REGEX "/(architecture|contributing|performance|style|testing)\\.md$" EXCLUDE
+  REGEX "/(architecture|contributing|performance|releasing|style|testing)\\.md$" EXCLUDE
   REGEX "/(borrowing|daemon-rpc|data-directory|jobs|ledger|upstream)\\.md$" EXCLUDE
   PATTERN dashboard.png EXCLUDE)
 

@@ -8,15 +8,13 @@
 # pool file is mounted at /etc/shoal/pool. The volume /var/lib/shoal contains the data directory.
 FROM debian:12-slim AS build
 WORKDIR /src
-COPY node/packaging/install-packages node/packaging/install-packages
+COPY node/packaging/install-packages node/packaging/install-without-services node/packaging/
 RUN node/packaging/install-packages build web package
 COPY . .
-RUN cmake --preset package \
-    && cmake --build --preset package \
-    && cpack --config build/package/CPackConfig.cmake -B /package
+RUN node/packaging/build-package
 
 FROM debian:12-slim
-COPY --from=build /package/shoal.deb /package/
+COPY --from=build /src/build/package/shoal.deb /package/
 # Fixed user ids, since files in the volume keep them.
 RUN groupadd --system --gid 101 shoal \
     && useradd --system --uid 100 --gid 101 --no-create-home --home-dir /var/lib/shoal \

@@ -39,5 +39,6 @@ def run(*command: str | pathlib.Path, **options: Any) -> subprocess.CompletedPro
 def has(tool: str) -> bool:
     if shutil.which(tool):
         return True
-    print(f"        {tool} is not here: node/packaging/install-packages package-test")
+    print(f"skipped: the checks with {tool}, which is missing: "
+          "node/packaging/install-packages package-test")
     return False

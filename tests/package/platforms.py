@@ -51,7 +51,8 @@ def run(*command: Word, **options: Any) -> subprocess.CompletedProcess[str]:
 def has(*tools: str) -> bool:
     missing = [tool for tool in tools if not shutil.which(tool)]
     if missing:
-        print(f"        not here: {' '.join(missing)}; see tests/package/platforms.py")
+        print(f"skipped: the checks with {' '.join(missing)}: not installed; "
+              "see tests/package/platforms.py")
     return not missing
 
 
