@@ -11,14 +11,20 @@ set(CMAKE_FIND_ROOT_PATH_MODE_INCLUDE ONLY)
 set(CMAKE_FIND_ROOT_PATH_MODE_PACKAGE ONLY)
 set(ENV{PKG_CONFIG_SYSROOT_DIR} ${CMAKE_SYSROOT})
 set(ENV{PKG_CONFIG_LIBDIR} ${libraries}/pkgconfig)
+# By its own rules, pkgconf 1.8 doubles a sysroot that has a space.
+set(ENV{PKG_CONFIG_FDO_SYSROOT_RULES} 1)
 
+set(CMAKE_C_COMPILER ${triplet}-gcc)
 # Debian's cross compilers prefer their own C library to the one in the sysroot.
-set(CMAKE_C_COMPILER ${triplet}-gcc -B${libraries} -isystem${CMAKE_SYSROOT}/usr/include/${triplet}
-  -isystem${CMAKE_SYSROOT}/usr/include -Wl,-rpath-link,${libraries})
+add_compile_options(-isystem${CMAKE_SYSROOT}/usr/include/${triplet}
+  -isystem${CMAKE_SYSROOT}/usr/include)
+add_link_options(-B${libraries} -Wl,-rpath-link,${libraries})
 
 # The build runs its own programs, and so do the tests.
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL CMAKE_HOST_SYSTEM_PROCESSOR)
-  set(CMAKE_CROSSCOMPILING_EMULATOR qemu-${CMAKE_SYSTEM_PROCESSOR}-static -L ${CMAKE_SYSROOT})
+  find_program(SHOAL_QEMU REQUIRED
+    NAMES qemu-${CMAKE_SYSTEM_PROCESSOR}-static qemu-${CMAKE_SYSTEM_PROCESSOR})
+  set(CMAKE_CROSSCOMPILING_EMULATOR ${SHOAL_QEMU} -L ${CMAKE_SYSROOT})
   # The processor of a Raspberry Pi 5. The emulator's default has pointer authentication, which
   # Debian 13's libraries use in every call: tests then take nine times as long.
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)

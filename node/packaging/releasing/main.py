@@ -13,6 +13,8 @@ from mirror import output
 from program import PROCESSORS, TOP, Program
 
 DIST = TOP / "build/dist"
+# Becomes DIST when it is complete, so that a failure keeps the last release.
+NEW = TOP / "build/dist-work/new"
 
 
 def source_time() -> str:
@@ -27,18 +29,20 @@ def source_time() -> str:
 
 def main(architectures: list[str]) -> None:
     os.environ.setdefault("SOURCE_DATE_EPOCH", source_time())
-    shutil.rmtree(DIST, ignore_errors=True)
-    DIST.mkdir(parents=True)
+    shutil.rmtree(NEW, ignore_errors=True)
+    NEW.mkdir(parents=True)
     for architecture in architectures:
         print(f"release: building for {architecture}", flush=True)
         program = Program(architecture)
         program.build()
-        package = program.write_package(DIST)
-        archive.write(program, DIST)
-        image.write(program, package, DIST)
+        package = program.write_package(NEW)
+        archive.write(program, NEW)
+        image.write(program, package, NEW)
     sums = "".join(f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n"
-                   for path in sorted(DIST.iterdir()))
-    (DIST / "SHA256SUMS").write_text(sums)
+                   for path in sorted(NEW.iterdir()))
+    (NEW / "SHA256SUMS").write_text(sums)
+    shutil.rmtree(DIST, ignore_errors=True)
+    NEW.rename(DIST)
     print(f"release: ready in {DIST}\n{sums}", end="")
 
 

@@ -6,7 +6,6 @@ Nothing is installed and no script of a package runs, so neither root nor an emu
 import dataclasses
 import os
 import pathlib
-import platform
 import re
 import shutil
 import subprocess
@@ -21,20 +20,25 @@ def output(*command: str | pathlib.Path) -> str:
 
 
 def sources(suite: str) -> tuple[str, str]:
-    """This machine's package sources, changed to another release: a file name and its text."""
-    own = platform.freedesktop_os_release().get("VERSION_CODENAME", "")
-    apt = pathlib.Path("/etc/apt")
-    usual = [apt / "sources.list.d/debian.sources", apt / "sources.list"]
-    for path in [*usual, *sorted(apt.glob("sources.list.d/*.sources"))]:
-        if own and path.exists() and own in path.read_text():
-            return path.name, re.sub(rf"\b{own}\b", suite, path.read_text())
-    raise SystemExit("release: no sources of Debian found in /etc/apt: run this on Debian 12 or 13")
+    """The package sources of a Debian release: a file name and its text.
+
+    They name this machine's mirrors of Debian, and Debian's own server where it has none.
+    """
+
+    def entry(label: str, suites: str) -> str:
+        mirrors = output("apt-get", "indextargets", "--format", "$(REPO_URI)", f"Label: {label}")
+        uri = [*mirrors.split(), f"http://deb.debian.org/{label.lower()}/"][0]
+        return (f"Types: deb\nURIs: {uri}\nSuites: {suites}\nComponents: main\n"
+                "Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg\n")
+
+    return "debian.sources", "\n".join([entry("Debian", f"{suite} {suite}-updates"),
+                                        entry("Debian-Security", f"{suite}-security")])
 
 
 def build_dependencies() -> list[str]:
     """The libraries and scripts that install-packages lists for a build."""
     table = (PACKAGING / "install-packages").read_text()
-    return re.findall(r"^(?:build|web) +((?:lib|node-)\S+)$", table, re.MULTILINE)
+    return re.findall(r"^(?:build|web) +((?:lib|node-)\S+)", table, re.MULTILINE)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,7 +79,13 @@ class Mirror:
                    Etc::SourceList "/dev/null"; Etc::SourceParts "{folder}/sources";
                    Etc::Preferences "/dev/null"; Etc::PreferencesParts "/dev/null"; }};
         """)
-        self.apt("update", "--error-on=any")
+        try:
+            self.apt("update", "--error-on=any")
+        except subprocess.CalledProcessError:
+            if not any(folder.glob("lists/*_Packages*")):
+                raise
+            print(f"warning: the package lists of {suite} cannot be updated, so the libraries are "
+                  "those of the last run, and may lack security updates", flush=True)
 
     def apt(self, *arguments: str) -> str:
         return output("apt-get", "-qq", "-c", self.folder / "apt.conf", *arguments)
