@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WAIT_S, part, waitFor } from '../e2e/lib/checks.mjs';
 import { Process, runCommand } from '../e2e/lib/processes.mjs';
+import { SETUP_PAGE } from './owner.mjs';
 
 const ENVIRONMENT = ['PATH=/usr/local/bin:/usr/sbin:/usr/bin', 'HOME=/root', 'SHOAL_UPNP=0',
                      'SHOAL_RENDEZVOUS_NODE=127.0.0.1:6881'];
@@ -74,7 +75,6 @@ export class Chroot {
     // Address and code, as the command shows them.
     setupPage(command = ['shoal', 'status', '--live']) {
         return waitFor('the setup page', WAIT_S, async () =>
-            /^Waiting for setup at (?<url>\S+)\nCode: (?<code>\S+)$/m
-                .exec(await this.must(...command)).groups);
+            SETUP_PAGE.exec(await this.must(...command)).groups);
     }
 }

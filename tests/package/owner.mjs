@@ -14,6 +14,8 @@ import { StratumMiner } from '../e2e/lib/stratum.mjs';
 const RPC_PORT = 19443; // the usual one, at which the page finds the daemon
 const RPC_USER = 'ana';
 const { address: ADDRESS } = addressOf('litecoin-regtest', 'p2wpkh', 'owner');
+// In the output of `shoal status`.
+export const SETUP_PAGE = /^Waiting for setup at (?<url>\S+)\nCode: (?<code>\S+)$/m;
 
 async function copyValues(watched) {
     await fillConnect(watched, { address: ADDRESS, no_aux: true });
@@ -53,7 +55,7 @@ export class Owner {
         await this.daemon.start();
     }
 
-    // url and code: as the node shows them.
+    // url and code: as the node shows them. Returns the miner's settings.
     async use(name, { url, code }) {
         const watched =
             await WatchedPage.open(this.browser, url.replace('127.0.0.1', Owner.HOME_IP), PHONE);
@@ -71,6 +73,7 @@ export class Owner {
             await this.repair(watched);
             await this.awaitNewJob(values);
             check(`${name}: after the repair of the password, miners get new blocks`, true);
+            return values;
         } finally {
             await watched.close();
         }
@@ -93,6 +96,12 @@ export class Owner {
         const result = await submitCard(watched, 'daemon', { password: this.password }, 'Save');
         if (!result.startsWith('Saved.'))
             throw new Error(result);
+    }
+
+    async mineAgain(values) {
+        const miner = await waitFor('the port for miners', WAIT_S, () => connectMiner(values, 0));
+        await miner.find();
+        miner.connection.close();
     }
 
     async awaitNewJob(values) {

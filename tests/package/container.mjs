@@ -1,0 +1,71 @@
+// The image of a release under podman: setup, a share, a stop, and a new container with the same
+// volume. tests/package/release runs this script. The "host" network is this script's own one.
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { withBrowser } from '../e2e/lib/browser.mjs';
+import { WAIT_S, check, script, skip, waitFor } from '../e2e/lib/checks.mjs';
+import { enterOwnNetwork } from '../e2e/lib/netns.mjs';
+import { folder, runCommand } from '../e2e/lib/processes.mjs';
+import { Owner, SETUP_PAGE } from './owner.mjs';
+
+// podman's default limits may exceed those that this machine allows.
+const LIMITS = ['--ulimit=nofile=4096:4096', '--ulimit=nproc=4096:4096'];
+// Those of node/packaging/home/compose.yaml.
+const RESTRICTIONS = ['--read-only', '--cap-drop=ALL', '--security-opt=no-new-privileges'];
+
+// A podman with its own images and volumes, which needs no systemd. Returns its output.
+async function podman(...words) {
+    const { code, out, error } = await runCommand('podman', [
+        `--root=${join(folder('.'), 'podman')}`, '--storage-driver=vfs', '--runtime=runc',
+        '--cgroup-manager=cgroupfs', '--events-backend=none', ...words]);
+    if (code !== 0)
+        throw new Error(`podman ${words.join(' ')}: status ${code}: ${out}${error}`);
+    return out;
+}
+
+function start(image) {
+    return podman('run', '--detach', '--name=shoal', '--pull=never', '--network=host',
+        '--volume=shoal:/var/lib/shoal', '--stop-timeout=60', '--log-driver=k8s-file',
+        '--cgroups=disabled', ...LIMITS, ...RESTRICTIONS, '--env=SHOAL_UPNP=0',
+        '--env=SHOAL_RENDEZVOUS_NODE=127.0.0.1:6881', image);
+}
+
+async function stop() {
+    await podman('stop', 'shoal');
+    const status = await podman('inspect', '--format={{.State.ExitCode}}', 'shoal');
+    check('podman: the node stops with status 0', status === '0\n', status);
+    await podman('rm', 'shoal');
+}
+
+function shoal(...words) {
+    return waitFor(`shoal ${words[0]}`, WAIT_S, () => podman('exec', 'shoal', 'shoal', ...words));
+}
+
+async function useImage(owner) {
+    const [image] = /shoal:\S+/.exec(await podman('load', '--input', process.env.IMAGE));
+    await start(image);
+    const page = SETUP_PAGE.exec(await shoal('status', '--live')).groups;
+    const values = await owner.use('podman', page);
+    const work = await shoal('work');
+    await stop();
+
+    await start(image);
+    const kept = await shoal('work');
+    check('podman: a new container with the volume has the work of the miner',
+          kept === work && kept.includes(values.user.split('.')[0]), work + kept);
+    await owner.mineAgain(values);
+    check('podman: it accepts a share without another setup', await shoal('work') !== kept);
+    await stop();
+}
+
+await script('container', async () => {
+    const reason = await enterOwnNetwork(import.meta.url);
+    if (reason !== '')
+        return skip('the image under podman', reason);
+    execFileSync('ip', ['link', 'set', 'lo', 'up']);
+    // podman's locks and running state must not mix with those of the machine's own podman.
+    for (const place of ['/run', '/dev/shm'])
+        execFileSync('mount', ['-t', 'tmpfs', 'podman', place]);
+    return withBrowser(async (browser) => useImage(await Owner.make(browser)),
+                       { [Owner.HOME_IP]: Owner.HOME_IP });
+});
