@@ -18,6 +18,7 @@
 #include "stratum/miner_kind.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
+#include "stratum/service.h"
 #include "stratum/stratum.h"
 #include "stratum/login/user_name.h"
 #include "stratum/v2/v2_detect.h"
@@ -259,13 +260,6 @@ struct offers {
     size_t next;
 };
 
-// All sessions close, a part in each tick. Those that have connected since then stay.
-struct closing {
-    uint64_t id_end; // of the sessions that close; 0: none does
-    size_t slot;     // the next one
-    enum stratum_close reason;
-};
-
 // Submits whose hash a worker thread is computing.
 struct hashing {
     struct pending *pending;
@@ -346,14 +340,11 @@ struct stratum {
     size_t reconnect_room;    // of the work for which a miner last had to reconnect; 0: own work
     uint8_t split_percent;    // see stratum_set_split
     enum stratum_route routes[STRATUM_GROUPS_COUNT];
-    size_t send_max;          // limit of bytes in a transport's queue
-    const char *pause_reason; // why there is no own work; NULL if there is
-    bool is_holding;          // miners may connect nevertheless
-    bool is_draining;
+    size_t send_max; // limit of bytes in a transport's queue
+    struct service service;
     struct mono_time housekeeping_at;
 
     struct offers offers;
-    struct closing closing;
     bool are_jobs_deferred;
     struct answer_queue answers;
     struct hashing hashing;

@@ -66,15 +66,16 @@ void stratum_expect_room(struct stratum *stratum, size_t room)
 static size_t guess_room(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
+    bool is_holding = stratum->service.state == SERVICE_HOLDING;
     bool may_leave = stratum->routes[STRATUM_ONE_COIN] == STRATUM_ROUTE_HELD ||
                      stratum->routes[STRATUM_BOTH_COINS] == STRATUM_ROUTE_HELD;
     // Parts that fit another pool also fit the node's own work, unless that needs seven rolled
     // bytes. Such a miner reconnects after a wrong guess, and then gets the other one.
-    if (channel->rolls_seven && !stratum->is_holding)
+    if (channel->rolls_seven && !is_holding)
         return may_leave ? stratum->reconnect_room : 0;
     if (stratum->split_percent > 0 && !channel->rolls_seven)
         return stratum->foreign_room > 0 ? stratum->foreign_room : stratum->expected_room;
-    return stratum->is_holding || may_leave ? stratum->foreign_room : 0;
+    return is_holding || may_leave ? stratum->foreign_room : 0;
 }
 
 void extranonce_begin(struct channel *channel)

@@ -154,10 +154,8 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
     work->feed = feed_hold(feed);
     work->templates_size = feed->templates_size += source->new_template_size;
     stratum->totals.works++;
-    if (feed == stratum->own && !stratum->is_draining) {
-        stratum->pause_reason = NULL;
-        stratum->is_holding = false;
-    }
+    if (feed == stratum->own)
+        service_resume(&stratum->service);
     size_t two_jobs = 2 * job_notify_size_max(work);
     size_t least = feed == stratum->own ? LIMIT_SESSION_SEND_BYTES : stratum->send_max;
     stratum->send_max = two_jobs > least ? two_jobs : least;
@@ -171,8 +169,7 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
 void stratum_hold(struct stratum *stratum, const char *reason, struct now now)
 {
     engine_enter(stratum, now);
-    stratum->pause_reason = reason;
-    stratum->is_holding = !stratum->is_draining;
+    service_hold(&stratum->service, reason);
     set_work(stratum, stratum->own, NULL);
     engine_leave(stratum);
 }

@@ -69,7 +69,7 @@ static void settle_works(struct stratum_restore *restoring)
         }
     }
     if (restoring->is_serving && stratum->own->work != NULL)
-        stratum->pause_reason = NULL;
+        service_resume(&stratum->service);
     free(restoring->works);
 }
 

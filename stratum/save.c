@@ -122,7 +122,7 @@ static void save_bans(struct stratum *stratum, bool is_guest, struct codec *code
 void stratum_save(struct stratum *stratum, const struct stratum_saver *saver, struct codec *codec)
 {
     struct stratum_save saving = {.stratum = stratum, .saver = saver, .codec = codec};
-    struct saved_outline outline = {.is_serving = stratum->pause_reason == NULL,
+    struct saved_outline outline = {.is_serving = stratum->service.state == SERVICE_SERVING,
                                     .slots_count = (uint32_t)stratum->slots_count};
     buffer_init(&saving.prefix, SIZE_MAX);
     saved_engine_fields(codec, stratum);

@@ -3,7 +3,6 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
@@ -64,7 +63,7 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     // Jobs of an earlier run of the node must not match new ones.
     stratum->next_job = (uint32_t)env_random_u64(env);
     stratum->next_serial = 1;
-    stratum->pause_reason = "starting: no work yet";
+    service_init(&stratum->service);
     stratum->send_max = LIMIT_SESSION_SEND_BYTES;
     stratum->now.mono.ms = INT64_MIN;
     buffer_init(&stratum->out, OUT_SIZE_MAX);
@@ -124,7 +123,7 @@ enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_
 {
     struct ban_table *bans = engine_entrance(stratum, peer->is_guest)->bans;
     struct mono_time now = stratum->now.mono;
-    if (stratum->pause_reason != NULL && !stratum->is_holding)
+    if (!service_admits_miners(&stratum->service))
         return STRATUM_REFUSED_PAUSED;
     if (peer->is_guest ? stratum_is_banned(stratum, &peer->ip, stratum->now)
                        : ban_is_banned(bans, &peer->ip, now))
@@ -215,25 +214,6 @@ static struct schedule_node *next_due(const struct schedule *schedule, struct mo
     return first != NULL && first->at.ms <= now.ms ? first : NULL;
 }
 
-// Drained sessions get client.reconnect first.
-static void close_some(struct stratum *stratum)
-{
-    struct closing *closing = &stratum->closing;
-    for (size_t closed = 0; closed < STRATUM_CLOSES_PER_TURN && closing->id_end != 0;) {
-        if (closing->slot == stratum->slots_count) {
-            closing->id_end = 0;
-            return;
-        }
-        struct session *session = stratum->slots[closing->slot++];
-        if (session == NULL || session->id >= closing->id_end)
-            continue;
-        closed += session->channels_count > 0 ? session->channels_count : 1;
-        if (closing->reason == STRATUM_CLOSE_DRAINED && session->is_subscribed)
-            session->dialect->reconnect(session);
-        session_close(session, closing->reason);
-    }
-}
-
 // Miners that have connected together have the same deadlines. A tick of one channel can give a job
 // to its whole group, so jobs count, too.
 static void tick_some(struct stratum *stratum)
@@ -254,7 +234,7 @@ void stratum_tick(struct stratum *stratum, struct now now)
 {
     engine_enter(stratum, now);
     answers_release(stratum, 0);
-    close_some(stratum);
+    service_close_some(stratum);
     if (!stratum->are_jobs_deferred)
         offer_continue(stratum);
     tick_some(stratum);
@@ -266,7 +246,7 @@ void stratum_tick(struct stratum *stratum, struct now now)
 struct mono_time stratum_next_deadline(const struct stratum *stratum)
 {
     if ((stratum->offers.queue.count > 0 && !stratum->are_jobs_deferred) ||
-        stratum->closing.id_end != 0)
+        service_is_closing(&stratum->service))
         return stratum->now.mono;
     const struct schedule_node *first = schedule_first(&stratum->schedule);
     struct mono_time deadline = answers_deadline(stratum);
@@ -278,40 +258,6 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum)
     if (first != NULL || stratum->parked_count > 0)
         deadline = mono_min(deadline, stratum->housekeeping_at);
     return deadline;
-}
-
-static void close_all(struct stratum *stratum, enum stratum_close reason)
-{
-    // A drained node pauses again at each new link or template. The miners that a drain has not
-    // reached yet must still get client.reconnect.
-    if (stratum->closing.id_end != 0 && stratum->closing.reason == STRATUM_CLOSE_DRAINED)
-        reason = STRATUM_CLOSE_DRAINED;
-    stratum->closing =
-        (struct closing){.id_end = stratum->next_serial << SESSION_SLOT_BITS, .reason = reason};
-    close_some(stratum);
-}
-
-void stratum_pause(struct stratum *stratum, const char *reason, struct now now)
-{
-    engine_enter(stratum, now);
-    if (stratum->pause_reason == NULL || stratum->is_holding)
-        log_event(stratum->env->log, LOG_WARN, "stratum",
-                  "no work: disconnecting all miners, so that they fail over",
-                  LOG_TEXT("why", reason), LOG_U64("sessions", stratum->slots_used));
-    stratum->pause_reason = reason;
-    stratum->is_holding = false;
-    close_all(stratum, STRATUM_CLOSE_PAUSED);
-    engine_leave(stratum);
-}
-
-void stratum_drain(struct stratum *stratum, struct now now)
-{
-    engine_enter(stratum, now);
-    stratum->pause_reason = "stopping";
-    stratum->is_holding = false;
-    stratum->is_draining = true;
-    close_all(stratum, STRATUM_CLOSE_DRAINED);
-    engine_leave(stratum);
 }
 
 void stratum_release(struct stratum *stratum, uint64_t sequence, struct now now)
@@ -354,9 +300,8 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     totals->sessions_of_guests = stratum->guests.count;
     if (mono_is_due(stratum->refusing_until, now))
         totals->refusing = STRATUM_CONNECTED;
-    totals->is_paused = stratum->pause_reason != NULL && stratum->feeds_working == 0 &&
-                        (!stratum->is_holding || engine_miners(stratum) > 0);
-    totals->pause_reason = stratum->pause_reason;
+    totals->is_paused = service_lacks_work(stratum);
+    totals->pause_reason = stratum->service.reason;
     totals->hashrate_1m = rate_get(&stratum->rate, RATE_1M, now.mono);
     totals->hashrate_10m = rate_get(&stratum->rate, RATE_10M, now.mono);
     totals->hashrate_1h = rate_get(&stratum->rate, RATE_1H, now.mono);
@@ -402,17 +347,6 @@ bool stratum_is_banned(const struct stratum *stratum, const struct ip *address, 
 {
     return ban_is_banned(stratum->entrance.bans, address, now.mono) ||
            ban_is_banned(stratum->guests.entrance.bans, address, now.mono);
-}
-
-void stratum_send_away(struct stratum *stratum, const char *reason, struct now now)
-{
-    engine_enter(stratum, now);
-    log_event(stratum->env->log, LOG_INFO, "stratum", "disconnecting all miners",
-              LOG_TEXT("why", reason), LOG_U64("sessions", stratum->slots_used));
-    stratum->pause_reason = reason;
-    stratum->is_holding = false;
-    close_all(stratum, STRATUM_CLOSE_DRAINED);
-    engine_leave(stratum);
 }
 
 void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *limits)

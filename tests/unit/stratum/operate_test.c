@@ -69,6 +69,22 @@ static void miners_that_are_sent_away_may_come_back_when_there_is_work_again(voi
     rig_free(rig);
 }
 
+static void nothing_ends_a_permanent_stop(void **state)
+{
+    (void)state;
+    struct rig *rig = working_rig();
+    uint64_t session;
+    stratum_drain(rig->stratum, rig->now);
+    stratum_pause(rig->stratum, "daemon is gone", rig->now);
+    stratum_hold(rig->stratum, "still syncing", rig->now);
+    assert_int_equal(rig_try_connect(rig, "192.0.2.1", &session), STRATUM_REFUSED_PAUSED);
+    stratum_send_away(rig->stratum, "drained", rig->now);
+    rig_work(rig, 0x22, true);
+    assert_int_equal(rig_try_connect(rig, "192.0.2.1", &session), STRATUM_REFUSED_PAUSED);
+    assert_string_equal(rig_totals(rig).pause_reason, "stopping");
+    rig_free(rig);
+}
+
 static void limits_count_for_whoever_comes_next(void **state)
 {
     (void)state;
@@ -114,6 +130,7 @@ int main(void)
         cmocka_unit_test(disconnect_closes_one_miner_and_leaves_the_others),
         cmocka_unit_test(ban_ends_the_sessions_of_an_address_and_takes_no_new_ones),
         cmocka_unit_test(miners_that_are_sent_away_may_come_back_when_there_is_work_again),
+        cmocka_unit_test(nothing_ends_a_permanent_stop),
         cmocka_unit_test(limits_count_for_whoever_comes_next),
         cmocka_unit_test(all_miners_may_return_at_once),
     };

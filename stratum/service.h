@@ -1,0 +1,46 @@
+// Whether the engine serves miners. Other files of the engine read this state; only service.c
+// writes it.
+//
+//   state     entered by                    connected miners                new miners
+//   SERVING   own work (stratum_set_work)   get jobs                        are admitted
+//   HOLDING   stratum_hold                  stay; other feeds serve them    are admitted
+//   PAUSED    the start, stratum_pause      are closed                      are refused
+//             stratum_send_away             get client.reconnect, and are   are refused
+//                                           closed
+//   STOPPED   stratum_drain                 the same                        are refused
+//
+// STOPPED is final; each other state can follow any. A hand-over records only whether the state is
+// SERVING. Otherwise the new process begins PAUSED, but keeps the sessions that it was given.
+#ifndef SHOAL_STRATUM_SERVICE_H
+#define SHOAL_STRATUM_SERVICE_H
+
+#include "stratum/stratum.h"
+
+enum service_state { SERVICE_SERVING, SERVICE_HOLDING, SERVICE_PAUSED, SERVICE_STOPPED };
+
+// All sessions close, a part in each tick. Those that have connected since then stay.
+struct closing {
+    uint64_t id_end; // of the sessions that close; 0: none does
+    size_t slot;     // the next one
+    enum stratum_close reason;
+};
+
+struct service {
+    enum service_state state;
+    const char *reason;     // why there is no own work; NULL while SERVING
+    struct closing closing; // continues in any state
+};
+
+void service_init(struct service *service);
+// The node has own work.
+void service_resume(struct service *service);
+// The node has no own work, but keeps its miners.
+void service_hold(struct service *service, const char *reason);
+bool service_admits_miners(const struct service *service);
+// True if no feed has work, and miners are refused or wait for it.
+bool service_lacks_work(const struct stratum *stratum);
+// True while service_close_some has sessions left to close.
+bool service_is_closing(const struct service *service);
+void service_close_some(struct stratum *stratum);
+
+#endif
