@@ -1,5 +1,38 @@
 // Internal state of the Stratum engine and the functions that its files share.
 //
+// A *session* is a connection, and a *channel* one miner on it. A *feed* is a source of work. A
+// *job* is that work as one channel receives it.
+//
+// The engine as a whole
+//   stratum.c      calls of the node: connections, ticks, limits, totals
+//   engine.c       the beginning and end of each call; sessions and channels by id
+//   service.c      whether miners are served, held or refused
+//   report.c       views and texts for the API
+//   save.c         the hand-over of a live upgrade, with save_fields.c and restore.c
+// Connections
+//   session.c      output, time limits and closing
+//   channel.c      the state of one miner
+//   resume.c       lost sessions that a miner may continue
+//   receive.c      from bytes to messages; protocol.c names those of other protocols
+//   v1.c           Stratum V1; line.c parses its JSON
+//   v2/            Stratum V2: handshake, certificates, frames, messages, channels and jobs
+// Admission
+//   login/         user names, passwords and the options in them
+//   ban.c          offences and limits by address
+//   guests.c       limits for the miners of strangers
+//   device.c       devices that cannot process the coinbase; miner_kind.c lists known firmware
+//   failover.c     closing so that a refused device changes to its next pool
+// From work to shares, in this order
+//   feed.c         the node's own work, and that of other pools
+//   split.c        the feed of a miner; slice.c divides its time
+//   offer.c        the queue of miners that lack new work; rank.c sorts it
+//   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
+//   job.c          coinbases, headers and the texts of jobs
+//   submit.c       checks and answers; duplicates.c finds repeated shares
+// Independent of this state
+//   schedule.c     a heap of deadlines
+//   client/        the other side of Stratum V1, for fall-back pools
+//
 // Every public function of stratum.h runs between engine_enter and engine_leave. A session or
 // channel that is closed in between stays in memory until the outermost engine_leave, so an event
 // handler cannot free one that is in use.
