@@ -23,7 +23,6 @@
 #define GOSSIP_FRESH_MAX     16  // relayed ids that wait for a common announcement
 #define GOSSIP_BLOCKS_MAX    4   // blocks remembered, of each coin
 #define GOSSIP_LATE_MAX      32  // WANTs that wait for the disk; the peers of others ask elsewhere
-#define GOSSIP_SLOT_NONE     UINT8_MAX
 
 // A request for an id, stored with the peer it was sent to.
 struct want {
@@ -62,20 +61,6 @@ struct gossip_peer {
     uint64_t wants_broken;
 };
 
-// An id without a valid copy. Either an answer is awaited (requested), or the next request is
-// planned (request_at), or, if neither is set, the next peer that announces it gets one.
-struct announced {
-    struct hash256 id;
-    struct peer_set has;        // announced it or sent a copy
-    struct peer_set to_request; // of these, peers without a request so far
-    struct peer_set sent;       // of these, peers whose copy could not be validated
-    struct mono_time until;
-    struct mono_time request_at; // MONO_NEVER: at the next announcement
-    uint8_t owner;               // slot of the peer it is charged to
-    uint8_t requested;           // slot of the peer with the request, or GOSSIP_SLOT_NONE
-    uint8_t copies;              // number of peers in `sent`, up to GOSSIP_COPIES_MAX
-};
-
 // One of the latest shares from peers, while delays are measured.
 struct recent {
     uint32_t sequence; // 0: none, or settled
@@ -101,7 +86,7 @@ struct gossip {
     struct mono_time deadline; // nothing is due before
     const struct network_chain *chain;
     struct gossip_seen *seen;
-    struct map *announced;
+    struct map *announced;       // id -> struct announced of gossip_want.c
     struct gossip_seen *ignored; // ids of ignored copies; `has` are their senders
     bool is_quiet;
     bool has_unsent_wants;

@@ -1,10 +1,51 @@
 // Requests for announced shares: one WANT in flight per id. If the answer is late, another peer is
 // asked as well.
+//
+// An announced id has one of three states:
+//
+//   state       event                                        next step
+//   IDLE        a peer announces it, or sends a copy that    PLANNED
+//               is unchecked or ignored
+//   PLANNED     its time has come                            request
+//   either      a reliable peer announces it, and no         request
+//               unchecked copy has arrived
+//   REQUESTED   that peer's copy is unchecked or ignored     PLANNED
+//               its copy is invalid, it is late or gone,     request
+//               or the WANT cannot be sent
+//
+// A *request* leads to REQUESTED. It leads to IDLE if each peer with the id has been asked, and to
+// PLANNED if the remaining ones are busy or ignored. An *unchecked* copy waits in the chain for a
+// missing object; an *ignored* one was not worth keeping.
+//
+// The id is removed when a valid copy is stored, after GOSSIP_ANNOUNCED_MS, when no peer can be
+// charged for it, and when all its peers have sent ignored copies. A peer's struct want outlives
+// it, so that the peer is still judged by its answer.
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include "dht/gossip/gossip_state.h"
 #include "node/base/memory.h"
+
+enum announced_state { ANNOUNCED_IDLE, ANNOUNCED_PLANNED, ANNOUNCED_REQUESTED };
+
+// An id without a valid copy.
+struct announced {
+    struct hash256 id;
+    struct peer_set has;        // announced it or sent a copy
+    struct peer_set to_request; // of these, peers without a request so far
+    struct peer_set sent;       // of these, peers with an unchecked copy
+    struct mono_time until;
+    struct mono_time request_at; // while PLANNED
+    enum announced_state state;
+    uint8_t requested; // while REQUESTED: slot of the peer
+    uint8_t owner;     // slot of the peer it is charged to
+    uint8_t copies;    // peers that have sent an unchecked copy, up to GOSSIP_COPIES_MAX
+};
+
+static bool is_requested_from(const struct announced *announced, const struct gossip_peer *peer)
+{
+    return announced->state == ANNOUNCED_REQUESTED && announced->requested == peer->slot;
+}
 
 static struct want *find_want(const struct gossip_peer *peer, const struct hash256 *id)
 {
@@ -51,9 +92,8 @@ static struct announced *add_announced(struct gossip *gossip, struct gossip_peer
     *announced = (struct announced){
         .id = *id,
         .until = {now.mono.ms + GOSSIP_ANNOUNCED_MS},
-        .request_at = MONO_NEVER,
+        .state = ANNOUNCED_IDLE,
         .owner = peer->slot,
-        .requested = GOSSIP_SLOT_NONE,
     };
     map_set(gossip->announced, id, announced);
     peer->announced_count++;
@@ -86,6 +126,7 @@ static struct gossip_peer *choose(const struct gossip *gossip, const struct anno
 static void request_later(struct gossip *gossip, struct announced *announced, int64_t ms,
                           struct now now)
 {
+    announced->state = ANNOUNCED_PLANNED;
     announced->request_at.ms = now.mono.ms + ms;
     gossip_due(gossip, announced->request_at);
 }
@@ -101,16 +142,17 @@ static int64_t patience_ms(const struct announced *announced, const struct gossi
 // none.
 static bool request(struct gossip *gossip, struct announced *announced, struct now now)
 {
-    announced->request_at = MONO_NEVER;
-    announced->requested = GOSSIP_SLOT_NONE;
-    if (peer_set_is_empty(&announced->to_request))
+    if (peer_set_is_empty(&announced->to_request)) {
+        announced->state = ANNOUNCED_IDLE;
         return false;
+    }
     struct gossip_peer *peer = choose(gossip, announced);
     if (peer == NULL) {
         request_later(gossip, announced, GOSSIP_HEDGE_MS, now);
         return false;
     }
     peer_set_remove(&announced->to_request, peer->slot);
+    announced->state = ANNOUNCED_REQUESTED;
     announced->requested = peer->slot;
     peer->wants =
         memory_grow(peer->wants, peer->wants_count, &peer->wants_capacity, sizeof *peer->wants);
@@ -147,11 +189,11 @@ static void receive_id(struct gossip *gossip, struct gossip_peer *peer, const st
         return;
     peer_set_add(&announced->has, peer->slot);
     peer_set_add(&announced->to_request, peer->slot);
-    if (announced->requested != GOSSIP_SLOT_NONE)
+    if (announced->state == ANNOUNCED_REQUESTED)
         return;
     if (announced->copies == 0 && !peer->is_last)
         request(gossip, announced, now);
-    else if (announced->request_at.ms == MONO_NEVER.ms) // a copy may become valid
+    else if (announced->state == ANNOUNCED_IDLE) // a copy may become valid
         request_later(gossip, announced,
                       announced->copies == 0 ? GOSSIP_LAST_WAIT_MS : patience_ms(announced, peer),
                       now);
@@ -208,7 +250,7 @@ void gossip_want_refused(struct gossip *gossip, const struct gossip_peer *peer,
         return;
     peer_set_remove(&announced->has, peer->slot);
     peer_set_remove(&announced->to_request, peer->slot);
-    if (announced->requested == peer->slot)
+    if (is_requested_from(announced, peer))
         request(gossip, announced, now);
 }
 
@@ -228,11 +270,8 @@ void gossip_want_unchecked(struct gossip *gossip, struct gossip_peer *peer,
         announced->copies++;
     // The copy may be a false one with this id. If it does not become valid soon, another one is
     // fetched. Further copies do not extend this time.
-    if (announced->requested == peer->slot ||
-        (announced->requested == GOSSIP_SLOT_NONE && announced->request_at.ms == MONO_NEVER.ms)) {
-        announced->requested = GOSSIP_SLOT_NONE;
+    if (announced->state == ANNOUNCED_IDLE || is_requested_from(announced, peer))
         request_later(gossip, announced, patience_ms(announced, peer), now);
-    }
 }
 
 void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
@@ -250,13 +289,12 @@ void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
     peer_set_remove(&announced->to_request, peer->slot);
     if (ignored->copies == GOSSIP_COPIES_MAX)
         announced->to_request = (struct peer_set){0};
-    if (announced->requested != peer->slot && announced->requested != GOSSIP_SLOT_NONE)
+    if (announced->state == ANNOUNCED_REQUESTED && !is_requested_from(announced, peer))
         return;
-    announced->requested = GOSSIP_SLOT_NONE;
     // Remove an id that no peer is left to send, so that its peer has room for other announcements.
     if (announced->copies == 0 && peer_set_is_empty(&announced->to_request))
         remove_announced(gossip, announced);
-    else if (announced->request_at.ms == MONO_NEVER.ms)
+    else if (announced->state != ANNOUNCED_PLANNED)
         request_later(gossip, announced, patience_ms(announced, peer), now);
 }
 
@@ -268,7 +306,7 @@ static void take_back(struct gossip *gossip, struct gossip_peer *peer, struct no
         struct announced *announced = map_find(gossip->announced, &id);
         peer->wants_count--;
         peer->unsent_count--;
-        if (announced != NULL && announced->requested == peer->slot)
+        if (announced != NULL && is_requested_from(announced, peer))
             request(gossip, announced, now);
     }
 }
@@ -348,7 +386,7 @@ static void tick_wants(struct gossip *gossip, struct gossip_peer *peer, struct n
         remove_want(peer, &peer->wants[i]);
         count_broken(gossip, peer, &want, now);
         struct announced *announced = map_find(gossip->announced, &want.id);
-        if (announced != NULL && announced->requested == peer->slot &&
+        if (announced != NULL && is_requested_from(announced, peer) &&
             request(gossip, announced, now))
             gossip->stats.wants_hedged++;
     }
@@ -365,9 +403,11 @@ static void tick_announced(struct gossip *gossip, struct now now)
             remove_announced(gossip, announced);
             continue;
         }
-        if (announced->request_at.ms <= now.mono.ms)
+        if (announced->state == ANNOUNCED_PLANNED && announced->request_at.ms <= now.mono.ms)
             request(gossip, announced, now);
-        gossip_due(gossip, mono_min(announced->until, announced->request_at));
+        if (announced->state == ANNOUNCED_PLANNED)
+            gossip_due(gossip, announced->request_at);
+        gossip_due(gossip, announced->until);
     }
 }
 
@@ -417,7 +457,7 @@ void gossip_want_peer_closed(struct gossip *gossip, struct gossip_peer *peer, st
             free(announced);
             continue;
         }
-        if (announced->requested == peer->slot)
+        if (is_requested_from(announced, peer))
             request(gossip, announced, now);
     }
 }
