@@ -13,13 +13,6 @@ struct sharechain *sharechain_other(const struct sharechain *chain)
     return chain->home->other;
 }
 
-// tidy.c frees it and removes its records.
-static void retire(struct sharechain *chain)
-{
-    chain->retired_next = chain->home->retired;
-    chain->home->retired = chain;
-}
-
 void sharechain_other_discard(struct sharechain *chain)
 {
     struct sharechain *other = chain->home->other;
@@ -28,7 +21,7 @@ void sharechain_other_discard(struct sharechain *chain)
     chain->home->other = NULL;
     root_save_other(chain);
     old_release(other);
-    retire(other);
+    tidy_add_retired(&chain->home->tidy, other);
 }
 
 void sharechain_other_set_used(struct sharechain *chain, struct wall_time time)
@@ -184,7 +177,7 @@ bool sharechain_replace(struct sharechain *chain)
     old_release(former);
     exchange(chain, former);
     home->other = NULL;
-    retire(former);
+    tidy_add_retired(&chain->home->tidy, former);
     chain->trust.trusted_to = 0;
     root_save(chain);
     root_save_other(chain);
@@ -210,7 +203,7 @@ bool sharechain_drop_own(struct sharechain *chain)
     struct sharechain *former = chain_new_beside(chain);
     old_release(chain);
     exchange(chain, former);
-    retire(former);
+    tidy_add_retired(&chain->home->tidy, former);
     // In versions 1 and 2, the other chain has taken over the skeletons of the former serials.
     segments_make(chain, former, 0, ++home->serial_last);
     chain->last_record = (uint64_t)++home->generation_last << GENERATION_SHIFT;
@@ -223,6 +216,5 @@ bool sharechain_drop_own(struct sharechain *chain)
 
 bool sharechain_frees_room(const struct sharechain *chain)
 {
-    const struct chain_home *home = chain->home;
-    return (home->retired != NULL || home->lost_count > 0) && store_is_nearly_full(chain->store);
+    return tidy_has_records(&chain->home->tidy) && store_is_nearly_full(chain->store);
 }

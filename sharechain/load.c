@@ -62,11 +62,8 @@ static void note_number(struct chain_load *load, uint64_t record)
 
 static void note_lost(struct chain_load *load, uint64_t record)
 {
-    struct chain_home *home = load->chain->home;
     note_number(load, record);
-    home->lost_records = memory_grow(home->lost_records, home->lost_count, &home->lost_capacity,
-                                     sizeof(*home->lost_records));
-    home->lost_records[home->lost_count++] = record;
+    tidy_add_lost(&load->chain->home->tidy, record);
 }
 
 // The walk has reached the share with this number. Bodies that it has skipped have lost their

@@ -306,3 +306,8 @@ void old_sweep(struct sharechain *chain)
     home->swept_to = 0;
     home->ended_serials[0] = home->ended_serials[--home->ended_count];
 }
+
+bool old_has_ended_proofs(const struct chain_home *home)
+{
+    return home->ended_count > 0;
+}

@@ -299,3 +299,24 @@ size_t sharechain_prune(struct sharechain *chain, size_t links_max)
     root_move(chain, height + (uint32_t)count);
     return count;
 }
+
+static int64_t lower(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+// The lowest header to which a link or a share points. The anchor header always stays.
+static int64_t lowest_header(const struct sharechain *chain)
+{
+    const struct link *root = chain->root;
+    return lower(chain->fallen_header, root == chain->genesis
+                                           ? chain->first_header
+                                           : lower(root->tip->height, root->entry->prev->height));
+}
+
+void prune_headers(struct sharechain *chain, int64_t height)
+{
+    if (chain->home->other != NULL)
+        height = lower(height, lowest_header(chain->home->other));
+    header_chain_keep_from(chain->headers, lower(height, lowest_header(chain)));
+}

@@ -70,7 +70,8 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
     struct sharechain *chain = memory_new(1, sizeof(*chain));
     struct chain_home *home = memory_new(1, sizeof(*home));
     struct header_chain_events header_events = {home, on_header_good, on_header_invalid};
-    *home = (struct chain_home){.own = chain, .daemon_height = -1, .tidied_header = -1};
+    *home = (struct chain_home){.own = chain, .daemon_height = -1};
+    tidy_init(&home->tidy);
     buffer_init(&home->late_headers, SIZE_MAX);
     chain->env = env;
     chain->pool = pool;
@@ -146,6 +147,38 @@ void sharechain_free_one(struct sharechain *chain)
     free(chain);
 }
 
+static void entry_remove(struct sharechain *chain, struct entry *entry)
+{
+    map_remove(chain->entries, &entry->id);
+    persist_drop(chain, entry);
+    entry_free(chain, entry);
+}
+
+// The order of the links is about that of the records, so a commit frees whole pages. In another
+// order it would copy one page for each record, which a nearly full disk has no room for.
+bool chain_dismantle(struct sharechain *chain, size_t count_max)
+{
+    size_t left = count_max, cursor = 0;
+    struct hash256 id;
+    void *entry;
+    for (; left > 0 && chain->links_count > 0; left--) {
+        struct link *link = chain->links[chain->links_count - 1];
+        struct entry *anchored = link->anchored;
+        if (anchored != NULL) {
+            link->anchored = anchored->anchored_next;
+            entry_remove(chain, anchored);
+            continue;
+        }
+        chain->links_count--;
+        free(link->credits);
+        free(link);
+    }
+    // The shares on link 0 and the root's own share have no anchor among those links.
+    for (; left > 0 && map_next(chain->entries, &cursor, &id, &entry); left--)
+        entry_remove(chain, entry);
+    return left > 0;
+}
+
 void sharechain_free(struct sharechain *chain)
 {
     if (chain == NULL)
@@ -154,14 +187,9 @@ void sharechain_free(struct sharechain *chain)
     struct header_chain *headers = chain->headers;
     if (home->other != NULL)
         sharechain_free_one(home->other);
-    while (home->retired != NULL) {
-        struct sharechain *retired = home->retired;
-        home->retired = retired->retired_next;
-        sharechain_free_one(retired);
-    }
+    tidy_clear(&home->tidy);
     sharechain_free_one(chain);
     header_chain_free(headers);
-    free(home->lost_records);
     free(home->ended_serials);
     buffer_clear(&home->late_headers);
     free(home);

@@ -44,6 +44,7 @@
 #include "sharechain/block_shares.h"
 #include "sharechain/cheap.h"
 #include "sharechain/sharechain.h"
+#include "sharechain/tidy.h"
 #include "sharechain/trail.h"
 
 // A payout script in use. Scripts of the auxiliary chain have entries of their own, so that windows
@@ -267,14 +268,12 @@ struct trust {
 // What the chains of one node have in common. It stays when a chain is replaced.
 struct chain_home {
     struct sharechain *own;
-    struct sharechain *other;   // fetched beside it, or NULL
-    struct sharechain *retired; // chains that are being freed, by retired_next
-    bool is_root_kept;          // see sharechain_keep_root
-    bool drops_cheap;           // see sharechain_drop_cheap_shares
-    bool wants_prune;           // the best link has changed since the last complete pruning
-    int64_t daemon_height;      // -1: not known
-    int64_t tidied_blocks;      // sharechain_blocks when the best link was last chosen among all
-    int64_t tidied_header;      // height of the best header when old headers were last freed
+    struct sharechain *other; // fetched beside it, or NULL
+    struct tidy tidy;
+    bool is_root_kept;     // see sharechain_keep_root
+    bool drops_cheap;      // see sharechain_drop_cheap_shares
+    bool wants_prune;      // the best link has changed since the last complete pruning
+    int64_t daemon_height; // -1: not known
     uint32_t generation_last;
     uint32_t serial_last;
     // Versions 1 and 2: the other chain continues at this own link, and takes over the skeletons up
@@ -282,9 +281,7 @@ struct chain_home {
     struct hash256 common;
     uint32_t common_height, handed_to;
     struct wall_time other_used; // see sharechain_other_used
-    uint64_t *lost_records;      // to remove from the store: they belong to no chain
-    size_t lost_count, lost_capacity;
-    uint32_t *ended_serials; // of skeletons that may not be needed any more
+    uint32_t *ended_serials;     // of skeletons that may not be needed any more
     size_t ended_count, ended_capacity;
     uint32_t swept_to; // skeletons of the first of them are removed below this height
     struct sharechain_changes changes;
@@ -301,7 +298,6 @@ struct sharechain {
     bool is_loading;
     bool is_damaged; // see sharechain_is_damaged
     struct chain_home *home;
-    struct sharechain *retired_next;
     uint64_t sequence;
     uint64_t last_record; // number of the newest share in the store
 
@@ -371,6 +367,9 @@ static inline uint32_t chain_generation(const struct sharechain *chain)
 struct sharechain *chain_new_beside(const struct sharechain *own);
 // Frees a chain without its home and the headers.
 void sharechain_free_one(struct sharechain *chain);
+// Frees up to so many shares and links of a chain that is not in use, and removes their records.
+// Returns true once none is left.
+bool chain_dismantle(struct sharechain *chain, size_t count_max);
 // Announces a share with the work of a link. body is NULL if it is no link, or not yet.
 void announce_candidate(const struct sharechain *chain, struct candidate *candidate,
                         const struct body_entry *body);
@@ -549,6 +548,7 @@ MUST_USE bool old_end_proofs(struct sharechain *chain);
 void old_release(struct sharechain *chain);
 // Removes some skeletons of ended proofs that no chain needs.
 void old_sweep(struct sharechain *chain);
+bool old_has_ended_proofs(const struct chain_home *home); // which old_sweep has not finished
 
 // beside.c
 // Moves some own skeletons to the old links, for the other chain.
@@ -592,5 +592,7 @@ void trust_follow_root(struct sharechain *chain);
 // prune.c
 // Clears cached plans, prefixes and the window.
 void caches_forget(struct sharechain *chain);
+// Frees the coin headers below this height, as far as neither chain points to them.
+void prune_headers(struct sharechain *chain, int64_t height);
 
 #endif

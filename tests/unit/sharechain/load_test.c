@@ -423,7 +423,7 @@ static void share_whose_header_is_late_refuses_the_load_and_is_not_lost(void **s
     bool is_loaded = sharechain_load(chain, &error);
     *is_header_late() = false;
     assert_false(is_loaded);
-    assert_int_equal(chain->home->lost_count, 0);
+    assert_false(tidy_has_records(&chain->home->tidy));
     sharechain_free(chain);
     pair_close(&pair);
 }
