@@ -206,15 +206,18 @@ static bool check_pool(struct sharechain *chain, struct error *error)
 
 // Every stored share was valid and written after its ancestors, so all must be valid again. Only in
 // a pruned chain a few may be left of side branches, after an interrupted removal.
-static void log_damage(const struct chain_load *load)
+static bool has_lost_shares(const struct chain_load *load)
 {
     const struct sharechain *chain = load->chain;
     bool may_be_left = chain->root != chain->genesis && load->invalid == 0 &&
                        load->dropped <= chain->pool->body_grains_max;
-    if (load->dropped == 0 || may_be_left)
-        return;
-    log_event(chain->env->log, LOG_ERROR, "sharechain", "part of the stored share-chain is damaged",
-              LOG_U64("shares_read", load->shares),
+    return load->dropped > 0 && !may_be_left;
+}
+
+static void log_lost_shares(const struct chain_load *load)
+{
+    log_event(load->chain->env->log, LOG_ERROR, "sharechain",
+              "part of the stored share-chain is damaged", LOG_U64("shares_read", load->shares),
               LOG_U64("shares_good", load->shares - load->dropped),
               LOG_TEXT("what_to_do", "check the disk; the node fetches the missing data from its "
                                      "peers"));
@@ -345,8 +348,18 @@ bool sharechain_load(struct sharechain *chain, struct error *error)
         forget_loaded(chains[i]);
         forget_verdicts(chains[i]);
     }
-    if (chains[1] != NULL && chains[1]->is_damaged)
+    bool is_other_damaged = chains[1] != NULL && chains[1]->is_damaged;
+    if (is_other_damaged)
         sharechain_other_discard(chain);
-    log_damage(&load);
+    if (has_lost_shares(&load))
+        log_lost_shares(&load);
+    chain->home->has_loaded_damage = has_lost_shares(&load) || chain->is_damaged ||
+                                     is_other_damaged ||
+                                     header_chain_has_found_damage(chain->headers);
     return true;
+}
+
+bool sharechain_load_found_damage(const struct sharechain *chain)
+{
+    return chain->home->has_loaded_damage;
 }

@@ -60,6 +60,9 @@ void sharechain_free(struct sharechain *chain);
 // error message if the store belongs to another pool or cannot be read. Shares that depend on a
 // lost record are dropped.
 bool sharechain_load(struct sharechain *chain, struct error *error);
+// True if that load has found a header, share or skeleton to be missing or wrong. Records that an
+// interrupted removal has left are no damage.
+bool sharechain_load_found_damage(const struct sharechain *chain);
 // Adds what another process has stored since then, with sharechain_keep_root. Returns false if the
 // store cannot be read.
 bool sharechain_load_newer(struct sharechain *chain);

@@ -270,10 +270,11 @@ struct chain_home {
     struct sharechain *own;
     struct sharechain *other; // fetched beside it, or NULL
     struct tidy tidy;
-    bool is_root_kept;     // see sharechain_keep_root
-    bool drops_cheap;      // see sharechain_drop_cheap_shares
-    bool wants_prune;      // the best link has changed since the last complete pruning
-    int64_t daemon_height; // -1: not known
+    bool has_loaded_damage; // see sharechain_load_found_damage
+    bool is_root_kept;      // see sharechain_keep_root
+    bool drops_cheap;       // see sharechain_drop_cheap_shares
+    bool wants_prune;       // the best link has changed since the last complete pruning
+    int64_t daemon_height;  // -1: not known
     uint32_t generation_last;
     uint32_t serial_last;
     // Versions 1 and 2: the other chain continues at this own link, and takes over the skeletons up

@@ -66,6 +66,8 @@ void header_chain_use_store(struct header_chain *chain, struct store *store);
 // stored since. Return false if the store cannot be read.
 bool header_chain_load(struct header_chain *chain);
 bool header_chain_load_newer(struct header_chain *chain);
+// True once a stored header was missing or wrong, even if it has arrived again since.
+bool header_chain_has_found_damage(const struct header_chain *chain);
 // Frees the nodes below this height, except the anchor and recent ones. No other call frees nodes.
 void header_chain_keep_from(struct header_chain *chain, int64_t height);
 // True if that call is due again: many old headers were read since, or a deep reorganisation is not

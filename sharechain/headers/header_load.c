@@ -88,7 +88,9 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
         if (is_first)
             header_cache_sweep(chain, chain->best->height - HEADER_CHAIN_RECENT);
     } while (is_read && batch->is_full);
-    if (is_first && is_read && batch->good < batch->read && !chain->cache->is_damage_logged)
+    bool has_skipped = is_first && is_read && batch->good < batch->read;
+    chain->cache->has_skipped |= has_skipped;
+    if (has_skipped && !chain->cache->has_lost) // a lost header has its own line
         log_event(chain->env->log, LOG_WARN, "sharechain",
                   "stored coin headers are damaged, fetching them again",
                   LOG_U64("headers_read", batch->read), LOG_U64("headers_good", batch->good));
@@ -134,4 +136,9 @@ bool header_chain_load_newer(struct header_chain *chain)
 {
     int64_t best = chain->best->height;
     return load_from(chain, best > HEADERS_AGAIN ? best - HEADERS_AGAIN : 0, false);
+}
+
+bool header_chain_has_found_damage(const struct header_chain *chain)
+{
+    return chain->cache->has_lost || chain->cache->has_skipped;
 }

@@ -20,7 +20,8 @@ struct header_cache {
     size_t reads;        // since the last header_chain_keep_from
     size_t recalled;     // nodes that were read below `kept`
     struct hash256 lost; // the damaged header that was needed last; zero: none
-    bool is_damage_logged;
+    bool has_lost;       // any header was, since the start
+    bool has_skipped;    // the first load could not add a stored header
 };
 
 struct header_chain {

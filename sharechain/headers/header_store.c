@@ -73,9 +73,9 @@ static void note_lost(const struct header_chain *chain, const struct header_ref 
 {
     header_index_set_lost(chain->index, ref);
     chain->cache->lost = ref->id;
-    if (chain->cache->is_damage_logged)
+    if (chain->cache->has_lost)
         return;
-    chain->cache->is_damage_logged = true;
+    chain->cache->has_lost = true;
     log_event(chain->env->log, LOG_WARN, "sharechain",
               "stored coin header is damaged, fetching it again", LOG_I64("height", ref->height));
 }

@@ -185,38 +185,29 @@ static bool check_contents(const struct unlisted_backup *backup, struct error *e
     return is_good;
 }
 
-static void note_warning(void *has_warned, enum log_level level, const char *line, size_t size)
-{
-    (void)level;
-    (void)line;
-    (void)size;
-    *(bool *)has_warned = true;
-}
-
-// The records have no checksums, but shares and headers refer to each other by hash. A share-chain
-// that is loaded warns of those that do not fit.
+// The records have no checksums, but shares and headers refer to each other by hash. A load of the
+// share-chain finds those that do not fit.
 static bool has_whole_chain(const struct unlisted_backup *backup)
 {
     char path[BACKUP_PATH_SIZE];
     struct error ignored;
-    bool has_warned = false;
     struct env env;
     int entered = backup_enter(backup->folder, BACKUP_CHAIN, path);
     struct store *store = store_lmdb_open(
         &(struct store_lmdb_options){.path = path, .lock = STORE_READ_ONLY}, &ignored);
     backup_use_own_rights();
-    struct log *log = log_new(LOG_WARN, LOG_FORM_TEXT, note_warning, net_wall_clock, &has_warned);
-    bool is_loaded = store != NULL && net_env_init(&env, log);
-    if (is_loaded) {
+    struct log *log = log_new_silent();
+    bool is_whole = store != NULL && net_env_init(&env, log);
+    if (is_whole) {
         struct sharechain *chain =
             sharechain_new(&env, backup->pool, store, &(struct sharechain_events){.context = NULL});
-        is_loaded = sharechain_load(chain, &ignored);
+        is_whole = sharechain_load(chain, &ignored) && !sharechain_load_found_damage(chain);
         sharechain_free(chain);
     }
     store_close(store);
     backup_leave(entered);
     log_free(log);
-    return is_loaded && !has_warned;
+    return is_whole;
 }
 
 static bool check_store(const struct unlisted_backup *backup, struct error *error)

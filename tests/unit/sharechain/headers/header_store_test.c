@@ -249,8 +249,10 @@ static void chain_ends_before_a_damaged_header_that_a_restart_needs(void **state
     static const size_t damaged[] = {3 * 2016 - 5, 3 * 2016 - 1, 3 * 2016, 8000};
     for (size_t n = 0; n < sizeof(damaged) / sizeof(damaged[0]); n++) {
         struct scene *scene = scene_new();
+        assert_false(header_chain_has_found_damage(scene->f.chain));
         rewrite(scene, damaged[n], 0);
         restart(scene);
+        assert_true(header_chain_has_found_damage(scene->f.chain));
         assert_int_equal(header_chain_best(scene->f.chain)->height, ANCHOR + damaged[n] - 1);
         assert_int_equal(header_chain_waiting_count(scene->f.chain), 0);
         for (size_t i = damaged[n]; i <= LENGTH; i++)

@@ -86,7 +86,10 @@ static void node_start(struct port_node *node)
     struct error error = {0};
     node->chain = sharechain_new(&node->env, node->pool, node->store, &events);
     assert_non_null(node->chain);
+    size_t reports = node->damage_reports;
     assert_true(sharechain_load(node->chain, &error));
+    // Each kind of damage that a test causes must reach both the log and the caller.
+    assert_int_equal(sharechain_load_found_damage(node->chain), node->damage_reports > reports);
     node->port = chain_port_new(&node->env, node->chain);
     assert_non_null(node->port);
     chain_port_table(node->port, &node->table);
