@@ -1,5 +1,4 @@
 #include "node/config/config_check.h"
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,6 +6,7 @@
 #include "node/base/hex.h"
 #include "node/base/home_network.h"
 #include "node/base/ip.h"
+#include "node/base/url.h"
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
 
@@ -45,15 +45,13 @@ bool config_address_is_home(const char *address)
 
 void config_reduce_to_host(char text[CONFIG_TEXT_SIZE])
 {
-    const char *scheme_end = strstr(text, "://");
-    const char *host = scheme_end == NULL ? text : scheme_end + 3;
-    size_t size = strcspn(host, ":/?#");
-    if (size > 0 && host[size - 1] == '.')
+    const struct url url = url_split(text);
+    size_t size = url.host.size;
+    if (size > 0 && url.host.at[size - 1] == '.')
         size--;
-    bool is_ipv6 = host[0] == '[' || strchr(host, ':') != strrchr(host, ':');
-    if (size == 0 || is_ipv6)
+    if (size == 0 || memchr(url.host.at, ':', size) != NULL) // an IPv6 address stays as it is
         return;
-    memmove(text, host, size);
+    memmove(text, url.host.at, size);
     memset(text + size, 0, CONFIG_TEXT_SIZE - size);
 }
 
@@ -84,28 +82,16 @@ bool config_check_address(const char *value, struct error *wrong)
 
 bool config_check_url(const char *value, struct error *wrong)
 {
-    bool is_http = strncmp(value, "http://", 7) == 0;
-    bool is_https = strncmp(value, "https://", 8) == 0;
-    const char *host = value + (is_https ? 8 : 7);
-    if ((!is_http && !is_https) || *host == '\0')
+    const struct url url = url_split(value);
+    uint16_t port;
+    if (!url_is_http(&url) || url.rest.size == 0)
         return error_set(wrong, "is not an http:// or https:// URL");
-    const char *end = host + strcspn(host, "/?#");
-    const char *at = memrchr(host, '@', (size_t)(end - host));
-    host = at == NULL ? host : at + 1;
-    const char *colon = memrchr(host, ':', (size_t)(end - host));
-    const char *bracket = memrchr(host, ']', (size_t)(end - host));
-    bool has_port = colon != NULL && (bracket == NULL || colon > bracket);
-    char port[6] = "";
-    uint64_t number;
-    if (host == (has_port ? colon : end))
+    if (url.host.size == 0)
         return error_set(wrong, "has no host");
-    if (has_port && end - colon - 1 < (ptrdiff_t)sizeof(port))
-        memcpy(port, colon + 1, (size_t)(end - colon - 1));
-    if (has_port && (!config_parse_count(port, 65535, &number) || number == 0))
-        return error_set(wrong, "%s",
-                         strchr(end, '@') == NULL ? "has no valid port (1 to 65535)"
-                                                  : CUT_PASSWORD);
-    return true;
+    return !url.has_port || url_read_port(&url, &port) ||
+           error_set(wrong, "%s",
+                     strchr(url.tail.at, '@') == NULL ? "has no valid port (1 to 65535)"
+                                                      : CUT_PASSWORD);
 }
 
 static bool is_host(struct text_span text)
@@ -114,67 +100,38 @@ static bool is_host(struct text_span text)
 }
 
 // Without a scheme, any line of bitcoin.conf, a path or "https//HOST" would pass for a host.
-static bool is_bare_daemon(const char *text)
+static bool is_bare_daemon(const struct url *url)
 {
-    const char *at = memrchr(text, '@', strcspn(text, "/"));
-    const char *host = at == NULL ? text : at + 1;
-    size_t size = strcspn(host, ":/");
-    return host[0] == '[' ||
-           (is_host((struct text_span){host, size}) && strncmp(host + size, "//", 2) != 0);
-}
-
-// NULL for an unknown scheme. It may be a mistyped https, and http would expose the password.
-static const char *daemon_scheme(struct text_span typed)
-{
-    // Home servers show the RPC address with the last two.
-    static const char *const schemes[][2] = {{"http", "http://"},
-                                             {"https", "https://"},
-                                             {"btcrpc", "http://"},
-                                             {"btcstandup", "http://"}};
-    for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
-        if (strlen(schemes[i][0]) == typed.size &&
-            strncasecmp(typed.at, schemes[i][0], typed.size) == 0)
-            return schemes[i][1];
-    }
-    return NULL;
+    return url->host.at[0] == '[' ||
+           (is_host(url->host) && strncmp(url->host.at + url->host.size, "//", 2) != 0);
 }
 
 // A password with /, ? or # ends the host early, and its beginning would be taken for the host.
 // The name of a wallet, which ends a path, may have @.
-static bool has_cut_password(const char *after_scheme)
+static bool has_cut_password(const struct url *url)
 {
-    size_t size = strcspn(after_scheme, "/?#");
-    const char *path = after_scheme + size;
-    return memchr(after_scheme, ':', size) != NULL && strchr(path, '@') != NULL &&
-           strncmp(path, "/wallet/", 8) != 0;
-}
-
-static bool begins_with_scheme(const char *url)
-{
-    return strncmp(url + strcspn(url, ":"), "://", 3) == 0;
+    return memchr(url->rest.at, ':', url->rest.size - url->tail.size) != NULL &&
+           strchr(url->tail.at, '@') != NULL && strncmp(url->tail.at, "/wallet/", 8) != 0;
 }
 
 bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong)
 {
-    struct text_span typed = {url, strcspn(url, ":")};
-    bool has_scheme = begins_with_scheme(url);
-    const char *scheme = has_scheme ? daemon_scheme(typed) : "http://";
-    const char *rest = has_scheme ? url + typed.size + 3 : url;
-    if (scheme == NULL)
+    const struct url typed = url_split(url);
+    // Home servers show the RPC address with the last two. Any other scheme may be a mistyped
+    // https, and http would expose the password.
+    if (typed.has_scheme && !url_is_http(&typed) && !url_part_is(typed.scheme, "btcrpc") &&
+        !url_part_is(typed.scheme, "btcstandup"))
         return error_set(wrong, "%s",
                          strncasecmp(url, "stratum", 7) == 0
                              ? "is the address of a pool, not of a coin daemon"
                              : "begins with neither http:// nor https://");
-    if (!has_scheme && !is_bare_daemon(url))
-        return error_set(wrong, "is neither a URL nor HOST:PORT");
-    if (has_cut_password(rest))
+    if (has_cut_password(&typed))
         return error_set(wrong, "%s", CUT_PASSWORD);
-    size_t scheme_size = strlen(scheme), size = scheme_size + strlen(rest);
-    if (size >= CONFIG_TEXT_SIZE)
+    if (!typed.has_scheme && !is_bare_daemon(&typed))
+        return error_set(wrong, "is neither a URL nor HOST:PORT");
+    if (!url_set_scheme(url, CONFIG_TEXT_SIZE,
+                        url_part_is(typed.scheme, "https") ? "https" : "http"))
         return error_set(wrong, "is too long");
-    memmove(url + scheme_size, rest, size - scheme_size);
-    memcpy(url, scheme, scheme_size);
-    memset(url + size, 0, CONFIG_TEXT_SIZE - size);
     return config_check_url(url, wrong);
 }
 
@@ -185,9 +142,8 @@ static bool ends_with(struct text_span text, const char *ending)
 }
 
 // The path of a collector's URL without OTLP_PATH. Manuals give the URL with and without it.
-static struct text_span base_path(const char *after_host)
+static struct text_span base_path(struct text_span path)
 {
-    struct text_span path = {after_host, strcspn(after_host, "?#")};
     while (ends_with(path, "/"))
         path.size--;
     if (ends_with(path, OTLP_PATH))
@@ -198,7 +154,7 @@ static struct text_span base_path(const char *after_host)
 bool config_read_collector(char url[CONFIG_TEXT_SIZE], struct error *wrong)
 {
     char whole[CONFIG_TEXT_SIZE] = "";
-    bool has_scheme = begins_with_scheme(url);
+    bool has_scheme = url_split(url).has_scheme;
     if (has_scheme && strncasecmp(url, "grpc", 4) == 0)
         return error_set(wrong, "is for OTLP over gRPC");
     if (has_scheme && strncasecmp(url, "http", 4) != 0)
@@ -207,18 +163,13 @@ bool config_read_collector(char url[CONFIG_TEXT_SIZE], struct error *wrong)
         return error_set(wrong, "has a space");
     if (!config_read_daemon(url, wrong)) // completes the scheme
         return false;
-    const char *host = strstr(url, "://") + 3, *end = host + strcspn(host, "/?#");
-    size_t digits = 0;
-    while (isdigit((unsigned char)*(end - digits - 1)))
-        digits++;
-    bool has_port = *(end - digits - 1) == ':';
-    struct text_span path = base_path(end);
+    const struct url parts = url_split(url);
+    struct text_span path = base_path(parts.path);
     if (ends_with(path, "/v1/metrics") || ends_with(path, "/v1/logs"))
         return error_set(wrong, "is for metrics or logs, not for traces");
-    const char *query = end + strcspn(end, "?#");
-    int size = snprintf(whole, sizeof(whole), "%.*s%s%.*s" OTLP_PATH "%.*s", (int)(end - url), url,
-                        has_scheme || has_port ? "" : OTLP_PORT, (int)path.size, path.at,
-                        (int)strcspn(query, "#"), query);
+    int size = snprintf(whole, sizeof(whole), "%.*s%s%.*s" OTLP_PATH "%.*s", (int)(path.at - url),
+                        url, has_scheme || parts.has_port ? "" : OTLP_PORT, (int)path.size, path.at,
+                        (int)parts.query.size, parts.query.at);
     memcpy(url, whole, sizeof(whole));
     explicit_bzero(whole, sizeof(whole));
     return size < CONFIG_TEXT_SIZE || error_set(wrong, "is too long");
@@ -228,8 +179,8 @@ bool config_check_origin(const char *value, struct error *wrong)
 {
     if (!config_check_url(value, wrong))
         return false;
-    bool is_https = strncmp(value, "https:", 6) == 0;
-    const char *host = strstr(value, "//") + 2, *port = strrchr(host, ':');
+    const struct url url = url_split(value);
+    const char *host = url.rest.at;
     size_t size =
         strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.:[]");
     if (host[size] == '/')
@@ -237,7 +188,7 @@ bool config_check_origin(const char *value, struct error *wrong)
                          "has a slash after the host: write only http://HOST or http://HOST:PORT");
     if (host[size] != '\0')
         return error_set(wrong, "has a character that is not allowed in a host name");
-    if (port != NULL && strcmp(port, is_https ? ":443" : ":80") == 0)
+    if (url_part_is(url.port, url_part_is(url.scheme, "https") ? "443" : "80"))
         return error_set(wrong, "has the default port, which browsers leave out: remove it");
     return true;
 }

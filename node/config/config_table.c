@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
+#include "node/base/url.h"
 #include "node/config/config_check.h"
 #include "node/config/invitation_text.h"
 #include "node/config/pool_url.h"
@@ -409,12 +410,11 @@ bool config_row_is_secret_value(const struct config_row *row, struct text_span v
     struct invitation invitation;
     struct error ignored;
     if (row->kind == CONFIG_URLS)
-        return memchr(value.at, '@', value.size) != NULL;
+        return url_may_have_secret(value, URL_SECRET_LOGIN);
     if (row->kind == CONFIG_PROXY)
-        return proxy_url_may_have_password(value);
-    if (row->kind == CONFIG_COLLECTOR) // some services take a token in the query
-        return memchr(value.at, '@', value.size) != NULL ||
-               memchr(value.at, '?', value.size) != NULL;
+        return url_may_have_secret(value, URL_SECRET_EXTRA);
+    if (row->kind == CONFIG_COLLECTOR)
+        return url_may_have_secret(value, URL_SECRET_QUERY);
     if (row->kind != CONFIG_POOL_VALUE && row->kind != CONFIG_LENDERS)
         return config_row_is_secret(row);
     bool is_secret = invitation_text_read(value, &invitation, &ignored) == INVITATION_REFUSED ||
@@ -533,8 +533,7 @@ static bool set_number(const struct config_row *row, const char *value, double *
 // Operators paste the URL that they give to miners; its scheme and path are removed.
 static bool set_contact(char *field, size_t size, const char *value, struct error *wrong)
 {
-    const char *scheme_end = strstr(value, "://");
-    if (!set_text(field, size, scheme_end == NULL ? value : scheme_end + 3, wrong))
+    if (!set_text(field, size, url_split(value).rest.at, wrong))
         return false;
     size_t kept = strcspn(field, "/");
     memset(field + kept, 0, size - kept);

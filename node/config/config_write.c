@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/url.h"
 #include "node/config/config_table.h"
 #include "node/config/data_path.h"
 
@@ -12,17 +13,6 @@ static const char *const choice_names[] = {
     [CONFIG_AUTO] = "auto", [CONFIG_OFF] = "0", [CONFIG_ON] = "1"};
 static const char *const form_names[] = {[LOG_FORM_TEXT] = "text", [LOG_FORM_JSON] = "json"};
 
-// User and password stand between // and @.
-static void write_url(const char *url, struct buffer *out)
-{
-    const char *host = strstr(url, "//") + 2;
-    const char *at = strrchr(url, '@');
-    if (at != NULL && at > host)
-        write_format(out, "%.*s***%s", (int)(host - url), url, at);
-    else
-        write_text(out, url);
-}
-
 static void write_items(const char (*items)[CONFIG_TEXT_SIZE], size_t count, bool has_secrets,
                         struct buffer *out)
 {
@@ -31,7 +21,7 @@ static void write_items(const char (*items)[CONFIG_TEXT_SIZE], size_t count, boo
         if (has_secrets)
             write_text(out, items[i]);
         else
-            write_url(items[i], out);
+            url_write_hidden(out, items[i]);
     }
 }
 
@@ -69,8 +59,7 @@ void config_row_write(const struct config_row *row, const struct config *config,
         write_text(out, config->notify.count == 0 ? "" : "***");
         return;
     case CONFIG_PROXY:
-        if (*(const char *)field != '\0')
-            write_url(field, out);
+        url_write_hidden(out, field);
         return;
     case CONFIG_URLS:
         write_list(field, false, out);

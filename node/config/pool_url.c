@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include "node/base/url.h"
 
 // `wrong` is set for addresses that are not those of a Stratum V1 pool.
 static const struct {
@@ -25,25 +26,15 @@ static const struct {
     {"stratum2", false, "is for Stratum V2, which is not supported here"},
 };
 
-// Returns what follows the scheme; NULL with the reason.
-static const char *read_scheme(const char *text, struct pool_url *pool, struct error *wrong)
+static bool read_scheme(struct text_span scheme, struct pool_url *pool, struct error *wrong)
 {
-    const char *slashes = strstr(text, "://");
-    if (slashes == NULL)
-        return text;
-    size_t size = (size_t)(slashes - text);
-
     for (size_t i = 0; i < sizeof(schemes) / sizeof(schemes[0]); i++) {
-        if (strlen(schemes[i].name) != size || strncasecmp(schemes[i].name, text, size) != 0)
+        if (!url_part_is(scheme, schemes[i].name))
             continue;
         pool->is_encrypted = schemes[i].is_encrypted;
-        if (schemes[i].wrong == NULL)
-            return slashes + 3;
-        error_set(wrong, "%s", schemes[i].wrong);
-        return NULL;
+        return schemes[i].wrong == NULL || error_set(wrong, "%s", schemes[i].wrong);
     }
-    error_set(wrong, "begins with an unknown scheme");
-    return NULL;
+    return error_set(wrong, "begins with an unknown scheme");
 }
 
 bool pool_url_parse(const char *text, struct pool_url *pool, struct error *wrong)
@@ -52,18 +43,16 @@ bool pool_url_parse(const char *text, struct pool_url *pool, struct error *wrong
     pool->is_own_pool = strcasecmp(text, "pool") == 0;
     if (pool->is_own_pool)
         return true;
-    const char *host = read_scheme(text, pool, wrong);
-    if (host == NULL)
+    const struct url url = url_split(text);
+    if (url.has_scheme && !read_scheme(url.scheme, pool, wrong))
         return false;
-    size_t size = strcspn(host, "/#");
-    const char *path = host + size;
-    if (memchr(host, '@', size) != NULL)
+    if (url.has_login)
         return error_set(wrong, "has a user name: set upstream-user instead");
-    if (path[0] == '/' && path[1] != '\0' && path[1] != '#')
+    if (url.path.size > 1 || url.query.size > 0)
         return error_set(wrong, "has a path after the port");
-    if (strcspn(host, " \t") < size)
+    if (strcspn(url.address.at, " \t") < url.address.size)
         return error_set(wrong, "has a space: separate several pools with commas");
-    return host_port_parse((struct text_span){host, size}, pool->host, &pool->port, wrong);
+    return host_port_parse(url.address, pool->host, &pool->port, wrong);
 }
 
 // The port is part of the name, because one host can have several pools.

@@ -25,9 +25,6 @@ struct proxy_url {
 bool proxy_url_parse(const char *text, struct proxy_url *proxy, struct error *wrong);
 // Checks a typed value, and rewrites its scheme as socks5://.
 bool proxy_url_read(char text[PROXY_URL_SIZE], struct error *wrong);
-// True for a text with more than scheme, host and port. It may be a wrong value: sellers of proxies
-// list them as HOST:PORT:USER:PASSWORD.
-bool proxy_url_may_have_password(struct text_span text);
 // "127.0.0.1:9050" or "[::1]:9050".
 void proxy_url_name(const struct proxy_url *proxy, char name[PROXY_URL_NAME_SIZE]);
 

@@ -5,10 +5,12 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/hex.h"
+#include "node/base/url.h"
 
 #define TELEGRAM_HOST      "api.telegram.org"
 #define SUBMISSION_PORT    ":587" // RFC 6409, for mail with a password
 #define MATTERMOST_ID_SIZE 26
+#define URL_SIZE           1024
 
 // Earlier releases accepted receivers with these three faults.
 static const char only_mail_address[] =
@@ -16,13 +18,12 @@ static const char only_mail_address[] =
 static const char only_host[] = "is only the name of a host";
 static const char slash_in_password[] = "has / in its password: write %2F instead";
 
-// A URL in its parts. All point into `text`, which receiver_parse owns.
+// The parts of a URL as texts.
 struct parts {
-    char text[1024];
-    const char *scheme; // "http" or "https", "smtp" or "smtps"
-    char *host;         // with its port
-    char *path;         // without the first slash
-    char *query;        // without the question mark
+    const char *scheme;   // "http" or "https", "smtp" or "smtps"
+    char host[URL_SIZE];  // with its port
+    char path[URL_SIZE];  // without the first slash
+    char query[URL_SIZE]; // without the question mark
 };
 
 const char *receiver_kind_text(enum receiver_kind kind)
@@ -80,18 +81,6 @@ static char *cut(char *text, const char *at)
     return end + 1;
 }
 
-// The user name of a mail account often contains an @, so the last one ends it.
-static bool read_user(struct parts *parts, struct receiver *receiver)
-{
-    char *at = strrchr(parts->host, '@');
-    if (at == NULL)
-        return true;
-    char *user = parts->host;
-    *at = '\0';
-    parts->host = at + 1;
-    return decode(cut(user, ":"), receiver->password) && decode(user, receiver->user);
-}
-
 static bool join(char *out, size_t capacity, const struct parts *parts, const char *path)
 {
     int size = snprintf(out, capacity, "%s://%s/%s", parts->scheme, parts->host, path);
@@ -102,7 +91,7 @@ static bool join(char *out, size_t capacity, const struct parts *parts, const ch
 static bool read_parameter(const struct parts *parts, const char *name,
                            char out[RECEIVER_PART_SIZE])
 {
-    char copy[sizeof(parts->text)];
+    char copy[URL_SIZE];
     size_t name_size = strlen(name);
     out[0] = '\0';
     snprintf(copy, sizeof(copy), "%s", parts->query);
@@ -176,14 +165,14 @@ static bool read_link(const struct parts *parts, const char *name, char out[RECE
     size_t size = strlen(out);
     if (size > 0 && out[size - 1] == '/')
         out[size - 1] = '\0';
-    return size == 0 || (strchr(out, ' ') == NULL && (strncasecmp(out, "http://", 7) == 0 ||
-                                                      strncasecmp(out, "https://", 8) == 0));
+    const struct url link = url_split(out);
+    return size == 0 || (strchr(out, ' ') == NULL && url_is_http(&link));
 }
 
 static const char *set_ntfy(const struct parts *parts, struct receiver *receiver)
 {
     bool is_for_owners = strcmp(receiver->audience, RECEIVER_OWNERS) == 0;
-    char topic[sizeof(parts->text)];
+    char topic[URL_SIZE];
     snprintf(topic, sizeof(topic), "%s", parts->path);
     cut(topic, "/");
     if (is_for_owners && topic[0] != '\0')
@@ -255,10 +244,8 @@ static const char *set_mail(const struct parts *parts, struct receiver *receiver
                  is_mail_address(receiver->user) ? receiver->user : receiver->to);
     if (!is_mail_address(receiver->from))
         return "has no valid sender";
-    const char *bracket = strrchr(parts->host, ']'), *colon = strrchr(parts->host, ':');
-    bool has_port = colon != NULL && (bracket == NULL || colon > bracket);
-    bool is_submission =
-        !has_port && receiver->user[0] != '\0' && strcmp(parts->scheme, "smtp") == 0;
+    bool is_submission = !url_split(parts->host).has_port && receiver->user[0] != '\0' &&
+                         strcmp(parts->scheme, "smtp") == 0;
     int size = snprintf(receiver->url, sizeof(receiver->url), "%s://%s%s", parts->scheme,
                         parts->host, is_submission ? SUBMISSION_PORT : "");
     return size > 0 && (size_t)size < sizeof(receiver->url) ? NULL : "is too long";
@@ -267,7 +254,7 @@ static const char *set_mail(const struct parts *parts, struct receiver *receiver
 // The path belongs to a webhook as it is.
 static const char *set_url(const struct parts *parts, struct receiver *receiver)
 {
-    char path[sizeof(parts->text)];
+    char path[2 * URL_SIZE];
     snprintf(path, sizeof(path), "%s%s%s", parts->path, parts->query[0] == '\0' ? "" : "?",
              parts->query);
     return join(receiver->url, sizeof(receiver->url), parts, path) ? NULL : "is too long";
@@ -276,7 +263,7 @@ static const char *set_url(const struct parts *parts, struct receiver *receiver)
 // Without wait=true, Discord also reports success for a message that it has not saved.
 static const char *set_discord(const struct parts *parts, struct receiver *receiver)
 {
-    char query[sizeof(parts->text)], path[2 * sizeof(parts->text)];
+    char query[URL_SIZE], path[2 * URL_SIZE];
     size_t size = (size_t)snprintf(path, sizeof(path), "%s?", parts->path);
     snprintf(query, sizeof(query), "%s", parts->query);
     for (char *one = query, *next; *one != '\0'; one = next) {
@@ -325,42 +312,41 @@ static const char *read_audience(const char *text, struct receiver *receiver)
     return text[strcspn(text, " \t")] == '\0' ? text : NULL;
 }
 
-static const char *parse_url(const char *url, struct receiver *receiver)
+static void copy_part(struct text_span part, size_t skipped, char out[URL_SIZE])
 {
-    struct parts parts = {.scheme = NULL};
-    const char *slashes = url + strcspn(url, ":/");
-    if (strncmp(slashes, "://", 3) != 0)
-        slashes = NULL;
-    const char *name = slashes == NULL ? "https" : url; // ntfy.sh/TOPIC, as its manual writes it
-    size_t name_size = slashes == NULL ? 5 : (size_t)(slashes - url), i = 0;
+    if (part.size > skipped)
+        snprintf(out, URL_SIZE, "%.*s", (int)(part.size - skipped), part.at + skipped);
+}
+
+static const char *parse_url(const char *text, struct receiver *receiver)
+{
+    const struct url url = url_split(text);
     const size_t count = sizeof(schemes) / sizeof(schemes[0]);
-    while (i < count && (strlen(schemes[i].name) != name_size ||
-                         strncasecmp(schemes[i].name, name, name_size) != 0))
+    size_t i = 0; // without a scheme it is https: ntfy.sh/TOPIC, as its manual writes it
+    while (url.has_scheme && i < count && !url_part_is(url.scheme, schemes[i].name))
         i++;
-    if (strncasecmp(url, "mailto:", 7) == 0)
+    if (strncasecmp(text, "mailto:", 7) == 0)
         return only_mail_address;
     if (i == count)
         return "begins with an unknown scheme";
-    if (strlen(url) >= sizeof(parts.text))
+    if (strlen(text) >= URL_SIZE)
         return "is too long";
-    snprintf(parts.text, sizeof(parts.text), "%s", slashes == NULL ? url : slashes + 3);
+    struct parts parts = {.scheme = schemes[i].scheme};
+    copy_part(url.address, 0, parts.host);
+    copy_part(url.path, 1, parts.path);
+    copy_part(url.query, 1, parts.query);
     receiver->kind = schemes[i].kind;
-    parts.scheme = schemes[i].scheme;
-    cut(parts.text, "#");
-    parts.query = cut(parts.text, "?");
-    parts.host = parts.text;
-    parts.path = cut(parts.text, "/");
-    if (!read_user(&parts, receiver))
+    if (!url_read_login(&url, receiver->user, receiver->password, RECEIVER_PART_SIZE))
         return "has no valid user and password";
     // Without a scheme, you@example.org would be an account at the website of the mail provider.
-    if (slashes == NULL && strchr(url, '@') != NULL && parts.path[0] == '\0')
+    if (!url.has_scheme && strchr(text, '@') != NULL && parts.path[0] == '\0')
         return only_mail_address;
-    bool has_name = slashes != NULL || strchr(parts.host, '.') != NULL;
+    bool has_name = url.has_scheme || strchr(parts.host, '.') != NULL;
     if (parts.host[0] == '\0' || !has_name)
         return "has no host";
     if (receiver->kind == RECEIVER_WEBHOOK)
         receiver->kind = kind_of_url(&parts);
-    if (slashes == NULL && receiver->kind == RECEIVER_WEBHOOK && parts.path[0] == '\0')
+    if (!url.has_scheme && receiver->kind == RECEIVER_WEBHOOK && parts.path[0] == '\0')
         return only_host;
     return set_kind(&parts, receiver);
 }
@@ -369,7 +355,7 @@ bool receiver_parse(const char *text, struct receiver *receiver, struct error *e
 {
     memset(receiver, 0, sizeof(*receiver));
     const char *url = read_audience(text, receiver);
-    if (strstr(receiver->audience, "://") != NULL)
+    if (url_split(receiver->audience).has_scheme)
         return error_set(error, "has a space in its URL");
     if (url == NULL)
         return error_set(error, "has more than an address before the URL");
@@ -382,9 +368,9 @@ bool receiver_parse(const char *text, struct receiver *receiver, struct error *e
 
 void receiver_describe(const struct receiver *receiver, char out[RECEIVER_NAME_SIZE])
 {
-    const char *host = strstr(receiver->url, "://");
-    host = host == NULL ? "" : host + 3;
-    int host_size = (int)strcspn(host, "/");
+    const struct text_span address = url_split(receiver->url).address;
+    const char *host = address.at;
+    int host_size = (int)address.size;
     switch (receiver->kind) {
     case RECEIVER_NTFY:
         snprintf(out, RECEIVER_NAME_SIZE, "ntfy, %.*s", host_size, host);

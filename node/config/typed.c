@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
+#include "node/base/url.h"
 #include "node/config/config_check.h"
 #include "node/config/daemon_setting.h"
 
@@ -41,10 +42,10 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
                              "http://192.168.1.20:8332, and the password in its own field.");
     if (!config_read_daemon(url, &wrong))
         return error_set(problem, "The URL %s. Write it as http://192.168.1.20:8332.", wrong.text);
-    if ((user[0] == '\0' && password[0] == '\0') || strchr(url, '@') != NULL)
+    if ((user[0] == '\0' && password[0] == '\0') || url_split(url).has_login)
         return true;
     memcpy(typed, url, sizeof(typed));
-    const char *host = strstr(typed, "://") + 3;
+    const char *host = url_split(typed).rest.at;
     buffer_init_fixed(&whole, url, CONFIG_TEXT_SIZE);
     write_bytes(&whole, typed, (size_t)(host - typed));
     hex_percent_write(&whole, user);

@@ -8,8 +8,7 @@
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
 
-#define SECRET_SIZE_MIN 8
-#define TOKENS_MAX      2000
+#define TOKENS_MAX 2000
 
 void answer_append(struct outbox_answer *answer, const char *text)
 {
@@ -25,21 +24,6 @@ void answer_append(struct outbox_answer *answer, const char *text)
         left -= step > 0 ? step : 1;
     }
     answer->text[size] = '\0';
-}
-
-void answer_hide_url(struct outbox_answer *answer, const char *url)
-{
-    const char *part = strstr(url, "://") + 3;
-    for (part += strcspn(part, "/"); *part++ != '\0';) {
-        size_t size = strcspn(part, "/?&=");
-        char *found = answer->text;
-        while (size >= SECRET_SIZE_MIN &&
-               (found = memmem(found, strlen(found), part, size)) != NULL) {
-            memset(found, '*', size);
-            found += size;
-        }
-        part += size;
-    }
 }
 
 // The reason by the receiver: `errorDescription` of Gotify, `description` of Telegram, `message` of

@@ -18,8 +18,5 @@ struct outbox_answer answer_of_mail(const struct mail_answer *mail);
 struct outbox_answer answer_of_program(int status, const char *text);
 // Appends foreign text, without what a terminal or a browser would interpret or hide.
 void answer_append(struct outbox_answer *answer, const char *text);
-// Overwrites the longer parts of the URL's path and query: web servers quote an unknown route, and
-// the text goes to the log and to other receivers.
-void answer_hide_url(struct outbox_answer *answer, const char *url);
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
+#include "node/base/url.h"
 #include "node/notify/backlog.h"
 #include "node/notify/compose.h"
 #include "node/notify/delivery.h"
@@ -27,7 +28,7 @@
 
 // ntfy.sh accepts 60 messages at once and 250 a day from one IP address, for all topics together.
 // Guests get half of both. The operator can exempt the node from the limits of another server.
-#define PUBLIC_NTFY "://ntfy.sh/"
+#define PUBLIC_NTFY "ntfy.sh"
 static const struct token_limit guests_limit = {.count = 95, .per_ms = 86400e3, .burst = 30};
 
 struct notify {
@@ -128,7 +129,7 @@ static void add_for_worker(void *context, const struct notify_event *event)
 static void add_within_budget(struct notify *notify, struct notify_delivery *to, const char *topic,
                               const struct notify_message *message)
 {
-    if (message->is_guest && strcasestr(to->receiver.url, PUBLIC_NTFY) != NULL &&
+    if (message->is_guest && url_part_is(url_split(to->receiver.url).host, PUBLIC_NTFY) &&
         !token_bucket_take(&notify->guests_budget, &guests_limit, 1, now_of(notify).mono))
         notify->dropped++;
     else

@@ -2,6 +2,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/url.h"
 #include "node/notify/answer.h"
 #include "node/io/net/lane.h"
 #include "node/io/net/program.h"
@@ -79,7 +80,7 @@ static void on_http(void *context, const struct http_answer *http)
     struct outbox_answer answer = answer_of_http(sender->receiver->kind, http);
     // Discord quotes no URL, and its reasons contain a word of its path: webhooks.
     if (sender->receiver->kind != RECEIVER_DISCORD)
-        answer_hide_url(&answer, sender->receiver->url);
+        url_hide_in(answer.text, sender->receiver->url);
     sender->exchange = NULL;
     buffer_clear(&sender->body);
     report(sender, &answer);

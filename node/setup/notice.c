@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/base/url.h"
 
 #define PATH_FORMAT "%s/setup-page"
 
@@ -17,7 +18,7 @@ struct setup_notice {
 
 static bool write_lines(int file, const char *url, const char *code)
 {
-    const char *remark = strstr(url, "//127.0.0.1:") == NULL
+    const char *remark = !url_part_is(url_split(url).host, "127.0.0.1")
                              ? ""
                              : "On another device, replace 127.0.0.1 by this machine's address.\n";
     return ftruncate(file, 0) == 0 &&

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/api/settings/settings_ports.h"
+#include "node/base/url.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/pow/target.h"
 #include "node/config/config_table.h"
@@ -139,8 +140,9 @@ static void write_public(struct json_writer *writer)
 // Without user and password.
 static const char *shown_url(const struct config_daemons *daemons)
 {
-    const char *url = daemons->urls.items[0], *at = strrchr(url, '@');
-    return at == NULL ? url : at + 1;
+    const char *text = daemons->urls.items[0];
+    const struct url url = url_split_at_last_login(text_span_of(text));
+    return url.has_login ? url.address.at : text;
 }
 
 static void write_configured(struct json_writer *writer, const struct config *config)

@@ -1,10 +1,10 @@
 #include "stratum/v2/v2_url.h"
 
 #include <stdio.h>
-#include <strings.h>
+#include "node/base/url.h"
 #include "node/coin/base58.h"
 
-#define SCHEME "stratum2+tcp://"
+#define SCHEME "stratum2+tcp"
 
 // In front of x, in the base58check payload of a key.
 static const uint8_t key_version[2] = {1, 0};
@@ -21,16 +21,15 @@ bool v2_url_read_key(const char *text, size_t size, struct curve_x *key)
 
 enum v2_url_result v2_url_parse(const char *text, struct v2_url *url)
 {
-    if (strncasecmp(text, SCHEME, strlen(SCHEME)) != 0)
+    const struct url parts = url_split(text);
+    if (!url_part_is(parts.scheme, SCHEME))
         return V2_URL_OTHER_SCHEME;
-    text += strlen(SCHEME);
-    size_t address_size = strcspn(text, "/");
-    if (address_size == 0 || address_size >= sizeof url->address)
+    if (parts.has_login || parts.address.size == 0 || parts.address.size >= sizeof url->address)
         return V2_URL_BAD_ADDRESS;
-    memcpy(url->address, text, address_size);
-    url->address[address_size] = '\0';
+    memcpy(url->address, parts.address.at, parts.address.size);
+    url->address[parts.address.size] = '\0';
 
-    const char *key = text + address_size;
+    const char *key = parts.tail.at;
     key += *key == '/';
     url->has_authority = *key != '\0';
     if (!url->has_authority)
@@ -44,7 +43,7 @@ const char *v2_url_result_text(enum v2_url_result result)
     case V2_URL_OK:
         return "valid URL";
     case V2_URL_OTHER_SCHEME:
-        return "URL does not begin with " SCHEME;
+        return "URL does not begin with " SCHEME "://";
     case V2_URL_BAD_ADDRESS:
         return "URL without a valid HOST:PORT";
     case V2_URL_BAD_KEY:

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/url.h"
 #include "node/notify/answer.h"
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
@@ -24,7 +25,7 @@ static struct outbox_answer read_http(enum receiver_kind kind, struct reader *in
     free(body.data);
     assert(answer.result != OUTBOX_DELIVERED || http.status / 100 == 2);
     assert(answer.moved_to == 0 || kind == RECEIVER_TELEGRAM);
-    answer_hide_url(&answer, "https://hook.example/" SECRET "?a=1");
+    url_hide_in(answer.text, "https://hook.example/" SECRET "?a=1");
     assert(strstr(answer.text, SECRET) == NULL);
     return answer;
 }

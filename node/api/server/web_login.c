@@ -7,6 +7,7 @@
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_server.h"
 #include "node/base/memory.h"
+#include "node/base/url.h"
 #include "node/io/net/lane.h"
 
 // Waiting and running. One at a time is hashed: each takes 50 to 100 ms and 64 MiB.
@@ -82,8 +83,7 @@ static struct cookie_scope cookie_scope_of(const struct http_request *request)
     const char *base = request->fields[HTTP_BASE];
     struct cookie_scope scope = {
         .path = "/",
-        .is_secure =
-            request->is_secure || strncmp(request->fields[HTTP_ORIGIN], "https://", 8) == 0,
+        .is_secure = request->is_secure || url_has_scheme(request->fields[HTTP_ORIGIN], "https"),
     };
     size_t size = 0;
     while (base[size] > ' ' && base[size] <= '~' && base[size] != ';')

@@ -6,6 +6,7 @@
 #include "node/base/log_limit.h"
 #include "node/base/memory.h"
 #include "node/base/ring.h"
+#include "node/base/url.h"
 #include "node/config/config.h"
 #include "node/view/view_network.h"
 #include "sharechain/pool/pool.h"
@@ -100,7 +101,7 @@ static void on_answer(void *context, const struct http_answer *answer)
 {
     struct exporter *exporter = context;
     struct error problem;
-    bool has_secret = strpbrk(exporter->configured, "@?") != NULL;
+    bool has_secret = url_may_have_secret(text_span_of(exporter->configured), URL_SECRET_QUERY);
     enum otlp_result result = otlp_read_answer(answer, !has_secret, &problem);
     exporter->exchange = NULL;
     log_result(exporter, result == OTLP_TAKEN ? NULL : &problem);
@@ -169,7 +170,8 @@ void exporter_free(struct exporter *exporter)
     free(exporter);
 }
 
-// The configuration accepts some URLs that the HTTP client does not, such as one with a long token.
+// The configuration leaves sizes and the spelling of the host to this check: earlier releases start
+// with such a URL, and traces are no reason to stop mining.
 static void read_url(struct exporter *exporter)
 {
     struct error problem;

@@ -8,6 +8,7 @@
 #include <time.h>
 #include "node/base/hex.h"
 #include "node/base/memory.h"
+#include "node/base/url.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/coin/chain_names.h"
@@ -186,7 +187,7 @@ static bool read_anchor(const struct command_line *line, struct pool *pool, stru
     };
     bool is_good = config_read_partly(0, NULL, config, &wrong);
     if (is_good) {
-        if (daemon.user == NULL && daemon.cookie_file == NULL && strchr(daemon.url, '@') == NULL) {
+        if (daemon.user == NULL && daemon.cookie_file == NULL && !url_split(url).has_login) {
             daemon.user = config->daemon.user;
             daemon.cookie_file = config->daemon.cookie;
         }

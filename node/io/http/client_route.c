@@ -3,26 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"
+#include "node/base/url.h"
 #include "node/io/net/socks.h"
 #include "node/io/net/uv_state.h"
-
-// Asks libcurl, so that the rule sees the host that libcurl connects to: it reads 0x7f.1 as an IP
-// address. "" if there is none.
-static void read_host(const char *url, char out[CONFIG_HOST_SIZE])
-{
-    CURLU *parts = curl_url();
-    char *host = NULL;
-    out[0] = '\0';
-    if (parts != NULL && curl_url_set(parts, CURLUPART_URL, url, 0) == CURLUE_OK &&
-        curl_url_get(parts, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
-        strlen(host) < CONFIG_HOST_SIZE) {
-        const char *start = host + (host[0] == '[');
-        memcpy(out, start, strlen(start) + 1);
-        out[strcspn(out, "]")] = '\0';
-    }
-    curl_free(host);
-    curl_url_cleanup(parts);
-}
 
 // Requests to one host share a circuit of Tor, so that libcurl can keep their connection.
 static void write_proxy_url(const struct net_proxy *proxy, const char *host,
@@ -44,11 +27,12 @@ static void write_proxy_url(const struct net_proxy *proxy, const char *host,
 void client_route_find(struct net_loop *loop, enum net_party party, const char *url,
                        struct client_route *route)
 {
-    char host[CONFIG_HOST_SIZE];
+    char host[URL_HOST_SIZE];
     *route = (struct client_route){.way = CLIENT_WAY_DIRECT};
     if (!net_proxy_is_set(loop))
         return;
-    read_host(url, host);
+    const struct url parts = url_split(url);
+    (void)url_read_host(&parts, host); // an invalid host is empty, and so not private
     const struct net_proxy *proxy = net_proxy_find(loop, party, host);
     if (proxy == NULL) {
         route->way = party == NET_PARTY_DAEMON ? CLIENT_WAY_DIRECT : CLIENT_WAY_PRIVATE;

@@ -1,5 +1,6 @@
 #include "node/io/http/http_client.h"
 #include "node/base/limits.h"
+#include "node/base/url.h"
 #include "node/io/http/authorities.h"
 #include "node/io/http/client_route.h"
 #include "node/io/net/uv_state.h"
@@ -388,7 +389,7 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
     exchange->started_ms = net_loop_now(client->loop).mono.ms;
     exchange->easy = curl_easy_init();
     bool is_set = exchange->easy != NULL && set_all(exchange, request);
-    exchange->is_waiting = is_set && strncasecmp(request->url, "https:", 6) == 0 &&
+    exchange->is_waiting = is_set && url_has_scheme(request->url, "https") &&
                            !authorities_are_ready(client->authorities);
     if (!is_set || (!exchange->is_waiting && !begin(exchange))) {
         free_exchange(exchange);

@@ -73,8 +73,7 @@ void http_exchange_cancel(struct http_exchange *exchange);
 #define HTTP_URL_SIZE    512
 #define HTTP_SECRET_SIZE 256
 struct http_url {
-    char url[HTTP_URL_SIZE]; // without user and password, for messages
-    bool has_port;
+    char url[HTTP_URL_SIZE];     // without user and password, for messages
     char user[HTTP_SECRET_SIZE]; // empty if none
     char password[HTTP_SECRET_SIZE];
 };

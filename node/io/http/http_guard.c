@@ -6,6 +6,7 @@
 #include <strings.h>
 #include "node/base/home_network.h"
 #include "node/base/ip.h"
+#include "node/base/url.h"
 
 #define NAME_SIZE  256
 #define SHOWN_SIZE 100
@@ -126,12 +127,12 @@ static bool check_origin(const struct http_request *request,
 {
     char origin_shown[SHOWN_SIZE], host_shown[SHOWN_SIZE];
     const char *origin = request->fields[HTTP_ORIGIN], *host = request->fields[HTTP_HOST];
-    const char *scheme_end = strstr(origin, "://");
-    if (origin[0] == '\0' || (scheme_end != NULL && strcasecmp(scheme_end + 3, host) == 0))
+    const struct url url = url_split(origin);
+    if (origin[0] == '\0' || (url.has_scheme && strcasecmp(url.rest.at, host) == 0))
         return true;
-    if (scheme_end != NULL && request->fields[HTTP_BASE][0] != '\0')
-        return is_own_site(request, options, scheme_end + 3) ||
-               refuse_name("Origin", scheme_end + 3, reason);
+    if (url.has_scheme && request->fields[HTTP_BASE][0] != '\0')
+        return is_own_site(request, options, url.rest.at) ||
+               refuse_name("Origin", url.rest.at, reason);
     return error_set(
         reason,
         "The header field Origin contains another site: Origin is %s, but Host is %s. A "

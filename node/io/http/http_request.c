@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include "node/base/url.h"
 
 static const char *const method_names[] = {
     [HTTP_GET] = "GET", [HTTP_HEAD] = "HEAD",     [HTTP_POST] = "POST",
@@ -79,13 +80,11 @@ static enum http_method method_of(const char *name)
 // the target.
 static char *read_authority(struct http_request *request, char *target)
 {
-    size_t scheme_size = strncasecmp(target, "http://", 7) == 0    ? 7
-                         : strncasecmp(target, "https://", 8) == 0 ? 8
-                                                                   : 0;
-    if (scheme_size == 0)
+    const struct url url = url_split(target);
+    if (!url_is_http(&url))
         return target;
-    char *host = target + scheme_size - 1;
-    size_t size = strcspn(host + 1, "/?");
+    char *host = target + (url.rest.at - target) - 1;
+    size_t size = url.rest.size - url.tail.size;
     memmove(host, host + 1, size);
     host[size] = '\0';
     request->fields[HTTP_HOST] = host;

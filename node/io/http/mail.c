@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/ip.h"
+#include "node/base/url.h"
 #include "node/io/http/authorities.h"
 
 #define URL_SIZE 1024 // more than any receiver has
@@ -74,19 +75,13 @@ static int on_progress(void *context, curl_off_t down_all, curl_off_t down, curl
     return atomic_load(transfer->mail->is_cancelled) ? 1 : 0;
 }
 
-// Asks libcurl for the host, so that both read the URL in the same way.
-static bool is_local(const char *url)
+static bool is_local(const char *text)
 {
-    CURLU *parts = curl_url();
-    char *host = NULL;
+    const struct url url = url_split(text);
+    char host[URL_HOST_SIZE];
     struct ip ip;
-    bool is_loopback = parts != NULL && curl_url_set(parts, CURLUPART_URL, url, 0) == CURLUE_OK &&
-                       curl_url_get(parts, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
-                       (strcasecmp(host, "localhost") == 0 ||
-                        (ip_parse_host(host, strlen(host), &ip) && ip_is_loopback(&ip)));
-    curl_free(host);
-    curl_url_cleanup(parts);
-    return is_loopback;
+    return url_read_host(&url, host) &&
+           (strcasecmp(host, "localhost") == 0 || (ip_parse(host, &ip) && ip_is_loopback(&ip)));
 }
 
 // CURLUSESSL_TRY continues in plain text without STARTTLS, but fails at a certificate that it
@@ -94,7 +89,7 @@ static bool is_local(const char *url)
 static bool set_tls(CURL *easy, const struct mail *mail)
 {
     bool is_needed =
-        strncasecmp(mail->url, "smtps:", 6) == 0 || (mail->user[0] != '\0' && !is_local(mail->url));
+        url_has_scheme(mail->url, "smtps") || (mail->user[0] != '\0' && !is_local(mail->url));
     if (is_needed)
         return curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_ALL) == CURLE_OK;
     return curl_easy_setopt(easy, CURLOPT_USE_SSL, (long)CURLUSESSL_TRY) == CURLE_OK &&
@@ -112,10 +107,12 @@ static bool set_account(CURL *easy, const struct mail *mail)
 // libcurl greets with the path of the URL, or else with the name of this machine.
 static bool set_url(CURL *easy, const struct mail *mail)
 {
-    char url[URL_SIZE];
-    snprintf(url, sizeof(url), "%s%s", mail->url,
-             mail->route.way == CLIENT_WAY_PROXY ? "/localhost" : "");
-    return curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK;
+    char target[URL_SIZE];
+    struct url url = url_split(mail->url);
+    if (mail->route.way == CLIENT_WAY_PROXY)
+        url.tail = url.path = text_span_of("/localhost");
+    (void)url_write_target(&url, 0, target, sizeof(target)); // libcurl reports "" as malformed
+    return curl_easy_setopt(easy, CURLOPT_URL, target) == CURLE_OK;
 }
 
 static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to)

@@ -2,16 +2,16 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "node/base/url.h"
 #include "node/coin/chain_names.h"
 #include "node/io/daemon/lineage.h"
 #include "node/io/daemon/local.h"
 
 static bool is_usual_port(const struct chain_params *chain, const char *url)
 {
-    char port[8];
-    snprintf(port, sizeof(port), ":%u", (unsigned)chain->rpc_port);
-    const char *at = strstr(url, port);
-    return at != NULL && strchr("/?#", at[strlen(port)]) != NULL;
+    const struct url parts = url_split(url);
+    uint16_t port;
+    return url_read_port(&parts, &port) && port == chain->rpc_port;
 }
 
 static bool check(const struct pool_daemon *daemon, const struct chain_params *chain,

@@ -531,9 +531,8 @@ static void url_is_split_into_what_may_be_shown_and_secrets(void **state)
     assert_true(http_url_parse("https://[::1]:9332/wallet/x", 8332, &url));
     assert_string_equal(url.url, "https://[::1]:9332/wallet/x");
     assert_string_equal(url.user, "");
-    assert_true(url.has_port);
     assert_true(http_url_parse("http://10.0.0.1", 0, &url));
-    assert_false(url.has_port);
+    assert_string_equal(url.url, "http://10.0.0.1/");
     assert_false(http_url_parse("http://host:99999", 8332, &url));
     char text[HTTP_URL_SIZE + 64];
     memset(text, 'a', sizeof(text));
