@@ -78,6 +78,7 @@ static void on_http(void *context, const struct http_answer *http)
 {
     struct sender *sender = context;
     struct outbox_answer answer = answer_of_http(sender->receiver->kind, http);
+    // Web servers quote an unknown route, and the text goes to the log and to other receivers.
     // Discord quotes no URL, and its reasons contain a word of its path: webhooks.
     if (sender->receiver->kind != RECEIVER_DISCORD)
         url_hide_in(answer.text, sender->receiver->url);

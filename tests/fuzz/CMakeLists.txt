@@ -15,7 +15,7 @@ function(shoal_fuzzer name)
   add_dependencies(fuzzers ${name})
 endfunction()
 
-foreach(decoder json prices)
+foreach(decoder json prices url)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_base)
 endforeach()
 foreach(decoder address block_payouts block_template borrowed_template handed_block tx)
