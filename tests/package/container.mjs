@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { withBrowser } from '../e2e/lib/browser.mjs';
-import { WAIT_S, check, script, skip, waitFor } from '../e2e/lib/checks.mjs';
+import { WAIT_S, check, checkReached, script, skip, waitFor } from '../e2e/lib/checks.mjs';
 import { enterOwnNetwork } from '../e2e/lib/netns.mjs';
 import { folder, runCommand } from '../e2e/lib/processes.mjs';
 import { Owner, SETUP_PAGE } from './owner.mjs';
@@ -14,19 +14,20 @@ const LIMITS = ['--ulimit=nofile=4096:4096', '--ulimit=nproc=4096:4096'];
 const RESTRICTIONS = ['--read-only', '--cap-drop=ALL', '--security-opt=no-new-privileges'];
 
 // A podman with its own images and volumes, which needs no systemd. Returns its output.
+// Unlike crun, runc also works on a machine with both versions of cgroups.
 async function podman(...words) {
     const { code, out, error } = await runCommand('podman', [
         `--root=${join(folder('.'), 'podman')}`, '--storage-driver=vfs', '--runtime=runc',
         '--cgroup-manager=cgroupfs', '--events-backend=none', ...words]);
     if (code !== 0)
         throw new Error(`podman ${words.join(' ')}: status ${code}: ${out}${error}`);
-    return out;
+    return words[0] === 'logs' ? out + error : out;
 }
 
 function start(image) {
     return podman('run', '--detach', '--name=shoal', '--pull=never', '--network=host',
         '--volume=shoal:/var/lib/shoal', '--stop-timeout=60', '--log-driver=k8s-file',
-        '--cgroups=disabled', ...LIMITS, ...RESTRICTIONS, '--env=SHOAL_UPNP=0',
+        ...LIMITS, ...RESTRICTIONS, '--env=SHOAL_UPNP=0',
         '--env=SHOAL_RENDEZVOUS_NODE=127.0.0.1:6881', image);
 }
 
@@ -45,6 +46,8 @@ async function useImage(owner) {
     const [image] = /shoal:\S+/.exec(await podman('load', '--input', process.env.IMAGE));
     await start(image);
     const page = SETUP_PAGE.exec(await shoal('status', '--live')).groups;
+    check('podman: the log has the setup code',
+          (await podman('logs', 'shoal')).includes(page.code));
     const values = await owner.use('podman', page);
     const work = await shoal('work');
     await stop();
@@ -54,7 +57,8 @@ async function useImage(owner) {
     check('podman: a new container with the volume has the work of the miner',
           kept === work && kept.includes(values.user.split('.')[0]), work + kept);
     await owner.mineAgain(values);
-    check('podman: it accepts a share without another setup', await shoal('work') !== kept);
+    await checkReached('podman: it accepts a share without another setup', WAIT_S,
+                       async () => await shoal('work') !== kept);
     await stop();
 }
 

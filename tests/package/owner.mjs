@@ -98,10 +98,12 @@ export class Owner {
             throw new Error(result);
     }
 
-    async mineAgain(values) {
-        const miner = await waitFor('the port for miners', WAIT_S, () => connectMiner(values, 0));
-        await miner.find();
-        miner.connection.close();
+    // A node that has just started may replace its job while the miner computes.
+    mineAgain(values) {
+        return waitFor('an accepted share', WAIT_S, async () => {
+            const miner = await connectMiner(values, 0);
+            return miner.find().finally(() => miner.connection.close());
+        });
     }
 
     async awaitNewJob(values) {
