@@ -46,6 +46,7 @@ const struct scenario scenarios[] = {
      200, 20, scenario_strangers},
     {"decade", "ten years with outages, retargets and halvings", 3, 3, scenario_decade},
     {"search", "the seed draws a pool, honest events and faulty peers", 10, 0, scenario_search},
+    {"search-short", "the same for two seeds with short runs", 10, 10, scenario_search_short},
     {"search-seeds", "the same for the seeds that once found a fault, and for further ones", 10, 10,
      scenario_search_seeds},
     {"replay", "the same seed gives the same run", 60, 40, scenario_replay},

@@ -74,6 +74,7 @@ void scenario_retarget(const struct scenario_run *run);
 void scenario_strangers(const struct scenario_run *run);
 void scenario_decade(const struct scenario_run *run);
 void scenario_search(const struct scenario_run *run);
+void scenario_search_short(const struct scenario_run *run);
 void scenario_search_seeds(const struct scenario_run *run);
 
 #endif

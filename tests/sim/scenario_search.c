@@ -2,6 +2,7 @@
 // search/search.h lists the parts.
 #include <stdarg.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include "node/base/memory.h"
 #include "tests/sim/search/search.h"
@@ -11,6 +12,12 @@
 #define CASH_POOL       "bitcoincash" // no seed draws it
 #define CASH_SEED       3             // a short run
 
+// protocol.md names this run among its limits: a faulty miner makes all links of a surge, and each
+// node stores their bodies. That happens once, so the run has this total instead of a daily rate.
+#define SURGE_SEED    14
+#define SURGE_EXCEPT  "0,2,4,10,11,12"
+#define SURGE_DISK_MB 12
+
 struct seed {
     uint64_t number;
     const char *except; // faults that only cost time, or that were added to the plan later
@@ -18,21 +25,21 @@ struct seed {
 
 // Seeds that have found a fault.
 static const struct seed kept_seeds[] = {
-    {54, NULL},             // relaying a burst of valid shares made honest nodes ban each other
-    {7, "0,6,7"},           // cheap grains with small ids took the places of honest ones
-    {5, NULL},              // an altered body_root in the history made a newcomer ban honest peers
-    {32, NULL},             // shares without bodies kept a node from catching up
-    {40, "0,4,5,6,7"},      // an altered body_root, without a fault that aims at trusted shares
-    {24, NULL},             // a burst of cheap shares made honest nodes ban each other
-    {143, NULL},            // cheap links filled the disk
-    {142, "0,1,2"},         // a grain on link 0 had an older header than a newcomer kept in memory
-    {14, "0,2,4,10,11,12"}, // a large pool woke after a pause, and honest nodes banned each other
-    {5, "0,8,9,10"},        // a long side branch split the pool
-    {1, "0,6,7"},           // a false `oldest` made a node fetch the whole chain again
-    {13, "0"},              // false claims of work made a node write the pool's own skeletons
-    {205, "8"},             // the own chain, sent as a proof, was hashed again
-    {102, NULL},            // a proof that was too short barred the true tip for a minute
-    {40, "4,5,6,7"},        // two tips stayed tied, as each credited dropped cheap shares
+    {54, NULL},                 // relaying a burst of shares made honest nodes ban each other
+    {7, "0,6,7"},               // cheap grains with small ids took the places of honest ones
+    {5, NULL},                  // an altered old body_root made a newcomer ban honest peers
+    {32, NULL},                 // shares without bodies kept a node from catching up
+    {40, "0,4,5,6,7"},          // an altered body_root, with no fault that aims at trusted shares
+    {24, NULL},                 // a burst of cheap shares made honest nodes ban each other
+    {143, NULL},                // cheap links filled the disk
+    {142, "0,1,2"},             // a grain on link 0 had a header that a newcomer had freed
+    {SURGE_SEED, SURGE_EXCEPT}, // a large pool woke, and honest nodes banned each other
+    {5, "0,8,9,10"},            // a long side branch split the pool
+    {1, "0,6,7"},               // a false `oldest` made a node fetch the whole chain again
+    {13, "0"},                  // false claims of work made a node write the pool's own skeletons
+    {205, "8"},                 // the own chain, sent as a proof, was hashed again
+    {102, NULL},                // a proof that was too short barred the true tip for a minute
+    {40, "4,5,6,7"},            // two tips stayed tied, as each credited dropped cheap shares
 };
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)
@@ -82,6 +89,12 @@ static void leave_out_faults(struct plan *plan, const char *numbers)
     }
 }
 
+static bool is_admitted_surge(const struct scenario_run *run)
+{
+    return run->seed == SURGE_SEED && run->pool == NULL && run->except != NULL &&
+           strcmp(run->except, SURGE_EXCEPT) == 0;
+}
+
 void scenario_search(const struct scenario_run *run)
 {
     struct search *search = memory_new(1, sizeof *search);
@@ -106,7 +119,7 @@ void scenario_search(const struct scenario_run *run)
     while (search->now_ms < 1000 * PLAN_END_S)
         step(search);
     checks_report(search);
-    costs_report(search);
+    costs_report(search, is_admitted_surge(run) ? SURGE_DISK_MB : 0);
     faulty_end(search);
     full_net_free(search->net, run);
     free(search);
@@ -132,13 +145,19 @@ static bool passes(const struct scenario_run *run, struct seed seed, const char 
     return report_failed(&report) == 0;
 }
 
+void scenario_search_short(const struct scenario_run *run)
+{
+    size_t failed = !passes(run, kept_seeds[0], NULL);
+    failed += !passes(run, (struct seed){CASH_SEED, NULL}, CASH_POOL);
+    report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
+}
+
 void scenario_search_seeds(const struct scenario_run *run)
 {
     size_t kept = run->is_small ? SELECTION_SEEDS : sizeof kept_seeds / sizeof kept_seeds[0];
     size_t failed = 0;
-    for (size_t i = 0; i < kept; i++)
+    for (size_t i = 1; i < kept; i++) // search-short has the first
         failed += !passes(run, kept_seeds[i], NULL);
-    failed += !passes(run, (struct seed){CASH_SEED, NULL}, CASH_POOL);
     for (uint64_t i = 0; i < FURTHER_SEEDS && !run->is_small; i++)
         failed +=
             !passes(run, (struct seed){run->seed * 1000 + i, NULL}, i % 4 == 3 ? CASH_POOL : NULL);

@@ -109,7 +109,7 @@ void costs_stop(struct search_node *node)
 }
 
 // Disk counts all writes, also of data that is deleted later, except a newcomer's first fetch.
-void costs_report(struct search *search)
+void costs_report(struct search *search, double total_disk_mb)
 {
     const struct costs *control = &search->nodes[search_control_index(search)].costs;
     struct report *report = search->run->report;
@@ -127,9 +127,13 @@ void costs_report(struct search *search)
                                   (double)costs->buffered_most);
         minute_us = fmax(minute_us, costs->minute_most_us);
     }
-    report_at_most(report, "added writes to the disk, a day",
-                   disk / 1e6 * 86400 / (PLAN_END_S - PLAN_CALM_S), (struct unit){"MB", 1},
-                   DISK_MB_MAX);
+    if (total_disk_mb > 0)
+        report_at_most(report, "added writes to the disk, in all", disk / 1e6,
+                       (struct unit){"MB", 1}, total_disk_mb);
+    else
+        report_at_most(report, "added writes to the disk, a day",
+                       disk / 1e6 * 86400 / (PLAN_END_S - PLAN_CALM_S), (struct unit){"MB", 1},
+                       DISK_MB_MAX);
     report_at_most(report, "added memory", memory / 1e6, (struct unit){"MB", 1}, MEMORY_MB_MAX);
     report_at_most(report, "processor time in the busiest minute", minute_us / 60e6,
                    (struct unit){"cores", 3}, CORE_MAX);
