@@ -59,6 +59,7 @@ struct loop_owner {
 // A loop stands for its process, too.
 struct net_loop {
     TAILQ_ENTRY(net_loop) link;
+    LIST_ENTRY(net_loop) active_link;
     struct host *host;
     TAILQ_HEAD(timer_queue, net_timer) running; // by deadline, then in the order of their start
     size_t timers_count;
@@ -105,6 +106,7 @@ struct world {
     struct host hosts[WORLD_HOSTS_MAX];
     size_t hosts_count;
     TAILQ_HEAD(, net_loop) loops;
+    LIST_HEAD(, net_loop) active_loops; // with a running timer; a long story has many others
     TAILQ_HEAD(, binding) bindings;
     SLIST_HEAD(, ending) endings, releases;
 };

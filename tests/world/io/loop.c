@@ -114,10 +114,9 @@ bool world_run_turn(struct world *world, int64_t until_ms)
     struct net_loop *loop, *next = NULL;
     int64_t next_ms = WORLD_NEVER;
     uint64_t next_start = 0;
-    TAILQ_FOREACH(loop, &world->loops, link)
-    {
+    LIST_FOREACH(loop, &world->active_loops, active_link) {
         const struct net_timer *timer = TAILQ_FIRST(&loop->running);
-        if (timer == NULL || loop->is_starting || loop->is_blocked)
+        if (loop->is_starting || loop->is_blocked)
             continue;
         int64_t due_ms = timer->deadline_ms - loop->host->mono_ahead_ms;
         if (due_ms < next_ms || (due_ms == next_ms && timer->start < next_start)) {
@@ -201,8 +200,11 @@ struct net_timer *net_timer_new(struct net_loop *loop, net_timer_fired *fired, v
 
 void net_timer_stop(struct net_timer *timer)
 {
-    if (timer->start != 0)
-        TAILQ_REMOVE(&timer->loop->running, timer, link);
+    if (timer->start == 0)
+        return;
+    TAILQ_REMOVE(&timer->loop->running, timer, link);
+    if (TAILQ_EMPTY(&timer->loop->running))
+        LIST_REMOVE(timer->loop, active_link);
     timer->start = 0;
 }
 
@@ -216,6 +218,8 @@ void net_timer_start(struct net_timer *timer, struct mono_time deadline)
     timer->deadline_ms = deadline.ms > now_ms ? deadline.ms : now_ms;
     timer->start = ++the_world->last_start;
     struct net_timer *later = TAILQ_FIRST(&loop->running);
+    if (later == NULL)
+        LIST_INSERT_HEAD(&the_world->active_loops, loop, active_link);
     while (later != NULL && later->deadline_ms <= timer->deadline_ms)
         later = TAILQ_NEXT(later, link);
     if (later != NULL)
