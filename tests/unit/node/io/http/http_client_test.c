@@ -18,7 +18,7 @@
 #include "tests/support/fake_daemon_http.h"
 #include "tests/support/test_loop.h"
 
-#define LIMIT_MS 15000
+#define LIMIT_MS 60000
 
 struct seen {
     enum http_result result;

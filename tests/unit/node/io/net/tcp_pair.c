@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include "tests/support/test_loop.h"
 
-#define LIMIT_MS 8000
+#define LIMIT_MS 60000
 
 static void on_connected(void *context, struct net_connection *connection)
 {

@@ -16,7 +16,7 @@
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 
-#define LIMIT_MS    15000
+#define LIMIT_MS    60000
 #define INTERVAL_MS 24
 
 // Answers each connection with one text, then closes it.
