@@ -46,7 +46,7 @@ if(SHOAL_FUZZ)
   add_link_options(-fsanitize=address,undefined)
 endif()
 
-find_package(PkgConfig REQUIRED)
+find_package(PkgConfig QUIET) # node/dependencies.cmake names all that is missing
 find_package(Threads REQUIRED)
 
 # shoal_library(NAME SOURCES a.c b.c LINKS lower libraries): the link targets are the layers.
@@ -63,36 +63,12 @@ function(shoal_program name)
   target_link_libraries(${name} PRIVATE ${arg_LINKS})
 endfunction()
 
-# shoal_label_test(TEST PROGRAM): the label "unit", and "slow" for the SLOW_TESTS of tests/. The
-# targets unit_tests and slow_tests build the programs of each label.
-function(shoal_label_test test program)
-  set_tests_properties(${test} PROPERTIES LABELS unit)
-  add_dependencies(unit_tests ${program})
-  if(test IN_LIST SLOW_TESTS)
-    set_tests_properties(${test} PROPERTIES LABELS "unit;slow")
-    add_dependencies(slow_tests ${program})
-  endif()
-endfunction()
-
-# shoal_test(NAME SOURCES ... LINKS ...): a cmocka program, run by ctest and by tests/run.
-function(shoal_test name)
-  cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
-  add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE ${arg_LINKS} PkgConfig::CMOCKA)
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
-  add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 1800)
-  shoal_label_test(${name} ${name})
-endfunction()
-
-add_custom_target(unit_tests)
-add_custom_target(slow_tests)
-
 enable_testing()
 add_subdirectory(node)
 add_subdirectory(dht)
 add_subdirectory(sharechain)
 add_subdirectory(stratum)
-# The default target is the node alone; testnet/all, tests/all and unit_tests build the rest.
+# The default target is the node alone; testnet/all, tests/all and unit_tests build the rest, and
+# ctest builds what it runs.
 add_subdirectory(testnet EXCLUDE_FROM_ALL)
 add_subdirectory(tests EXCLUDE_FROM_ALL)

@@ -1,22 +1,40 @@
 # Programs that tests run; those in bin/ are for users.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-# mold links the hundreds of test programs several times faster than GNU ld. The build keeps all
-# cores busy, so more threads would only wait for each other.
+# mold links the hundreds of test programs ten times faster than GNU ld, and gold three times. The
+# build keeps all cores busy, so more threads would only wait for each other.
 include(CheckLinkerFlag)
 check_linker_flag(C -fuse-ld=mold HAS_MOLD)
+check_linker_flag(C -fuse-ld=gold HAS_GOLD)
 if(HAS_MOLD)
   add_link_options(-fuse-ld=mold -Wl,--no-threads)
+elseif(HAS_GOLD)
+  add_link_options(-fuse-ld=gold)
 endif()
 # The build id is a hash of the whole program, and takes a quarter of the time of linking.
 add_link_options(-Wl,--build-id=none)
 
-# The default run has each unit and world test once. These need the most time under the sanitizers,
-# so it takes them from the optimised build. Tests of foreign input do not belong here.
-set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
-  miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
-  sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
-  standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test
-  world_guests_logins world_ledger world_lending_bad_lender world_lending_window world_two_coins)
+# The default target leaves out the test programs, so ctest builds them as its first test.
+add_custom_target(ctest_programs)
+include(ProcessorCount)
+ProcessorCount(cores)
+math(EXPR jobs "${cores} + 1") # the count is 0 if it is unknown
+add_test(NAME build_test_programs
+  COMMAND ${CMAKE_COMMAND} --build ${CMAKE_BINARY_DIR} --target ctest_programs --parallel ${jobs})
+set_tests_properties(build_test_programs PROPERTIES FIXTURES_SETUP programs TIMEOUT 7200)
+
+# shoal_test_needs(TEST targets...). The limit only ends a test that hangs, also in an emulator.
+function(shoal_test_needs test)
+  set_tests_properties(${test} PROPERTIES FIXTURES_REQUIRED programs TIMEOUT 1800)
+  add_dependencies(ctest_programs ${ARGN})
+endfunction()
+
+# shoal_skipped_test(NAME): a line in ctest's summary for tests that this system cannot run.
+function(shoal_skipped_test name)
+  add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -E false)
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 1)
+endfunction()
+
+include(speeds.cmake)
 
 # Tests compile in a third of the time; the code under test stays optimised.
 # Without optimisation gcc knows no ranges of values, and warns of truncations that cannot occur.
@@ -35,6 +53,7 @@ if(CMOCKA_FOUND)
   add_subdirectory(world EXCLUDE_FROM_ALL)
 else()
   message(STATUS "cmocka not found: no unit tests (node/packaging/install-packages test)")
+  shoal_skipped_test(unit_and_world_tests_need_cmocka)
 endif()
 # These programs have the names of their folders, so the folders in the build are called otherwise.
 add_subdirectory(vectors vectors-build)
@@ -44,3 +63,17 @@ add_subdirectory(e2e)
 add_subdirectory(bench)
 add_subdirectory(wire)
 add_subdirectory(fuzz)
+
+# tests/run has a step for each of these.
+add_test(NAME vectors COMMAND vectors ${CMAKE_CURRENT_SOURCE_DIR}/vectors/cases)
+shoal_test_needs(vectors vectors)
+add_test(NAME sim_search COMMAND sim --scenario search-short)
+shoal_test_needs(sim_search sim)
+find_package(Python3 3.11 QUIET)
+if(Python3_FOUND AND NOT CMAKE_CROSSCOMPILING)
+  add_test(NAME smoke
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/smoke/run --build ${CMAKE_BINARY_DIR})
+  shoal_test_needs(smoke shoal devchain miner)
+else()
+  shoal_skipped_test(smoke_needs_python)
+endif()

@@ -5,5 +5,6 @@ foreach(name store_kill_test store_full_test)
   set_target_properties(${name} PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/e2e)
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 120 SKIP_RETURN_CODE 77)
+  set_tests_properties(${name} PROPERTIES LABELS files SKIP_RETURN_CODE 77)
+  shoal_test_needs(${name} ${name})
 endforeach()

@@ -2,6 +2,16 @@
 
 add_compile_options(${TEST_OPTIONS})
 
+# shoal_test(NAME SOURCES ... LINKS ...): a cmocka program, run by ctest and by tests/run.
+function(shoal_test name)
+  cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
+  add_executable(${name} ${arg_SOURCES})
+  target_link_libraries(${name} PRIVATE ${arg_LINKS} PkgConfig::CMOCKA)
+  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
+  add_test(NAME ${name} COMMAND ${name})
+  shoal_label_test(${name} ${name})
+endfunction()
+
 # Programs with tests/support/heap.c count what they allocate.
 set(HEAP_LINK_OPTIONS -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)
 # Any test may use test_folder.h and test_log.h. test_loop.h needs the library test_loop.

@@ -30,7 +30,7 @@ foreach(scene IN LISTS scenes)
   string(REPLACE _test.c "" name ${name})
   add_test(NAME world_${name} COMMAND world_test ${name})
   # Scenes are the longest tests. With a cost, ctest starts them before the short ones.
-  set_tests_properties(world_${name} PROPERTIES TIMEOUT 300 COST 100)
+  set_tests_properties(world_${name} PROPERTIES COST 100)
   shoal_label_test(world_${name} world_test)
 endforeach()
 
@@ -39,12 +39,11 @@ add_test(NAME world_repeats COMMAND sh -c [[
   first=$(run "$@") && test "$first" = "$(run "$@")" &&
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
-set_tests_properties(world_repeats PROPERTIES TIMEOUT 300)
 shoal_label_test(world_repeats world_test)
 set_source_files_properties(scenes/pool_change_test.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
-# The seeds of the default run, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
+# The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
 set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
@@ -55,7 +54,6 @@ set(seeds
 )
 foreach(seed IN LISTS seeds)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed})
-  set_tests_properties(world_search_${seed} PROPERTIES TIMEOUT 300 COST 100)
+  set_tests_properties(world_search_${seed} PROPERTIES COST 100)
   shoal_label_test(world_search_${seed} world_search)
 endforeach()
-add_dependencies(slow_tests world_search) # the optimised build needs it for all seeds

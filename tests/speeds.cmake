@@ -1,0 +1,47 @@
+# Each unit and world test has one of three labels. It decides in which tier of tests/run the test
+# first runs with each build:
+#
+#   label   optimised   with sanitizers
+#   short   default     --full
+#   long    --all       --full
+#   slow    --full      --all
+#
+# A test is short unless it is listed here. List it if it takes more than about a second of a recent
+# processor, so that the default tier keeps its five minutes.
+set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
+  documents_report_workers_test miners_worker_pace_test mining_plan_test payments_ledger_scan_test
+  server_control_test sharechain_cheap_test sharechain_header_store_test sharechain_late_test
+  sharechain_own_share_test sharechain_proof_test store_damage_test world_access
+  world_borrowing_losses world_borrowing_strangers world_borrowing_trust world_choice
+  world_daemon_progress world_delivery world_fallback world_gaps world_guests_news world_late
+  world_lending world_lending_bad_lender world_lost_blocks world_metrics world_no_daemon
+  world_openapi world_partition world_pool_change world_public world_rule_change world_search_154
+  world_search_292 world_search_635 world_seeds world_self_check world_settings world_split
+  world_surge world_tcp_join world_upstream_login)
+
+# These need the most time under the sanitizers. Tests of foreign input do not belong here.
+set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
+  miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
+  sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
+  standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test
+  world_guests_logins world_ledger world_lending_window world_two_coins)
+
+add_custom_target(unit_tests)
+foreach(speed short long slow)
+  add_custom_target(${speed}_tests)
+  add_dependencies(unit_tests ${speed}_tests)
+endforeach()
+
+# shoal_label_test(TEST PROGRAM): the label "unit" and that of its speed. The target LABEL_tests
+# builds the programs of a label.
+function(shoal_label_test test program)
+  set(speed short)
+  if(test IN_LIST LONG_TESTS)
+    set(speed long)
+  elseif(test IN_LIST SLOW_TESTS)
+    set(speed slow)
+  endif()
+  set_tests_properties(${test} PROPERTIES LABELS "unit;${speed}")
+  shoal_test_needs(${test} ${program})
+  add_dependencies(${speed}_tests ${program})
+endfunction()

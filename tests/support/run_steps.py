@@ -1,0 +1,230 @@
+"""The program behind tests/run: chooses steps, installs what they need, and runs them."""
+
+import argparse
+import os
+import pathlib
+import resource
+import signal
+import subprocess
+import sys
+import threading
+import time
+from typing import IO
+
+from step_results import DETAILS_MAX, Result, causes, total_passed
+from steps import ALL, DEFAULT, FULL, LOGS, QUICK, ROOT, STEPS, TIERS, VARIABLES, Command, Step
+
+# These limits only end a step that hangs. An old processor takes three times as long as a new one,
+# and a patient step also waits for all others.
+SECONDS_MAX = 3600
+SECONDS_MAX_OF_ALL = 8 * 3600
+
+
+def end_group(process: subprocess.Popen[bytes]) -> None:
+    try:
+        os.killpg(process.pid, signal.SIGKILL)
+    except ProcessLookupError:
+        pass
+    process.wait()
+
+
+class Run:
+    """Runs the steps in two lanes, patient steps and others, each in order."""
+
+    def __init__(self, steps: list[Step], logs: pathlib.Path) -> None:
+        self.steps = steps
+        self.logs = logs
+        self.results: dict[str, Result] = {}  # name -> Result; a missing step counts as failed
+        self.changed = threading.Condition()
+        self.processes: set[subprocess.Popen[bytes]] = set()
+        self.is_ending = False
+        self.cpu_seconds: dict[str, float] = {}  # by step
+
+    def run(self) -> tuple[int, int]:
+        """Returns the numbers of passed and failed tests."""
+        patient = threading.Thread(target=self.run_lane, args=(True,))
+        patient.start()
+        try:
+            self.run_lane(False)
+            patient.join()
+        except BaseException:
+            self.end()  # a signal can also arrive while only the patient lane works
+            raise
+        results = list(self.results.values())
+        failed = sum(result.failed for result in results) + len(self.steps) - len(results)
+        return total_passed(results), failed
+
+    def end(self) -> None:
+        with self.changed:
+            self.is_ending = True
+            self.changed.notify_all()
+            processes = list(self.processes)
+        for process in processes:
+            end_group(process)
+
+    def run_lane(self, is_patient: bool) -> None:
+        try:
+            for step in self.steps:
+                if step.is_patient == is_patient and not self.is_ending:
+                    self.take(step)
+        except BaseException:
+            self.end()  # also ends the other lane
+            raise
+
+    def take(self, step: Step) -> None:
+        for suffix in ("log", "xml"):
+            (self.logs / f"{step.name}.{suffix}").unlink(missing_ok=True)
+        missing = [name for name in step.needs if self.wait(name).failed]
+        start = time.monotonic()
+        if missing:
+            result = Result(0, 1, [f"not run because {' '.join(missing)} failed"])
+        else:
+            result = self.run_step(step)
+        with self.changed:
+            if not self.is_ending:
+                report(step, result, time.monotonic() - start, self.cpu_seconds.get(step.name, 0))
+            self.results[step.name] = result
+            self.changed.notify_all()
+
+    def wait(self, name: str) -> Result:
+        """Waits for the result of a step in any lane."""
+        with self.changed:
+            self.changed.wait_for(lambda: self.is_ending or name in self.results)
+            return self.results.get(name, Result(0, 1))
+
+    def run_step(self, step: Step) -> Result:
+        path = self.logs / f"{step.name}.log"
+        end = time.monotonic() + (SECONDS_MAX_OF_ALL if step in ALL else SECONDS_MAX)
+        # With a lower priority than this, the step would starve beside other programs.
+        manners = ["nice", "-n", "5"] if step.is_patient else []
+        with path.open("w", encoding="utf-8") as log:
+            is_good = True
+            for command in step.commands:
+                is_good = self.run_command(manners + command, log, max(1, end - time.monotonic()))
+                self.count_cpu(step.name)
+                if not is_good:
+                    break
+        result = step.count_results(path, is_good)
+        return explain(result, path) if result.failed else result
+
+    def count_cpu(self, name: str) -> None:
+        """The kernel adds the time of a command when it ends, so the increase belongs to it."""
+        with self.changed:
+            usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+            others = sum(seconds for step, seconds in self.cpu_seconds.items() if step != name)
+            self.cpu_seconds[name] = usage.ru_utime + usage.ru_stime - others
+
+    def run_command(self, command: list[str], log: IO[str], seconds: float) -> bool:
+        """True if the command succeeded in time. Its whole process group is killed afterwards."""
+        log.write(f"$ {' '.join(command)}\n")
+        log.flush()
+        try:
+            process = self.start(command, log)
+        except OSError as error:
+            log.write(f"error: {error}\n")
+            return False
+        try:
+            return process.wait(timeout=seconds) == 0
+        except subprocess.TimeoutExpired:
+            log.write(f"\nerror: stopped after {seconds:.0f} s\n")
+            return False
+        finally:
+            self.processes.discard(process)
+            end_group(process)
+
+    def start(self, command: list[str], log: IO[str]) -> subprocess.Popen[bytes]:
+        wanted = {name for word in command for name in VARIABLES.get(word, [])}
+        environment = {
+            **{k: v for k, v in os.environ.items() if k in wanted or not k.startswith("SHOAL_")},
+            "ASAN_OPTIONS": "detect_stack_use_after_return=1",
+            "UBSAN_OPTIONS": "print_stacktrace=1",
+        }
+        with self.changed:
+            if self.is_ending:
+                raise OSError("the run is ending")
+            process = subprocess.Popen(
+                command,
+                cwd=ROOT,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=subprocess.STDOUT,
+                env=environment,
+                process_group=0,  # no new session, because priorities apply within a session
+            )
+            self.processes.add(process)
+        return process
+
+
+def report(step: Step, result: Result, seconds: float, cpu_seconds: float) -> None:
+    parts = [f"{result.passed} passed"]
+    parts += [f"{result.failed} failed"] if result.failed else []
+    parts += [f"{len(result.skips)} skipped"] if result.skips else []
+    verdict = "FAILED" if result.failed else "ok"
+    times = f"{seconds:6.1f} s {cpu_seconds:5.0f} s CPU"
+    print(f"{step.name:<14}{verdict:<7}{times}  {', '.join(parts)}")
+    for line in [*result.details, *(f"skipped: {skip}" for skip in result.skips)]:
+        print(f"    {line.strip()}")
+    sys.stdout.flush()
+
+
+def explain(result: Result, log: pathlib.Path) -> Result:
+    details = result.details or causes(log)
+    shown = list(details[:DETAILS_MAX])
+    if len(details) > len(shown):
+        shown.append(f"... and {len(details) - len(shown)} more")
+    return result._replace(details=[*shown, f"see {os.path.relpath(log, ROOT)}"])
+
+
+def choose(arguments: argparse.Namespace) -> list[Step]:
+    """Returns the selected steps in order, including those that they need."""
+    if not arguments.only and not arguments.quick:
+        return STEPS if arguments.all else DEFAULT + FULL if arguments.full else DEFAULT
+    wanted = set(arguments.only or QUICK)
+    for step in reversed(STEPS):
+        if step.name in wanted:
+            wanted.update(step.needs)
+    return [step for step in STEPS if step.name in wanted]
+
+
+def installations(steps: list[Step]) -> list[Command]:
+    lists = dict.fromkeys(name for step in steps for name in step.packages)
+    folders = dict.fromkeys(folder for step in steps for folder in step.npm)
+    commands = [["node/packaging/install-packages", *lists]] if lists else []
+    return commands + [["tests/support/npm_install", folder] for folder in folders]
+
+
+def read_arguments(words: list[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="tests/run")
+    tier = parser.add_mutually_exclusive_group()
+    for option in ("--quick", "--full", "--all"):
+        tier.add_argument(option, action="store_true")
+    parser.add_argument("--only", metavar="STEP", action="append", choices=[s.name for s in STEPS])
+    parser.add_argument("--list", action="store_true")
+    return parser.parse_args(words)
+
+
+def main() -> int:
+    arguments = read_arguments(sys.argv[1:])
+    if arguments.list:
+        for tier, steps in TIERS.items():
+            for step in steps:
+                print(f"{step.name:<14}{tier}")
+        return 0
+    steps = choose(arguments)
+    # Only here can sudo ask for a password: steps run in the background, without the terminal.
+    if any(subprocess.call(command, cwd=ROOT) != 0 for command in installations(steps)):
+        print("No test has run, because the installation failed.\n0 passed, 1 failed")
+        return 1
+    LOGS.mkdir(parents=True, exist_ok=True)
+    for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, lambda *_: sys.exit(1))
+    print("running; a line follows for each step:", *(step.name for step in steps), flush=True)
+    start = time.monotonic()
+    passed, failed = Run(steps, LOGS).run()
+    print(f"{(time.monotonic() - start) / 60:.1f} minutes; logs are in {LOGS.relative_to(ROOT)}/")
+    print(f"{passed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
