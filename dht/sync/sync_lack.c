@@ -28,7 +28,7 @@ static int compare_lacks(const void *a, const void *b)
     return hash_compare(&left->id, &right->id);
 }
 
-static struct lack *find_lack(const struct lack_list *list, const struct hash256 *id)
+static const struct lack *find_lack(const struct lack_list *list, const struct hash256 *id)
 {
     const struct lack key = {.id = *id};
     return bsearch(&key, list->lacks, list->count, sizeof key, compare_lacks);

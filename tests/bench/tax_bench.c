@@ -112,7 +112,8 @@ static void measure_with_miner(struct tax *tax, int64_t today)
 
 static void spin(uint16_t port)
 {
-    for (volatile uint16_t count = port;; count++)
+    (void)port;
+    for (;;)
         continue;
 }
 

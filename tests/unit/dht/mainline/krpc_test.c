@@ -28,10 +28,10 @@ static bool decode(const char *text, struct krpc_answer *answer)
 static void queries_have_the_form_of_bep_5_and_are_read_only(void **state)
 {
     (void)state;
-    struct krpc_query query = {.transaction = {"wxyz"},
-                               .id = {"abcdefghij0123456789"},
-                               .info_hash = {"mnopqrstuvwxyz123456"},
-                               .port = 8400};
+    struct krpc_query query = {.port = 8400};
+    memcpy(&query.transaction, "wxyz", sizeof query.transaction);
+    memcpy(&query.id, "abcdefghij0123456789", sizeof query.id);
+    memcpy(&query.info_hash, "mnopqrstuvwxyz123456", sizeof query.info_hash);
     assert_encodes(&query, "d1:ad2:id20:abcdefghij01234567899:info_hash20:mnopqrstuvwxyz123456e"
                            "1:q9:get_peers2:roi1e1:t4:wxyz1:y1:qe");
     query.token = &(struct krpc_token){3, "abc"};
