@@ -160,7 +160,8 @@ function showTop(status) {
     setText(byId('pool-name'), status.pool.name);
     const chains = OWN_MONEY.chain() + (status.pool.aux_chain ? ` and ${AUX_MONEY.chain()}` : '');
     setText(byId('pool-facts'), `${chains}, ${status.pool.algorithm}`);
-    const commit = status.commit.replace(/^([0-9a-f]{8})[0-9a-f]+/, '$1');
+    // Behind a load balancer, the status may come from a node of an earlier release.
+    const commit = (status.commit ?? 'unknown').replace(/^([0-9a-f]{8})[0-9a-f]+/, '$1');
     setText(byId('foot'),
             `shoal ${status.version} (commit ${commit}), up ${duration(status.uptime_s)}.`);
 }

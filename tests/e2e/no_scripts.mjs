@@ -39,12 +39,14 @@ async function buildWithout() {
 /** Puts a marker where npm puts the script of each package. @param {string[]} words */
 async function judgeNextBuild(words) {
     const [prefix, ...packages] = words.slice(1).filter((word) => !word.startsWith('--'));
-    check('each package has an exact version', packages.every((each) => /@\d+\.\d+\.\d+$/.test(each)));
+    check('each package has an exact version',
+          packages.every((each) => /@\d+\.\d+\.\d+$/.test(each)));
     for (const each of packages) {
         const [name] = each.split('@');
         const home = join(prefix, 'node_modules', name);
         mkdirSync(join(home, 'dist'), { recursive: true });
-        writeFileSync(join(home, name.startsWith('d3-') ? `dist/${name}.min.js` : 'qrcode.js'), each);
+        const file = name.startsWith('d3-') ? `dist/${name}.min.js` : 'qrcode.js';
+        writeFileSync(join(home, file), each);
     }
     await runCommand('cmake', ['--build', BUILD]);
     const text = ['d3.js', 'qrcode.js'].map((name) => readFileSync(join(BUILD, name))).join();
@@ -63,6 +65,19 @@ async function judgeLooks(watched, name) {
     checkEqual(`${name}: no empty picture`,
                await watched.page.locator('.chart-plot, .qr-code').count(), 0);
     watched.judgeQuiet(name);
+}
+
+async function judgeLongTable(watched) {
+    const hour = (now) => Array.from({ length: 30 }, (_, i) => [now - 300 + 10 * i, 1e12, 3, 0]);
+    const lengthen = ({ history, now }) => history?.hour && (history.hour = hour(now));
+    await watched.whileChanged(lengthen, async () => {
+        await watched.goTo('');
+        await watched.waitForText('.chart', 'Show 26 more');
+        await judgeLooks(watched, 'folded');
+        await watched.page.click('.chart .more');
+        checkEqual('a long table unfolds',
+                   await watched.page.locator('.chart tbody tr').count(), 30);
+    });
 }
 
 async function judgePages(browser) {
@@ -86,6 +101,9 @@ async function judgePages(browser) {
     await watched.page.press('#invitation [name="address"]', 'Enter');
     await watched.waitForText('#invitation-text', 'shoal1');
     await judgeLooks(watched, 'invitation');
+    await judgeLongTable(watched);
+    const { commit } = await scene.node.ask('status');
+    check('the foot names the build', (await watched.text('#foot')).includes(commit.slice(0, 8)));
     await watched.close();
 }
 
