@@ -1,0 +1,99 @@
+"""The commands `check` and `upload` of node/packaging/publish.
+
+All checks precede the one call of `gh`. It uploads the files to a draft, and publishes that last,
+so users never see a part of a release.
+"""
+
+import hashlib
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+from typing import NoReturn
+
+from mirror import output
+from program import PROCESSORS, TOP, find
+
+VERSION = find(r"^project\(shoal VERSION (\S+)", TOP / "CMakeLists.txt")
+NOTES = "docs/release-notes.md"
+DIST = TOP / "build/dist"
+SUMS = DIST / "SHA256SUMS"
+PACKAGES = [DIST / f"shoal_{VERSION}_{name}.deb" for name in PROCESSORS]
+ARCHIVES = [DIST / f"shoal-{VERSION}-linux-{name}.tar.gz" for name in PROCESSORS]
+IMAGES = [DIST / f"shoal-{VERSION}-image-{name}.oci.tar" for name in PROCESSORS]
+SOURCES = DIST / f"shoal-{VERSION}-debian-sources.tar"
+FILES = [*PACKAGES, *ARCHIVES, *IMAGES, SOURCES]
+BUILD_AGAIN = 'run "node/packaging/release", then "node/packaging/publish sources"'
+
+
+def fail(message: str) -> NoReturn:
+    sys.exit(f"publish: {message}")
+
+
+def git(*arguments: str) -> str:
+    return output("git", "-C", TOP, *arguments).strip()
+
+
+def check_tag(tag: str) -> None:
+    if tag != f"v{VERSION}":
+        fail(f"the tag is {tag}, but CMakeLists.txt has version {VERSION}: "
+             f"use the tag v{VERSION}, or change the version")
+    if tag not in git("tag", "--points-at", "HEAD").split():
+        fail(f"this commit does not have the tag {tag}: create the tag, or check it out")
+    if changes := git("status", "--porcelain"):
+        fail(f"the checkout has changes: commit or remove them\n{changes}")
+
+
+def read_notes() -> str:
+    """The section of this version. GitHub shows each line break, so wrapped lines are joined."""
+    text = (TOP / NOTES).read_text(encoding="utf-8")
+    section = text.partition(f"\n## {VERSION}\n")[2].partition("\n## ")[0].strip()
+    if not section:
+        fail(f'{NOTES} has no text under "## {VERSION}": write the release notes')
+    return re.sub(r"(?<=\S)\n *(?=[^-\s])", " ", section)
+
+
+def sum_line(path: pathlib.Path) -> str:
+    with path.open("rb") as file:
+        return f"{hashlib.file_digest(file, 'sha256').hexdigest()}  {path.name}"
+
+
+def check_files() -> None:
+    if missing := [path.name for path in [*FILES, SUMS] if not path.exists()]:
+        fail(f"build/dist lacks {', '.join(missing)}: {BUILD_AGAIN}")
+    if set(SUMS.read_text().splitlines()) != set(map(sum_line, FILES)):
+        fail(f"{SUMS.name} does not match the files in build/dist: {BUILD_AGAIN}")
+    # Package and image have the program of the archive. It may be for another processor, so it is
+    # searched rather than run; the final NUL excludes "-modified".
+    commit = git("rev-parse", "HEAD")
+    for path in ARCHIVES:
+        with tarfile.open(path) as archive:
+            program = archive.extractfile(f"{path.name.removesuffix('.tar.gz')}/bin/shoal")
+            if program is None or f"{commit}\0".encode() not in program.read():
+                fail(f"{path.name} is not built from commit {commit}: {BUILD_AGAIN}")
+
+
+def upload(tag: str, notes: str) -> None:
+    check_files()
+    if shutil.which("gh") is None:
+        fail('gh not found: install the GitHub CLI, and run "gh auth login"')
+    # Without --verify-tag, GitHub would create a missing tag on its default branch.
+    subprocess.run(["gh", "release", "create", tag, "--verify-tag", "--title", f"shoal {VERSION}",
+                    "--notes-file", "-", *(path.name for path in [*FILES, SUMS])],
+                   cwd=DIST, input=notes.encode(), check=True)
+
+
+def main(command: str, tag: str) -> None:
+    check_tag(tag)
+    notes = read_notes()
+    if command == "upload":
+        upload(tag, notes)
+
+
+if __name__ == "__main__":
+    try:
+        main(*sys.argv[1:])
+    except subprocess.CalledProcessError as error:
+        fail(f"failed: {' '.join(map(str, error.cmd))}")
