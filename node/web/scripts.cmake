@@ -28,19 +28,20 @@ function(find_scripts out names)
   endforeach()
 endfunction()
 
-# join_module(NAME EXPORT scripts...): makes the module NAME.js.
+# join_module(NAME EXPORT scripts...): makes the module NAME.js, which exports EXPORT.
 function(join_module name export)
   if(NOT ARGN)
     set(export null)
   endif()
   set(module ${CMAKE_CURRENT_BINARY_DIR}/${name}.js)
-  set(join ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/join_module.cmake)
-  add_custom_command(
-    OUTPUT ${module}
-    COMMAND ${CMAKE_COMMAND} -DOUT=${module} "-DFILES=${ARGN}" -DEXPORT=${export} -P ${join}
-    DEPENDS ${ARGN} ${join}
-    COMMENT "Joining ${name}.js"
-    VERBATIM)
+  set(text "")
+  foreach(file IN LISTS ARGN)
+    file(READ ${file} script)
+    string(APPEND text "${script}\n")
+  endforeach()
+  file(WRITE ${module}.new "${text}export default ${export};\n")
+  file(COPY_FILE ${module}.new ${module} ONLY_IF_DIFFERENT)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${ARGN})
   set(script_modules ${script_modules} ${module} PARENT_SCOPE)
 endfunction()
 

@@ -16,7 +16,6 @@ const BUILD = join(SOURCE, 'build');
 const PROJECT = `cmake_minimum_required(VERSION 3.25)
 project(scripts NONE)
 include("${join(TOP, 'node/web/scripts.cmake')}")
-add_custom_target(modules ALL DEPENDS \${script_modules})
 `;
 
 function configure(build, ...flags) {
