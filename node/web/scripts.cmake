@@ -39,7 +39,9 @@ function(join_module name export)
     file(READ ${file} script)
     string(APPEND text "${script}\n")
   endforeach()
-  file(WRITE ${module}.new "${text}export default ${export};\n")
+  # npm's builds of D3 take `this` for the global object, but it is undefined in a module.
+  file(WRITE ${module}.new
+    "export default (function () {\n${text}return ${export};\n}).call(globalThis);\n")
   file(COPY_FILE ${module}.new ${module} ONLY_IF_DIFFERENT)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${ARGN})
   set(script_modules ${script_modules} ${module} PARENT_SCOPE)

@@ -35,7 +35,10 @@ async function buildWithout() {
     return (await runCommand('sh', ['-c', `printf '%s\\n' ${commands[0]}`])).out.trim().split('\n');
 }
 
-/** Puts a marker where npm puts the script of each package. @param {string[]} words */
+/**
+ * Stands in for npm, with scripts that define their globals as the real ones do.
+ * @param {string[]} words
+ */
 async function judgeNextBuild(words) {
     const [prefix, ...packages] = words.slice(1).filter((word) => !word.startsWith('--'));
     check('each package has an exact version',
@@ -44,13 +47,16 @@ async function judgeNextBuild(words) {
         const [name] = each.split('@');
         const home = join(prefix, 'node_modules', name);
         mkdirSync(join(home, 'dist'), { recursive: true });
-        const file = name.startsWith('d3-') ? `dist/${name}.min.js` : 'qrcode.js';
-        writeFileSync(join(home, file), each);
+        if (name.startsWith('d3-'))
+            writeFileSync(join(home, `dist/${name}.min.js`), `(this.d3 ??= []).push('${each}');`);
+        else
+            writeFileSync(join(home, 'qrcode.js'), `var qrcode = '${each}';`);
     }
     await runCommand('cmake', ['--build', BUILD]);
-    const text = ['d3.js', 'qrcode.js'].map((name) => readFileSync(join(BUILD, name))).join();
-    check('the next build has the scripts',
-          packages.every((each) => text.includes(each)) && !text.includes('null'), text);
+    const modules = await Promise.all(['d3.js', 'qrcode.js'].map((name) =>
+        import(`data:text/javascript;base64,${readFileSync(join(BUILD, name), 'base64')}`)));
+    checkEqual('the next build runs all scripts in order',
+               modules.map((each) => each.default).join(), packages.join());
 }
 
 async function judgeLooks(watched, name) {
