@@ -160,10 +160,10 @@ function showTop(status) {
     setText(byId('pool-name'), status.pool.name);
     const chains = OWN_MONEY.chain() + (status.pool.aux_chain ? ` and ${AUX_MONEY.chain()}` : '');
     setText(byId('pool-facts'), `${chains}, ${status.pool.algorithm}`);
+    setText(byId('foot'), `shoal ${status.version}, up ${duration(status.uptime_s)}.`);
     // Behind a load balancer, the status may come from a node of an earlier release.
     const commit = (status.commit ?? 'unknown').replace(/^([0-9a-f]{8})[0-9a-f]+/, '$1');
-    setText(byId('foot'),
-            `shoal ${status.version} (commit ${commit}), up ${duration(status.uptime_s)}.`);
+    setText(byId('commit'), `Commit ${commit}.`);
 }
 
 // Whether the node shows its data only after signing in.

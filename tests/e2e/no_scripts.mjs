@@ -108,7 +108,7 @@ async function judgePages(browser) {
     await judgeLooks(watched, 'invitation');
     await judgeLongTable(watched);
     const { commit } = await scene.node.ask('status');
-    check('the foot names the build', (await watched.text('#foot')).includes(commit.slice(0, 8)));
+    check('the foot names the build', (await watched.text('.foot')).includes(commit.slice(0, 8)));
     await watched.close();
 }
 
