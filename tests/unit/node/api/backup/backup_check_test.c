@@ -17,20 +17,19 @@
 
 #define RELEASE SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data"
 
-struct sharechain *__real_sharechain_new(const struct env *env, const struct pool *pool,
-                                         struct store *store,
-                                         const struct sharechain_events *events);
-struct sharechain *__wrap_sharechain_new(const struct env *env, const struct pool *pool,
-                                         struct store *store,
-                                         const struct sharechain_events *events);
+struct sharechain *real_new(
+    const struct env *env, const struct pool *pool, struct store *store,
+    const struct sharechain_events *events) __asm__("__real_sharechain_new");
+struct sharechain *warning_new(
+    const struct env *env, const struct pool *pool, struct store *store,
+    const struct sharechain_events *events) __asm__("__wrap_sharechain_new");
 
-struct sharechain *__wrap_sharechain_new(const struct env *env, const struct pool *pool,
-                                         struct store *store,
-                                         const struct sharechain_events *events)
+struct sharechain *warning_new(const struct env *env, const struct pool *pool, struct store *store,
+                               const struct sharechain_events *events)
 {
     function_called();
     log_plain(env->log, LOG_WARN, "sharechain", "a warning that is not about damage");
-    return __real_sharechain_new(env, pool, store, events);
+    return real_new(env, pool, store, events);
 }
 
 struct old_backup {
@@ -82,7 +81,7 @@ static bool check_and_remove(struct old_backup *backup, struct error *error)
     struct backup_document document = {.pool_id = backup->pool.id,
                                        .store_bytes = backup->store.size};
     put(backup, BACKUP_STORE, backup->store);
-    expect_function_call(__wrap_sharechain_new); // no earlier step refuses the backup
+    expect_function_call(warning_new); // no earlier step refuses the backup
     bool is_good = backup_check(backup->folder.path, &document, error);
     backup_files_clear(&document.files);
     test_folder_remove(&backup->folder);
