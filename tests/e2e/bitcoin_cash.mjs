@@ -5,20 +5,20 @@
 //
 // The daemon is `devchain --cash`. SHOAL_BITCOINCASHD=PATH adds the same run on Bitcoin Cash Node.
 import { readFileSync } from 'node:fs';
-import { addressOf } from '../lib/addresses.mjs';
-import { readBlock } from '../lib/block.mjs';
-import { reversed } from '../lib/bytes.mjs';
+import { addressOf } from './lib/addresses.mjs';
+import { readBlock } from './lib/block.mjs';
+import { reversed } from './lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, say, script, skip, waitFor }
-    from '../lib/checks.mjs';
-import { Cluster } from '../lib/cluster.mjs';
-import { BitcoinCashd, Devchain } from '../lib/daemons.mjs';
-import { OpenCoins, TX_SIZE } from '../lib/open_coins.mjs';
-import { subsidy } from '../lib/payout.mjs';
-import { freePort } from '../lib/processes.mjs';
-import { Rig, steadyPool } from '../lib/rig.mjs';
-import { Run } from '../lib/run.mjs';
-import { Node } from '../lib/shoal.mjs';
-import { V2Miner } from '../lib/stratum_v2.mjs';
+    from './lib/checks.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { BitcoinCashd, Devchain } from './lib/daemons.mjs';
+import { OpenCoins, TX_SIZE } from './lib/open_coins.mjs';
+import { subsidy } from './lib/payout.mjs';
+import { freePort } from './lib/processes.mjs';
+import { Rig, steadyPool } from './lib/rig.mjs';
+import { Run } from './lib/run.mjs';
+import { Node } from './lib/shoal.mjs';
+import { V2Miner } from './lib/stratum_v2.mjs';
 
 const CHAIN = 'bitcoincash-regtest';
 const NODES = 3;

@@ -7,21 +7,21 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addressOf } from '../lib/addresses.mjs';
-import { WatchedPage, withBrowser } from '../lib/browser.mjs';
-import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
-import { Cluster } from '../lib/cluster.mjs';
-import { Devchain, Dogecoind, Litecoind } from '../lib/daemons.mjs';
-import { auxBlocksAbove, ownBlocksAbove } from '../lib/merged.mjs';
-import { enterOwnNetwork } from '../lib/netns.mjs';
-import { OpenCoins, TX_SIZE } from '../lib/open_coins.mjs';
-import { expand } from '../lib/payout.mjs';
-import { BIN, Process, folder } from '../lib/processes.mjs';
-import { heldShares } from '../lib/referee.mjs';
-import { Rig, steadyPool } from '../lib/rig.mjs';
-import { submitCard } from '../lib/settings_steps.mjs';
-import { PHONE, codeInLog, enterCode, startNode } from '../lib/setup.mjs';
-import { Node, shoal } from '../lib/shoal.mjs';
+import { addressOf } from './lib/addresses.mjs';
+import { WatchedPage, withBrowser } from './lib/browser.mjs';
+import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from './lib/checks.mjs';
+import { Cluster } from './lib/cluster.mjs';
+import { Devchain, Dogecoind, Litecoind } from './lib/daemons.mjs';
+import { auxBlocksAbove, ownBlocksAbove } from './lib/merged.mjs';
+import { enterOwnNetwork } from './lib/netns.mjs';
+import { OpenCoins, TX_SIZE } from './lib/open_coins.mjs';
+import { expand } from './lib/payout.mjs';
+import { BIN, Process, folder } from './lib/processes.mjs';
+import { heldShares } from './lib/referee.mjs';
+import { Rig, steadyPool } from './lib/rig.mjs';
+import { submitCard } from './lib/settings_steps.mjs';
+import { PHONE, codeInLog, enterCode, startNode } from './lib/setup.mjs';
+import { Node, shoal } from './lib/shoal.mjs';
 
 const AUX_BITS = '207fffff';
 const MWEB_HEIGHT = 432; // of litecoind's regtest
