@@ -214,12 +214,13 @@ async function mineTooLargeTemplate(run) {
 }
 
 function judgeMemory({ nodes }) {
+    if (readFileSync(nodes[0].program).includes('__asan_init')) {
+        skip('the memory of the nodes', 'this build has a sanitizer');
+        return;
+    }
     for (const { name, process: { child: { pid } } } of nodes) {
         const peak = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1] / 1024;
-        if (readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libasan'))
-            skip(`the memory of ${name}`, 'it has a sanitizer');
-        else
-            check(`${name} has used at most ${peak.toFixed()} MB`, peak <= MEMORY_MB);
+        check(`${name} has used at most ${peak.toFixed()} MB`, peak <= MEMORY_MB);
     }
 }
 

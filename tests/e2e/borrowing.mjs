@@ -232,12 +232,12 @@ await script('borrowing', async () => {
         return skip('a node without daemons', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);
     const run = new Borrowing();
-    await run.startLitecoind();
-    await run.startAuxDaemon();
-    run.auxBegin = await run.aux.rpc.call('getblockcount');
-    await run.startPool();
-    await run.fillMempools();
     await withBrowser(async (browser) => {
+        await run.startLitecoind();
+        await run.startAuxDaemon();
+        run.auxBegin = await run.aux.rpc.call('getblockcount');
+        await run.startPool();
+        await run.fillMempools();
         await run.setUp(browser);
         await run.findBlocks();
         await run.addDaemons();

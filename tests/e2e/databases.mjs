@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
 import { Postgres, Redis } from './lib/databases.mjs';
 import { MergedScene } from './lib/devchain_scene.mjs';
-import { BIN, Process, TOP, folder, runCommand } from './lib/processes.mjs';
+import { BIN, Process, TOP, folder, quoted, runCommand } from './lib/processes.mjs';
 
 const PAGE = readFileSync(join(TOP, 'docs/databases.md'), 'utf8');
 const [CREATE, LOAD, FEED, READ, ...untested] =
@@ -28,7 +28,7 @@ class Site {
             [MergedScene.begin('databases'), Postgres.start(), Redis.start()]);
         this.node = this.scene.node;
         const wrappers = writeProgram('wrappers', 'redis-cli',
-            `PATH='${process.env.PATH}' exec redis-cli -s '${this.redis.socket}' "$@"`);
+            `PATH=${quoted(process.env.PATH)} exec redis-cli -s ${quoted(this.redis.socket)} "$@"`);
         this.env = { ...this.postgres.env, SHOAL_DATA: this.node.data,
                      PATH: `${wrappers}:${BIN}:${this.postgres.env.PATH}` };
         this.doge = this.scene.auxAddress('ana');
@@ -147,7 +147,7 @@ async function judgeLoads(site) {
 // A program named shoal stands before the real one, and spoils its output.
 async function judgeFailures(site) {
     const before = await site.tables();
-    const real = `'${join(BIN, 'shoal')}' "$@"`;
+    const real = `${quoted(join(BIN, 'shoal'))} "$@"`;
     const load = (commands) => site.run(LOAD,
         { PATH: `${writeProgram('spoilers', 'shoal', commands)}:${site.env.PATH}` });
     const faults = {

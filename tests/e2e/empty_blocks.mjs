@@ -4,7 +4,7 @@
 // The daemon is bcoin. SHOAL_BITCOIND=PATH and SHOAL_BITCOINCASHD=PATH add the same run on Bitcoin
 // Core and on Bitcoin Cash Node.
 import { addressOf } from './lib/addresses.mjs';
-import { WAIT_S, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
+import { WAIT_S, checkEqual, checkReached, part, script, skip, waitFor } from './lib/checks.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Bcoin, BitcoinCashd, Bitcoind } from './lib/daemons.mjs';
 import { ownBlocksAbove } from './lib/merged.mjs';
@@ -65,9 +65,13 @@ async function mineOn(name, daemon) {
 await script('empty_blocks', async () => {
     const { SHOAL_BITCOIND: core, SHOAL_BITCOINCASHD: cash } = process.env;
     await part('bcoin', async () => mineOn('bcoin', await Bcoin.make('bcoin')));
-    if (core !== undefined)
+    if (core === undefined)
+        skip('Bitcoin Core', 'SHOAL_BITCOIND is not set');
+    else
         await part('Bitcoin Core', async () => mineOn('core', await Bitcoind.make('core', core)));
-    if (cash !== undefined)
+    if (cash === undefined)
+        skip('Bitcoin Cash Node', 'SHOAL_BITCOINCASHD is not set');
+    else
         await part('Bitcoin Cash Node', async () =>
             mineOn('bchn', await BitcoinCashd.make('bchn', cash)));
 });

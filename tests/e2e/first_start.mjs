@@ -12,7 +12,7 @@ import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { copySetting, fillConnect, readSettings, waitForMiner } from './lib/connect.mjs';
 import { Litecoind } from './lib/daemons.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
-import { BIN, Process, TOP, folder } from './lib/processes.mjs';
+import { BIN, Process, TOP, folder, isListening } from './lib/processes.mjs';
 import { openSettings } from './lib/settings_steps.mjs';
 import { ADMIN_PASSWORD, PHONE, codeInLog, enterCode, enterDaemon, judgeLook, startNode }
     from './lib/setup.mjs';
@@ -371,6 +371,7 @@ async function judgeHidden(browser, invitation) {
     await page.click('#test-proxy');
     await fault(watched, 'proxy-address', 'No proxy answers at 127.0.0.1:9050');
     const proxy = new Process('microsocks', 'microsocks', ['-i', '127.0.0.1', '-p', '9050']);
+    await waitFor('the proxy', WAIT_S, () => isListening(9050));
     check('behind it, a new pool has no rendezvous, and the node no port for peers',
           await page.isHidden('#rendezvous') &&
           !(await watched.text('#ports-fold')).includes('8407'));
@@ -667,12 +668,13 @@ await script('first_start', async () => {
         execFileSync('ip', ['addr', 'add', `${address}/32`, 'dev', 'lo']);
     const daemon = new Process('first-coin', join(BIN, 'devchain'), ['--hashrate', '1M',
         '--user', RPC.user, '--password', RPC.password]);
+    await waitFor('devchain', WAIT_S, () => isListening(18643));
     writeFileSync(join(folder('first-data'), 'setup.conf'), 'power-price = 0.3\n',
                   { mode: 0o600 });
     const node = new FreshNode('first', `${HOME_IP}:8080`,
                                { SHOAL_LOG_LEVEL: 'error', SHOAL_SECRET: SECRET });
+    const code = await codeInLog(() => node.process.log());
     await withBrowser(async (browser) => {
-        const code = await codeInLog(() => node.process.log());
         await part('strangers', () => judgeStrangers(browser, node));
         const watched = await WatchedPage.open(browser, 'http://shoal.local:8080/', PHONE);
         await enterCode(watched, code.toLowerCase().replace('-', ' '));

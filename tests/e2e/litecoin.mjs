@@ -9,7 +9,7 @@ import { reversed } from './lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Lcoin, Litecoind } from './lib/daemons.mjs';
-import { BIN, folder } from './lib/processes.mjs';
+import { BIN, folder, quoted } from './lib/processes.mjs';
 import { Rig, steadyPool } from './lib/rig.mjs';
 import { Run } from './lib/run.mjs';
 
@@ -201,7 +201,8 @@ async function mineOnLitecoinCore() {
 
 async function mineWithBlocknotify() {
     const name = 'litecoind-blocknotify';
-    const command = `${join(BIN, 'shoal')} new-block %s --data ${folder(`${name}-node-data`)}`;
+    const data = folder(`${name}-node-data`);
+    const command = `${quoted(join(BIN, 'shoal'))} new-block %s --data ${quoted(data)}`;
     const daemon = await Litecoind.make(name, [`-blocknotify=${command}`]);
     await daemon.start();
     const { address } = addressOf(daemon.chain, 'p2wpkh', 'outside the pool');

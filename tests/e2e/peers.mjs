@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, checkReached, part, script, skip, sleep, waitFor }
     from './lib/checks.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
-import { BIN, adopt, folder, freePort, isAlive } from './lib/processes.mjs';
+import { BIN, adopt, folder, freePort, isAlive, quoted } from './lib/processes.mjs';
 import { firstDifference, heldShares, linksOf, problemsOfLinks } from './lib/referee.mjs';
 import { shoal } from './lib/shoal.mjs';
 
@@ -94,9 +94,10 @@ async function judgeFailures(scene) {
                        'a library is missing');
     // The node kills a failed successor. Without exec that is the shell, so the program can finish
     // its leak check.
+    const real = `${quoted(SHOAL)} "$@"`;
     await judgeFailure(scene, 'wrong configuration',
-                       `${SHOAL} "$@" --stratum-difficulty=none; exit $?`, 'stratum-difficulty');
-    await judgeFailure(scene, 'a failure in the middle', `ulimit -n 60; ${SHOAL} "$@"; exit $?`,
+                       `${real} --stratum-difficulty=none; exit $?`, 'stratum-difficulty');
+    await judgeFailure(scene, 'a failure in the middle', `ulimit -n 60; ${real}; exit $?`,
                        'open files');
 }
 

@@ -1,14 +1,13 @@
 // Nodes in a home whose only way out is microsocks, under a capture of all its interfaces. One is
 // set up as the page of the first start does it, and one by flags. At last an ordinary node joins
 // from there without UDP, which also shows that the capture notices leaks.
-import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
     from './lib/checks.mjs';
 import { EXIT, HOSTS, HiddenScene, PEER_PORT, PROXY, PROXY_PORT, RECEIVER, knowingHosts, peersOf }
     from './lib/hidden.mjs';
-import { BIN, Process, freePort, runCommand } from './lib/processes.mjs';
+import { BIN, Process, freePort, isListening, runCommand } from './lib/processes.mjs';
 import { INTERNET, enterInternet } from './lib/routers.mjs';
 import { shoal } from './lib/shoal.mjs';
 
@@ -22,11 +21,7 @@ async function startProxy() {
     const [command, ...args] = [...knowingHosts(), 'microsocks', '-i', INTERNET,
                                 '-p', `${PROXY_PORT}`, '-b', EXIT];
     const proxy = new Process('microsocks', command, args);
-    await waitFor('the proxy', WAIT_S, async () => {
-        const probe = connect(PROXY_PORT, INTERNET);
-        await once(probe, 'connect');
-        return probe.destroy();
-    });
+    await waitFor('the proxy', WAIT_S, () => isListening(PROXY_PORT, INTERNET));
     return proxy;
 }
 

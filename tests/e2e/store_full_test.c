@@ -279,7 +279,7 @@ static void enter_own_namespace(void)
 {
     if (unshare(CLONE_NEWNS) == 0 && mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0)
         return;
-    fprintf(stderr, "SKIPPED: no small disk can be mounted (%s); run as root for it\n",
+    fprintf(stderr, "skipped: no small disk can be mounted (%s); run as root for it\n",
             strerror(errno));
     exit(STATUS_SKIPPED);
 }
@@ -296,7 +296,7 @@ static void run_memory_disk(const struct test_folder *folder)
 {
     enter_own_namespace();
     if (mount("shoal-test", folder->path, "tmpfs", 0, "size=3m,mode=700") != 0) {
-        fprintf(stderr, "SKIPPED: tmpfs cannot be mounted (%s)\n", strerror(errno));
+        fprintf(stderr, "skipped: tmpfs cannot be mounted (%s)\n", strerror(errno));
         exit(STATUS_SKIPPED);
     }
     run_small_disk_tests(folder);
@@ -313,7 +313,7 @@ static void run_ext4_disk(const struct test_folder *folder)
              "status=$?; rm -f '%s.img'; exit $status",
              folder->path, folder->path, folder->path, folder->path, folder->path);
     if (system(command) != 0) {
-        fprintf(stderr, "SKIPPED: no ext4 in a file can be made and mounted here\n");
+        fprintf(stderr, "skipped: no ext4 in a file can be made and mounted here\n");
         exit(STATUS_SKIPPED);
     }
     run_small_disk_tests(folder);

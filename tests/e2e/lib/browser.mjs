@@ -2,9 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { chromium } from 'playwright-core';
-import { WAIT_S, check, waitFor } from './checks.mjs';
+import { MissingProgram, WAIT_S, check, waitFor } from './checks.mjs';
+import { findProgram } from './processes.mjs';
 
-const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell';
+const CHROMIUM = process.env.CHROMIUM ?? findProgram('chromium-headless-shell');
 const CHROMIUM_FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
     '--disable-background-networking', '--disable-component-update', '--disable-sync'];
 // Messages between processes, and compilers for pages that live for seconds, only cost time here.
@@ -24,6 +25,9 @@ export const PAGES = ['', 'miners', ...POOL_PAGES, 'settings'];
 /** Runs `use` with a browser that resolves no names.
  *  @param {Record<string, string>} hosts exceptions: addresses by name */
 export async function withBrowser(use, hosts = {}) {
+    if (CHROMIUM === undefined)
+        throw new MissingProgram('chromium-headless-shell is not installed, and CHROMIUM names ' +
+                                 'no other Chromium');
     const rules = [...Object.entries(hosts).map(([name, address]) => `MAP ${name} ${address}`),
                    'MAP * ~NOTFOUND', ...['127.0.0.1', ...new Set(Object.values(hosts))]
                        .map((address) => `EXCLUDE ${address}`)];

@@ -6,6 +6,7 @@ import { sanitizerReports, stopAll, stopTested } from './processes.mjs';
 export const WAIT_S = 60;
 
 const began = Date.now();
+let scriptName = '';
 let passed = 0;
 let failed = 0;
 let skipped = 0;
@@ -37,8 +38,11 @@ export function checkEqual(name, actual, expected) {
 // Reports a check that is impossible on this machine; it counts neither as passed nor as failed.
 export function skip(name, reason) {
     skipped++;
-    say(`SKIPPED ${name}: ${reason}`);
+    console.log(`skipped: ${scriptName}: ${name}: ${reason.replace(/\s+/g, ' ')}`);
 }
+
+// A program that not every distribution has is missing. `part` turns this error into a skip.
+export class MissingProgram extends Error {}
 
 // Waits until `condition` returns a truthy value and returns it; throws after secondsMax.
 export async function waitFor(what, secondsMax, condition) {
@@ -94,7 +98,10 @@ export async function part(name, run) {
     try {
         await run();
     } catch (error) {
-        check(name, false, error.stack);
+        if (error instanceof MissingProgram)
+            skip(name, error.message);
+        else
+            check(name, false, error.stack);
     }
 }
 
@@ -108,8 +115,9 @@ async function checkEnds() {
 
 // Runs a script and exits with the status of its checks.
 export async function script(name, run) {
-    say(`${name}`);
-    await part(`${name} runs to its end`, run);
+    scriptName = name;
+    say(name);
+    await part('the script', run);
     await checkEnds();
     await stopAll();
     const more = skipped > 0 ? `, ${skipped} skipped` : '';

@@ -17,9 +17,9 @@
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { addressOf } from './addresses.mjs';
-import { BIN, Process, TOP, folder, freePort } from './processes.mjs';
+import { BIN, Process, TOP, findProgram, folder, freePort } from './processes.mjs';
 import { Rpc } from './rpc.mjs';
-import { WAIT_S, waitFor } from './checks.mjs';
+import { MissingProgram, WAIT_S, waitFor } from './checks.mjs';
 
 const PACKAGES = join(TOP, 'tests/e2e/node_modules');
 const TEN_YEARS_S = 3653 * 86400;
@@ -126,6 +126,8 @@ class Core extends Daemon {
 export class Litecoind extends Core {
     // options: those of the program, as in ['-blocknotify=true']
     static async make(name, options = [], port = 0) {
+        if (findProgram('litecoind') === undefined)
+            throw new MissingProgram('litecoind is not installed');
         const daemon =
             await this.makeCore(name, 'litecoin-regtest', 'litecoind', 'daemon-cookie', port);
         daemon.options = options;

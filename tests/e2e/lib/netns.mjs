@@ -35,7 +35,7 @@ export async function enterOwnNetwork(url) {
     }
     const reason = problem();
     if (reason !== '')
-        return reason;
+        return `no network namespaces: ${reason}`;
     const child = spawn('unshare', [...bottleArguments(), process.execPath, fileURLToPath(url)], {
         stdio: ['pipe', 'inherit', 'inherit'],
         env: { ...process.env, [IN_OWN_NETWORK]: '1', E2E_TEMP: folder('.'), E2E_PIDS: undefined },

@@ -1,9 +1,9 @@
 // Processes under test. Each uses free loopback ports and has a log file. All end with the script,
 // even if it fails. Sanitizers of all processes write their reports to the folder of the logs.
 import { spawn } from 'node:child_process';
-import { createServer } from 'node:net';
-import { appendFileSync, closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, readdirSync,
-         rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { appendFileSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync,
+         readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -38,6 +38,23 @@ export function sanitizerReports() {
         const path = join(folder('logs'), name);
         const text = readFileSync(path, 'utf8');
         return { path, summary: /^SUMMARY.*|.*runtime error.*/m.exec(text)?.[0] ?? text };
+    });
+}
+
+// The path of a program in PATH; undefined if it is not installed.
+export function findProgram(name) {
+    return process.env.PATH.split(':').map((place) => resolve(place, name)).find(existsSync);
+}
+
+// The text as one word of a shell command.
+export function quoted(text) {
+    return `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+export function isListening(port, host = '127.0.0.1') {
+    return new Promise((done) => {
+        const probe = connect(port, host, () => probe.destroy());
+        probe.on('error', () => {}).on('close', (hadError) => done(!hadError));
     });
 }
 

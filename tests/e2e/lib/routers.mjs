@@ -57,7 +57,7 @@ async function newNamespace(name) {
 export async function enterInternet(url) {
     const reason = await enterOwnNetwork(url);
     if (reason !== '')
-        return `no network namespaces: ${reason}`;
+        return reason;
     process.env.PATH += ':/usr/sbin:/sbin';
     try {
         await ip([], ['link set lo up', `address add ${INTERNET}/32 dev lo`,
