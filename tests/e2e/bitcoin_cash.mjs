@@ -51,8 +51,8 @@ class CashRun extends Run {
 
     /** Waits until all nodes have the same best link, and jobs on the daemon's tip. */
     async agree() {
-        const prev = await this.daemon.rpc.call('getbestblockhash');
         await waitFor('the nodes to agree', WAIT_S, async () => {
+            const prev = await this.daemon.rpc.call('getbestblockhash');
             const all = await Promise.all(this.nodes.map((node) => node.ask('status')));
             return all.every(({ tip, job }) => tip.id === all[0].tip.id && job?.prev === prev);
         });

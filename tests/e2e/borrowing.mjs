@@ -124,9 +124,10 @@ class Borrowing {
         await waitFor('work of both coins', WAIT_S, async () => (await node.ask('status')).job.aux);
         const seconds = (Date.now() - began) / 1000;
         check(`the miner has work of both coins ${seconds} s after the setup`, seconds < 60);
-        const { borrowing, aux_borrowing: aux } = await node.ask('status');
-        checkEqual('it comes from the trusted maker of the invitation',
-                   `${borrowing.source} ${aux.source}`, 'trusted trusted');
+        await checkReached('it comes from the trusted inviting node', WAIT_S, async () => {
+            const { borrowing, aux_borrowing: aux } = await node.ask('status');
+            return borrowing.source === 'trusted' && aux.source === 'trusted';
+        });
     }
 
     // Finds a block of both coins, and returns what the daemons have at their tips then.

@@ -26,6 +26,15 @@ const OPERATING = [
     { 'a farm': judgeFarm, 'losses': judgeLoss, 'a node that is not public': judgeClosed },
 ];
 
+class PageScene extends Scene {
+    /** A worker counts as silent after five minutes without a share. On a slow machine, the parts
+     *  between two shares can take that long. */
+    async keepMining() {
+        for (const rig of [this.ana, this.ben, this.cho].filter(Boolean))
+            await rig.grain();
+    }
+}
+
 async function judgeGroups(browser, scene, groups) {
     for (const group of groups) {
         const watched = await WatchedPage.open(browser, scene.url);
@@ -39,7 +48,7 @@ async function judgeGroups(browser, scene, groups) {
 }
 
 async function visit(browser) {
-    const scene = await Scene.begin('visited');
+    const scene = await PageScene.begin('visited');
     scene.ana = await scene.connect('ana', 'p2wpkh');
     await judgeGroups(browser, scene, VISITING);
 }

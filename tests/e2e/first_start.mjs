@@ -18,7 +18,8 @@ import { ADMIN_PASSWORD, PHONE, codeInLog, enterCode, enterDaemon, judgeLook, st
     from './lib/setup.mjs';
 import { shoal } from './lib/shoal.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
-import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from './lib/checks.mjs';
+import { WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
+    from './lib/checks.mjs';
 
 const SHOAL = join(BIN, 'shoal');
 const HOME_IP = '192.168.77.1'; // of this machine in the home network
@@ -189,7 +190,8 @@ async function mineFirstShare(watched) {
         password: 'd=0.000000001', tls: { ca: await copySetting(watched, 'Certificate') } });
     await miner.connect();
     await waitForMiner(watched, 'Your miner is connected');
-    check('the refusal has gone', !(await watched.text('#connect')).includes('refused'));
+    await watched.checkText('the refusal has gone', '#connect',
+                            (text) => !text.includes('refused'));
     await waitFor('a job', WAIT_S, () => miner.job !== null);
     await miner.find();
     await waitForMiner(watched, 'The first share is accepted');
@@ -331,8 +333,8 @@ async function judgeCause(watched) {
     });
     await page.click('#finish');
     await watched.waitForText('#banners', 'has no peers');
-    check('the last step says why miners cannot connect, with a link to the card',
-          await page.isVisible('#banners a[href^="#/settings/"]'));
+    await watched.checkReached('the last step says why miners cannot connect, with a link', () =>
+        page.isVisible('#banners a[href^="#/settings/"]'));
     await page.unrouteAll({ behavior: 'ignoreErrors' });
     await watched.waitForText('#steps', 'Miners can connect');
 }
@@ -352,8 +354,8 @@ async function judgeInvited(browser, first, invitation) {
     await outcome(watched, 'pool', 'Invitation to the private pool “my-home”, on devchain');
     check('nothing becomes public', await page.isHidden('#becomes-public'));
     await judgeCause(watched);
-    checkEqual('a second person joins a private pool with a browser alone, by pasting one value',
-               (await node.report('peers')).peers.length, 1);
+    await checkReached('a second person joins a private pool in a browser, by pasting one value',
+                       WAIT_S, async () => (await node.report('peers')).peers.length === 1);
     check('no log has the invitation or its secret', [first, node].every(({ process }) =>
         !process.log().includes('shoal1') && !process.log().includes(SECRET)));
     await watched.close();
@@ -511,8 +513,8 @@ async function judgeLitecoinValues(watched) {
     await miner.find();
     await waitForMiner(watched, 'The first share is accepted');
     check('while dogecoind has no work, the page leads to a share without it', true);
-    const steps = await watched.text('#steps');
-    check('and says that miners mine solo without a peer', steps.includes('mine solo'), steps);
+    await watched.checkText('and says that miners mine solo without a peer', '#steps',
+                            (text) => text.includes('mine solo'));
     await judgeLook(watched, 'litecoin', ['dark']);
     miner.connection.close();
 }
@@ -566,7 +568,8 @@ async function judgeBorrower(browser, lender) {
     await judgeLook(watched, 'trust');
     await startNode(watched);
     await watched.waitForText('#banners', 'This node borrows its litecoin-regtest templates');
-    checkEqual('the lender counts it', (await lender.report('status')).lending.borrowers, 1);
+    await checkReached('the lender counts it', WAIT_S, async () =>
+        (await lender.report('status')).lending.borrowers === 1);
     await page.click('#banners a[href="#/settings/daemon"]');
     await watched.waitForText('details:has(#set-daemon)', 'the node mines through its peers');
     await watched.waitForText('#set-templates-fold', 'may borrow');

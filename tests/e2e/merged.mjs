@@ -82,9 +82,9 @@ class Merged {
 
     // Waits until all nodes build on the same link and on the tips of their daemons.
     async settle() {
-        const prev = await this.daemon.rpc.call('getbestblockhash');
-        const auxHeight = await this.aux.rpc.call('getblockcount') + 1;
         await waitFor('all nodes to have the same job', WAIT_S, async () => {
+            const prev = await this.daemon.rpc.call('getbestblockhash');
+            const auxHeight = await this.aux.rpc.call('getblockcount') + 1;
             const all = await Promise.all(this.nodes.map((node) => node.ask('status')));
             return all.every(({ job, tip }, i) => tip.id === all[0].tip.id && job.prev === prev &&
                                                   (i === 2 || job.aux.height === auxHeight));

@@ -97,7 +97,10 @@ function tunnelToSeed(port) {
 
 async function judgeBan(scene) {
     const port = await freePort();
-    const before = await ofExit(scene.seed);
+    const before = await waitFor('both nodes at the seed', WAIT_S, async () => {
+        const addresses = await ofExit(scene.seed);
+        return addresses.length === 2 && addresses;
+    });
     const tunnel = tunnelToSeed(port);
     const bad = new Process('bad-peer', join(BIN, '../tests/bad_peer'), [
         '--way', 'junk', '--port', `${port}`, '--victim', join(scene.seed.data, 'identity.key'),
@@ -109,7 +112,7 @@ async function judgeBan(scene) {
     await scene.waitForAgreement([scene.seed, ...scene.own]);
     const after = await ofExit(scene.seed);
     check('a ban of a peer behind the same exit leaves the two connections of the others',
-          before.length === 2 && after.join() === before.join(), `${before}; ${after}`);
+          after.join() === before.join(), `${before}; ${after}`);
 }
 
 async function judgeOutage(scene, node) {

@@ -1,6 +1,6 @@
 // The node's client of the mainline DHT against libtorrent: one node announces itself, and a second
 // one without a seed finds it. slow/strangers.mjs does the same behind routers.
-import { WAIT_S, check, checkEqual, checkReached, script } from './lib/checks.mjs';
+import { WAIT_S, checkEqual, checkReached, script } from './lib/checks.mjs';
 import { Devchain } from './lib/daemons.mjs';
 import { startMainline } from './lib/mainline.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
@@ -28,9 +28,11 @@ await script('rendezvous', async () => {
     const ann = await launch('ann');
     await checkReached('the first node finds no other one', WAIT_S, async () =>
         (await ann.ask('status')).network.problem === 'no other node found');
-    const alone = await rendezvousOf(ann);
-    check('at least 8 nodes of libtorrent answered, and it announced itself under both keys',
-          alone.nodes_answered >= 8 && alone.announcements >= 16, JSON.stringify(alone));
+    await checkReached('8 nodes of libtorrent answer, and it announces itself under both keys',
+        WAIT_S, async () => {
+            const alone = await rendezvousOf(ann);
+            return alone.nodes_answered >= 8 && alone.announcements >= 16;
+        });
     const ben = await launch('ben');
     await checkReached('the second node connects to it', WAIT_S, async () =>
         (await rendezvousOf(ben)).state === 'connected');

@@ -6,7 +6,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BIN, TOP } from './lib/processes.mjs';
 import { Systemd } from './lib/systemd.mjs';
-import { check, checkEqual, part, script, skip } from './lib/checks.mjs';
+import { WAIT_S, check, checkEqual, checkReached, part, script, skip } from './lib/checks.mjs';
 
 const SHOAL = join(BIN, 'shoal');
 const CONFIG = `pool = /etc/shoal/pool
@@ -50,8 +50,8 @@ async function upgrade(systemd, what) {
     check(`${what}: the upgrade succeeds`, code === 0, error);
     const status = JSON.parse((await command(systemd, 'status', '--json')).out);
     const node = String(status.upgrade.process);
-    check(`${what}: systemd follows the new process`,
-          node !== before && node === await systemd.show('MainPID'));
+    await checkReached(`${what}: systemd follows the new process`, WAIT_S, async () =>
+        node !== before && node === await systemd.show('MainPID'));
 }
 
 /** @param {Systemd} systemd @param {string} what */

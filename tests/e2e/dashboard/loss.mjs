@@ -1,14 +1,14 @@
 // The dashboard while the coin daemon or the node is down, and after they return.
-import { check, checkEqual } from '../lib/checks.mjs';
+import { WAIT_S, check, checkEqual, checkReached } from '../lib/checks.mjs';
 import { httpAnswer } from '../lib/http.mjs';
 
 // No page shows a green status below a red alarm.
 async function judgePages(scene, watched) {
-    const tone = () => watched.page.locator('#verdict').getAttribute('data-tone');
+    const isBad = async () => await watched.tone() === 'bad';
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
-    checkEqual('the page of a miner is not green under an alarm', await tone(), 'bad');
+    await watched.checkReached('the page of a miner is not green under an alarm', isBad);
     await watched.goTo('');
-    checkEqual('nor is the overview', await tone(), 'bad');
+    await watched.checkReached('nor is the overview', isBad);
 }
 
 async function judgeConnect(watched) {
@@ -56,18 +56,20 @@ async function loseNode({ node, port }, watched) {
     await watched.waitForText('#alarms', 'Connection lost');
     checkEqual('the page says that it is not live', await watched.text('#live'), 'Connection lost');
     node.launch();
+    // For about a second, the reason is that the node waits for its first template.
+    await checkReached('/readyz is a 503 with the reason', WAIT_S, async () => {
+        const { status, body } = await httpAnswer(port, '/readyz');
+        return status === 503 && body === 'not ready: no working coin daemon\n';
+    });
     await watched.waitForText('#live', 'Live');
     await watched.waitForText('#alarms', 'Miners get no work');
     // The node chooses the sentence; with a fall-back pool, it says that miners wait for that.
     const { pause_effect: effect } = (await node.ask('status')).stratum;
-    check('the alarm says what miners do meanwhile', effect.includes('backup pool') &&
-          (await watched.text('#alarms')).includes(effect), effect);
-    check('the sentence on top says it as well',
-          (await watched.text('#verdict')).includes('no work'));
+    await watched.checkText('the alarm says what miners do meanwhile', '#alarms',
+                            (text) => effect.includes('backup pool') && text.includes(effect));
+    await watched.checkText('the sentence on top says it as well', '#verdict',
+                            (text) => text.includes('no work'));
     await judgeConnect(watched);
-    const ready = await httpAnswer(port, '/readyz');
-    check('/readyz is a 503 with the reason',
-          ready.status === 503 && ready.body.includes('no work'), ready.body);
 }
 
 // This node has no fall-back pools, so they are added to its status.

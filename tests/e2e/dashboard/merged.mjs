@@ -29,7 +29,8 @@ async function judgeWords(watched, scene) {
     await watched.waitForText('#aux', scene.auxAddress('ana').slice(-6));
     check('a miner sees its auxiliary address', true);
     await watched.waitForText('#paid', 'aux coins');
-    check('and payments in both coins in one list', /\d coins/.test(await watched.text('#paid')));
+    await watched.checkText('and payments in both coins in one list', '#paid',
+                            (text) => /\d coins/.test(text));
     await watched.until('both coins in all figures about money', async () =>
         await watched.page.locator('.figure .also', { hasText: 'aux coins' }).count() === 3);
     await watched.goTo(`miner/${scene.address('p2pkh')}`);
@@ -147,10 +148,9 @@ async function judgeLostDaemon({ auxDaemon }, watched) {
     checkEqual('the alarm leads to the field of that daemon',
                await watched.page.locator('#alarms a').getAttribute('href'),
                '#/settings/aux-daemon');
-    const health = await watched.text('#health');
-    check('the overview names the auxiliary daemon that is down',
-          health.includes(auxDaemon.url) && health.includes('not working') &&
-          health.includes('no daemon is ready') && !health.includes('in sync'), health);
+    await watched.checkText('the overview names the auxiliary daemon that is down', '#health',
+        (text) => text.includes(auxDaemon.url) && text.includes('not working') &&
+                  text.includes('no daemon is ready') && !text.includes('in sync'));
 }
 
 async function judgeHistory(watched) {

@@ -140,9 +140,9 @@ async function judgeClub(address, watched) {
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
-        const text = (await watched.text('main')).replace(/\s+/g, ' ');
         for (const words of ['58 °C', 'Miners 200', 'Nodes 64', '#143', '48 times', '≈ 5 364 EUR'])
-            check(`the overview has “${words}”`, text.includes(words), text);
+            await watched.checkText(`the overview has “${words}”`, 'main',
+                                    (text) => text.replace(/\s+/g, ' ').includes(words));
         const news = watched.page.locator('#news');
         check('an orphaned block is not celebrated', !await news.isVisible());
         facts.place = 'in_chain';

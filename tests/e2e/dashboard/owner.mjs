@@ -40,8 +40,8 @@ export async function judgeNewPool(scene, watched) {
         await watched.until('the whole block', async () =>
             /50\.\d+\s+coins/.test(await figure(watched, 'Next payment')));
         check(`“${page}”: the only miner of a new pool expects the whole block`, true);
-        const day = await figure(watched, 'Per day');
-        check('and something a day', /[1-9].*\s+coins/.test(day), day);
+        await watched.checkReached('and something a day', async () =>
+            /[1-9].*\s+coins/.test(await figure(watched, 'Per day')));
     }
     await watched.until('its chart to begin with its first share', async () =>
         /lowest [1-9]/.test(await watched.page.getAttribute('#history .chart-plot', 'aria-label')));
@@ -320,6 +320,7 @@ async function judgeDaemonWarnings(watched) {
 }
 
 export async function judgeOwner(scene, watched) {
+    await scene.keepMining();
     await part('rare payments', () => judgeRare(scene, watched));
     await part('advice', () => judgeAdvice(watched));
     await part('warnings of a daemon', () => judgeDaemonWarnings(watched));

@@ -96,8 +96,9 @@ async function judgeSignOut(watched) {
     await watched.until('reads of both', () => held.size === 2);
     await press(watched, '#session', 'Sign out');
     await page.locator('#session [name="password"]').waitFor();
-    check('a sign-out gives up the reads under way',
-          [...held.values()].every((sent) => sent.failure() !== null));
+    // The page's own time limit for a read is longer than this wait.
+    await watched.checkReached('a sign-out gives up the reads under way', () =>
+        [...held.values()].every((sent) => sent.failure() !== null));
     await page.unroute(pattern, hold);
     watched.judgeQuiet('a sign-out during reads');
 }
@@ -240,8 +241,10 @@ async function judgeNotifications(scene, watched) {
     await addReceiver(watched, 'Gotify', { server: `${server}/#/applications`, token: 'A1 ' });
     await press(watched, '#notifications', `Send test Gotify, 127.0.0.1:${receiver.port}`);
     await watched.waitForText('#notifications', 'accepted (HTTP 200)');
-    checkEqual('Gotify gets its message, from the address of one of its pages',
-               receiver.messages.find(({ extras }) => extras)?.url, '/message?token=A1');
+    const { url } = await watched.until('the message', () =>
+        receiver.messages.find(({ extras }) => extras));
+    checkEqual('Gotify gets its message, from the address of one of its pages', url,
+               '/message?token=A1');
     await addReceiver(watched, 'ntfy server for owners', { server });
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
     await watched.waitForText('#workers', `${server}/shoal-`);

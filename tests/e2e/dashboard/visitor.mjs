@@ -106,8 +106,8 @@ export async function judgeBeginning(scene, watched) {
     await watched.goTo('');
     await watched.waitForText('#verdict', 'Working: 2');
     await watched.waitForText('#pool', 'found its last devchain block');
-    check('while all is well, “Is it working?” is one line',
-          /Yes$/.test(await watched.text('#health-fold')) && await watched.text('#health') === '');
+    await watched.checkReached('while all is well, “Is it working?” is one line', async () =>
+        /Yes$/.test(await watched.text('#health-fold')) && await watched.text('#health') === '');
 }
 
 async function judgePayouts(watched, node) {
@@ -338,8 +338,8 @@ async function judgeAway(scene, watched) {
     check('and has a page with its history', await watched.text('h1') === 'dan');
     await watched.goTo('');
     await watched.waitForText('#workers', 'away');
-    checkEqual('the overview shows that worker, and is not green',
-               await watched.page.locator('#verdict').getAttribute('data-tone'), 'warn');
+    await watched.checkReached('the overview shows that worker, and is not green',
+                               async () => await watched.tone() === 'warn');
     check('and its count leads to the workers',
           /^\d+ of \d+\sworkers$/.test(await watched.text('#verdict a[href="#/miners"]')));
 }
@@ -351,7 +351,8 @@ async function judgeMiner(scene, watched) {
     await watched.waitForText('#expected', 'pays you exactly');
     check('a miner reads that he is paid exactly', true);
     await watched.waitForText('#verdict', 'mining here; last share');
-    check('and that his worker mines', (await watched.text('#workers')).includes('mining'));
+    await watched.checkText('and that his worker mines', '#workers',
+                            (text) => text.includes('mining'));
     const paid = await watched.page.locator('#paid tbody tr').count(); // first: the list grows
     const told = await httpAnswer(scene.port, `/api/v1/addresses/${address}`);
     check('his payments are listed', paid > 0 && JSON.parse(told.body).paid.length >= paid,
@@ -463,9 +464,11 @@ export async function judgeVisitor(scene, watched, browser) {
     await part('the chain', () => judgeChain(watched));
     await part('the peers', () => judgePeers(scene, watched));
     await part('the manual', () => judgeManual(watched));
+    await scene.keepMining();
     await part('navigation', () => judgeNavigation(watched));
     await part('the theme', () => judgeTheme(watched));
     await part('the keyboard', () => judgeKeyboard(scene, watched));
+    await scene.keepMining();
     await part('a miner', () => judgeMiner(scene, watched));
     await part('a worker that is down', () => judgeAway(scene, watched));
     await part('names', () => judgeNames(scene, watched));

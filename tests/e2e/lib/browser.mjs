@@ -123,7 +123,8 @@ export class WatchedPage {
     async dropDocuments() {
         await this.goTo('payments');
         const renewed = [];
-        const note = (sent) => sent.response().then(() => renewed.push(sent.url()), () => {});
+        const note = (sent) => sent.response().then((answer) => answer?.finished())
+            .then(() => renewed.push(sent.url()), () => {});
         const has = (path) => renewed.some((url) => url.includes(path));
         this.page.on('request', note);
         await this.skipTime();
@@ -198,6 +199,25 @@ export class WatchedPage {
             }
             return value;
         });
+    }
+
+    /** A check of a state that the page reaches. Its documents arrive one by one, so a wait for one
+     *  element says nothing about an element that shows another document. */
+    async checkReached(name, condition) {
+        await this.until(name, condition).then(() => check(name, true),
+                                               ({ message }) => check(name, false, message));
+    }
+
+    /** The same for the text of an element; a failure shows the last text.
+     *  @param {(text: string) => boolean} isRight */
+    async checkText(name, selector, isRight) {
+        let text = '';
+        await this.until(name, async () => isRight(text = await this.text(selector)))
+            .then(() => check(name, true), () => check(name, false, text));
+    }
+
+    tone() {
+        return this.page.locator('#verdict').getAttribute('data-tone');
     }
 
     // selector: plain CSS, without the extensions of Playwright

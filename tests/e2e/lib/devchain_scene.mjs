@@ -57,8 +57,8 @@ export class Scene {
 
     /** Waits until these nodes have the same best link, and jobs on the daemon's tip. */
     async waitForAgreement(nodes) {
-        const prev = await this.daemon.rpc.call('getbestblockhash');
         await waitFor('the nodes to agree', WAIT_S, async () => {
+            const prev = await this.daemon.rpc.call('getbestblockhash');
             const all = await Promise.all(nodes.map((node) => node.ask('status')));
             return all.every(({ tip, job }) => tip.id === all[0].tip.id && job?.prev === prev);
         });

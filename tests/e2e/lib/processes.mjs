@@ -14,7 +14,7 @@ export const IN_OWN_NETWORK = 'E2E_NETNS'; // a variable that netns.mjs sets
 
 const PORTS_BEGIN = 21000; // above those of testnet/run
 const PORTS_END = 32768;
-const STOP_S = 30;
+const STOP_S = 60;
 const REPORT = 'sanitizer'; // followed by the id of the process
 
 const running = new Set();

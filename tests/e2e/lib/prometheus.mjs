@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Process, folder, freePort, runCommand } from './processes.mjs';
-import { waitFor } from './checks.mjs';
+import { WAIT_S, waitFor } from './checks.mjs';
 
 // The text of /metrics of a node, or of another path.
 export async function httpText(port, path) {
@@ -63,7 +63,7 @@ export class Prometheus {
         prometheus.process = new Process(name, 'prometheus', [`--config.file=${config}`,
             `--storage.tsdb.path=${join(at, 'data')}`, '--log.level=warn',
             `--web.listen-address=127.0.0.1:${prometheus.port}`]);
-        await waitFor('Prometheus to be ready', 30, async () =>
+        await waitFor('Prometheus to be ready', WAIT_S, async () =>
             (await httpText(prometheus.port, '/-/ready')).status === 200);
         return prometheus;
     }

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
 
+const TIMEOUT_MS = 180000; // one call may mine hundreds of blocks
+
 export class RpcError extends Error {
     constructor(method, error) {
         super(`${method}: ${error.message} (${error.code})`);
@@ -36,7 +38,7 @@ export class Rpc {
     // place: host, if not loopback, and login, as in 'user:password', or the file that has it.
     constructor(port, { host = '127.0.0.1', login = '', cookie = null } = {}) {
         this.cookie = cookie;
-        this.to = { host, port, timeout: 30000, ...(login === '' ? {} : { auth: login }) };
+        this.to = { host, port, timeout: TIMEOUT_MS, ...(login === '' ? {} : { auth: login }) };
         this.url = `http://${login === '' ? '' : `${login}@`}${host}:${port}`;
     }
 

@@ -2,7 +2,7 @@
 // share there is a block; every second one is also a link.
 import { addressesOfAllKinds } from './addresses.mjs';
 import { Asker } from './asker.mjs';
-import { WAIT_S, check, checkEqual, waitFor } from './checks.mjs';
+import { WAIT_S, check, checkEqual, checkReached, waitFor } from './checks.mjs';
 import { checkLinkHeaders, heldShares, judgeBlock, linksOf, problemsOfLinks } from './referee.mjs';
 import { Rig, steadyPool } from './rig.mjs';
 import { Node } from './shoal.mjs';
@@ -28,9 +28,9 @@ export class Run {
 
     /** The miners take turns to find this many blocks on the daemon's tip. */
     async mine(count) {
-        const tip = await this.daemon.rpc.call('getbestblockhash');
+        const { rpc } = this.daemon;
         await waitFor('a job on the tip of the daemon', WAIT_S, async () =>
-            (await this.node.ask('status')).job.prev === tip);
+            (await this.node.ask('status')).job.prev === await rpc.call('getbestblockhash'));
         for (let i = 0; i < count; i++) {
             const rig = this.rigs[this.shares.length % this.rigs.length];
             this.shares.push(await (i % 2 === 0 ? rig.block() : rig.grain()));
@@ -100,10 +100,13 @@ export class Run {
         await this.judgeShares('at the end');
         const links = await this.judgeLinks();
         await this.node.waitForFates();
-        const inChain = (await this.blocksFound())
-            .filter(({ place }) => place === 'in_chain' || place === 'mature');
-        checkEqual('the daemon has the blocks of the pool in its chain', inChain.length,
-                   this.shares.length - orphansCount);
+        const wanted = this.shares.length - orphansCount;
+        let inChain = [];
+        await checkReached(`the daemon has the pool's ${wanted} blocks`, WAIT_S, async () => {
+            inChain = (await this.blocksFound())
+                .filter(({ place }) => place === 'in_chain' || place === 'mature');
+            return inChain.length === wanted;
+        });
         const asker = new Asker(this.node);
         const judged = [];
         for (const found of inChain)

@@ -91,8 +91,10 @@ async function missingOf(prometheus, expressions) {
 }
 
 async function judgeNames(prometheus) {
-    const { groups } = await prometheus.ask('rules');
-    const rules = groups.flatMap(({ rules: its }) => its);
+    const rules = await waitFor('the first evaluation of all rules', WAIT_S, async () => {
+        const all = (await prometheus.ask('rules')).groups.flatMap((group) => group.rules);
+        return all.every(({ health }) => health !== 'unknown') && all;
+    });
     const alerts = await missingOf(prometheus, rules.map(({ query }) => query));
     check(`the node tells all ${alerts.count} series that alerts look at`, alerts.count > 20 &&
           alerts.missing.length === 0, alerts.missing.join(' '));
