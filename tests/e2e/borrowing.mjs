@@ -9,7 +9,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
-import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from './lib/checks.mjs';
+import { WAIT_S, check, checkEqual, checkReached, script, skip, sleep, waitFor }
+    from './lib/checks.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Devchain, Dogecoind, Litecoind } from './lib/daemons.mjs';
 import { auxBlocksAbove, ownBlocksAbove } from './lib/merged.mjs';
@@ -28,11 +29,10 @@ const MWEB_HEIGHT = 432; // of litecoind's regtest
 const BLOCK_SIZE = 1000000; // without witnesses
 const FULL_BLOCKS = 4; // two for the pool, then two solo
 const AUX_TXS = 20; // for each block
+const PAUSE_MS = 500; // between blocks while the owner adds daemons
 const EPOCH_BLOCKS = 6; // credits are paid this many blocks later
 // The checks of regtest would take minutes with a large mempool.
-const LARGE_MEMPOOL = ['-acceptnonstdtxn=1', '-checkmempool=0', '-limitancestorcount=1000',
-                       '-limitdescendantcount=1000', '-limitancestorsize=1000',
-                       '-limitdescendantsize=1000'];
+const LARGE_MEMPOOL = ['-acceptnonstdtxn=1', '-checkmempool=0'];
 
 function ownerOf(name) {
     return { own: addressOf('litecoin-regtest', 'p2wpkh', name),
@@ -189,8 +189,10 @@ class Borrowing {
         const { connection } = this.rig;
         this.isAdding = true;
         const mining = (async () => {
-            while (this.isAdding)
+            while (this.isAdding) {
                 await this.rig.block();
+                await sleep(PAUSE_MS);
+            }
         })();
         await Promise.race([mining, this.addDaemon('daemon', this.daemon)]);
         await Promise.race([mining, this.addDaemon('aux-daemon', this.aux)]);

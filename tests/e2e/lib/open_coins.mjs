@@ -8,7 +8,8 @@ const OPEN_SCRIPT = Buffer.from('0200107551', 'hex'); // a push of two bytes, OP
 const OP_RETURN = 0x6a;
 const OP_TRUE = '51';
 const MATURITY = 100;
-const COINS = 100; // so that chains of unconfirmed transactions stay short
+// Chains of unconfirmed transactions must stay short: a daemon's time grows with their square.
+const COINS = 1000;
 const FEE_SATS = 5000n;
 const BATCH = 1000;
 const UNPADDED_SIZE = 76; // with the amount and length of the padding
@@ -68,7 +69,7 @@ export class OpenCoins {
     async divide(coin, address) {
         const { rpc } = this.daemon;
         await rpc.call('generatetoaddress', MATURITY, address);
-        const amount = (coin.amount - this.fee) / BigInt(COINS);
+        const amount = (coin.amount - 40n * this.fee) / BigInt(COINS); // it is 35 times as large
         const { hex, txid } = transaction(coin, Array(COINS).fill({ amount, script: OPEN_SCRIPT }));
         await rpc.call('sendrawtransaction', hex);
         await rpc.call('generatetoaddress', 1, address);
