@@ -40,7 +40,8 @@ class User {
     }
 
     logs(name, text) {
-        return checkReached(name, WAIT_S, () => this.node.log().includes(text));
+        return checkReached(name, WAIT_S, () => // a value with a space is in quotes
+            this.node.log().replaceAll('"', '').includes(text));
     }
 }
 

@@ -162,6 +162,7 @@ async function wrongFiles(good) {
 }
 
 async function wrongArguments(pool, good) {
+    const port = await freePort();
     const cases = [
         ['an unknown command', ['mine'], MISUSED, [/mine/, /shoal help/]],
         ['an unknown flag', ['node', ...good(''), '--stratum-lissten=1'], MISUSED,
@@ -180,7 +181,8 @@ async function wrongArguments(pool, good) {
         ['a node that knows no other one', ['node', ...good(''), '--peer-listen='], FAILED,
          [/seed/, /shoal dht/, /--first-node/]],
         ['nodes at two ports', ['node', ...good(''), '--first-node',
-            '--peer-listen=127.0.0.1:1,127.0.0.2:2'], FAILED, [/peer-listen/, /ports 1 and 2/]],
+            `--peer-listen=127.0.0.1:${port},127.0.0.2:2`], FAILED,
+         [/peer-listen/, literal(`ports ${port} and 2 `)]],
         ['a question without a node', ['status', '--data', folder('refusals-empty')], UNREACHED,
          [/refusals-empty/, /no node answers/]],
         ['a block that is none', ['block', 'xyz', '--data', folder('refusals-empty')], MISUSED,

@@ -13,6 +13,7 @@ export class SmallDisk {
         const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', `size=${megabytes}m,mode=700`,
                                             'shoal-e2e', disk.path], { encoding: 'utf8' });
         disk.problem = mounted.status === 0 ? ''
+            : process.getuid() !== 0 ? 'it needs root, to mount a small file system'
             : `a small file system cannot be mounted (${mounted.stderr?.trim() ?? 'no mount'})`;
         if (disk.problem === '')
             process.on('exit', () => disk.remove());

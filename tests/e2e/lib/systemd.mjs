@@ -44,6 +44,8 @@ export class Systemd {
     makeCgroup() {
         if (!existsSync('/usr/lib/systemd/systemd'))
             return 'systemd is not installed';
+        if (process.getuid() !== 0)
+            return 'it needs root';
         const probe = spawnSync('unshare', [...NAMESPACES, 'mount', '-t', 'proc', 'proc', '/proc']);
         if (probe.status !== 0)
             return 'namespaces cannot be created';

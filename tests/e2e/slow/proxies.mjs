@@ -50,10 +50,10 @@ async function startNginx() {
     const servers = SERVERS.map(({ url, settings }) => `server {
         listen 127.0.0.1:${new URL(url).port} ${url.startsWith('https') ? 'ssl' : ''};
         ${settings} }`);
-    writeFileSync(config, `daemon off; master_process off; user root; pid ${files}/pid; events {}
-        http { access_log off; ssl_certificate ${cert}; ssl_certificate_key ${key};
+    writeFileSync(config, `daemon off; master_process off; user root; pid "${files}/pid"; events {}
+        http { access_log off; ssl_certificate "${cert}"; ssl_certificate_key "${key}";
         ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
-        .map((kind) => `${kind}_temp_path ${files}/${kind};`).join(' ')}
+        .map((kind) => `${kind}_temp_path "${files}/${kind}";`).join(' ')}
         ${servers.join('\n')} }`);
     new Process('nginx', NGINX, ['-e', 'stderr', '-c', config]);
     await waitFor('nginx', WAIT_S, async () => (await ask({ port: FOREIGN_PORT }))?.status === 200);
