@@ -1,6 +1,7 @@
 // A Stratum V1 client: sends raw lines, or mines slowly in JavaScript and records the answer to
 // each of its shares.
 import { connect } from 'node:net';
+import { setImmediate } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import { numberOfLe, reversed, scryptOf, sha256d } from './bytes.mjs';
 import { readHeader } from './block.mjs';
@@ -9,6 +10,8 @@ import { WAIT_S, sleep, within } from './checks.mjs';
 const DIFFICULTY_1 = { sha256d: 0xffffn << 208n, scrypt: 0xffffn << 224n };
 const SCALE = 1n << 60n; // of difficulties below 1
 const NONCES = 100000;   // per extranonce
+// A long search reads its connection in between, because a node keeps only the last few jobs.
+const HASHES_PER_TURN = { sha256d: 20000, scrypt: 200 };
 
 export class StratumConnection {
     // tls: options of tls.connect; null: no TLS
@@ -212,9 +215,11 @@ export class StratumMiner {
     /** Submits a share whose hash meets the condition, and returns it once it is accepted.
      *  @param {(pow: bigint) => boolean} [isWanted] */
     async find(isWanted) {
-        let share = null;
-        while (share === null)
-            share = this.hashOnce(isWanted);
+        let share;
+        for (let hashes = 1; (share = this.hashOnce(isWanted)) === null; hashes++) {
+            if (hashes % HASHES_PER_TURN[this.options.algorithm] === 0)
+                await setImmediate();
+        }
         await within(WAIT_S, 'the answer to a share', this.allAnswered());
         if (share.answer?.result !== true)
             throw new Error(`share not accepted: ${JSON.stringify(share.answer)}`);
