@@ -5,6 +5,7 @@
 //
 // The daemon is `devchain --cash`. SHOAL_BITCOINCASHD=PATH adds the same run on Bitcoin Cash Node.
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
 import { readBlock } from './lib/block.mjs';
 import { reversed } from './lib/bytes.mjs';
@@ -14,7 +15,7 @@ import { Cluster } from './lib/cluster.mjs';
 import { BitcoinCashd, Devchain } from './lib/daemons.mjs';
 import { OpenCoins, TX_SIZE } from './lib/open_coins.mjs';
 import { subsidy } from './lib/payout.mjs';
-import { freePort } from './lib/processes.mjs';
+import { BIN, freePort } from './lib/processes.mjs';
 import { Rig, steadyPool } from './lib/rig.mjs';
 import { Run } from './lib/run.mjs';
 import { Node } from './lib/shoal.mjs';
@@ -26,6 +27,7 @@ const MINERS = 63; // more than a coinbase pays
 const EPOCH_BLOCKS = 6;
 const COINBASE_ROOM = 1000; // that the daemon leaves in a template
 const MEMORY_MB = 200; // as in the README
+const HAS_SANITIZER = readFileSync(join(BIN, 'shoal')).includes('__asan_init');
 
 const outsider = (name) => addressOf(CHAIN, 'p2pkh', name);
 
@@ -173,9 +175,9 @@ async function refuseBitcoin({ node, pool }) {
 }
 
 // Fills the template as the daemon does with this `blockmaxsize`; returns the transactions.
-async function fillTemplate(run, size) {
-    const count = Math.floor((size - COINBASE_ROOM - 1) / TX_SIZE);
-    await run.coins.fill(count);
+async function fillTemplate(run, size, txSize = TX_SIZE) {
+    const count = Math.floor((size - COINBASE_ROOM - 1) / txSize);
+    await run.coins.fill(count, txSize);
     await run.coins.mineEmptyBlock();
     const { transactions } = await run.daemon.rpc.call('getblocktemplate');
     checkEqual(`transactions in the template of ${size / 1e6} MB`, transactions.length, count);
@@ -199,7 +201,8 @@ async function mineLargeTemplate(run) {
 }
 
 async function mineTooLargeTemplate(run) {
-    await fillTemplate(run, 16e6);
+    // Only the check of the memory needs many small transactions.
+    await fillTemplate(run, 16e6, HAS_SANITIZER ? 10 * TX_SIZE : TX_SIZE);
     const [rig] = run.rigs;
     await run.node.logged({ level: 'warn', problem: 'blockmaxsize=4000000' });
     await waitFor('the template in place of the provisional one', WAIT_S, async () =>
@@ -214,7 +217,7 @@ async function mineTooLargeTemplate(run) {
 }
 
 function judgeMemory({ nodes }) {
-    if (readFileSync(nodes[0].program).includes('__asan_init')) {
+    if (HAS_SANITIZER) {
         skip('the memory of the nodes', 'this build has a sanitizer');
         return;
     }
@@ -273,8 +276,8 @@ async function mineOn(daemon) {
     await mineTooLargeTemplate(run);
     judgeMemory(run);
     await expire(run);
-    for (const { name, process } of run.nodes)
-        checkEqual(`${name} stops with status 0`, (await process.stop()).code, 0);
+    await Promise.all(run.nodes.map(async ({ name, process }) =>
+        checkEqual(`${name} stops with status 0`, (await process.stop()).code, 0)));
     await daemon.process.stop();
 }
 

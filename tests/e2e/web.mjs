@@ -6,8 +6,8 @@ import { judgeServer } from './web/server.mjs';
 
 await script('web', async () => {
     const scene = await Scene.begin('web', { 'log-level': 'info' });
+    await judgeServer(scene);
     const monitoring = await startMonitoring(scene); // its first scrape comes some seconds later
     await part('the files for Prometheus', judgeFiles);
-    await judgeServer(scene);
     await judgeMonitoring(scene, monitoring);
 });

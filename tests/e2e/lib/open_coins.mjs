@@ -28,10 +28,10 @@ function transaction({ txid, index, script = Buffer.alloc(0) }, outputs) {
     return { hex: bytes.toString('hex'), txid: sha256d(bytes) };
 }
 
-// A transaction of TX_SIZE bytes, and the coin that it creates.
-function move(coin, fee) {
+// A transaction of this size, and the coin that it creates.
+function move(coin, fee, size = TX_SIZE) {
     const amount = coin.amount - fee;
-    const padding = { amount: 0, script: Buffer.alloc(TX_SIZE - UNPADDED_SIZE, OP_RETURN) };
+    const padding = { amount: 0, script: Buffer.alloc(size - UNPADDED_SIZE, OP_RETURN) };
     const { hex, txid } = transaction(coin, [{ amount, script: OPEN_SCRIPT }, padding]);
     return { hex, txid, index: 0, amount };
 }
@@ -108,10 +108,10 @@ export class OpenCoins {
     }
 
     /** Sends this many transactions. */
-    async fill(count) {
+    async fill(count, size = TX_SIZE) {
         for (let sent = 0; sent < count; sent += BATCH) {
             const batch = Array.from({ length: Math.min(BATCH, count - sent) }, (_, i) => {
-                this.coins[i % COINS] = move(this.coins[i % COINS], this.fee);
+                this.coins[i % COINS] = move(this.coins[i % COINS], this.fee, size);
                 return this.coins[i % COINS].hex;
             });
             await this.daemon.rpc.callEach('sendrawtransaction', batch);
