@@ -462,7 +462,6 @@ export async function judgeVisitor(scene, watched, browser) {
     await part('a new miner', () => judgeNewMiner(scene, watched));
     await part('the blocks', () => judgeBlocks(watched));
     await part('the chain', () => judgeChain(watched));
-    await part('the peers', () => judgePeers(scene, watched));
     await part('the manual', () => judgeManual(watched));
     await scene.keepMining();
     await part('navigation', () => judgeNavigation(watched));
@@ -475,4 +474,6 @@ export async function judgeVisitor(scene, watched, browser) {
     await part('silent miners', () => judgeSilent(watched));
     await part('hostile names', () => judgeHostileNames(watched));
     await part('polling', () => judgePolling(browser, scene));
+    // Last: two minutes after its only peer has left, the node has a problem in its headline.
+    await part('the peers', () => judgePeers(scene, watched));
 }
