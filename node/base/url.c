@@ -1,10 +1,11 @@
 #include "node/base/url.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/hex.h"
+#include "node/base/ip.h"
 
 #define ZONE_SIZE_MAX  15 // the name of a network interface
 #define TOKEN_SIZE_MIN 8
@@ -133,27 +134,50 @@ static bool is_name(struct text_span text)
 static bool read_ipv6(struct text_span text, char host[URL_HOST_SIZE], struct text_span *zone)
 {
     struct text_span bare;
-    struct in6_addr ip;
+    struct ip ip;
     divide(text, find(text, "%"), &bare, zone);
     if (zone->size > 2 && memcmp(zone->at, "25", 2) == 0)
         *zone = between(zone->at + 2, end_of(*zone));
     if (has(text, "%") && (!is_name(*zone) || zone->size > ZONE_SIZE_MAX))
         return false;
-    return hex_percent_decode(bare.at, bare.size, host, URL_HOST_SIZE) &&
-           inet_pton(AF_INET6, host, &ip) == 1 &&
-           inet_ntop(AF_INET6, &ip, host, URL_HOST_SIZE) != NULL;
+    if (!has(bare, ":") || !hex_percent_decode(bare.at, bare.size, host, URL_HOST_SIZE) ||
+        !ip_parse(host, &ip))
+        return false;
+    if (ip.family == IP_V6) // a mapped IPv4 address keeps its form
+        ip_to_text(&ip, host);
+    return true;
+}
+
+// As inet_aton(3) and libcurl: up to four numbers in the notation of C. The last one fills all
+// remaining bytes.
+static bool read_ipv4(const char *text, struct ip *ip)
+{
+    *ip = (struct ip){.family = IP_V4};
+    for (size_t i = 0; i < 4 && isdigit((unsigned char)*text); i++) {
+        char *end;
+        bool is_hex = strncasecmp(text, "0x", 2) == 0;
+        uint64_t number = strtoull(text, &end, is_hex ? 16 : text[0] == '0' ? 8 : 10);
+        for (size_t n = *end == '.' ? i + 1 : 4; n > i; n--, number >>= 8)
+            ip->bytes[n - 1] = (uint8_t)number;
+        if (number != 0 || *end != '.')
+            return number == 0 && *end == '\0';
+        text = end + 1;
+    }
+    return false;
 }
 
 static bool read_host(struct text_span text, char host[URL_HOST_SIZE], struct text_span *zone)
 {
-    struct in_addr ip;
+    struct ip ip;
     *zone = text_span_of("");
     if (text.size > 2 && text.at[0] == '[' && text.at[text.size - 1] == ']')
         return read_ipv6(between(text.at + 1, end_of(text) - 1), host, zone);
     if (!hex_percent_decode(text.at, text.size, host, URL_HOST_SIZE) ||
         !is_name(text_span_of(host)))
         return false;
-    return inet_aton(host, &ip) == 0 || inet_ntop(AF_INET, &ip, host, URL_HOST_SIZE) != NULL;
+    if (read_ipv4(host, &ip))
+        ip_to_text(&ip, host);
+    return true;
 }
 
 bool url_read_host(const struct url *url, char host[URL_HOST_SIZE])
