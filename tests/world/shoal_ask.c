@@ -1,6 +1,8 @@
 // The client of a node's control socket.
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include "node/base/memory.h"
 #include "tests/world/document.h"
 #include "tests/world/io/internal.h"
 #include "tests/world/shoal.h"
@@ -96,7 +98,9 @@ struct net_loop *shoal_ask_and_stay(struct shoal *shoal, const char *command)
     struct world *world = shoal_world(shoal);
     struct net_loop *loop = host_loop(shoal_host(shoal));
     const char *path = world_text(world, "unix:%s/control.sock", shoal_data(shoal));
-    char *line = strchr(world_text(world, "{\"command\":\"%s\"}\n", command), '{');
+    const char *text = world_text(world, "{\"command\":\"%s\"}\n", command);
+    char *line = memory_copy(text, strlen(text) + 1);
+    world_keep(world, free, line);
     net_connect(loop, &(struct net_connect_options){.host = path}, &events, line);
     return loop;
 }
