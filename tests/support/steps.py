@@ -94,6 +94,7 @@ FULL = [
     Step("docs", ["build"], [["tests/docs/run"]], is_patient=True, packages=["lint"]),
     Step("runner", [], [["tests/support/run_steps_test.py"]], is_patient=True, packages=["build"]),
     Step("scripts", [], [["tests/package/scripts"]], is_patient=True, packages=["build", "lint"]),
+    Step("publish", [], [["tests/package/publish"]], is_patient=True, packages=["lint"]),
     Step("tools-build", ["build"], build_more("dev", "tests/all", "unit_tests"), count_one),
     ctest("unit-slow", "tools-build", "dev", "-L", "slow"),
     Step("second", [], [[SECOND, CASES]], count_again, is_patient=True),
