@@ -102,6 +102,9 @@ static bool is_host(struct text_span text)
 // Without a scheme, any line of bitcoin.conf, a path or "https//HOST" would pass for a host.
 static bool is_bare_daemon(const struct url *url)
 {
+    // In "https/://USER:PASSWORD@HOST", the password would be part of the path, which is logged.
+    if (!url->has_login && !url->has_port && strstr(url->tail.at, "://") != NULL)
+        return false;
     return url->host.at[0] == '[' ||
            (is_host(url->host) && strncmp(url->host.at + url->host.size, "//", 2) != 0);
 }

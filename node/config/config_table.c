@@ -409,7 +409,7 @@ bool config_row_is_secret_value(const struct config_row *row, struct text_span v
 {
     struct invitation invitation;
     struct error ignored;
-    if (row->kind == CONFIG_URLS)
+    if (row->kind == CONFIG_URLS || row->kind == CONFIG_POOLS)
         return url_may_have_secret(value, URL_SECRET_LOGIN);
     if (row->kind == CONFIG_PROXY)
         return url_may_have_secret(value, URL_SECRET_EXTRA);

@@ -193,6 +193,21 @@ static void seed_is_taken_apart(void **state)
     assert_true(seed_name_parse(text, &seed, &wrong));
 }
 
+static void wrong_url_is_refused_without_its_password(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const cases[][3] = {
+        {"--upstream-url", "stratum+tcp://ana:hunter2@pool:3333", "set upstream-user instead"},
+        {"--daemon", "https/://ana:hunter2@nas:8332", "is neither a URL nor HOST:PORT"},
+        {"--otlp-url", "https?://ana:hunter2@nas", "is neither a URL nor HOST:PORT"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_false(READ(fixture, REQUIRED, cases[i][0], cases[i][1]));
+        assert_says(fixture, cases[i][2]);
+        assert_null(strstr(fixture->error.text, "hunter2"));
+    }
+}
+
 static void secret_of_another_size_is_refused_and_never_shown(void **state)
 {
     struct fixture *fixture = *state;
@@ -363,6 +378,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(user_at_fall_back_pools_is_checked, set_up, tear_down),
         cmocka_unit_test(address_for_miners_may_lack_host_or_port),
         cmocka_unit_test_setup_teardown(seed_is_taken_apart, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(wrong_url_is_refused_without_its_password, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(secret_of_another_size_is_refused_and_never_shown, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(password_of_a_url_in_a_flag_is_a_warning, set_up,
