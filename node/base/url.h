@@ -5,8 +5,8 @@
 //   scheme  login      host        port path query   fragment
 //
 // Parsers disagree about odd hosts, and the host decides whether a connection uses the proxy or may
-// carry a password in plain text. libcurl therefore gets a configured URL only as url_write_target
-// writes it: with the host of url_read_host, in a form that has one reading.
+// carry a password in plain text. libcurl therefore gets an HTTP or mail URL only from
+// url_write_target: with the host of url_read_host, in a form that has one reading.
 #ifndef SHOAL_NODE_BASE_URL_H
 #define SHOAL_NODE_BASE_URL_H
 

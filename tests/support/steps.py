@@ -36,7 +36,9 @@ def build_more(preset: str, *targets: str) -> list[Command]:
 
 def build(preset: str, *targets: str) -> list[Command]:
     # After a plain `cmake -B build`, the folder belongs to another generator than the presets'.
-    fresh = [] if (folder_of(preset) / "build.ninja").exists() else ["--fresh"]
+    cache = folder_of(preset) / "CMakeCache.txt"
+    is_ours = cache.exists() and b"CMAKE_GENERATOR:INTERNAL=Ninja\n" in cache.read_bytes()
+    fresh = [] if is_ours else ["--fresh"]
     return [["cmake", "--preset", preset, *fresh], *build_more(preset, *targets)]
 
 
