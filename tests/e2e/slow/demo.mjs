@@ -18,7 +18,8 @@ class Demo {
     constructor(name, options) {
         this.data = folder(name);
         this.process = new Process(name, join(TOP, 'testnet/run'),
-                                   [...options, '--data', this.data, '--no-install', '--no-build']);
+                                   [...options, '--data', this.data, '--no-install', '--no-build'],
+                                   { isTested: true }); // SIGKILL would leave its processes
     }
 
     // Waits for this text in the output.
