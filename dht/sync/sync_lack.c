@@ -204,7 +204,7 @@ static void request(struct sync *sync, struct lack_set *set, enum missing_kind k
                                          : LACKS_MAX;
     for (size_t first = 0; first < list->count && most > 0; first++) {
         struct sync_peer *peer = peers[first];
-        struct request_spec spec = {.purpose = (enum purpose)(FOR_LACKING_SHARES + kind),
+        struct request_spec spec = {.purpose = (enum purpose)(FOR_LACKING_SHARES + (int)kind),
                                     .ids = sync->ids,
                                     .batch = set->batch};
         if (peer == NULL || !sync_request_can(peer, now) || is_asked(peer, set, spec.purpose) ||
