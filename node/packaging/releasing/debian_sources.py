@@ -43,7 +43,7 @@ def of_image(path: pathlib.Path) -> Iterator[str]:
         (layer,) = json.load(open_member(image, "manifest.json"))[0]["Layers"]
         with tarfile.open(fileobj=open_member(image, layer)) as root:
             status = open_member(root, "var/lib/dpkg/status").read().decode()
-    for paragraph in re.split(r"\n\n+", status.strip()):
+    for paragraph in re.split(r"\n\n+(?=(?:.+\n)*Package: )", status):
         fields = dict(re.findall(r"^(\w+): (.*)", paragraph, re.MULTILINE))
         name, _, version = fields.get("Source", fields["Package"]).partition(" ")
         if name != "shoal":
