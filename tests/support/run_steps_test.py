@@ -35,9 +35,9 @@ class Tiers(unittest.TestCase):
         self.assertEqual(npm, ["tests/support/npm_install", "tests/e2e"])
 
     def test_needed_steps_come_first(self) -> None:
-        for words in ([], ["--quick"], ["--full"], ["--all"]):
+        for options in ("", "--quick", "--full", "--all"):
             done: set[str] = set()
-            for step in chosen(*words):
+            for step in chosen(*options.split()):
                 self.assertLessEqual(set(step.needs), done, step.name)
                 self.assertNotIn(step.name, done)
                 done.add(step.name)
