@@ -4,6 +4,8 @@
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_TRY_COMPILE_PLATFORM_VARIABLES CMAKE_SYSROOT CMAKE_SYSTEM_PROCESSOR)
 set(triplet ${CMAKE_SYSTEM_PROCESSOR}-linux-gnu)
+# CMake cannot derive this from the output of a cross compiler if the sysroot has a space.
+set(CMAKE_LIBRARY_ARCHITECTURE ${triplet})
 set(libraries ${CMAKE_SYSROOT}/usr/lib/${triplet})
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
