@@ -53,11 +53,12 @@ install(FILES copyright ${made}/changelog.gz DESTINATION ${CMAKE_INSTALL_DOCDIR}
 if(SHOAL_LICENSES)
   install(DIRECTORY ${SHOAL_LICENSES}/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/licenses)
 endif()
-# The operator's pages and all that they link to: everything except the developers' pages.
-install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR}
-  REGEX "/(architecture|contributing|performance|releasing|style|testing)\\.md$" EXCLUDE
-  REGEX "/(borrowing|daemon-rpc|data-directory|jobs|ledger|upstream)\\.md$" EXCLUDE
-  PATTERN dashboard.png EXCLUDE)
+# The operators' pages link to the developers' pages and to the README.
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${CMAKE_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(CODE "
+  set(docs \"${CMAKE_INSTALL_DOCDIR}\")
+  include(\"${CMAKE_CURRENT_SOURCE_DIR}/link_readme.cmake\")")
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME shoal)
