@@ -75,7 +75,7 @@ def unpack_files(program: Program, package: pathlib.Path, root: pathlib.Path) ->
     (root / "etc/ssl/certs/ca-certificates.crt").write_text(certificates(root))
     # Scanners for vulnerabilities read this list.
     (root / "var/lib/dpkg/status").write_text("".join(
-        f"{one.control()}Status: install ok installed\n\n"
+        f"{one.control().rstrip()}\nStatus: install ok installed\n\n"
         for one in [*packages, Package("shoal", program.version, package)]))
 
 
