@@ -42,6 +42,12 @@ function shoal(...words) {
     return waitFor(`shoal ${words[0]}`, WAIT_S, () => podman('exec', 'shoal', 'shoal', ...words));
 }
 
+// In shares of difficulty 1.
+async function readWork() {
+    const [, ...rows] = (await shoal('work', '--format=plain')).trim().split('\n');
+    return rows.reduce((sum, row) => sum + Number(row.split(',').at(-1)), 0);
+}
+
 async function useImage(owner) {
     const [image] = /shoal:\S+/.exec(await podman('load', '--input', process.env.IMAGE));
     await start(image);
@@ -49,16 +55,16 @@ async function useImage(owner) {
     check('podman: the log has the setup code',
           (await podman('logs', 'shoal')).includes(page.code));
     const values = await owner.use('podman', page);
-    const work = await shoal('work');
+    const work = await readWork();
     await stop();
 
     await start(image);
-    const kept = await shoal('work');
+    const kept = await readWork();
     check('podman: a new container with the volume has the work of the miner',
-          kept === work && kept.includes(values.user.split('.')[0]), work + kept);
+          work > 0 && kept === work, `${work} before, ${kept} now`);
     await owner.mineAgain(values);
     await checkReached('podman: it accepts a share without another setup', WAIT_S,
-                       async () => await shoal('work') !== kept);
+                       async () => await readWork() > kept);
     await stop();
 }
 
