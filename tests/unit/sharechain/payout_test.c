@@ -491,9 +491,9 @@ static void assert_expected_pay(const struct payout_weight *weights, size_t coun
     for (size_t i = 0; i < count; i++) {
         double entitled =
             (double)spec.subsidy * u256_to_double(&weights[i].weight) / u256_to_double(&sum);
-        double strayed = total[i] / DRAWS - entitled;
+        double strayed = total[i] / (double)DRAWS - entitled;
         assert_true(most[i] > 0);
-        assert_true((strayed < 0 ? -strayed : strayed) < 2.5 * most[i] / ROOT + 1);
+        assert_true((strayed < 0 ? -strayed : strayed) < 2.5 * most[i] / (double)ROOT + 1);
     }
 }
 

@@ -203,7 +203,7 @@ static void commits_of_a_farm_save_work_in_turns_within_their_budget(void **stat
     assert_in_range((store_durable(store) - before) * 8192, 4000000, 4700000);
     struct work_days *after_crash = work_days_new(&fixture->node.env, store);
     for (uint32_t i = 1; i <= ADDRESSES; i++)
-        assert_true(read_shares(after_crash, i, 20000, "a") > COMMITS / 2.0);
+        assert_true(read_shares(after_crash, i, 20000, "a") > (double)COMMITS / 2);
     work_days_free(after_crash);
     work_days_free(days);
 }
