@@ -1,6 +1,7 @@
 """The program behind tests/run: chooses steps, installs what they need, and runs them."""
 
 import argparse
+import contextlib
 import os
 import pathlib
 import resource
@@ -18,13 +19,16 @@ from steps import ALL, DEFAULT, FULL, LOGS, QUICK, ROOT, STEPS, TIERS, VARIABLES
 # and a patient step also waits for all others.
 SECONDS_MAX = 3600
 SECONDS_MAX_OF_ALL = 8 * 3600
+CLEAN_UP_SECONDS = 20
 
 
 def end_group(process: subprocess.Popen[bytes]) -> None:
-    try:
+    # Ninja and tests/e2e/run have children in other groups, which only they can end.
+    with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
+        os.killpg(process.pid, signal.SIGTERM)
+        process.wait(CLEAN_UP_SECONDS)
+    with contextlib.suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGKILL)
-    except ProcessLookupError:
-        pass
     process.wait()
 
 
@@ -211,6 +215,8 @@ def main() -> int:
                 print(f"{step.name:<14}{tier}")
         return 0
     steps = choose(arguments)
+    # Ctrl-C also reaches the installer, which ends as soon as that is safe.
+    signal.signal(signal.SIGINT, lambda *_: None)
     # Only here can sudo ask for a password: steps run in the background, without the terminal.
     if any(subprocess.call(command, cwd=ROOT) != 0 for command in installations(steps)):
         print("No test has run, because the installation failed.\n0 passed, 1 failed")

@@ -5,13 +5,14 @@ import contextlib
 import io
 import pathlib
 import shutil
+import subprocess
 import sys
 import tempfile
 import unittest
 
 sys.dont_write_bytecode = True
 
-from run_steps import Run, choose, installations, read_arguments
+from run_steps import Run, choose, end_group, installations, read_arguments
 from step_results import count_again, count_ctest
 from steps import STEPS, Step
 
@@ -42,6 +43,17 @@ class Tiers(unittest.TestCase):
                 self.assertNotIn(step.name, done)
                 done.add(step.name)
         self.assertEqual(len(done), len(STEPS))
+
+
+class Ends(unittest.TestCase):
+    def test_interrupted_command_cleans_up(self) -> None:
+        script = "trap 'echo cleaned; exit' TERM; echo ready; while :; do sleep 1; done"
+        with subprocess.Popen(["sh", "-c", script], stdout=subprocess.PIPE,
+                              stderr=subprocess.DEVNULL, process_group=0) as process:
+            assert process.stdout is not None
+            process.stdout.readline()
+            end_group(process)
+            self.assertEqual(process.stdout.read(), b"cleaned\n")
 
 
 class Counts(unittest.TestCase):
