@@ -8,8 +8,9 @@ from typing import NamedTuple
 
 from tree import git_paths
 
-# The first of these that exists has the commits that were checked before.
-UPSTREAMS = ["@{upstream}", "origin/HEAD", "main"]
+# The first of these that exists has the commits that were checked before. The main branch of the
+# remote comes first, because pushing a topic branch does not check it.
+UPSTREAMS = ["origin/main", "origin/HEAD", "@{upstream}", "main"]
 RECENT_COMMITS = 30
 
 
@@ -38,6 +39,8 @@ SAMPLES = [
     ("commit a && commit 'b c'", Changes([], ["b c", "a"])),
     ("git switch -c topic && commit d", Changes(["d"], ["b c", "a"])),
     ("git branch pushed && git branch -u pushed && commit e", Changes(["e"], ["d", "b c", "a"])),
+    ("git update-ref refs/remotes/origin/main main", Changes(["d", "e"], ["b c", "a"])),
+    ("git switch --detach && git branch -D main", Changes(["d", "e"], ["b c", "a"])),
     ("echo >>a && rm d && touch f", Changes(["a", "e", "f"], ["b c"])),
 ]
 # A hook of git sets variables that would lead these commands to the real repository.
