@@ -11,7 +11,7 @@ import { WAIT_S, check, checkEqual, checkReached, part, script, within } from '.
 import { Scene } from './lib/devchain_scene.mjs';
 import { httpAnswer } from './lib/http.mjs';
 import { MockPool } from './lib/mock_pool.mjs';
-import { Process, folder, freePort } from './lib/processes.mjs';
+import { Process, findProgram, folder, freePort } from './lib/processes.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
 import { StratumConnection, timeToFirstJob } from './lib/stratum.mjs';
 
@@ -173,7 +173,7 @@ listen page
     stats uri /
 ${listeners.join('\n')}
 `);
-        this.process = new Process('haproxy', '/usr/sbin/haproxy', ['-db', '-f', path]);
+        this.process = new Process('haproxy', findProgram('haproxy'), ['-db', '-f', path]);
     }
 
     // The node's status behind each listener, and the last answer to the health check.

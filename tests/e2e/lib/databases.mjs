@@ -1,12 +1,20 @@
 // Instances of Debian's PostgreSQL and Redis that belong to one script. They listen only on Unix
 // sockets, and use no file of a system service.
-import { chownSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { chownSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { WAIT_S, waitFor } from './checks.mjs';
-import { Process, runCommand } from './processes.mjs';
+import { Process, findProgram, runCommand } from './processes.mjs';
 
 const RELEASES = '/usr/lib/postgresql';
 const NOBODY = 65534;
+
+// Debian keeps the server's programs out of PATH.
+function postgresFolder() {
+    const initdb = findProgram('initdb');
+    if (initdb !== undefined)
+        return dirname(realpathSync(initdb));
+    return join(RELEASES, String(Math.max(...readdirSync(RELEASES).map(Number))), 'bin');
+}
 
 // The script's own folder can be closed to other users, and too long for the path of a socket.
 function socketFolder() {
@@ -27,7 +35,7 @@ export class Postgres {
         const server = new Postgres();
         const home = socketFolder();
         const data = join(home, 'data');
-        const bin = join(RELEASES, String(Math.max(...readdirSync(RELEASES).map(Number))), 'bin');
+        const bin = postgresFolder();
         // PostgreSQL refuses to run as root.
         const isRoot = process.getuid() === 0;
         if (isRoot)

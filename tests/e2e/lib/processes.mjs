@@ -43,7 +43,8 @@ export function sanitizerReports() {
 
 // The path of a program in PATH; undefined if it is not installed.
 export function findProgram(name) {
-    return process.env.PATH.split(':').map((place) => resolve(place, name)).find(existsSync);
+    const places = [...process.env.PATH.split(':'), '/usr/sbin']; // as install-packages searches
+    return places.map((place) => resolve(place, name)).find(existsSync);
 }
 
 // The text as one word of a shell command.

@@ -1,7 +1,7 @@
 // The dashboard as people reach it: behind a real nginx with its usual settings, below a path, and
 // from the addresses of Tailscale. Runs in a network of its own, which has those addresses.
 import { execFileSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -10,11 +10,11 @@ import { makeCertificate } from '../lib/certificate.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor, within } from '../lib/checks.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
 import { enterOwnNetwork } from '../lib/netns.mjs';
-import { BIN, Process, folder } from '../lib/processes.mjs';
+import { BIN, Process, findProgram, folder } from '../lib/processes.mjs';
 import { ask } from '../lib/raw_http.mjs';
 import { shoal } from '../lib/shoal.mjs';
 
-const NGINX = '/usr/sbin/nginx';
+const NGINX = findProgram('nginx');
 const SHOAL = join(BIN, 'shoal');
 const [NODE_PORT, SETUP_PORT, FOREIGN_PORT, TUNNEL_PORT] = [8080, 8081, 8090, 9090];
 const ACCOUNT = { name: 'ada', password: 'a long enough password' };
@@ -184,7 +184,7 @@ async function judgeTailscale() {
     }
 }
 
-const problem = existsSync(NGINX) ? await enterOwnNetwork(import.meta.url)
+const problem = NGINX !== undefined ? await enterOwnNetwork(import.meta.url)
     : 'needs node/packaging/install-packages proxy';
 await script('proxies', async () => {
     if (problem !== '') {
