@@ -27,7 +27,8 @@ def sources(suite: str) -> tuple[str, str]:
 
     def entry(label: str, suites: str) -> str:
         mirrors = output("apt-get", "indextargets", "--format", "$(REPO_URI)", f"Label: {label}")
-        uri = [*mirrors.split(), f"http://deb.debian.org/{label.lower()}/"][0]
+        uris = [line for line in mirrors.splitlines() if not line.startswith("cdrom:")]
+        uri = [*uris, f"http://deb.debian.org/{label.lower()}/"][0]
         return (f"Types: deb\nURIs: {uri}\nSuites: {suites}\nComponents: main\n"
                 "Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg\n")
 
