@@ -103,25 +103,39 @@ static void apply_faults(struct search_node *node, struct mint *mint)
     }
 }
 
-static void find_share(struct search_node *node)
+static bool renew(struct search_node *node, struct mint **mint)
+{
+    mint_release(*mint);
+    *mint = miner_mint(node->full);
+    if (*mint != NULL)
+        apply_faults(node, *mint);
+    return *mint != NULL;
+}
+
+// Keeps the mint for the next grain: a new one sorts all uncredited grains, as only a link needs.
+static void find_share(struct search_node *node, struct mint **mint)
 {
     struct search *search = node->search;
-    struct mint *mint = miner_mint(node->full);
     struct share share;
     struct made_share made;
-    if (mint == NULL)
+    bool is_reused = *mint != NULL;
+    if (!is_reused && !renew(node, mint))
         return;
-    double weight = work_of(&mint->grain_target);
-    bool is_link = random_unit(&search->random) < weight / work_of(&mint->link_target);
-    apply_faults(node, mint);
-    faulty_fill(search, mint, 0, &share);
-    miner_solve(mint, is_link ? MAKER_LINK : MAKER_GRAIN, &share, &made);
+    double weight = work_of(&(*mint)->grain_target);
+    bool is_link = random_unit(&search->random) < weight / work_of(&(*mint)->link_target);
+    if (is_link && is_reused && !renew(node, mint))
+        return;
+    faulty_fill(search, *mint, 0, &share);
+    miner_solve(*mint, is_link ? MAKER_LINK : MAKER_GRAIN, &share, &made);
     if (!is_link)
         made_share_clear(&made);
     search->faulty_work += weight;
     faulty_add(node, &made, false);
     made_share_clear(&made);
-    mint_release(mint);
+    if (is_link) {
+        mint_release(*mint);
+        *mint = NULL;
+    }
 }
 
 static double hashrate_of(const struct search_node *node)
@@ -157,10 +171,12 @@ void faulty_mine_each_second(struct search *search)
         double mined = full_node_is_synced(node->full) ? hashes * search->plan.faulty_mining : 0;
         search->savings += hashes - mined;
         node->until_share -= mined / next_grain_work(node->full->chain);
+        struct mint *mint = NULL;
         while (node->until_share < 0) {
-            find_share(node);
+            find_share(node, &mint);
             node->until_share -= log(1 - random_unit(&search->random));
         }
+        mint_release(mint);
     }
 }
 
