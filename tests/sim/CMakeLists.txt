@@ -23,3 +23,5 @@ foreach(function scalarmult scalarmult_base sign_seed_keypair sign_detached sign
     stream_chacha20_ietf_xor_ic)
   target_link_options(crypto_model INTERFACE "LINKER:--wrap=crypto_${function}")
 endforeach()
+# GNU ld reads each library once, and may reach this one before the callers of the stand-ins.
+target_link_options(crypto_model INTERFACE "LINKER:--undefined=crypto_model_use")
