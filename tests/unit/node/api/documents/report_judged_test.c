@@ -120,8 +120,10 @@ static void fault_of_a_miner_is_a_warning_with_a_harmless_name(void **state)
 {
     struct node_fixture *fixture = *state;
     struct self_check_result *check = &fixture->node.mining.coins[COIN_OWN].self_check;
+    // The text reverses its direction on purpose. NOLINTBEGIN(misc-misleading-bidirectional)
     *check = (struct self_check_result){
         .state = SELF_CHECK_REFUSED, .reason = "time-too-old", .user = "bc1q.s19\n\xe2\x80\xae"};
+    // NOLINTEND(misc-misleading-bidirectional)
     assert_problem_has(fixture, "level", "warning");
     assert_problem_has(fixture, "text", "The worker is \"s19??\".");
     assert_shown(fixture, "checked a block of a miner");

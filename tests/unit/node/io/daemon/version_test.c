@@ -135,6 +135,7 @@ static void warnings_are_passed_on_without_the_advice_to_ignore_the_expiry(void 
     snprintf(text, sizeof(text), "It is old. %0144d expire=0", 0); // cut inside the option
     assert_non_null(strstr(warn(&harness, text).warning.text, "\"It is old.\""));
 
+    // The text reverses its direction on purpose. NOLINTNEXTLINE(misc-misleading-bidirectional)
     view = warn(&harness, "Disk\nspace \xe2\x80\xae is low!");
     assert_string_equal(view.warning.text, "");
     assert_non_null(strstr(view.notice.text, "reports \"Disk space ??? is low!\""));
