@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include "node/io/bundle.h"
 #include "node/io/net/lane.h"
 #include "node/base/memory.h"
@@ -218,7 +219,8 @@ void authorities_use_on_thread(void *easy)
         return;
     char path[PATH_MAX];
     bundle_choose(system, BUNDLED, path, sizeof(path));
-    curl_easy_setopt(easy, CURLOPT_CAINFO, path);
+    // A system may have only own certificates, and libcurl fails on a file that it cannot read.
+    curl_easy_setopt(easy, CURLOPT_CAINFO, access(path, R_OK) == 0 ? path : NULL);
 }
 
 static const char *find_unreadable(void)

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include <curl/curl.h>
 #include "node/io/net/tcp.h"
 #include "node/io/net/tls_stream.h"
 #include "tests/support/test_folder.h"
@@ -230,6 +231,16 @@ static void certificate_in_an_own_folder_is_accepted(void **state)
     assert_trusted_through(*state, "SSL_CERT_DIR", true);
 }
 
+static void system_needs_no_authorities(void **state)
+{
+    curl_version_info_data *library = curl_version_info(CURLVERSION_NOW);
+    const char *system = library->cainfo;
+    library->cainfo = "/missing/ca-certificates.crt";
+    assert_trusted_through(*state, "SSL_CERT_FILE", false);
+    assert_string_not_equal(curl_version_info(CURLVERSION_NOW)->cainfo, system);
+    library->cainfo = system;
+}
+
 static void unreadable_own_file_is_named(void **state)
 {
     struct stream_pair *pair = *state;
@@ -299,6 +310,7 @@ int main(void)
         TEST(unknown_certificate_is_refused),
         TEST(certificate_in_the_own_file_is_accepted),
         TEST(certificate_in_an_own_folder_is_accepted),
+        TEST(system_needs_no_authorities),
         TEST(unreadable_own_file_is_named),
         TEST(closed_port_is_reported),
         TEST(stream_can_be_closed_while_connecting),
