@@ -54,6 +54,13 @@ static void stop_loop(void *context, struct now now)
 
 void test_loop_run_for(struct net_loop *loop, int64_t ms)
 {
+    // From libuv 1.45 on, a timer that is due would stop the loop before it has read any socket.
+    if (ms == 0) {
+        loop->is_running = true;
+        uv_run(&loop->uv, UV_RUN_NOWAIT);
+        loop->is_running = false;
+        return;
+    }
     struct net_timer *end = timer_after(loop, stop_loop, ms);
     net_loop_run(loop);
     net_timer_free(end);
