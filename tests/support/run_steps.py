@@ -43,6 +43,7 @@ class Run:
         self.processes: set[subprocess.Popen[bytes]] = set()
         self.is_ending = False
         self.cpu_seconds: dict[str, float] = {}  # by step
+        self.count_cpu("installation")
 
     def run(self) -> tuple[int, int]:
         """Returns the numbers of passed and failed tests."""
