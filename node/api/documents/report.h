@@ -52,6 +52,7 @@ struct report_call {
     int status;                                  // 200, unless the document could not be made
     const char *parameter;                       // the invalid parameter, or NULL
     struct error detail;                         // a sentence, unless status is 200
+    size_t notes_count;                          // of a CSV file, which may have no place for them
 };
 
 typedef void report_csv_writer(const struct report_sources *sources, struct report_call *call,

@@ -19,6 +19,7 @@ struct cached_document {
     enum api_role role;   // API_PUBLIC if the document is the same for all
     uint8_t question[16]; // a hash of the parameters' values
     struct http_body *body;
+    size_t notes_count;
     struct mono_time good_until;
 };
 
@@ -109,6 +110,7 @@ static MUST_USE enum found make(struct web_documents *documents, struct report_c
     if (found != FOUND_YES)
         return found;
     wanted->body = http_body_new(reply->text->data, reply->text->size);
+    wanted->notes_count = call->notes_count;
     buffer_reset(reply->text);
     wanted->good_until =
         mono_after(view_now(sources->view).mono, report_life_ms(sources, call->document));
@@ -138,6 +140,7 @@ static bool fill(struct web_documents *documents, struct report_call *call,
     if (document->write_csv != NULL)
         reply->content_type = "text/csv; charset=utf-8";
     reply->body = http_body_ref(cached->body);
+    reply->notes_count = cached->notes_count;
     if (call->role == API_PUBLIC)
         reply->good_ms = cached->good_until.ms - now.ms;
     return true;

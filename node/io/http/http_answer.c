@@ -69,9 +69,11 @@ static void add_policy(const struct http_server_options *options, struct MHD_Res
 static void add_fields(const struct http_connection *connection, const struct http_reply *reply,
                        struct MHD_Response *response)
 {
-    char seconds[24] = "";
+    char seconds[24] = "", notes[24] = "";
     if (reply->retry_after_s > 0)
         snprintf(seconds, sizeof(seconds), "%" PRId64, reply->retry_after_s);
+    if (reply->notes_count > 0)
+        snprintf(notes, sizeof(notes), "%zu", reply->notes_count);
     add(response, "content-type", reply->content_type);
     add(response, "cache-control", reply->cache_control);
     add(response, "etag", reply->has_etag ? reply->body->etag : NULL);
@@ -86,6 +88,7 @@ static void add_fields(const struct http_connection *connection, const struct ht
     add(response, "upgrade", reply->status == 426 ? "websocket" : NULL);
     add(response, "sec-websocket-version", reply->status == 426 ? "13" : NULL);
     add(response, "retry-after", seconds);
+    add(response, "shoal-notes", notes);
     // Strict-Transport-Security is left out: it applies to all ports of a host name (RFC
     // 6797, 8.3), and other services of this machine may have no TLS.
     add_policy(&connection->core->options, response);

@@ -41,6 +41,7 @@ struct http_reply {
     const char *attachment; // Content-Disposition
     const char *challenge;  // of a 401: WWW-Authenticate; default: "Bearer"
     int64_t retry_after_s;  // 0 for none
+    size_t notes_count;     // Shoal-Notes: gaps and notes of the file in the body; 0 for none
     // Lifetime in the cache: other clients without credentials get the same reply without a call of
     // the handler. 0: not cached
     int64_t good_ms;
