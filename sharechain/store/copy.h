@@ -4,6 +4,9 @@
 // were committed meanwhile. Applied in order to an empty store, they give the state of the last
 // commit before the last part. A copy cannot simply read one snapshot to its end, because commits
 // would have to wait for all of it (lmdb_view.h). Its reads are short instead.
+//
+// Puts from before the copy that are still not committed at its end, as on a full disk, follow from
+// memory. So a copy has all puts up to some number, at least that of its beginning, and no others.
 #ifndef SHOAL_SHARECHAIN_STORE_COPY_H
 #define SHOAL_SHARECHAIN_STORE_COPY_H
 
@@ -18,19 +21,24 @@ enum store_copy_part {
     STORE_COPY_FAILED, // the disk cannot be read
 };
 
-// The copy includes all puts so far, unless the store is held or its disk does not accept them.
+// The copy includes all puts so far, also if the store is held or its disk does not accept them.
 // Returns NULL if another copy is in progress or the store is in memory. If the store is closed
 // before the copy ends, no more parts can be read.
 struct store_copy *store_copy_begin(struct store *store);
 // Appends the next part, usually one or two megabytes. Any thread may call this, one at a time.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out);
+// The records with a wrong checksum that the parts so far have left out.
+uint64_t store_copy_damaged(const struct store_copy *copy);
 void store_copy_end(struct store_copy *copy); // accepts NULL
 
 // Puts and removes the entries of a part. Returns false if it is damaged.
 bool store_copy_apply(struct store *store, const void *part, size_t size);
 
-// For lmdb.c: begins a copy whose first part waits for the put with this sequence number.
+// For lmdb.c: begins a copy whose first part waits for the put with this sequence number. `first`
+// and `last` are as in lmdb_view_begin_log.
 struct lmdb_view;
-struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence);
+struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
+                                      const struct store_entry *first,
+                                      const struct store_entry *last);
 
 #endif

@@ -8,7 +8,8 @@
 //   writer thread  decides when to commit (lmdb_writer.c). It alone changes the file: commits,
 //                  repair and compaction (lmdb_committer.c), through LMDB (lmdb_library.c).
 //   reader thread  fetches the ranges of late reads (lmdb_reader.c).
-//   a backup       reads ranges, and a log of the commits made meanwhile (lmdb_copy.c).
+//   a backup       reads ranges, a log of the commits made meanwhile, and the puts that the disk
+//                  has not accepted (lmdb_copy.c).
 //
 // They meet in the writer's list of puts, the reader's queue of requests, and the view of the last
 // commit (lmdb_view.c). All reads of the file go through lmdb_format.c, which checks each page, and
@@ -325,6 +326,7 @@ static void free_lmdb(struct store_lmdb *lmdb)
     bool hangs = (lmdb->writer != NULL && lmdb_writer_trouble(lmdb->writer) == ETIMEDOUT) ||
                  (lmdb->reader != NULL && lmdb_reader_state(lmdb->reader) == STORE_SILENT);
     unsigned wait_ms = hangs ? CLOSE_HANG_MS : CLOSE_THREAD_MS;
+    lmdb_view_close_log(lmdb_committer_view(lmdb->committer));
     bool has_read = lmdb_reader_stop(lmdb->reader, wait_ms);
     if (!lmdb_writer_stop(lmdb->writer, wait_ms) || !has_read)
         return;
@@ -344,12 +346,13 @@ static bool lmdb_close(struct store *store, struct error *error)
     return is_settled;
 }
 
-// A held or full store does not commit its waiting puts, so its copy does not wait for them.
+// A held or failing store does not commit its waiting puts, so its copy does not wait for them.
 static struct store_copy *lmdb_copy(struct store *store)
 {
-    bool can_commit = !store->is_held && store_health(store) != STORE_DISK_FULL;
+    const struct store_entry *last, *first = lmdb_writer_waiting(lmdb_of(store)->writer, &last);
+    bool can_commit = !store->is_held && store_health(store) == STORE_HEALTHY;
     return store_copy_of_view(lmdb_committer_view(lmdb_of(store)->committer),
-                              can_commit ? lmdb_flush(store) : 0);
+                              can_commit ? lmdb_flush(store) : 0, first, last);
 }
 
 static bool lmdb_hold(struct store *store, bool is_held)

@@ -16,7 +16,8 @@
 // those that follow in the same part.
 #define RANGE_BYTES 32768u
 #define PART_US     20000
-// The first parts are empty while the disk writes earlier puts, for half a minute at most.
+// The first parts are empty while the disk writes earlier puts, for half a minute at most. Those
+// puts then take no room in the log.
 #define WAITS_MAX 15
 
 struct store_copy {
@@ -26,6 +27,7 @@ struct store_copy {
     size_t log_used;
     uint64_t awaited;    // the newest put at the beginning
     unsigned waits_left; // parts that may still wait for its commit; 0 once reading has begun
+    uint64_t damaged;
 };
 
 struct store_copy *store_copy_begin(struct store *store)
@@ -33,9 +35,11 @@ struct store_copy *store_copy_begin(struct store *store)
     return store->kind->copy == NULL ? NULL : store->kind->copy(store);
 }
 
-struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence)
+struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
+                                      const struct store_entry *first,
+                                      const struct store_entry *last)
 {
-    if (!lmdb_view_begin_log(view, LOG_BYTES_MAX))
+    if (!lmdb_view_begin_log(view, LOG_BYTES_MAX, first, last))
         return NULL;
     struct store_copy *copy = memory_new(1, sizeof *copy);
     copy->view = view;
@@ -44,6 +48,11 @@ struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence)
     copy->range.bytes_max = RANGE_BYTES;
     buffer_init(&copy->log, SIZE_MAX);
     return copy;
+}
+
+uint64_t store_copy_damaged(const struct store_copy *copy)
+{
+    return copy->damaged;
 }
 
 void store_copy_end(struct store_copy *copy)
@@ -61,6 +70,7 @@ static bool add_entries(struct store_copy *copy, struct buffer *out)
     struct lmdb_item item = {.key_size = 0};
     buffer_init(&range->entries, SIZE_MAX);
     bool is_read = lmdb_view_read(copy->view, range);
+    copy->damaged += range->damaged;
     struct reader entries = reader_init(range->entries.data, range->entries.size);
     while (is_read && lmdb_range_next(&entries, &item)) {
         if (!store_is_schema_record(range->table, item.key, item.key_size))
@@ -102,7 +112,8 @@ static void add_logged(struct store_copy *copy, struct buffer *out)
 }
 
 // The log is taken after the reads, so it has every commit that they may have seen. The copy is
-// complete when all tables are read and a log that was taken after that is used up.
+// complete when all tables are read and a log that was taken after that, with the last waiting put,
+// is used up. Waiting puts come after the tables, whose older values would overwrite them.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out)
 {
     if (copy->waits_left > 0 && !lmdb_view_restart_log(copy->view, copy->awaited) &&
@@ -116,17 +127,21 @@ enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out
         if (thread_clock_us() >= until_us)
             break;
     }
-    bool is_latest = copy->log_used == copy->log.size;
-    if (is_latest) {
+    bool has_tables = copy->range.table == STORE_TABLES_COUNT;
+    enum lmdb_log log = LMDB_LOG_MORE;
+    if (copy->log_used == copy->log.size) {
         buffer_reset(&copy->log);
         copy->log_used = 0;
-        if (!lmdb_view_take_log(copy->view, &copy->log))
-            return STORE_COPY_SLOW;
+        log = lmdb_view_take_log(copy->view, has_tables ? PART_BYTES : 0, &copy->log);
     }
+    if (log == LMDB_LOG_OVERFLOWED)
+        return STORE_COPY_SLOW;
+    if (log == LMDB_LOG_CLOSED)
+        return STORE_COPY_FAILED;
     if (copy->log.size > 0)
         add_logged(copy, out);
-    bool has_all = copy->range.table == STORE_TABLES_COUNT && copy->log_used == copy->log.size;
-    return is_latest && has_all ? STORE_COPY_LAST : STORE_COPY_MORE;
+    bool has_all = has_tables && log == LMDB_LOG_ALL && copy->log_used == copy->log.size;
+    return has_all ? STORE_COPY_LAST : STORE_COPY_MORE;
 }
 
 // A part comes from a backup, so it may be damaged. No copy contains the schema or the seal, which

@@ -40,6 +40,11 @@ struct lmdb_view {
     pthread_mutex_t log_mutex; // protects the rest
     enum log_state log_state;
     struct buffer log;
+    uint64_t committed; // the sequence number of the last published put
+    // The waiting puts that the copy still needs; waiting_next is NULL after the last one.
+    const struct store_entry *waiting_next;
+    uint64_t waiting_until; // the sequence number of the last one; 0: there are none
+    bool is_log_closed;
     bool is_closed;
 };
 
@@ -100,10 +105,21 @@ static void lock_in_turn(struct lmdb_view *view)
     pthread_mutex_unlock(&view->turn_mutex);
 }
 
+// The event loop may be setting `next` of the last waiting put, so that one is not read.
+static const struct store_entry *waiting_after(const struct lmdb_view *view,
+                                               const struct store_entry *entry)
+{
+    return entry->sequence < view->waiting_until ? entry->next : NULL;
+}
+
+// The waiting puts continue behind this commit, even if the copy was further: in the copy, the
+// commit overwrites the newer values that it had from them.
 static void log_entries(struct lmdb_view *view, const struct store_entry *first,
                         const struct store_entry *last)
 {
     pthread_mutex_lock(&view->log_mutex);
+    view->committed = last->sequence;
+    view->waiting_next = waiting_after(view, last);
     for (const struct store_entry *entry = first; view->log_state == LOG_COMPLETE;
          entry = entry->next) {
         const struct lmdb_item item = lmdb_item_of(entry);
@@ -192,8 +208,10 @@ static bool read_record(void *context, struct lmdb_item *item)
     if (!read->snapshot->pages.must_not_wait)
         read->view->progress_us = thread_clock_us();
     enum lmdb_record record = lmdb_checksum_check(range->table, read->snapshot->is_sealed, item);
-    if (record == LMDB_RECORD_DAMAGED)
+    if (record == LMDB_RECORD_DAMAGED) {
         read->view->has_damaged_record = true;
+        range->damaged++;
+    }
     if (record == LMDB_RECORD_DAMAGED || record == LMDB_RECORD_SEAL)
         return true;
     write_item(item, &range->entries);
@@ -212,6 +230,7 @@ static int read_range(struct lmdb_view *view, const struct published *published,
                                    .visitor = read_record,
                                    .context = &read};
     range->has_more = false;
+    range->damaged = 0;
     range->sequence = published->sequence;
     return lmdb_tree_walk(&published->snapshot, &walk);
 }
@@ -255,13 +274,19 @@ bool lmdb_view_take_damaged_record(struct lmdb_view *view)
     return atomic_exchange(&view->has_damaged_record, false);
 }
 
-bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max)
+bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max, const struct store_entry *first,
+                         const struct store_entry *last)
 {
     pthread_mutex_lock(&view->log_mutex);
     bool is_free = view->log_state == LOG_NONE;
     if (is_free) {
         buffer_init(&view->log, size_max);
         view->log_state = LOG_COMPLETE;
+        view->waiting_until = first == NULL ? 0 : last->sequence;
+        // The writer thread publishes a commit before it counts its puts as done.
+        while (first != NULL && first->sequence <= view->committed)
+            first = waiting_after(view, first);
+        view->waiting_next = first;
     }
     pthread_mutex_unlock(&view->log_mutex);
     return is_free;
@@ -283,14 +308,36 @@ bool lmdb_view_restart_log(struct lmdb_view *view, uint64_t sequence)
     return is_committed;
 }
 
-bool lmdb_view_take_log(struct lmdb_view *view, struct buffer *out)
+static enum lmdb_log take_log(struct lmdb_view *view, size_t fill_size, struct buffer *out)
 {
-    pthread_mutex_lock(&view->log_mutex);
-    bool is_complete = view->log_state == LOG_COMPLETE;
+    if (view->is_log_closed)
+        return LMDB_LOG_CLOSED;
+    if (view->log_state != LOG_COMPLETE)
+        return LMDB_LOG_OVERFLOWED;
     write_bytes(out, view->log.data, view->log.size);
     buffer_clear(&view->log);
+    while (view->waiting_next != NULL && out->size < fill_size) {
+        const struct store_entry *entry = view->waiting_next;
+        const struct lmdb_item item = lmdb_item_of(entry);
+        lmdb_change_encode(entry->table, entry->is_removal, &item, out);
+        view->waiting_next = waiting_after(view, entry);
+    }
+    return view->waiting_next == NULL ? LMDB_LOG_ALL : LMDB_LOG_MORE;
+}
+
+enum lmdb_log lmdb_view_take_log(struct lmdb_view *view, size_t fill_size, struct buffer *out)
+{
+    pthread_mutex_lock(&view->log_mutex);
+    enum lmdb_log log = take_log(view, fill_size, out);
     pthread_mutex_unlock(&view->log_mutex);
-    return is_complete;
+    return log;
+}
+
+void lmdb_view_close_log(struct lmdb_view *view)
+{
+    pthread_mutex_lock(&view->log_mutex);
+    view->is_log_closed = true;
+    pthread_mutex_unlock(&view->log_mutex);
 }
 
 void lmdb_view_end_log(struct lmdb_view *view)

@@ -35,6 +35,7 @@ struct lmdb_range {
     struct buffer entries; // for lmdb_range_next
     bool has_more;         // a maximum was reached, so further entries may follow
     uint64_t sequence;     // the entries include all puts up to this one
+    size_t damaged;        // entries that were left out for a wrong checksum
 };
 
 // Appends the entries of the range, all from the same commit, and leaves out those with a wrong
@@ -57,13 +58,27 @@ bool lmdb_view_take_damaged_record(struct lmdb_view *view);
 // While a copy of the store is made (copy.h), a log collects the puts of all commits, because the
 // copy does not return to keys that it has read. Only lmdb_view_restart_log waits for the disk.
 //
-// Begins an empty log. Returns false if there is one already.
-bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max);
+// Begins an empty log. Returns false if there is one already. The entries from first to last are
+// the *waiting* puts, which may not be on disk yet; first is NULL for none. They can have hundreds
+// of megabytes, so each is only borrowed, until its commit is published or lmdb_view_close_log.
+bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max, const struct store_entry *first,
+                         const struct store_entry *last);
 // Waits up to two seconds for the commit of the put with this sequence number, and returns whether
 // it has come. Then empties the log, whose puts all later reads find in the file.
 bool lmdb_view_restart_log(struct lmdb_view *view, uint64_t sequence);
-// Moves the log to the end of out. Returns false if it has exceeded size_max and lacks puts.
-bool lmdb_view_take_log(struct lmdb_view *view, struct buffer *out);
+
+enum lmdb_log {
+    LMDB_LOG_ALL,        // no waiting put is left
+    LMDB_LOG_MORE,       // waiting puts follow
+    LMDB_LOG_OVERFLOWED, // it has exceeded size_max, and lacks puts
+    LMDB_LOG_CLOSED,     // see lmdb_view_close_log
+};
+
+// Moves the log to the end of out, and adds the next waiting puts while out has less than
+// fill_size.
+enum lmdb_log lmdb_view_take_log(struct lmdb_view *view, size_t fill_size, struct buffer *out);
+// Returns the waiting puts to a store that closes, and is about to free them.
+void lmdb_view_close_log(struct lmdb_view *view);
 void lmdb_view_end_log(struct lmdb_view *view);
 // Writes an entry of the log or of a copy: u8 table, u8 is_removal, an entry for lmdb_range_next.
 void lmdb_change_encode(enum store_table table, bool is_removal, const struct lmdb_item *item,

@@ -254,6 +254,16 @@ struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer)
     return entry;
 }
 
+const struct store_entry *lmdb_writer_waiting(struct lmdb_writer *writer,
+                                              const struct store_entry **last)
+{
+    pthread_mutex_lock(&writer->thread.mutex);
+    const struct store_entry *first = writer->waiting;
+    *last = writer->newest;
+    pthread_mutex_unlock(&writer->thread.mutex);
+    return first;
+}
+
 uint64_t lmdb_writer_flush(struct lmdb_writer *writer)
 {
     pthread_mutex_lock(&writer->thread.mutex);

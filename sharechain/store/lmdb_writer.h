@@ -38,6 +38,10 @@ bool lmdb_writer_stop(struct lmdb_writer *writer, unsigned timeout_ms);
 uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry);
 // Returns the oldest entry that is on disk, for the caller to free; NULL if there is none.
 struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer);
+// Returns the oldest entry that is not on disk, or NULL, and sets the newest one. They are linked
+// by next, and each stays valid until lmdb_writer_take_done returns it.
+const struct store_entry *lmdb_writer_waiting(struct lmdb_writer *writer,
+                                              const struct store_entry **last);
 
 // Wakes the thread for a chore. By itself it looks for one only after a commit.
 void lmdb_writer_look_for_chores(struct lmdb_writer *writer);

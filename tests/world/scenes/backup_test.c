@@ -86,6 +86,24 @@ WORLD_TEST(restored_node_has_keys_accounts_shares_blocks_and_configuration)
     rig_submit(rig_start(restored, "ben"), SHARE_LINK);
 }
 
+WORLD_TEST(backup_has_the_links_blocks_and_books_that_wait_for_a_full_disk)
+{
+    struct scene scene = scene_begin(world);
+    const char *saved = path_of(world, "saved"), *ana = owner_address(world, "devchain", "ana");
+    struct shoal *moved = scene_add_node(&scene, "moved");
+    shoal_fill_disk(scene.node, true);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    const char *link = rig_submit(scene.rig, SHARE_LINK);
+    shoal_run(scene.node, "backup %s", saved);
+    shoal_stop(scene.node);
+    shoal_run(moved, "restore %s", saved);
+    shoal_start(moved);
+    assert_has_share(moved, link);
+    assert_int_equal(count_at(shoal_ask(moved, "blocks"), "blocks"), 1);
+    struct json_value page = client_read(client_new(moved, "visitor"), "workers/%s?name=rig", ana);
+    assert_int_equal(integer_at(page, "worker.shares.accepted"), 2);
+}
+
 WORLD_TEST(backup_overwrites_nothing_and_leaves_nothing_when_it_fails)
 {
     struct scene scene = scene_begin(world);

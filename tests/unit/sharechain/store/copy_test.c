@@ -151,6 +151,19 @@ static void copy_has_the_puts_that_waited_for_their_commit(void **state)
     store_close(copy);
 }
 
+static void copy_has_the_puts_and_removals_that_the_disk_does_not_take(void **state)
+{
+    struct test *test = *state;
+    struct store *copy = store_memory_new();
+    change(test, PUTS_BEFORE);
+    store_hold(test->store, true);
+    change(test, PUTS_BEFORE);
+    copy_meanwhile(test, copy, 0);
+    assert_true(store_pending_bytes(test->store) > 3u << 20); // several parts
+    assert_same_content(copy, test->model);
+    store_close(copy);
+}
+
 static void one_copy_at_a_time(void **state)
 {
     struct test *test = *state;
@@ -224,6 +237,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(copy_is_the_state_of_its_end, set_up, tear_down),
         cmocka_unit_test_setup_teardown(copy_has_the_puts_that_waited_for_their_commit, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(copy_has_the_puts_and_removals_that_the_disk_does_not_take,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(one_copy_at_a_time, set_up, tear_down),
         cmocka_unit_test_setup_teardown(damaged_part_is_refused, set_up, tear_down),
         cmocka_unit_test_setup_teardown(file_that_is_cut_short_is_not_intact, set_up, tear_down),

@@ -145,7 +145,8 @@ static bool close_during_read_of_a_copy(struct sample *sample)
     pthread_t thread;
     struct lmdb_committer *committer = open_committer(sample, 0);
     fake_system()->hangs_in_read = true;
-    pthread_create(&thread, NULL, read_part, store_copy_of_view(lmdb_committer_view(committer), 0));
+    pthread_create(&thread, NULL, read_part,
+                   store_copy_of_view(lmdb_committer_view(committer), 0, NULL, NULL));
     sem_wait(&fake_system()->hanging);
     *fake_system_is_impatient() = true;
     lmdb_committer_close(committer);
@@ -445,6 +446,64 @@ static void copy_fails_if_a_read_does_or_the_store_is_closed(void **state)
     sample_open(sample); // its file gets the same descriptor
     assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_FAILED);
     store_copy_end(copy);
+}
+
+static void copy_fails_if_its_waiting_puts_end_with_the_store(void **state)
+{
+    struct sample *sample = *state;
+    static const uint8_t value[1 << 20];
+    struct buffer part;
+    sample_open(sample);
+    store_hold(sample->store, true);
+    for (uint8_t key = 1; key <= 3; key++)
+        store_put(sample->store, STORE_META, &key, 1, value, sizeof value);
+    struct store_copy *copy = store_copy_begin(sample->store);
+    buffer_init(&part, SIZE_MAX);
+    while (part.size < sizeof value)
+        assert_int_equal(store_copy_next(copy, &part), STORE_COPY_MORE);
+    sample_close(sample);
+    assert_int_equal(store_copy_next(copy, &part), STORE_COPY_FAILED);
+    store_copy_end(copy);
+    buffer_clear(&part);
+}
+
+static void take_all(struct lmdb_view *view, struct store *target)
+{
+    struct buffer part;
+    buffer_init(&part, SIZE_MAX);
+    assert_int_equal(lmdb_view_take_log(view, SIZE_MAX, &part), LMDB_LOG_ALL);
+    assert_true(store_copy_apply(target, part.data, part.size));
+    buffer_clear(&part);
+}
+
+// Each put is freed as soon as the store may do that.
+static void commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    struct lmdb_view *view = lmdb_committer_view(committer);
+    struct store *target = store_memory_new();
+    struct store_entry *puts[4] = {NULL};
+    struct buffer value;
+    for (uint8_t i = 3; i-- > 0;) {
+        puts[i] = store_entry_new(STORE_META, "k", 1, &i, 1);
+        puts[i]->sequence = i + 1u;
+        puts[i]->next = puts[i + 1];
+    }
+    assert_int_equal(lmdb_committer_commit(committer, puts[0], puts[0]), 0);
+    assert_true(lmdb_view_begin_log(view, SIZE_MAX, puts[0], puts[2]));
+    free(puts[0]);
+    take_all(view, target);
+    assert_int_equal(lmdb_committer_commit(committer, puts[1], puts[1]), 0);
+    free(puts[1]);
+    take_all(view, target);
+    buffer_init(&value, SIZE_MAX);
+    assert_int_equal(store_get(target, STORE_META, "k", 1, &value), FOUND_YES);
+    assert_int_equal(value.data[0], 2);
+    buffer_clear(&value);
+    lmdb_view_end_log(view);
+    free(puts[2]);
+    store_close(target);
+    lmdb_committer_close(committer);
 }
 
 static void copy_that_misses_commits_between_two_parts_is_given_up(void **state)
@@ -845,6 +904,8 @@ int main(void)
         WITH_SAMPLE(lock_that_cannot_be_taken_is_named),
         WITH_SAMPLE(copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed),
         WITH_SAMPLE(copy_fails_if_a_read_does_or_the_store_is_closed),
+        WITH_SAMPLE(copy_fails_if_its_waiting_puts_end_with_the_store),
+        WITH_SAMPLE(commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy),
         WITH_SAMPLE(copy_that_misses_commits_between_two_parts_is_given_up),
         WITH_SAMPLE(directory_is_synced_once_for_each_file_that_gets_commits),
         WITH_SAMPLE(held_store_does_not_repair),
