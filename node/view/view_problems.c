@@ -33,6 +33,8 @@ static void find_disk(struct problem_search *search)
     problem_begin_sentence(&search->text, trouble.text);
     write_text(&search->advice,
                "Keep the node running until then: stopping it loses the unsaved data.");
+    if (store_health(search->view->core->store) == STORE_DISK_FULL)
+        write_text(&search->advice, " A backup to another disk includes that data.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_DISK, .is_error = true});
 }
 

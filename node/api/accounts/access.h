@@ -95,6 +95,9 @@ struct access_change {
     char what[ACCESS_WHAT_SIZE];
     struct access_book *book;              // the new accounts.json; NULL: it stays as it is
     char prepared[PRIVATE_FILE_PATH_SIZE]; // a file that awaits private_file_commit; "": none
+    // The change takes effect even if the disk refuses it; the node's log then has its line. Only
+    // for the way to a backup, which an owner needs most when the disk is full or failing.
+    bool may_stay_unsaved;
     // What else changes then.
     char ended[ACCESS_NAME_SIZE]; // account whose sessions end, except the caller's; "": none
     struct totp_begun *confirmed; // secret that is in effect now; NULL: none

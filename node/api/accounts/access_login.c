@@ -117,6 +117,7 @@ bool access_login_end(struct access *access, struct access_change *change,
     if (!is_right(access, login, change->now, &step))
         return refuse(access, login, change->now, &change->problem);
     lockout_right(access_logins(access, change->now), login->name, login->address);
+    change->may_stay_unsaved = access_account_find(access->book, login->name)->role == API_ADMIN;
     return (step < 0 || take_code(access, change, login->name, step)) &&
            access_change_plan(change, change->book, "session", "");
 }

@@ -90,6 +90,17 @@ static void run_saving(void *data, struct net_call *call)
     (void)access_change_save(saving->access, &saving->change, call);
 }
 
+// If the note fails too, it leaves a gap in the numbers of the audit log.
+static void accept_unsaved(struct access *access, struct access_change *change)
+{
+    const struct audit_entry entry = {change->who, change->action, change->what, "done"};
+    audit_note(access->audit, &entry, change->now);
+    log_event(access->env->log, LOG_WARN, "operate", "action allowed, but not saved on disk",
+              LOG_TEXT("action", change->action), LOG_TEXT("who", change->who->name),
+              LOG_TEXT("from", change->who->address));
+    change->problem = (struct api_problem){.status = 0};
+}
+
 static void on_saved(void *context, void *data)
 {
     struct access *access = context;
@@ -101,6 +112,8 @@ static void on_saved(void *context, void *data)
         task->change = saving->change; // with the book
         task->change.who = &task->who;
         free(saving);
+        if (task->change.problem.status != 0 && task->change.may_stay_unsaved)
+            accept_unsaved(access, &task->change);
     }
     if (task->change.problem.status == 0)
         access_change_apply(access, &task->change);

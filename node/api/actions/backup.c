@@ -1,4 +1,5 @@
 #include "node/api/actions/backup.h"
+#include <inttypes.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -65,6 +66,21 @@ static void free_part(void *files)
     free(part);
 }
 
+// New damage fails one backup, so that the owner keeps the earlier ones. It must not fail the next,
+// because a full or failing disk prevents its repair.
+static bool check_damage(struct node_operate *operate, const struct store_copy *copy,
+                         struct api_problem *problem)
+{
+    uint64_t known = operate->copy_damaged;
+    operate->copy_damaged = store_copy_damaged(copy);
+    return operate->copy_damaged <= known ||
+           api_problem_set(problem, 503, NULL,
+                           "The disk has damaged %" PRIu64 " of the store's records. Keep your "
+                           "earlier backups, and check the disk. Repeat the backup to save all "
+                           "other records.",
+                           operate->copy_damaged);
+}
+
 static bool check(struct access_task *task)
 {
     struct node_operate *operate = ((struct backup_task *)task)->operate;
@@ -81,6 +97,8 @@ static bool check(struct access_task *task)
     if (part->entries.failed || part->document.failed)
         return api_problem_set(problem, 503, NULL,
                                "The configuration or a record is too large for a backup.");
+    if (part->state == STORE_COPY_LAST && !check_damage(operate, part->copy, problem))
+        return false;
     struct buffer empty = task->document;
     task->document = part->document;
     part->document = empty;
@@ -90,6 +108,7 @@ static bool check(struct access_task *task)
         part->copy = NULL;
         part->archive = NULL;
     }
+    task->change.may_stay_unsaved = true;
     return !((struct backup_task *)task)->is_first ||
            access_change_plan(&task->change, NULL, "backup", "");
 }
@@ -110,6 +129,7 @@ static void write_files(const struct node_operate *operate, struct json_writer *
     config_write_setup(operate->config, &config);
     pool_write_text(operate->core->pool, &pool);
     json_write_u64(writer, "schema", STORE_SCHEMA);
+    json_write_bool(writer, "has_unsaved", true);
     write_secret_text(writer, "config", &config);
     write_secret_text(writer, "pool", &pool);
 }
@@ -156,11 +176,12 @@ static void run(struct node_operate *operate, const struct api_identity *who,
     task->task.caller = *caller;
     task->operate = operate;
     task->is_first = is_first;
-    // An upgrade keeps the latest records in memory, and then ends this process.
+    // An upgrade ends this process.
     bool is_upgrading = operate->upgrade->attempt != NULL;
     if (is_first && !is_upgrading &&
         (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
         store_copy_end(operate->copy);
+        swarm_save(operate->mining->swarm);
         books_save(operate->mining->books);
         operate->copy = store_copy_begin(operate->core->store);
         operate->copy_ticket = caller->ticket;

@@ -41,6 +41,7 @@ struct backup_source {
     struct buffer config, pool;
     struct buffer part; // of the store, for store_copy_apply
     bool is_last;       // part
+    bool omits_unsaved; // the node is of an earlier release
 };
 
 struct backup {
@@ -81,6 +82,22 @@ static bool read_text(struct json_value value, struct buffer *out)
     return true;
 }
 
+// The backup of an earlier release is whole only if its disk accepts writes.
+static bool check_disk_of_node(struct backup_source *source, struct error *error)
+{
+    struct error trouble;
+    struct json *json = node_client_get(source->client, "status", error);
+    if (json == NULL)
+        return false;
+    struct json_value problem = json_get(json_get(json_root(json), "store"), "problem");
+    bool has_trouble = json_to_text(problem, trouble.text, sizeof(trouble.text));
+    json_free(json);
+    return !has_trouble ||
+           error_set(error,
+                     "the running version cannot back up the records that wait in memory: %s",
+                     trouble.text);
+}
+
 static bool read_node(struct backup_source *source, const char *command, struct error *error)
 {
     uint64_t schema = STORE_SCHEMA;
@@ -93,6 +110,8 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         return false;
     struct json_value root = json_root(json);
     bool is_first = json_to_u64(json_get(root, "schema"), &schema);
+    if (is_first)
+        source->omits_unsaved = !json_exists(json_get(root, "has_unsaved"));
     buffer_reset(&source->part);
     bool is_good = json_to_bool(json_get(root, "is_last"), &source->is_last) &&
                    read_base64(json_get(root, "entries"), &source->part);
@@ -104,10 +123,11 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         fprintf(stderr, "shoal: warning: the running version saves the history of workers only "
                         "once an hour; for a current one, stop the node first\n");
     if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
-        error_set(error,
-                  "the running node has another version than this command: run \"shoal upgrade\" "
-                  "first, or restart the node");
-    return is_good && schema <= STORE_SCHEMA;
+        return error_set(
+            error, "the running node has another version than this command: run \"shoal upgrade\" "
+                   "first, or restart the node");
+    bool needs_check = source->omits_unsaved && (is_first || source->is_last);
+    return !needs_check || check_disk_of_node(source, error);
 }
 
 static bool read_pool(struct backup_source *source, const char *path, struct error *error)
@@ -131,6 +151,11 @@ static bool read_files(struct backup_source *source, struct error *error)
     enum store_copy_part state =
         source->copy == NULL ? STORE_COPY_FAILED : store_copy_next(source->copy, &source->part);
     source->is_last = state == STORE_COPY_LAST;
+    if (source->is_last && store_copy_damaged(source->copy) > 0) // a full disk prevents the repair
+        fprintf(stderr,
+                "shoal: warning: the disk has damaged %" PRIu64 " of the store's records, which "
+                "the backup lacks; check the disk\n",
+                store_copy_damaged(source->copy));
     if (source->is_last || state == STORE_COPY_MORE)
         return true;
     return error_set(error, "the store cannot be read: check the disk");

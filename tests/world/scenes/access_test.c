@@ -141,6 +141,33 @@ WORLD_TEST(second_factor_is_confirmed_asked_for_and_removed)
     assert_int_equal(client_sign_in(again, "ada", PASSWORD, NULL).status, 200);
 }
 
+// A directory in the place of a file makes its writes fail.
+static void block_file(struct shoal *node, const char *name)
+{
+    const char *path = world_text(shoal_world(node), "%s/%s", shoal_data(node), name);
+    (void)remove(path);
+    assert_int_equal(mkdir(path, 0700), 0);
+}
+
+WORLD_TEST(without_a_writable_disk_only_an_admin_signs_in_and_only_a_backup_is_done)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *again = client_new(scene.node, "again");
+    const char *secret = text_at(client_post(ada, "accounts/ada/totp", "{}").json, "secret");
+    client_post(ada, "accounts/ada/totp",
+                world_text(world, "{'code':'%s'}", code_in(world, secret, 0)));
+    shoal_run(scene.node, "account add tom --role operator <" PASSWORD);
+    block_file(scene.node, "audit.log");
+    block_file(scene.node, "accounts.json.new");
+    const char *code = code_in(world, secret, 1);
+    assert_int_equal(client_sign_in(again, "tom", PASSWORD, NULL).status, 503);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, code).status, 200);
+    assert_int_equal(client_get(again, "backup.tar").status, 200);
+    assert_int_equal(shoal_logged(scene.node, "allowed, but not saved"), 2);
+    assert_int_equal(client_post(again, "drain", NULL).status, 503);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, code).status, 401);
+}
+
 WORLD_TEST(account_is_added_changes_its_own_password_and_is_removed_with_its_session)
 {
     struct scene scene = scene_prepare(world);

@@ -1,5 +1,6 @@
 // What a running node hands to `shoal backup`.
 #include "node/api/actions/backup.h"
+#include <fcntl.h>
 #include <setjmp.h>
 #include <sodium.h>
 #include <stdarg.h>
@@ -8,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/config/config_table.h"
@@ -172,6 +174,35 @@ static void backup_ends_with_its_client(void **state)
     assert_false(is_refused(test, "backup/begin", 2));
 }
 
+static bool is_completed(struct test *test)
+{
+    bool is_good = !is_refused(test, "backup/begin", 1);
+    while (is_good && backup_has_more(&test->fixture.node.operate))
+        is_good = !is_refused(test, "backup/next", 1);
+    return is_good;
+}
+
+static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **state)
+{
+    static const char value[] = "a payment", words[] = "damaged 1 of";
+    struct test *test = *state;
+    struct store *store = test->fixture.node.store;
+    char path[TEST_PATH_SIZE];
+    store_put(store, STORE_BLOCKS, "k", 1, value, sizeof(value));
+    do
+        assert_true(store_settle(store, 60000));
+    while (!store_hold(store, true));
+    int file = open(test_folder_file(&test->chain, "store.mdb", path), O_RDWR | O_CLOEXEC);
+    size_t size = (size_t)lseek(file, 0, SEEK_END);
+    void *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    *(uint8_t *)memmem(bytes, size, value, sizeof(value)) ^= 1;
+    munmap(bytes, size);
+    close(file);
+    assert_false(is_completed(test));
+    assert_non_null(memmem(test->answer.data, test->answer.size, words, strlen(words)));
+    assert_true(is_completed(test));
+}
+
 // No valid configuration is that large: the texts here lack their ends.
 static void configuration_that_cannot_be_written_whole_fails_the_backup(void **state)
 {
@@ -190,6 +221,8 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(configuration_that_cannot_be_written_whole_fails_the_backup,
                                         set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            damaged_record_fails_one_backup_even_if_it_cannot_be_removed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(backup_ends_with_its_client, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
