@@ -148,9 +148,9 @@ const struct operate_action operate_undrain = {
 
 static bool check_upgrade(struct operation *operation)
 {
-    const char *reason = upgrade_refusal(operation->operate->upgrade);
-    return reason == NULL ||
-           api_problem_set(&operation->task.change.problem, 409, NULL, "%s", reason);
+    struct error reason;
+    return upgrade_can_begin(operation->operate->upgrade, &reason) ||
+           api_problem_set(&operation->task.change.problem, 409, NULL, "%s", reason.text);
 }
 
 struct upgrade_answer {

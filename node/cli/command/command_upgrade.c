@@ -8,6 +8,9 @@
 
 #define LOOK_MS   100
 #define TRIES_MAX 100 // without an answer, while the node changes
+// A node ends its attempt on a full disk within this many looks, unless it is of an earlier
+// release.
+#define FULL_LOOKS_MAX 10
 
 // Connects again for each request, because another process answers after the upgrade. The answer
 // stays valid until the next request.
@@ -19,10 +22,29 @@ static struct json *get(const struct command_line *line, const char *command,
     return *client == NULL ? NULL : node_client_get(*client, command, error);
 }
 
-static bool get_text(struct json_value upgrade, const char *name, char *text, size_t capacity)
+static bool get_text(struct json_value object, const char *name, char *text, size_t capacity)
 {
     text[0] = '\0';
-    return json_to_text(json_get(upgrade, name), text, capacity);
+    return json_to_text(json_get(object, name), text, capacity);
+}
+
+static bool has_disk_trouble(struct json_value status, struct error *trouble)
+{
+    return get_text(json_get(status, "store"), "problem", trouble->text, sizeof(trouble->text));
+}
+
+// An earlier release waits for space, and a package manager would wait with it. Returns
+// EXIT_FAILED, or -1 to wait on.
+static int watch_disk(struct json_value status, int *full_looks)
+{
+    struct error trouble;
+    bool is_full = json_text_equals(json_get(json_get(status, "store"), "health"), "disk_full");
+    *full_looks = is_full ? *full_looks + 1 : 0;
+    if (*full_looks < FULL_LOOKS_MAX || !has_disk_trouble(status, &trouble))
+        return -1;
+    return command_fail(
+        EXIT_FAILED, "not upgraded yet, the running version waits up to 30 minutes for space: %s",
+        trouble.text);
 }
 
 // EXIT_OK or EXIT_FAILED once there is a result, else -1.
@@ -51,7 +73,7 @@ static int print_result(struct json_value status)
 static int await_result(const struct command_line *line, struct node_client **client)
 {
     struct error error;
-    int result = -1;
+    int result = -1, full_looks = 0;
     for (int tries = 0; result < 0 && tries < TRIES_MAX; tries++) {
         poll(NULL, 0, LOOK_MS);
         struct json *json = get(line, "status", client, &error);
@@ -59,6 +81,8 @@ static int await_result(const struct command_line *line, struct node_client **cl
             continue;
         tries = 0;
         result = print_result(json_root(json));
+        if (result < 0)
+            result = watch_disk(json_root(json), &full_looks);
         json_free(json);
     }
     return result >= 0 ? result : command_fail(EXIT_FAILED, "%s", error.text);
@@ -72,6 +96,13 @@ int command_upgrade(struct command_line *line)
     struct json *json = get(line, "status", &client, &error);
     if (json == NULL)
         status = command_fail_unreached(line, error.text);
+    // Earlier releases do not refuse this themselves. It precedes EXIT_UNREACHED, after which an
+    // installer restarts the node, and the records in its memory are lost.
+    else if (has_disk_trouble(json_root(json), &error))
+        status = command_fail(EXIT_FAILED,
+                              "not upgraded, the running version continues: %s; afterwards run "
+                              "\"shoal upgrade\"",
+                              error.text);
     else if (!json_exists(json_get(json_root(json), "upgrade")))
         status = command_fail(EXIT_UNREACHED,
                               "the running version cannot be upgraded live: restart the node");

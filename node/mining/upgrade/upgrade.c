@@ -22,6 +22,7 @@
 #define ANSWERS_MS 1000    // of that time, for fall-back pools to answer the last shares
 #define SETTLE_MS  10000   // for a commit during the switch
 #define READY_MS   10000   // miners wait meanwhile
+#define TROUBLE_MS 90000   // a slow disk looks like a failing one until its commit ends
 
 static const char too_busy[] =
     "the node did not finish its pending work in time: try again when the machine or its disk has "
@@ -39,7 +40,8 @@ struct attempt {
     struct net_successor successor;
     uint64_t flushed; // the newest put when the store was first asked to hold
     enum step step;
-    struct mono_time until; // limit of the step
+    struct mono_time until;      // limit of the step
+    struct mono_time healthy_at; // when the store last had no trouble
 };
 
 // Ends the new process, and undoes all that any step may have changed in this one.
@@ -67,6 +69,13 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
     error_set(&upgrade->problem, "%s", reason);
     upgrade_close(upgrade);
     report_failure(upgrade);
+}
+
+static void fail_with_store(struct node_upgrade *upgrade)
+{
+    struct error trouble;
+    store_health_text(upgrade->mining->core->store, &trouble);
+    fail(upgrade, error_is_set(&trouble) ? trouble.text : too_busy);
 }
 
 // A program that ends before it can send messages, for example because of its configuration or a
@@ -211,11 +220,21 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     return is_sent;
 }
 
+// Miners must not wait for the retries on a full disk.
+static bool settle_unless_full(struct store *store)
+{
+    for (int ms = 0; ms < SETTLE_MS && store_health(store) != STORE_DISK_FULL; ms += LOOK_MS) {
+        if (store_settle(store, LOOK_MS))
+            return true;
+    }
+    return false;
+}
+
 // The writer thread may begin a step of a compaction or migration right after the last commit. The
 // store cannot be held during that step, so there is a second attempt.
 static bool settle_and_hold(struct store *store)
 {
-    return store_settle(store, SETTLE_MS) &&
+    return settle_unless_full(store) &&
            (store_hold(store, true) || (store_settle(store, SETTLE_MS) && store_hold(store, true)));
 }
 
@@ -232,7 +251,7 @@ static void switch_over(struct node_upgrade *upgrade)
     // The store is held before the last answers are sent to miners. Sending can close a connection,
     // which changes records, and the file must not change while the new process reads it.
     if (!settle_and_hold(core->store)) {
-        fail(upgrade, too_busy);
+        fail_with_store(upgrade);
         return;
     }
     stratum_release(upgrade->mining->miners.stratum, store_durable(core->store),
@@ -331,6 +350,14 @@ static void await_pending_work(struct attempt *attempt)
 static void on_timer(void *context, struct now now)
 {
     struct attempt *attempt = context;
+    enum store_health health = store_health(attempt->upgrade->mining->core->store);
+    if (health == STORE_HEALTHY)
+        attempt->healthy_at = now.mono;
+    if (health == STORE_DISK_FULL ||
+        mono_is_due(mono_after(attempt->healthy_at, TROUBLE_MS), now)) {
+        fail_with_store(attempt->upgrade);
+        return;
+    }
     if (mono_is_due(attempt->until, now)) {
         fail(attempt->upgrade, attempt->step == STEP_LOAD
                                    ? "the new program did not become ready in time"
@@ -350,18 +377,20 @@ static void on_timer(void *context, struct now now)
     }
 }
 
-const char *upgrade_refusal(const struct node_upgrade *upgrade)
+bool upgrade_can_begin(const struct node_upgrade *upgrade, struct error *error)
 {
     if (upgrade->attempt != NULL)
-        return "An upgrade is in progress.";
+        return error_set(error, "An upgrade is in progress.");
     if (upgrade->mining->core->is_stopping)
-        return "The node is stopping.";
+        return error_set(error, "The node is stopping.");
     if (upgrade->host.replaced == NULL)
-        return "This program cannot be replaced.";
+        return error_set(error, "This program cannot be replaced.");
     if (getpid() == 1)
-        return "The node is the first process of a container, which ends with it: start a "
-               "container of the new image instead.";
-    return NULL;
+        return error_set(error, "The node is the first process of a container, which ends with "
+                                "it: start a container of the new image instead.");
+    store_health_text(upgrade->mining->core->store, error);
+    return !error_is_set(error) ||
+           error_set(error, "An upgrade needs all records on disk, but %s.", error->text);
 }
 
 void upgrade_begin(struct node_upgrade *upgrade)
@@ -370,6 +399,7 @@ void upgrade_begin(struct node_upgrade *upgrade)
     struct attempt *attempt = memory_new(1, sizeof(*attempt));
     attempt->timer = net_timer_new(core->loop, on_timer, attempt);
     attempt->upgrade = upgrade;
+    attempt->healthy_at = net_loop_now(core->loop).mono;
     attempt->successor = (struct net_successor){.socket = -1, .errors = -1};
     upgrade->attempt = attempt;
     upgrade->state = UPGRADE_LOADING;

@@ -21,6 +21,8 @@
 // miners again, and reports the reason to the operator. It does not try again by itself.
 //
 //   step     fails if
+//   any      a commit finds the disk full, or commits fail or hang for 90 s. No attempt begins
+//            while the store reports such trouble
 //   HOLD     the disk does not finish the commits in 30 min, or the program cannot be started
 //   LOAD     the new process fails, ends, or needs more than 30 min
 //   PENDING  hashes or an operator's action take more than 10 s. Answers of fall-back pools are
@@ -83,9 +85,9 @@ struct node_upgrade {
     struct attempt *attempt;           // in progress, or NULL
 };
 
-// Returns a sentence that says why no attempt can begin now, or NULL.
-const char *upgrade_refusal(const struct node_upgrade *upgrade);
-// Begins an attempt, if upgrade_refusal allows it. A failure appears in `state` and `problem`;
+// False with a sentence that says why no attempt can begin now.
+bool upgrade_can_begin(const struct node_upgrade *upgrade, struct error *error);
+// Begins an attempt, if upgrade_can_begin allows it. A failure appears in `state` and `problem`;
 // after a success this process ends.
 void upgrade_begin(struct node_upgrade *upgrade);
 // Fails the attempt, if there is one, because the configuration has changed since the new process

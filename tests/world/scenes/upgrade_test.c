@@ -309,6 +309,50 @@ WORLD_TEST(hanging_disk_prevents_the_switch)
     assert_true(node_holds(scene.node, grain));
 }
 
+WORLD_TEST(full_disk_refuses_an_upgrade_with_the_cause)
+{
+    struct scene scene = scene_begin(world);
+    shoal_fill_disk(scene.node, true);
+    const char *link = rig_submit(scene.rig, SHARE_LINK);
+    assert_contains(text_at(shoal_ask(scene.node, "upgrade"), "error"), "the disk is full");
+    struct command_output output = shoal_try(scene.node, "upgrade");
+    assert_int_equal(output.status, 1); // after 3, an installer would restart the node
+    assert_contains(output.error, "the disk is full");
+    shoal_fill_disk(scene.node, false);
+    world_advance(world, 2 * SECOND);
+    assert_true(shoal_upgrade(scene.node));
+    assert_true(node_credits(scene.node, link));
+}
+
+WORLD_TEST(disk_that_fills_during_an_upgrade_ends_it_and_allows_a_backup)
+{
+    struct scene scene = scene_begin(world);
+    for (int is_late = 0; is_late < 2; is_late++) {
+        shoal_hold_disk(scene.node, !is_late); // keeps the attempt in its first step
+        rig_submit(scene.rig, SHARE_GRAIN);
+        begin_upgrade(scene.node);
+        shoal_fill_disk(scene.node, true);
+        shoal_hold_disk(scene.node, false);
+        world_until(world, !is_loading(scene.node), 2 * SECOND);
+        assert_contains(problem_of(scene.node), "the disk is full");
+        shoal_run(scene.node, "backup %s/saved-%d", world_folder(world), is_late);
+        shoal_fill_disk(scene.node, false);
+        world_advance(world, 2 * SECOND);
+    }
+    assert_continues(&scene);
+}
+
+WORLD_TEST(disk_that_keeps_hanging_ends_an_upgrade_and_refuses_the_next)
+{
+    struct scene scene = scene_begin(world);
+    shoal_hold_disk(scene.node, true);
+    rig_submit(scene.rig, SHARE_GRAIN);
+    begin_upgrade(scene.node);
+    world_advance(world, 2 * MINUTE);
+    assert_contains(problem_of(scene.node), "does not respond");
+    assert_contains(text_at(shoal_ask(scene.node, "upgrade"), "error"), "does not respond");
+}
+
 // The new process has read the configuration before it changed.
 WORLD_TEST(reload_ends_an_upgrade)
 {

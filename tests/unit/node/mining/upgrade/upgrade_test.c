@@ -38,16 +38,19 @@ static void on_replaced(void *context)
 static void first_process_of_a_container_refuses_an_upgrade(void **state)
 {
     (void)state;
-    struct node_core core = {.is_stopping = false};
+    struct node_core core = {.store = store_memory_new()};
+    struct error error;
     struct node_upgrade upgrade = {.mining = memory_new(1, sizeof(struct mining)),
                                    .host.replaced = on_replaced};
     upgrade.mining->core = &core;
-    assert_null(upgrade_refusal(&upgrade));
+    assert_true(upgrade_can_begin(&upgrade, &error));
     *own_id() = 1;
-    const char *refusal = upgrade_refusal(&upgrade);
-    assert_true(refusal != NULL && strstr(refusal, "container") != NULL);
+    assert_false(upgrade_can_begin(&upgrade, &error));
+    assert_non_null(strstr(error.text, "container"));
     upgrade.host.replaced = NULL; // as in a program that only contains a node
-    assert_non_null(strstr(upgrade_refusal(&upgrade), "cannot be replaced"));
+    assert_false(upgrade_can_begin(&upgrade, &error));
+    assert_non_null(strstr(error.text, "cannot be replaced"));
+    store_close(core.store);
     free(upgrade.mining);
 }
 
