@@ -4,6 +4,7 @@
 #include "node/api/accounts/access.h"
 #include "node/api/actions/http_port.h"
 #include "node/api/actions/operate.h"
+#include "node/api/backup/backup_overrides.h"
 #include "node/api/documents/report.h"
 #include "node/api/documents/report_queue.h"
 #include "node/api/metrics/meter.h"
@@ -337,6 +338,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
         node_free(node);
         return NULL;
     }
+    backup_overrides_remove(options->config, options->log);
     store_end_start(node->core.store);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);

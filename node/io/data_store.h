@@ -9,6 +9,9 @@
 #include "node/io/net/loop.h"
 #include "sharechain/store/store.h"
 
+// An empty file in the data directory, from a restore until the next start.
+#define DATA_STORE_RESTORED_FILE "restored"
+
 struct data_store {
     struct log *log; // borrowed
     struct store *store;

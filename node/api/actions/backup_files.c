@@ -8,7 +8,8 @@
 #include <sys/stat.h>
 #include "node/base/json.h"
 #include "node/base/memory.h"
-#include "node/config/config.h"
+#include "node/config/config_setup.h"
+#include "node/io/data_store.h"
 #include "node/io/net/loop.h"
 #include "node/io/start_failure.h"
 #include "node/mining/miners/v2_keys.h"
@@ -73,6 +74,12 @@ bool backup_is_file_name(const char *name)
            !ends_with(name, BACKUP_STAGED) && !ends_with(name, BACKUP_REPLACED);
 }
 
+bool backup_is_about_start(const char *name)
+{
+    return strcmp(name, START_FAILURE_FILE) == 0 || strcmp(name, CONFIG_SETUP_BEFORE) == 0 ||
+           strcmp(name, DATA_STORE_RESTORED_FILE) == 0;
+}
+
 void backup_part_name(size_t number, char out[BACKUP_NAME_SIZE])
 {
     snprintf(out, BACKUP_NAME_SIZE, "store-%06zu.part", number);
@@ -91,7 +98,7 @@ static bool is_listed(int folder, const char *name)
     for (size_t i = 0; backup_node_file(i) != NULL; i++)
         flags = strcmp(name, backup_node_file(i)) == 0 ? 0 : flags;
     return backup_is_file_name(name) && !backup_is_part(name) && strcmp(name, BACKUP_POOL) != 0 &&
-           strcmp(name, CONFIG_SETUP_FILE) != 0 && strcmp(name, START_FAILURE_FILE) != 0 &&
+           strcmp(name, CONFIG_SETUP_FILE) != 0 && !backup_is_about_start(name) &&
            fstatat(folder, name, &status, flags) == 0 && S_ISREG(status.st_mode) &&
            status.st_size <= BACKUP_SMALL_MAX;
 }

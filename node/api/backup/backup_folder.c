@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/api/actions/backup_archive.h"
 #include "node/base/memory.h"
 #include "node/io/private_file.h"
 
@@ -185,7 +186,7 @@ bool backup_copy(const char *folder, struct backup_file *file, int to, struct er
 
 bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error)
 {
-    buffer_init(out, BACKUP_SMALL_MAX);
+    buffer_init(out, backup_is_part(name) ? BACKUP_ARCHIVE_PIECE_MAX : BACKUP_SMALL_MAX);
     int file = backup_open(folder, name, error);
     if (file < 0)
         return false;

@@ -32,7 +32,7 @@ int backup_create(const char *folder, const char *name, struct error *error);
 bool backup_measure(const char *folder, struct backup_file *file, struct error *error);
 // The same, and appends the content to the file `to`, which it syncs and closes.
 bool backup_copy(const char *folder, struct backup_file *file, int to, struct error *error);
-// Reads a small file. Initialises `out` in any case; release it with secret_clear.
+// Reads a small file or a part. Initialises `out` in any case; release it with secret_clear.
 bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error);
 // Writes a file that only the folder's owner can read. It appears complete or not at all.
 bool backup_write(const char *folder, const char *name, const struct buffer *text,

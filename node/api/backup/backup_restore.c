@@ -3,9 +3,12 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/api/backup/backup_check.h"
+#include "node/api/backup/backup_overrides.h"
 #include "node/api/backup/backup_parts.h"
+#include "node/api/backup/backup_settings.h"
 #include "node/api/backup/replacement.h"
-#include "node/config/config.h"
+#include "node/config/config_setup.h"
+#include "node/io/data_store.h"
 #include "node/io/net/loop.h"
 #include "node/mining/miners/v2_keys.h"
 #include "node/mining/miners/miners_tls.h"
@@ -13,6 +16,7 @@
 struct restoration {
     const char *from, *data;
     const struct backup_document *document;
+    const struct config *own;
     struct replacement *replacement;
     struct error *error;
 };
@@ -21,7 +25,8 @@ struct restoration {
 static bool begin_config(struct restoration *restore, int file)
 {
     if (dprintf(file,
-                "# Configuration of the node that was backed up. The configuration file, "
+                BACKUP_OVERRIDES_DUE
+                " The configuration file, "
                 "environment variables and\n# flags override it.\npool = \"./%s\"\n",
                 BACKUP_POOL) > 0)
         return true;
@@ -47,6 +52,14 @@ static bool stage_parts(struct restoration *restore)
                                         restore->error);
 }
 
+static bool stage_mark(struct restoration *restore)
+{
+    int file = replacement_add(restore->replacement, DATA_STORE_RESTORED_FILE, restore->error);
+    if (file >= 0)
+        close(file);
+    return file >= 0;
+}
+
 // Accounts and keys of the replaced node must not stay valid. The keys for miners stay if the
 // backup has no list that shows whether it ever had them.
 static bool is_stale(const struct backup_document *document, const char *name)
@@ -66,22 +79,30 @@ static bool replace_files(struct restoration *restore)
     if (restore->replacement == NULL)
         return false;
     for (size_t i = 0; i < files->count; i++) {
-        if (!backup_is_part(files->items[i].name) && !stage_file(restore, &files->items[i]))
+        name = files->items[i].name;
+        if (!backup_is_part(name) && !backup_is_about_start(name) &&
+            !stage_file(restore, &files->items[i]))
             return false;
     }
     if (backup_files_find(files, BACKUP_STORE) == NULL && !stage_parts(restore))
+        return false;
+    if (restore->own != NULL &&
+        !backup_settings_keep_proxy(restore->own, restore->data, restore->error))
         return false;
     for (size_t i = 0; (name = backup_node_file(i)) != NULL; i++) {
         if (is_stale(restore->document, name))
             replacement_remove(restore->replacement, name);
     }
-    return replacement_commit(restore->replacement, restore->error);
+    // A failed start would put back these settings of the replaced node.
+    replacement_remove(restore->replacement, CONFIG_SETUP_BEFORE);
+    return stage_mark(restore) && replacement_commit(restore->replacement, restore->error);
 }
 
 bool backup_restore(const char *from, const struct backup_document *document, const char *data,
-                    struct error *error)
+                    const struct config *own, struct error *error)
 {
-    struct restoration restore = {.from = from, .data = data, .document = document, .error = error};
+    struct restoration restore = {
+        .from = from, .data = data, .document = document, .own = own, .error = error};
     bool is_restored = replace_files(&restore);
     replacement_close(restore.replacement);
     return is_restored;

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/api/backup/backup_folder.h"
+#include "node/api/backup/backup_overrides.h"
 #include "node/base/memory.h"
 #include "node/base/secret.h"
 #include "node/config/config_setup.h"
@@ -14,6 +15,9 @@
 
 #define PORT_TRIES   100
 #define LOCAL_DAEMON "http://127.0.0.1" // the chain decides the port
+#define PROXY_TURNED_OFF                                                                           \
+    "the configuration of this machine turns off the proxy with an empty value, so peers would "   \
+    "see its IP address; remove that value first"
 
 static const struct {
     const char *key, *clients;
@@ -97,6 +101,12 @@ static bool has_chosen_proxy(const struct config *own)
     return layer_of(own, "proxy") == CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
 }
 
+static bool turns_off_proxy(const struct config *own, const struct config *restored)
+{
+    return restored->proxy[0] != '\0' && layer_of(own, "proxy") > CONFIG_LAYER_SETUP &&
+           own->proxy[0] == '\0';
+}
+
 // A restore must not reveal the address of a machine whose owner has chosen a proxy.
 static void keep_proxy(struct fitting *fitting)
 {
@@ -108,12 +118,14 @@ static void keep_proxy(struct fitting *fitting)
                                     "this machine has another one, change it in Settings.");
 }
 
-static bool write_setup(const char *folder, const struct config *setup, struct error *error)
+static bool write_setup(const char *folder, const char *name, const struct config *setup,
+                        struct error *error)
 {
     struct buffer text;
     buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    write_text(&text, BACKUP_OVERRIDES_DUE "\n");
     config_setup_write(setup, folder, &text);
-    bool is_written = backup_write(folder, CONFIG_SETUP_FILE, &text, error);
+    bool is_written = backup_write(folder, name, &text, error);
     secret_clear(&text);
     return is_written;
 }
@@ -125,7 +137,7 @@ static bool read_fresh(struct fitting *fitting, struct error *error)
     const struct backup_machine *machine = fitting->machine;
     backup_path(fitting->folder, BACKUP_POOL, path);
     bool is_written = config_setup_set(&fitting->setup, "pool", path, error) &&
-                      write_setup(fitting->folder, &fitting->setup, error);
+                      write_setup(fitting->folder, CONFIG_SETUP_FILE, &fitting->setup, error);
     config_setup_remove(&fitting->setup, "pool");
     backup_path(fitting->folder, CONFIG_SETUP_FILE, path);
     return is_written &&
@@ -255,6 +267,8 @@ static bool fit(struct fitting *fitting, struct error *error)
     keep_proxy(fitting);
     if (!read_fresh(fitting, error))
         return error_prefix(error, "the settings of the backup do not fit this machine: ");
+    if (turns_off_proxy(&fitting->fresh, &fitting->setup))
+        return error_set(error, PROXY_TURNED_OFF);
     config_compare(&fitting->setup, &fitting->fresh, note_overridden, fitting);
     if (error_is_set(&fitting->overridden))
         error_append(fitting->note, " The configuration of this machine overrides: %.300s.",
@@ -262,7 +276,7 @@ static bool fit(struct fitting *fitting, struct error *error)
     for (size_t i = 0; i < LISTENERS_COUNT; i++)
         fit_addresses(fitting, listeners[i].key, listeners[i].clients);
     fit_daemon(fitting);
-    return write_setup(fitting->folder, &fitting->setup, error);
+    return write_setup(fitting->folder, CONFIG_SETUP_FILE, &fitting->setup, error);
 }
 
 bool backup_settings_fit(const char *folder, const struct pool *pool,
@@ -312,22 +326,22 @@ static void inspect_address(const struct inspection *inspection, const char *key
     warn_of(inspection, &fault);
 }
 
-void backup_settings_keep_proxy(const struct config *own, const char *data)
+bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error)
 {
+    static const char staged[] = CONFIG_SETUP_FILE BACKUP_STAGED;
     char path[BACKUP_PATH_SIZE];
-    struct error ignored;
     if (!has_chosen_proxy(own))
-        return;
+        return true;
     struct config *setup = memory_new(1, sizeof(*setup));
-    backup_path(data, CONFIG_SETUP_FILE, path);
+    backup_path(data, staged, path);
     backup_use_rights_of(data);
-    bool is_read = config_setup_read(path, setup, &ignored);
+    bool is_read = config_setup_read(path, setup, error);
     backup_use_own_rights();
     config_copy_key(setup, own, "proxy");
-    if (is_read)
-        (void)write_setup(data, setup, &ignored);
+    bool is_kept = is_read && write_setup(data, staged, setup, error);
     explicit_bzero(setup, sizeof(*setup));
     free(setup);
+    return is_kept;
 }
 
 void backup_settings_check(const struct config *own, const struct config *restored,
@@ -335,12 +349,8 @@ void backup_settings_check(const struct config *own, const struct config *restor
 {
     const struct inspection inspection = {own, restored, net_loop_new(), warn};
     struct certificate_files files = {.identity = NULL};
-    struct error fault;
-    if (has_chosen_proxy(own) && restored->proxy[0] == '\0') {
-        error_set(&fault, "proxy: it could not be kept, so peers will see the IP address of this "
-                          "machine; set it again before the start");
-        warn_of(&inspection, &fault);
-    }
+    if (turns_off_proxy(own, restored))
+        warn(PROXY_TURNED_OFF);
     if (inspection.loop == NULL)
         return;
     for (size_t k = 0; k < LISTENERS_COUNT; k++) {

@@ -22,11 +22,12 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
                          const struct backup_machine *machine, struct error *note,
                          struct error *error);
 
-// For the command, after its restore to `data`: puts back the proxy that the owner had chosen in a
-// browser. backup_settings_check warns if that has failed.
-void backup_settings_keep_proxy(const struct config *own, const char *data);
+// For the command, before the commit of its restore to `data`: puts the proxy that the owner had
+// chosen in a browser into the staged CONFIG_SETUP_FILE (replacement.h).
+bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error);
 // Calls `warn` with each port or certificate that `restored` has from its backup, that this machine
-// cannot use now, and that `own`, its configuration, does not override.
+// cannot use now, and that `own`, its configuration, does not override; also if `own` turns off
+// the proxy.
 void backup_settings_check(const struct config *own, const struct config *restored,
                            void (*warn)(const char *text));
 

@@ -249,7 +249,7 @@ bool backup_upload_restore(const char *data, struct error *error)
     struct backup_document document;
     backup_path(data, READY_FOLDER, ready);
     bool is_restored = backup_document_read(ready, &document, error) &&
-                       backup_restore(ready, &document, data, error);
+                       backup_restore(ready, &document, data, NULL, error);
     backup_files_clear(&document.files);
     const struct api_identity who = read_client(ready);
     backup_restore_audit(data, &who, is_restored ? "done" : error->text);

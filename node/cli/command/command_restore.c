@@ -105,6 +105,34 @@ static void write_document(const struct restore *restore, struct buffer *out)
     write_text(out, "\n");
 }
 
+static void list_keys(const struct config *restored, struct error *keys)
+{
+    const struct config_row *row;
+    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+        if (restored->given[i] == CONFIG_LAYER_SETUP)
+            error_append(keys, "%s%s", error_is_set(keys) ? ", " : "", row->name);
+    }
+}
+
+static void write_summary(const struct restore *restore, const char *keys, struct buffer *out)
+{
+    const char *file = restore->config->config_file;
+    write_format(out, "restored to %s\n", restore->data);
+    if (keys[0] != '\0')
+        write_format(out,
+                     "Its file " CONFIG_SETUP_FILE " has these settings of the backup: %s.\n"
+                     "The first start removes those that the configuration file, the environment "
+                     "or a flag sets.\n",
+                     keys);
+    if (is_for_service(restore))
+        write_text(out, "Start it with \"systemctl start shoal\".\n");
+    else
+        write_format(out, "Start it with \"shoal node --data %s%s%s\".\n", restore->data,
+                     file[0] == '\0' ? "" : " --config ", file);
+    write_text(out, "Never start the old node again: peers connect to only one node with the same "
+                    "identity.\n");
+}
+
 // Without sudo, the command cannot read the service's configuration, and uses the home directory.
 static void warn_of_service(const struct restore *restore)
 {
@@ -122,12 +150,13 @@ static int print_result(const struct command_line *line, struct restore *restore
 {
     struct buffer out;
     struct config *restored = memory_new(1, sizeof(*restored));
-    struct error error;
+    struct error error, keys = {.text = ""};
     const char *const flags[] = {"--data", restore->data};
     backup_use_rights_of(restore->data);
     bool is_read = config_read_partly(2, flags, restored, &error);
     backup_use_own_rights();
     if (is_read) {
+        list_keys(restored, &keys);
         config_compare(restore->config, restored, warn_of_key, restore);
         backup_settings_check(restore->config, restored, print_warning);
     }
@@ -141,30 +170,21 @@ static int print_result(const struct command_line *line, struct restore *restore
     if (command_line_has(line, "json"))
         write_document(restore, &out);
     else
-        write_format(&out,
-                     "restored to %s\n"
-                     "Start it with \"%s%s\".\n"
-                     "Never start the old node again: peers connect to only one node with the same "
-                     "identity.\n",
-                     restore->data,
-                     is_for_service(restore) ? "systemctl start shoal" : "shoal node --data ",
-                     is_for_service(restore) ? "" : restore->data);
+        write_summary(restore, keys.text, &out);
     return command_print(&out);
 }
 
 int command_restore(struct command_line *line)
 {
     struct restore restore = {.from = line->arguments[0], .config = &line->config};
-    bool is_restored =
-        check_no_setup(&restore) &&
-        backup_document_read(restore.from, &restore.document, &restore.error) &&
-        backup_check(restore.from, &restore.document, &restore.error) &&
-        open_data(&restore, command_line_has(line, "replace")) &&
-        backup_restore(restore.from, &restore.document, restore.data, &restore.error);
-    if (is_restored) {
-        backup_settings_keep_proxy(restore.config, restore.data);
+    bool is_restored = check_no_setup(&restore) &&
+                       backup_document_read(restore.from, &restore.document, &restore.error) &&
+                       backup_check(restore.from, &restore.document, &restore.error) &&
+                       open_data(&restore, command_line_has(line, "replace")) &&
+                       backup_restore(restore.from, &restore.document, restore.data, restore.config,
+                                      &restore.error);
+    if (is_restored)
         backup_upload_discard(restore.data); // the next start would restore it over this one
-    }
     int status = is_restored ? print_result(line, &restore)
                              : command_fail(EXIT_FAILED, "not restored: %s", restore.error.text);
     backup_files_clear(&restore.document.files);

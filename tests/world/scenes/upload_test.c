@@ -133,6 +133,23 @@ WORLD_TEST(uploaded_backup_replaces_the_running_node)
     }
 }
 
+WORLD_TEST(download_from_a_full_disk_is_whole_and_its_upload_hides_no_setting)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "coin-price = 7");
+    scene_start(&scene);
+    shoal_fill_disk(scene.node, true);
+    const char *link = rig_submit(scene.rig, SHARE_LINK);
+    struct answer file = client_get(client_with_role(scene.node, "admin"), "backup.tar");
+    shoal_fill_disk(scene.node, false);
+    struct upload upload = begin_upload(scene.node, file, "keep");
+    assert_string_equal(text_at(send_all(&upload).json, "state"), "restarting");
+    world_advance(world, 5 * SECOND);
+    client_read(client_new(scene.node, "visitor"), "shares/%s", link);
+    shoal_configure(scene.node, "coin-price =");
+    assert_contains(shoal_run(scene.node, "reload"), "coin-price");
+}
+
 WORLD_TEST(restored_borrower_gets_no_daemon_and_keeps_its_unconfirmed_payment)
 {
     struct scene scene = scene_begin(world);

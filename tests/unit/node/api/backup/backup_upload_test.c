@@ -204,6 +204,9 @@ static void other_and_damaged_files_are_refused(void **state)
     assert_refused(fixture, "cannot be read: notify-program");
     end_backup(fixture, LOCAL "stratum-public = 1\n");
     assert_refused(fixture, "do not fit this machine");
+    add_flag(fixture, "--proxy=");
+    end_backup(fixture, LOCAL "proxy = socks5://127.0.0.1:1\n");
+    assert_refused(fixture, "turns off the proxy");
     add_flag(fixture, "--pool=bitcoin");
     end_backup(fixture, LOCAL);
     assert_refused(fixture, "sets another pool, bitcoin");
@@ -221,6 +224,29 @@ static void backup_may_lie_in_any_folder_of_the_archive(void **state)
                BACKUP_ARCHIVE_PIECE_MAX + 1); // only a store is so large
     assert_false(commit(fixture));
     assert_has(&fixture->error, "is incomplete");
+}
+
+static void restore_leaves_its_mark_and_no_settings_for_a_failed_start(void **state)
+{
+    struct fixture *fixture = *state;
+    const char *data = fixture->folder.path;
+    close(backup_create(data, CONFIG_SETUP_BEFORE, &fixture->error));
+    add_file(fixture, CONFIG_SETUP_BEFORE, "", 0);
+    restore(fixture, LOCAL "stratum-listen =\n");
+    assert_false(backup_has(data, CONFIG_SETUP_BEFORE));
+    assert_true(backup_has(data, "restored"));
+}
+
+// A found block of Bitcoin Cash makes such a part.
+static void part_may_be_larger_than_a_small_file(void **state)
+{
+    struct fixture *fixture = *state;
+    struct buffer part;
+    int file = backup_create(fixture->folder.path, "store-000001.part", &fixture->error);
+    assert_int_equal(ftruncate(file, BACKUP_SMALL_MAX + 1), 0);
+    close(file);
+    assert_true(backup_read(fixture->folder.path, "store-000001.part", &part, &fixture->error));
+    buffer_clear(&part);
 }
 
 static void file_without_room_on_the_disk_is_refused_before_its_first_byte(void **state)
@@ -343,6 +369,8 @@ int main(void)
         TEST(entries_that_no_backup_has_are_refused),
         TEST(other_and_damaged_files_are_refused),
         TEST(backup_may_lie_in_any_folder_of_the_archive),
+        TEST(restore_leaves_its_mark_and_no_settings_for_a_failed_start),
+        TEST(part_may_be_larger_than_a_small_file),
         TEST(file_without_room_on_the_disk_is_refused_before_its_first_byte),
         TEST(page_stays_and_a_taken_port_gives_way),
         TEST(owner_is_told_if_the_backup_has_no_account),

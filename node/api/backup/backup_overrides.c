@@ -1,0 +1,105 @@
+#include "node/api/backup/backup_overrides.h"
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+#include "node/api/backup/backup_folder.h"
+#include "node/base/limits.h"
+#include "node/base/memory.h"
+#include "node/base/secret.h"
+#include "node/config/config_setup.h"
+#include "node/config/config_table.h"
+#include "node/config/invitation_text.h"
+#include "node/io/private_file.h"
+
+static bool is_due(const char *path)
+{
+    char first[sizeof(BACKUP_OVERRIDES_DUE)] = "";
+    int file = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (file < 0)
+        return false;
+    bool is_read = read(file, first, sizeof(first) - 1) > 0;
+    close(file);
+    return is_read && strcmp(first, BACKUP_OVERRIDES_DUE) == 0;
+}
+
+static void remove_seed(struct config *setup, const char *seed)
+{
+    struct config_list *seeds = &setup->seed;
+    size_t kept = 0;
+    for (size_t i = 0; i < seeds->count; i++) {
+        if (strcasecmp(seeds->items[i], seed) != 0)
+            memmove(seeds->items[kept++], seeds->items[i], CONFIG_TEXT_SIZE);
+    }
+    seeds->count = kept;
+    if (kept == 0)
+        config_setup_remove(setup, "seed");
+}
+
+// A backup has the contents of an invitation as separate settings, which must not outlast it.
+static void remove_invited(struct config *setup, const char *pool)
+{
+    struct invitation invitation;
+    struct error ignored;
+    if (invitation_text_read_value(pool, &invitation, &ignored) == INVITATION_OK) {
+        for (size_t i = 0; i < invitation.seeds_count; i++)
+            remove_seed(setup, invitation.seeds[i]);
+        if (invitation.secret[0] != '\0')
+            config_setup_remove(setup, "secret");
+        if (invitation.has_rendezvous && setup->rendezvous == CONFIG_ON)
+            config_setup_remove(setup, "rendezvous");
+    }
+    invitation_clear(&invitation);
+}
+
+// Lists the keys that stay in `kept`.
+static void remove_overridden(struct config *setup, const struct config *config, struct error *kept)
+{
+    const struct config_row *row;
+    if (config->given[config_row_index(config_row_find("pool"))] > CONFIG_LAYER_SETUP)
+        remove_invited(setup, config->pool);
+    error_clear(kept);
+    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
+        // An empty value may come from a template. The node must be hidden again without it.
+        bool must_stay = row->kind == CONFIG_PROXY && config->proxy[0] == '\0';
+        if (config->given[i] > CONFIG_LAYER_SETUP && !must_stay)
+            config_setup_remove(setup, row->name);
+        else if (config->given[i] == CONFIG_LAYER_SETUP && setup->given[i] == CONFIG_LAYER_SETUP)
+            error_append(kept, "%s%s", error_is_set(kept) ? ", " : "", row->name);
+    }
+}
+
+static bool rewrite(const char *path, const struct config *config, struct error *kept,
+                    struct error *error)
+{
+    struct config *setup = memory_new(1, sizeof(*setup));
+    struct buffer text;
+    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    bool is_good = config_setup_read(path, setup, error);
+    if (is_good) {
+        remove_overridden(setup, config, kept);
+        config_setup_write(setup, config->data, &text);
+        is_good = text.failed ? error_set(error, "\"%.400s\" is too large", path)
+                              : private_file_write(path, text.data, text.size, error);
+    }
+    secret_clear(&text);
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+    return is_good;
+}
+
+void backup_overrides_remove(const struct config *config, struct log *log)
+{
+    char path[BACKUP_PATH_SIZE];
+    struct error kept, error;
+    backup_path(config->data, CONFIG_SETUP_FILE, path);
+    if (!is_due(path))
+        return;
+    if (!rewrite(path, config, &kept, &error))
+        log_event(log, LOG_WARN, "config", "overridden settings of the backup not removed",
+                  LOG_TEXT("reason", error.text));
+    else if (error_is_set(&kept))
+        log_event(log, LOG_INFO, "config", "using settings of the backup",
+                  LOG_TEXT("keys", kept.text), LOG_TEXT("file", path));
+}
