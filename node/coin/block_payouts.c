@@ -6,6 +6,17 @@
 #define HASH_SIZE     32
 #define OUTPOINT_SIZE 36
 
+static const uint8_t pool_tag[] = {COINBASE_POOL_PUSH};
+static const uint8_t solo_tag[] = {COINBASE_SOLO_PUSH};
+
+// True if the version has the bit that announces an AuxPoW on an auxiliary chain.
+static bool skip_header(struct reader *reader)
+{
+    uint32_t version = read_u32(reader);
+    read_view(reader, HEADER_SIZE - sizeof(version));
+    return (version & AUX_VERSION_AUXPOW) != 0;
+}
+
 static void skip_branch(struct reader *reader)
 {
     uint64_t count = read_varint(reader);
@@ -26,9 +37,8 @@ static void skip_proof(struct reader *reader)
     read_view(reader, HEADER_SIZE);
 }
 
-static bool has_tag(const uint8_t *tx, const struct tx_summary *summary)
+static bool has_tag(const uint8_t *tx, const struct tx_summary *summary, struct bytes_view tag)
 {
-    static const uint8_t tag[] = {COINBASE_POOL_PUSH};
     struct reader reader = reader_init(tx, summary->size);
     read_u32(&reader);
     if (summary->has_witness)
@@ -41,8 +51,8 @@ static bool has_tag(const uint8_t *tx, const struct tx_summary *summary)
     struct reader script = reader_init(reader.at, (size_t)size);
     uint8_t height = read_u8(&script); // the size of a push, or the opcode of a small number
     read_view(&script, height <= sizeof(uint64_t) ? height : 0);
-    const uint8_t *name = read_view(&script, sizeof(tag));
-    return !script.failed && memcmp(name, tag, sizeof(tag)) == 0;
+    const uint8_t *name = read_view(&script, tag.size);
+    return !script.failed && memcmp(name, tag.data, tag.size) == 0;
 }
 
 // NULL if the bytes do not hold a whole coinbase.
@@ -50,9 +60,7 @@ static const uint8_t *find_coinbase(const uint8_t *block, size_t size, bool is_a
                                     struct tx_summary *summary)
 {
     struct reader reader = reader_init(block, size);
-    uint32_t version = read_u32(&reader);
-    read_view(&reader, HEADER_SIZE - sizeof(version));
-    if (is_aux && (version & AUX_VERSION_AUXPOW) != 0)
+    if (skip_header(&reader) && is_aux)
         skip_proof(&reader);
     read_varint(&reader);
     const uint8_t *tx = reader.at;
@@ -68,24 +76,63 @@ bool block_payouts_txid(const uint8_t *block, size_t size, bool is_aux, struct h
     return true;
 }
 
-size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
-                          struct coinbase_output *outputs)
+// Returns the length of the payout list; 0 if it is longer than `max`.
+static size_t read_outputs(const uint8_t *tx, const struct tx_summary *summary,
+                           struct coinbase_output *outputs, size_t max)
 {
-    struct tx_summary summary;
-    const uint8_t *tx = find_coinbase(block, size, is_aux, &summary);
-    if (tx == NULL || !has_tag(tx, &summary))
-        return 0;
     struct reader reader =
-        reader_init(tx + summary.outputs_offset, summary.size - summary.outputs_offset);
+        reader_init(tx + summary->outputs_offset, summary->size - summary->outputs_offset);
     size_t count = 0;
-    for (; count < summary.outputs_count; count++) {
+    for (; count < summary->outputs_count; count++) {
         uint64_t amount = read_u64(&reader), script_size = read_varint(&reader);
         if (amount == 0) // the commitments follow the payout list
             break;
-        if (script_size > SCRIPT_SIZE_MAX || count == COINBASE_OUTPUTS_MAX)
+        if (script_size > SCRIPT_SIZE_MAX || count == max)
             return 0;
         outputs[count] = (struct coinbase_output){amount, {.size = (uint8_t)script_size}};
         read_bytes(&reader, outputs[count].script.bytes, (size_t)script_size);
     }
     return reader.failed ? 0 : count;
+}
+
+size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
+                          struct coinbase_output *outputs)
+{
+    struct tx_summary summary;
+    const uint8_t *tx = find_coinbase(block, size, is_aux, &summary);
+    if (tx == NULL || !has_tag(tx, &summary, (struct bytes_view){pool_tag, sizeof(pool_tag)}))
+        return 0;
+    return read_outputs(tx, &summary, outputs, COINBASE_OUTPUTS_MAX);
+}
+
+static bool read_solo_output(const uint8_t *tx, const struct tx_summary *summary,
+                             struct coinbase_output *output)
+{
+    return has_tag(tx, summary, (struct bytes_view){solo_tag, sizeof(solo_tag)}) &&
+           read_outputs(tx, summary, output, 1) == 1 &&
+           script_kind(output->script.bytes, output->script.size) != SCRIPT_OTHER;
+}
+
+// An AuxPoW begins with the coinbase of the parent block.
+static bool read_parent_output(const uint8_t *block, size_t size, struct coinbase_output *output)
+{
+    struct reader reader = reader_init(block, size);
+    struct tx_summary summary;
+    return skip_header(&reader) && tx_read(&reader, &summary) &&
+           read_solo_output(block + HEADER_SIZE, &summary, output);
+}
+
+bool block_payouts_read_solo(const uint8_t *block, size_t size, bool is_aux,
+                             struct solo_payout *solo)
+{
+    struct tx_summary summary;
+    const uint8_t *tx = find_coinbase(block, size, is_aux, &summary);
+    if (tx == NULL || !read_solo_output(tx, &summary, &solo->output))
+        return false;
+    struct coinbase_output parent = solo->output;
+    if (is_aux && !read_parent_output(block, size, &parent))
+        return false;
+    solo->miner = parent.script;
+    solo->txid = summary.txid;
+    return true;
 }

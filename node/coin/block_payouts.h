@@ -1,5 +1,5 @@
 // Reads whom a block of the coin's chain pays, if its coinbase has the tag of shoal pools (protocol
-// section 3). The tag does not name a pool, and any miner can copy it.
+// section 3) or that of solo blocks. A tag names no pool or node, and any miner can copy it.
 #ifndef SHOAL_NODE_COIN_BLOCK_PAYOUTS_H
 #define SHOAL_NODE_COIN_BLOCK_PAYOUTS_H
 
@@ -13,6 +13,16 @@
 // other block, solo blocks included.
 size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
                           struct coinbase_output *outputs);
+
+struct solo_payout {
+    struct coinbase_output output;
+    struct script miner; // its payout script; an auxiliary block has it in its AuxPoW
+    struct hash256 txid;
+};
+// The same for a solo block. False for any other block, and for one that pays no address.
+bool block_payouts_read_solo(const uint8_t *block, size_t size, bool is_aux,
+                             struct solo_payout *solo);
+
 // The transaction id of the coinbase of any block. False if the bytes do not hold all of it.
 bool block_payouts_txid(const uint8_t *block, size_t size, bool is_aux, struct hash256 *txid);
 

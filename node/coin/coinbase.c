@@ -17,7 +17,7 @@
 #define OUTPUT_SIZE_MAX   (8 + 1 + SCRIPT_SIZE_MAX)
 
 static const uint8_t pool_push[] = {COINBASE_POOL_PUSH};
-static const uint8_t solo_push[] = {4, 's', 'o', 'l', 'o'};
+static const uint8_t solo_push[] = {COINBASE_SOLO_PUSH};
 static const uint8_t commitment_head[] = {0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed};
 static const uint8_t share_script_head[] = {0x6a, 0x30, 'S', 'H', 'L', '1'};
 static const uint8_t solo_script_head[] = {0x6a, 0x30, 'S', 'O', 'L', 'O'};

@@ -19,8 +19,8 @@
 #define COINBASE_EARLY_SIZE      (1 + COINBASE_EXTRANONCE_SIZE) // as a push in the scriptSig
 #define COINBASE_EARLY_HEAD_MAX  144                            // bytes before an early extranonce
 #define COINBASE_OUTPUTS_MAX     1000
-// The tag of a pool's block, behind the height in the scriptSig.
-#define COINBASE_POOL_PUSH 5, 's', 'h', 'o', 'a', 'l'
+#define COINBASE_POOL_PUSH       5, 's', 'h', 'o', 'a', 'l' // behind the height in the scriptSig
+#define COINBASE_SOLO_PUSH       4, 's', 'o', 'l', 'o'
 
 struct coinbase_output {
     uint64_t amount; // in satoshi

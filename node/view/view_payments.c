@@ -78,8 +78,9 @@ static const struct script *find_miner(const struct view *view, const struct led
         return is_named ? &filter->pairs[i].payout : NULL;
     }
     const struct script *payout = block->is_solo ? &block->payout_script : script;
+    bool is_own_solo = block->is_solo && block_is_found_here(block);
     bool is_wanted = filter->payout != NULL ? script_equal(payout, filter->payout)
-                                            : block->is_solo || view_mines_here(view, payout);
+                                            : is_own_solo || view_mines_here(view, payout);
     return is_wanted && skipped == 0 ? payout : NULL;
 }
 

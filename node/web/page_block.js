@@ -96,7 +96,9 @@ export const block = {
                 return;
             const { found, pool } = documents.block;
             const isKnown = found !== null || pool !== null;
-            setLead(about, isKnown ? '' : 'This is a share of the pool, not a block of the coin.');
+            setLead(about, isKnown ? '' : documents.block.is_from_chain ?
+                'The node has read this block from the coin’s chain, and knows only its payouts.' :
+                'This is a share of the pool, not a block of the coin.');
             fillFacts(facts, isKnown ? factsOf(documents.block, context.now()) : []);
             const money = moneyOf(documents.block);
             setLead(outputs, (found ?? pool)?.place === 'orphaned' ?

@@ -15,5 +15,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     if (used > size)
         abort();
+    struct solo_payout solo;
+    if (block_payouts_read_solo(data, size, true, &solo) &&
+        (count > 0 || solo.output.amount == 0 || solo.miner.size > SCRIPT_SIZE_MAX))
+        abort();
     return 0;
 }

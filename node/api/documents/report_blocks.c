@@ -121,7 +121,7 @@ static struct block_row make_pool_block(const struct report_sources *sources,
 
 struct block_page {
     struct hash256 id;
-    bool is_aux;
+    bool is_aux, is_from_chain;
     const struct ledger_block *block; // NULL: only the share-chain has it
 };
 
@@ -134,7 +134,7 @@ static void put_page_found(struct sink *sink, const void *parent)
 
 static bool is_known_to_pool(const struct ledger_block *block)
 {
-    if (block_is_lost(block) && !block_is_found_here(block))
+    if (block_is_listed_as_lost(block) && !block_is_found_here(block))
         return block->payout_script.size > 0;
     return block->link_height != 0 &&
            (block->coin == COIN_AUX ? !block_is_found_here(block) : ledger_is_pool_block(block));
@@ -166,6 +166,9 @@ static const struct column block_columns[] = {
     COLUMN("id", block_page, id, BLOCK_ID, NULL),
     COLUMN("is_aux", block_page, is_aux, BOOL,
            "True for a block of the auxiliary chain; otherwise missing.", .omit = IF_ZERO),
+    COLUMN("is_from_chain", block_page, is_from_chain, BOOL,
+           "True if the node knows the block only from its daemon's chain; otherwise missing.",
+           .omit = IF_ZERO),
     NESTED_BY("found", put_page_found, found_schema,
               "The block as this node found it; null: another node found it.", .null = IF_UNSET),
     NESTED_BY("pool", put_page_pool, pool_block_schema,
@@ -186,6 +189,8 @@ static void put_block(const struct report_sources *sources, struct report_call *
     page.is_aux = page.block != NULL;
     if (!page.is_aux)
         page.block = ledger_find(sources->books->ledger, COIN_OWN, &page.id);
+    page.is_from_chain = page.block != NULL && page.block->upkeep.is_stored &&
+                         page.block->link_height == 0 && !block_is_found_here(page.block);
     if (page.block != NULL || sharechain_share(sources->sharechain, &page.id, &share))
         SINK_PUT(sink, &page);
     else
@@ -227,7 +232,7 @@ static struct found_page make_found_page(const struct ledger *ledger, enum coin 
     struct found_page page = {
         .coin = coin, .limit = limit, .blocks = blocks, .total = blocks.count, .end = blocks.count};
     for (size_t i = 0; i < all.count; i++)
-        page.lost_total += block_is_lost(all.items[i]) ? 1 : 0;
+        page.lost_total += block_is_listed_as_lost(all.items[i]) ? 1 : 0;
     while (from != 0 && page.end > 0 && blocks.items[page.end - 1]->find.number > from)
         page.end--;
     page.begin = page.end > limit ? page.end - (size_t)limit : 0;
@@ -339,7 +344,7 @@ static void put_lost(struct sink *sink, const void *parent)
     const struct found_page *page = parent;
     size_t count;
     const struct ledger_block **blocks =
-        select_blocks(sink->context, page->coin, block_is_lost, &count);
+        select_blocks(sink->context, page->coin, block_is_listed_as_lost, &count);
     if (count > 0)
         qsort(blocks, count, sizeof(struct ledger_block *), compare_losses);
     for (size_t i = 0; i < count && i < page->limit; i++) {

@@ -186,7 +186,7 @@ static void write_blocks(const struct report_sources *sources, enum coin coin,
     unsigned by_loss[LOSS_STALE + 1] = {0};
     blocks = ledger_blocks(sources->books->ledger, coin);
     for (size_t i = 0; i < blocks.count; i++)
-        by_loss[blocks.items[i]->loss.verdict]++;
+        by_loss[blocks.items[i]->loss.verdict] += block_is_listed_as_lost(blocks.items[i]) ? 1 : 0;
     metrics_begin(text, metrics[2][0], metrics[2][1], "loss");
     for (enum block_loss loss = LOSS_UNKNOWN; loss <= LOSS_STALE; loss++)
         metrics_add(text, block_loss_text(loss), by_loss[loss]);

@@ -18,6 +18,8 @@ enum gap_cause {
     GAP_LEFT_POOL, // the pool may have paid for work that was still in its window
     GAP_DAMAGED,   // its store has lost records
     GAP_NOT_TAKEN, // its store could not be read, or did not fit on the disk
+    // Of earlier releases (ledger_solo.c)
+    GAP_NO_SOLO, // their scan has skipped solo blocks
     GAP_CAUSES_COUNT
 };
 
@@ -34,7 +36,8 @@ struct gaps {
 
 // A word for the API, such as "joined_later", and a clause for people, such as "the coin daemon
 // does not supply the blocks of that time".
-#define GAP_CAUSE_WORDS "joined_later no_blocks no_shares no_daemon left_pool damaged not_taken"
+#define GAP_CAUSE_WORDS                                                                            \
+    "joined_later no_blocks no_shares no_daemon left_pool damaged not_taken no_solo"
 const char *gap_cause_word(enum gap_cause cause);
 const char *gap_cause_text(enum gap_cause cause);
 

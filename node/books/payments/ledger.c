@@ -254,7 +254,7 @@ static bool write_payments(struct ledger *ledger, struct ledger_block *block)
         return true;
     }
     // The outputs are stored first: only they lead to the payments if the block is orphaned after
-    // a restart. The one output of a solo block is part of its find.
+    // a restart. The one output of a solo block is part of its find, or ledger_adopt stores it.
     if (!block->is_solo && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
     if (!ledger_want_txid(ledger, block) || !payments_set(ledger->store, block, true))
@@ -341,6 +341,10 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
         block->time = facts->time;
     if (has_share)
         copy_share(block, facts);
+    if (facts->is_solo && !block->is_solo) {
+        block->is_solo = true;
+        block->payout_script = facts->payout_script;
+    }
     if (has_outputs) {
         set_outputs(block, facts->outputs, facts->outputs_count);
         doubt_payments(block);
@@ -364,6 +368,13 @@ struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block
     ledger_scan_expect(ledger, &ledger->books[block->coin]);
     ledger_pay_out(ledger, block, !block->upkeep.is_stored);
     return block;
+}
+
+void ledger_adopt(struct ledger *ledger, const struct ledger_block *facts)
+{
+    struct ledger_block *block = ledger_add(ledger, facts);
+    if (!block->upkeep.is_stored)
+        ledger_store_block(ledger, block);
 }
 
 struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger_block *facts)
@@ -563,6 +574,8 @@ static void forget_outputs(struct ledger *ledger, struct coin_book *book, size_t
         remove_block(book, i);
         return;
     }
+    if (block->is_solo) // its output is part of its find
+        return;
     free(block->outputs);
     block->outputs = NULL;
     block->outputs_count = 0;
@@ -575,6 +588,21 @@ static bool is_lesser_loss(const struct ledger_block *block, const struct ledger
     return block->time < other->time;
 }
 
+// True if it has removed the record of a solo block.
+static bool trim_solo(struct ledger *ledger, struct coin_book *book)
+{
+    size_t count = 0;
+    for (size_t i = book->blocks.count; i > 0; i--) {
+        const struct ledger_block *block = book->blocks.items[i - 1];
+        if (block->is_solo && block->upkeep.is_stored && ++count > LEDGER_SOLO_MAX &&
+            is_final(block)) {
+            forget_outputs(ledger, book, i - 1);
+            return true;
+        }
+    }
+    return false;
+}
+
 bool ledger_trim(struct ledger *ledger, struct coin_book *book)
 {
     struct ledger_block *const *items = book->blocks.items;
@@ -584,7 +612,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
         return false;
     for (size_t i = 0; i < book->blocks.count; i++) {
         const struct block_upkeep *upkeep = &items[i]->upkeep;
-        if (upkeep->is_stored && stored++ == 0)
+        if (upkeep->is_stored && !items[i]->is_solo && stored++ == 0)
             lowest = i;
         if (upkeep->is_stored || block_is_found_here(items[i]))
             continue;
@@ -607,7 +635,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
         ledger_unstore_loss(ledger, items[least]);
         remove_block(book, least);
     } else {
-        book->wants_trim = false;
+        book->wants_trim = trim_solo(ledger, book);
     }
     return book->wants_trim;
 }
@@ -716,7 +744,7 @@ size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_s
 // A find that was carried over from an earlier pool counts only if this pool has its share, too.
 bool ledger_is_pool_block(const struct ledger_block *block)
 {
-    return block->upkeep.is_stored && block->payout_script.size > 0 &&
+    return block->upkeep.is_stored && !block->is_solo && block->payout_script.size > 0 &&
            (!block->find.is_carried || block->link_height != 0);
 }
 

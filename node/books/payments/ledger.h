@@ -1,4 +1,4 @@
-// The ledger: the blocks of the pool on both chains, this node's solo blocks, and their payments.
+// The ledger: the blocks of the pool and the solo blocks on both chains, and their payments.
 //
 // A block comes from a miner of this node (a *find*), from a share (ledger_shares.c) or from the
 // scan of the daemon's chain (ledger_scan.c), in any order and any number of times. At each new
@@ -32,6 +32,7 @@
 //   - A block becomes final only after its payments agree with its state.
 //   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its
 //     outputs once it is final. Its payments then stay for good, whatever the chain does.
+//     Solo blocks from the scan have a limit of their own, so they displace none of the pool.
 //   - Of the lost blocks of other nodes that never were in the chain, 500 stay, faults before
 //   races.
 //
@@ -82,8 +83,9 @@
 #include "node/io/daemon/watch.h"
 #include "sharechain/sharechain.h"
 
-#define LEDGER_OWN_MAX 2000 // blocks of the pool whose outputs stay in memory
-#define LEDGER_AUX_MAX 500
+#define LEDGER_OWN_MAX  2000 // blocks of the pool whose outputs stay in memory
+#define LEDGER_AUX_MAX  500
+#define LEDGER_SOLO_MAX 500 // of each coin, besides those found here
 
 struct ledger;
 
@@ -179,6 +181,9 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
 bool ledger_seek_txid(struct ledger *ledger, enum coin coin);
 bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *height);
 void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
+// The same for the blocks that an earlier release has read without looking for solo blocks.
+bool ledger_backlog_height(const struct ledger *ledger, enum coin coin, int64_t *height);
+void ledger_backlog_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // Makes the ledger request the blocks again that no daemon has supplied.
 void ledger_retry(struct ledger *ledger, enum coin coin);
 // True if no daemon works, or if more than its newest block is unread.

@@ -1,4 +1,4 @@
-// The record of a block of either coin: one of the pool, or a solo block of this node's miners.
+// The record of a block of either coin: one of the pool, or a solo block.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_BLOCK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_BLOCK_H
 
@@ -126,7 +126,8 @@ struct ledger_block {
     struct coinbase_output *outputs; // NULL: unknown
     size_t outputs_count;
 
-    // From its share. A block that is known only from the daemon's chain has none.
+    // From its share. A block that is known only from the daemon's chain has none, but a
+    // solo block always has its payout_script.
     struct hash256 share;
     struct hash256 pow;          // the lowest hash that proves the block; zero: unknown
     struct script payout_script; // of the miner that found it; size 0: unknown
@@ -163,6 +164,12 @@ static inline int64_t block_found_at(const struct ledger_block *block)
 static inline bool block_is_lost(const struct ledger_block *block)
 {
     return block->loss.verdict >= LOSS_UNKNOWN;
+}
+
+// The loss of a solo block that only the scan has seen concerns neither this node nor the pool.
+static inline bool block_is_listed_as_lost(const struct ledger_block *block)
+{
+    return block_is_lost(block) && (!block->is_solo || block_is_found_here(block));
 }
 
 static inline bool block_is_lost_by_fault(const struct ledger_block *block)

@@ -98,12 +98,15 @@ static bool merge_block(void *context, struct bytes_view key, struct bytes_view 
     if (key.size != BLOCK_KEY_SIZE)
         return true;
     ledger_block_fields(&codec, &read);
-    // Only time and outputs are kept. The block's share belongs to the other pool.
+    // Only what the chain shows is kept. The block's share belongs to the other pool.
     struct ledger_block block = {.coin = coin->role,
                                  .height = read_u32_be(&name),
                                  .time = read.time,
+                                 .is_solo = read.is_solo,
                                  .outputs = read.outputs,
                                  .outputs_count = read.outputs_count};
+    if (read.is_solo)
+        block.payout_script = read.payout_script;
     read_bytes(&name, block.id.bytes, sizeof(block.id.bytes));
     if (codec_is_done(&codec)) {
         buffer_reset(&coin->value);

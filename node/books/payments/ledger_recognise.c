@@ -47,15 +47,6 @@ static bool is_in_doubt(const struct ledger *ledger, const struct ledger_block *
     return block->outputs_count == 1 || block->time <= oldest.time || block->time > newest.time;
 }
 
-// The block is stored before the daemon confirms it, because the scan does not read it again after
-// a restart.
-static void adopt(struct ledger *ledger, const struct ledger_block *facts)
-{
-    struct ledger_block *block = ledger_add(ledger, facts);
-    if (!block->upkeep.is_stored)
-        ledger_store_block(ledger, block);
-}
-
 // The block's miners may have joined while this node was away or cut off, so that their shares
 // arrive later.
 static void keep_candidate(struct coin_book *book, const struct ledger_block *facts)
@@ -73,7 +64,7 @@ bool ledger_review_candidate(struct ledger *ledger, struct coin_book *book)
         return false;
     struct ledger_block *candidate = &book->candidates[--book->candidates_due];
     if (candidate->outputs != NULL && pays_our_miners(ledger, candidate)) {
-        adopt(ledger, candidate);
+        ledger_adopt(ledger, candidate);
         free(candidate->outputs);
         candidate->outputs = NULL;
     }
@@ -96,7 +87,7 @@ static bool add_block(struct ledger *ledger, struct coin_book *book,
                           ? FOUND_YES
                           : payments_find(ledger->store, facts, &time);
     if (ours == FOUND_YES)
-        adopt(ledger, facts);
+        ledger_adopt(ledger, facts);
     if (ours != FOUND_NO)
         return ours == FOUND_YES;
     // A block of an unread range takes only a free slot, so that it displaces no newer candidate.
@@ -138,6 +129,7 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
     sharechain_tip(ledger->chain, &newest);
     if (book->start_time == 0)
         book->start_time = newest.time;
+    ledger_recognise_solo(ledger, book->coin, height, block);
     if (is_aux)
         note_rival(book, &facts);
     return add_block(ledger, book, &facts);

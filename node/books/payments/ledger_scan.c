@@ -1,8 +1,9 @@
 // Chooses the blocks of the daemon's chain to read, and states the times of unread ones as gaps.
 //
 // The scan finds the blocks of the pool whose share never reaches this node: no link credited it
-// while the node was away or cut off, or peers have pruned it. ledger_recognise.c judges each
-// block; reading one twice is harmless. Every height up to the scan's position is one of these:
+// while the node was away or cut off, or peers have pruned it. It also finds solo blocks.
+// ledger_recognise.c judges each block; reading one twice is harmless. Every height up to the
+// scan's position is one of these:
 //
 //   read        The scan follows the tip, one block after another.
 //   unread      The scan has passed it, because no daemon supplied it, or to reach the newest
@@ -31,8 +32,7 @@ static int64_t spacing_s(const struct ledger *ledger, enum coin coin)
     return coin == COIN_AUX ? pool->aux_chain->params.spacing : pool->chain->spacing;
 }
 
-// No block of the pool is at this height or below.
-static int64_t lowest_height(const struct ledger *ledger, enum coin coin)
+int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin)
 {
     return coin == COIN_AUX ? 0 : (int64_t)sharechain_pool(ledger->chain)->anchor_height;
 }
@@ -67,7 +67,8 @@ static void return_to_tip(struct ledger *ledger, struct coin_book *book)
 {
     struct scan *scan = &book->scan;
     struct unread *unread = &book->unread;
-    int64_t lowest = lowest_height(ledger, book->coin), height = book->tip.height - SCAN_MARKS;
+    int64_t lowest = ledger_lowest_height(ledger, book->coin),
+            height = book->tip.height - SCAN_MARKS;
     bool is_first = false;
     scan->height = height > lowest ? height : lowest;
     memset(scan->marks, 0, sizeof(scan->marks));
@@ -111,7 +112,8 @@ static int64_t first_back_s(const struct ledger *ledger, const struct scan *scan
 
 void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
 {
-    int64_t spacing = spacing_s(ledger, book->coin), lowest = lowest_height(ledger, book->coin);
+    int64_t spacing = spacing_s(ledger, book->coin),
+            lowest = ledger_lowest_height(ledger, book->coin);
     // A first tip that proves far too high is replaced, or all new blocks would count as older than
     // this start.
     if (book->serial == 1 || book->start_height > book->tip.height + SCAN_MARKS)
@@ -141,13 +143,14 @@ static void add_by_times(struct ledger *ledger, struct coin_book *book, int64_t 
     // A gap from the pool's beginning includes the time that a first start does not read.
     int64_t week_s = (until_s == 0 ? ledger_last_time(ledger) : until_s) - FIRST_BACK_S;
     bool is_first = since_s <= sharechain_pool(ledger->chain)->genesis_time && since_s < week_s;
-    unread_add(&book->unread, &(struct unread_range){.low = lowest_height(ledger, book->coin) + 1,
-                                                     .high = book->scan.height,
-                                                     .since_s = since_s,
-                                                     .until_s = until_s,
-                                                     .cause = GAP_NO_BLOCKS,
-                                                     .is_first = is_first,
-                                                     .stop_s = is_first ? week_s : since_s});
+    unread_add(&book->unread,
+               &(struct unread_range){.low = ledger_lowest_height(ledger, book->coin) + 1,
+                                      .high = book->scan.height,
+                                      .since_s = since_s,
+                                      .until_s = until_s,
+                                      .cause = GAP_NO_BLOCKS,
+                                      .is_first = is_first,
+                                      .stop_s = is_first ? week_s : since_s});
 }
 
 void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book)
@@ -156,7 +159,7 @@ void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book)
     struct gaps *gaps = &book->gaps;
     bool is_open = scan->has_skipped && scan->cause == GAP_NO_BLOCKS;
     size_t kept = 0;
-    if (scan->height <= lowest_height(ledger, book->coin))
+    if (scan->height <= ledger_lowest_height(ledger, book->coin))
         return;
     for (size_t i = 0; i < gaps->count; i++) {
         if (gaps->items[i].cause == GAP_NO_BLOCKS)
@@ -243,7 +246,7 @@ bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height
 static void end_if_read(struct ledger *ledger, struct coin_book *book, struct unread_range *range,
                         const struct header *header)
 {
-    int64_t lowest = lowest_height(ledger, book->coin) + 1;
+    int64_t lowest = ledger_lowest_height(ledger, book->coin) + 1;
     int64_t stop_s =
         range->stop_s != 0 ? range->stop_s : sharechain_pool(ledger->chain)->genesis_time;
     bool is_empty = range->high < range->low;
@@ -297,6 +300,7 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
 void ledger_retry(struct ledger *ledger, enum coin coin)
 {
     unread_retry(&ledger->books[coin].unread);
+    ledger->books[coin].backlog.is_refused = false;
     ledger_retry_txids(&ledger->books[coin]);
 }
 
@@ -322,7 +326,10 @@ static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t n
                          struct gaps *gaps)
 {
     const struct scan *scan = &book->scan;
+    const struct solo_backlog *backlog = &book->backlog;
     *gaps = book->gaps;
+    if (backlog->height > 0 && backlog->until_s >= backlog->since_s)
+        gaps_add(gaps, &(struct gap){GAP_NO_SOLO, backlog->since_s, backlog->until_s, 0});
     unread_add_gaps(&book->unread, now_s, gaps);
     if (scan->has_skipped || is_behind)
         gaps_add(gaps, &(struct gap){.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,

@@ -50,7 +50,7 @@ static double work_since_last(const struct ledger *ledger, const struct ledger_b
         return -1;
     for (size_t i = coin_book_index(book, block->height); i > 0; i--) {
         const struct ledger_block *last = book->blocks.items[i - 1];
-        if (!last->upkeep.is_stored || last->state == BLOCK_ORPHANED)
+        if (!last->upkeep.is_stored || last->is_solo || last->state == BLOCK_ORPHANED)
             continue;
         if (!credits_before(ledger, &last->id, &since) || u256_compare(&since, &until) > 0)
             return -1;

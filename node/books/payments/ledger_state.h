@@ -38,6 +38,15 @@ struct txid_work {
     bool has_refusal;  // the work begins again at the next ledger_retry
 };
 
+// The blocks that are still to be searched for solo blocks (ledger_solo.c).
+struct solo_backlog {
+    int64_t height; // of the highest one; 0: there is none
+    int64_t since_s, until_s;
+    // Not stored
+    bool is_planned; // the store has this record, which those of earlier releases lack
+    bool is_refused; // no daemon has supplied the next block
+};
+
 enum chain_witness { WITNESS_NONE, WITNESS_DAEMON, WITNESS_HEADERS, WITNESS_LENDER };
 
 // The state of ledger_losses.c.
@@ -80,6 +89,7 @@ struct coin_book {
     struct loss_watch losses;
     struct scan scan;
     struct unread unread;
+    struct solo_backlog backlog;
     struct coinbase_search search;
     struct txid_work txids;
     bool is_stalled;
@@ -127,6 +137,9 @@ void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read)
 void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read);
 // A time after everything that the node has seen so far, by the chains and not by its clock.
 int64_t ledger_last_time(const struct ledger *ledger);
+// Adds a block of the daemon's chain. It is stored before the daemon confirms it, because the scan
+// does not read it again after a restart.
+void ledger_adopt(struct ledger *ledger, const struct ledger_block *facts);
 // Makes payments and gaps agree with the block's state. may_be_paid: the block has no record in the
 // store, which may have its payments all the same.
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid);
@@ -137,7 +150,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 // Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
 #define LEDGER_AUX_NUMBER ((uint64_t)1 << 63)
 // The members of a coin_book that have a record each.
-enum progress_part { PROGRESS_SCAN, PROGRESS_UNREAD, PROGRESS_GAPS };
+enum progress_part { PROGRESS_SCAN, PROGRESS_UNREAD, PROGRESS_GAPS, PROGRESS_BACKLOG };
 // The values of the records of a block and of a find. Reading a block allocates its outputs.
 void ledger_block_fields(struct codec *codec, struct ledger_block *block);
 void ledger_find_fields(struct codec *codec, struct ledger_block *block);
@@ -161,6 +174,8 @@ bool ledger_follow_suspects(struct ledger *ledger);
 void ledger_follow_headers(struct ledger *ledger);
 
 // ledger_scan.c
+// No block of the pool is at this height or below.
+int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin);
 // Called for each new block, so that a scan that begins later goes back far enough.
 void ledger_scan_expect(struct ledger *ledger, struct coin_book *book);
 // Chooses the next block to read, at each new tip.
@@ -169,11 +184,19 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book);
 void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book);
 
 // ledger_recognise.c
-// Adds a block of the daemon's chain if it is the pool's. False if a read is late.
+// Adds a block of the daemon's chain if it is the pool's or a solo block. False if a read is late.
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block);
 // Adds the next due candidate if its miners have become known. True if more are due.
 bool ledger_review_candidate(struct ledger *ledger, struct coin_book *book);
+
+// ledger_solo.c
+// Adds a block of the daemon's chain if it is a solo block.
+void ledger_recognise_solo(struct ledger *ledger, enum coin coin, int64_t height,
+                           struct bytes_view block);
+// Makes all that the scan has read the backlog, unless the store has one. Call it before the scan
+// moves.
+void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 
 // ledger_txids.c
 // Lists a paying block whose transaction id is unknown. False if a read is late.

@@ -1,12 +1,13 @@
 // Writes the ledger's records, and loads them at the start, those of earlier releases included.
 // Numbers in keys are big-endian.
 //
-//   RECORD_BLOCK, RECORD_AUX_BLOCK   height || id  -> a block of the pool, with its outputs
+//   RECORD_BLOCK, RECORD_AUX_BLOCK   height || id  -> a block with its outputs
 //                                    the same || 0 -> its state
 //   RECORD_FIND                      number        -> a block found here, with fate and state
 //                                    the same || 0 -> its bytes
 //   RECORD_LOSS              coin || height || id  -> the verdict on a lost block, and its signs
 //   RECORD_SCAN                      coin          -> how far the daemon's chain has been read
+//                                    the same || 0 -> the backlog of solo blocks
 //   RECORD_UNREAD                    coin          -> the ranges that the scan has passed
 //   RECORD_GAPS                      coin          -> the gaps that no unread range explains
 #include <stdlib.h>
@@ -36,7 +37,8 @@ static const enum record_kind block_kinds[COINS_COUNT] = {
     [COIN_OWN] = RECORD_BLOCK, [COIN_AUX] = RECORD_AUX_BLOCK};
 static const enum record_kind progress_kinds[] = {[PROGRESS_SCAN] = RECORD_SCAN,
                                                   [PROGRESS_UNREAD] = RECORD_UNREAD,
-                                                  [PROGRESS_GAPS] = RECORD_GAPS};
+                                                  [PROGRESS_GAPS] = RECORD_GAPS,
+                                                  [PROGRESS_BACKLOG] = RECORD_SCAN};
 
 // The state of a block and the bytes of a find have the key of their main record and a zero byte
 // (name_after). A walk therefore visits them right after it.
@@ -98,6 +100,9 @@ void ledger_block_fields(struct codec *codec, struct ledger_block *block)
     }
     if (block->coin == COIN_AUX)
         codec_hash(codec, "share", &block->share);
+    // Earlier releases skip the longer record, and so do not take the block for one of the pool.
+    if (codec_is_reading(codec) ? codec_has_more(codec) : block->is_solo)
+        codec_bool(codec, "is_solo", &block->is_solo);
 }
 
 // The format is older than BLOCK_PENDING. A pending block is therefore saved as one in the chain
@@ -153,6 +158,15 @@ static void scan_fields(struct codec *codec, struct scan *scan)
         codec_u32(codec, "mark", &scan->marks[i]);
     if (scan->height < 0 && codec_has_more(codec))
         codec_i64(codec, "waits_since", &scan->waits_since_s);
+}
+
+static void backlog_fields(struct codec *codec, struct solo_backlog *backlog)
+{
+    codec_version(codec, VERSION);
+    codec_i64(codec, "height", &backlog->height);
+    codec_i64(codec, "since", &backlog->since_s);
+    codec_i64(codec, "until", &backlog->until_s);
+    backlog->is_planned = true;
 }
 
 static void put_block_state(struct ledger *ledger, const struct ledger_block *block)
@@ -253,6 +267,11 @@ void ledger_unstore_loss(struct ledger *ledger, struct ledger_block *block)
     block->loss.is_stored = false;
 }
 
+static struct record_key progress_key(const struct coin_book *book, enum progress_part part)
+{
+    return (struct record_key){{(uint8_t)book->coin}, part == PROGRESS_BACKLOG ? 2 : 1};
+}
+
 static void progress_fields(struct codec *codec, struct coin_book *book, enum progress_part part)
 {
     switch (part) {
@@ -265,19 +284,30 @@ static void progress_fields(struct codec *codec, struct coin_book *book, enum pr
     case PROGRESS_GAPS:
         gaps_fields(codec, &book->gaps);
         break;
+    case PROGRESS_BACKLOG:
+        backlog_fields(codec, &book->backlog);
+        break;
     }
 }
 
-void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)
+static void put_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)
 {
-    const uint8_t key = (uint8_t)book->coin;
+    const struct record_key key = progress_key(book, part);
     uint8_t bytes[PROGRESS_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     progress_fields(&codec, book, part);
-    record_put(ledger->store, progress_kinds[part], (struct bytes_view){&key, 1},
+    record_put(ledger->store, progress_kinds[part], name_of(&key),
                (struct bytes_view){value.data, value.size});
+}
+
+void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)
+{
+    // An empty backlog tells the next start that this scan has looked for solo blocks.
+    if (part == PROGRESS_SCAN && book->scan.height >= 0 && !book->backlog.is_planned)
+        put_progress(ledger, book, PROGRESS_BACKLOG);
+    put_progress(ledger, book, part);
 }
 
 void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
@@ -375,12 +405,11 @@ static bool load_loss(void *context, struct bytes_view key, struct bytes_view va
 // or damaged leaves the book as it is.
 static bool load_part(struct store *store, struct coin_book *book, enum progress_part part)
 {
-    const uint8_t key = (uint8_t)book->coin;
+    const struct record_key key = progress_key(book, part);
     uint8_t bytes[PROGRESS_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    enum found found =
-        record_get(store, progress_kinds[part], (struct bytes_view){&key, 1}, &value);
+    enum found found = record_get(store, progress_kinds[part], name_of(&key), &value);
     if (found != FOUND_YES)
         return found == FOUND_NO;
     struct coin_book read = *book;
@@ -463,7 +492,7 @@ static bool complete_mature_blocks(struct ledger *ledger, const struct coin_book
 bool ledger_load_progress(struct store *store, struct coin_book *book)
 {
     return load_part(store, book, PROGRESS_SCAN) && load_part(store, book, PROGRESS_GAPS) &&
-           load_part(store, book, PROGRESS_UNREAD);
+           load_part(store, book, PROGRESS_UNREAD) && load_part(store, book, PROGRESS_BACKLOG);
 }
 
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s)
@@ -486,6 +515,7 @@ bool ledger_load(struct ledger *ledger)
         if (record_each(ledger->store, &blocks) == FOUND_LATER || !derive_states(ledger, book) ||
             !ledger_load_progress(ledger->store, book))
             return false;
+        ledger_plan_backlog(ledger, book);
         ledger_scan_migrate(ledger, book);
     }
     if (record_each(ledger->store, &finds) == FOUND_LATER ||

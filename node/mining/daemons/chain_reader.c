@@ -68,7 +68,8 @@ static bool next_height(struct chain_reader *reader, enum block_need need, int64
     struct ledger *ledger = reader->books->ledger;
     return need == NEED_SCAN     ? ledger_scan_height(ledger, reader->coin, height)
            : need == NEED_UNREAD ? ledger_unread_height(ledger, reader->coin, height)
-                                 : ledger_txid_height(ledger, reader->coin, height);
+           : need == NEED_TXID   ? ledger_txid_height(ledger, reader->coin, height)
+                                 : ledger_backlog_height(ledger, reader->coin, height);
 }
 
 // Gives the ledger the wanted block, or NULL. True if that begins a gap.
@@ -82,6 +83,10 @@ static bool deliver(struct chain_reader *reader, const uint8_t *bytes, size_t si
         return ledger_scan_block(ledger, reader->coin, bytes, size);
     if (reader->need == NEED_UNREAD)
         return ledger_unread_block(ledger, reader->coin, bytes, size);
+    if (reader->need == NEED_BACKLOG) {
+        ledger_backlog_block(ledger, reader->coin, bytes, size);
+        return false;
+    }
     ledger_txid_block(ledger, reader->coin, bytes, size);
     reader->seek_at = mono_after(net_loop_now(reader->core->loop).mono, SEEK_MS);
     return false;
@@ -162,11 +167,11 @@ static struct mono_time seek_txid(struct chain_reader *reader, struct now now)
 static bool choose_block(struct chain_reader *reader, bool is_synced)
 {
     // The scan waits until the share-chain is synced, because it recognises blocks by the pool's
-    // miners. Transaction ids need no shares.
+    // miners. Transaction ids and solo blocks need no shares.
     enum block_need need = is_synced ? NEED_SCAN : NEED_TXID;
     int64_t height;
     for (; !next_height(reader, need, &height); need++) {
-        if (need == NEED_TXID)
+        if (need == NEED_BACKLOG)
             return false;
     }
     if (need != reader->need || height != reader->wanted_height) {

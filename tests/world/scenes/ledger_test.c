@@ -116,10 +116,7 @@ static void await_records(const struct sites *sites, size_t i, int64_t limit_ms)
     for (int chain = OWN; chain < CHAINS; chain++) {
         for (size_t j = 0; j < sites->count; j++) {
             world_until(sites->world, has_payments(site, chain, members[j]), limit_ms);
-            if (j == i)
-                world_until(sites->world, has_payments(site, chain, soloists[j]), limit_ms);
-            else
-                assert_int_equal(integer_at(payments_of(site, chain, soloists[j]), "total"), 0);
+            world_until(sites->world, has_payments(site, chain, soloists[j]), limit_ms);
         }
     }
 }
@@ -251,7 +248,7 @@ WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
     assert_int_equal(count_at(payments_of(away, AUX, "zed"), "gaps"), 0);
 }
 
-// No peer and no share could bring its record back after a crash.
+// No peer and no share could bring its find back after a crash.
 WORLD_TEST(solo_block_is_answered_when_its_record_is_on_disk)
 {
     struct scene scene = scene_begin(world);

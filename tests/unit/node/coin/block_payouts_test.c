@@ -78,11 +78,31 @@ static void largest_auxiliary_block_fits_into_the_part_that_is_read(void **state
     buffer_clear(&block);
 }
 
+static void solo_block_has_its_tag_and_one_payout(void **state)
+{
+    (void)state;
+    static const uint8_t header[HEADER_SIZE + 1] = {[HEADER_SIZE] = 1};
+    for (size_t i = 0; i < 3; i++) {
+        struct coinbase_output paid[2];
+        struct solo_payout solo;
+        struct buffer block;
+        buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
+        write_bytes(&block, header, sizeof(header));
+        write_coinbase(900000, i != 1, paid, i == 2 ? 2 : 1, &block);
+        assert_int_equal(block_payouts_read_solo(block.data, block.size, false, &solo), i == 0);
+        assert_true(i > 0 || script_equal(&solo.miner, &paid[0].script));
+        assert_false(block_payouts_read_solo(block.data, block.size - 1, false, &solo));
+        assert_false(block_payouts_read_solo(block.data, block.size, true, &solo)); // no AuxPoW
+        buffer_clear(&block);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_whole_coinbases_of_pools_have_payouts),
         cmocka_unit_test(largest_auxiliary_block_fits_into_the_part_that_is_read),
+        cmocka_unit_test(solo_block_has_its_tag_and_one_payout),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

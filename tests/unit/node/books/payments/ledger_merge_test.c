@@ -140,6 +140,22 @@ static void later_state_counts_and_an_orphan_keeps_the_payments_of_neither_store
     assert_int_equal(ledger_found(test->used.ledger, COIN_AUX).count, 16);
 }
 
+static void scanned_solo_block_keeps_its_miner_and_joins_its_find(void **state)
+{
+    struct test *test = *state;
+    for (uint8_t height = 1; height <= 2; height++) {
+        const struct side *finder = height == 1 ? &test->plain : &test->used;
+        ledger_adopt(test->earlier.ledger, add(finder, COIN_OWN, height, SOLO, BLOCK_IN_CHAIN));
+    }
+    merge(&test->earlier, &test->used);
+    const struct ledger_block *block = find(&test->used, COIN_OWN, 1);
+    const struct script miner = maker_script(1);
+    assert_true(block->is_solo && script_equal(&block->payout_script, &miner));
+    assert_false(block_is_found_here(block) || ledger_is_pool_block(block));
+    assert_true(block_is_found_here(find(&test->used, COIN_OWN, 2)));
+    assert_int_equal(ledger_blocks(test->used.ledger, COIN_OWN).count, 2);
+}
+
 static void new_finds_get_the_next_numbers_of_their_coin_once(void **state)
 {
     struct test *test = *state;
@@ -466,6 +482,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         TEST(later_state_counts_and_an_orphan_keeps_the_payments_of_neither_store),
+        TEST(scanned_solo_block_keeps_its_miner_and_joins_its_find),
         TEST(new_finds_get_the_next_numbers_of_their_coin_once),
         TEST(find_of_equal_state_keeps_the_fate_of_the_store_in_use),
         TEST(carried_block_is_the_pools_only_with_a_share_of_this_pool),

@@ -27,6 +27,7 @@ struct test {
     struct hash256 ids[BLOCKS + 1];
     int64_t fork; // blocks above this height are those of another branch; 0: none
     int64_t pruned_below, damaged;
+    int64_t solo_from, solo_until; // heights of solo blocks, both included
     bool is_read[BLOCKS + 1];
     size_t requests;
 };
@@ -42,6 +43,26 @@ static uint32_t time_at(const struct test *test, int64_t height)
     return test->pool.genesis_time + 60 * (uint32_t)height;
 }
 
+static struct made_block make_solo(struct aux_work work)
+{
+    const struct script payout = maker_script(1), aux = maker_aux_script(1);
+    const struct merkle_branch branch = {.count = 0};
+    uint8_t header[HEADER_SIZE], bytes[256];
+    struct made_block made = {.size = 0};
+    struct buffer coinbases, block;
+    buffer_init_fixed(&coinbases, bytes, sizeof(bytes));
+    buffer_init_fixed(&block, made.bytes, sizeof(made.bytes));
+    work.version = AUX_VERSION_AUXPOW;
+    aux_block_make_solo(&work, &payout, &coinbases, header); // serves as that of the parent
+    size_t parent_size = coinbases.size;
+    aux_block_make_solo(&work, &aux, &coinbases, header);
+    aux_block_write_begin(header, &(struct aux_proof){bytes, parent_size, &branch, header}, &block);
+    write_varint(&block, 1);
+    write_bytes(&block, bytes + parent_size, coinbases.size - parent_size);
+    made.size = block.size;
+    return made;
+}
+
 // Blocks 100 and 200 have the tag of a pool, and pay an unknown miner.
 static struct made_block block_at(const struct test *test, int64_t height)
 {
@@ -51,6 +72,8 @@ static struct made_block block_at(const struct test *test, int64_t height)
                                   .bits = test->fork != 0 && height > test->fork,
                                   .height = (uint32_t)height,
                                   .value = output.amount};
+    if (height >= test->solo_from && height <= test->solo_until)
+        return make_solo(work);
     struct made_block made = {.bytes[HEADER_SIZE] = 1};
     struct buffer coinbase;
     buffer_init_fixed(&coinbase, made.bytes + HEADER_SIZE + 1, 256);
@@ -873,7 +896,84 @@ static void start_migrates_nothing_without_a_scan_or_without_a_released_gap(void
     put_released_scan(test, 30, 30);
     uint64_t written = store_durable(test->node.store);
     restart(test, 30);
-    assert_int_equal(store_durable(test->node.store), written);
+    restart(test, 30);
+    assert_int_equal(store_durable(test->node.store), written + 1); // the backlog of solo blocks
+}
+
+// Confirms all blocks, and returns the number of payments to the solo miner.
+static size_t count_solo_payments(struct test *test)
+{
+    const struct script aux = maker_aux_script(1);
+    struct watch_question asked;
+    struct payment_list list;
+    while (ledger_questions(test->ledger, COIN_AUX, &asked, 1) == 1)
+        ledger_receive(test->ledger, COIN_AUX,
+                       &(struct ledger_answer){.question = &asked, .id = &test->ids[asked.height]});
+    assert_int_not_equal(payments_read(test->node.store, COIN_AUX, &aux, &list), FOUND_LATER);
+    free(list.items);
+    return list.count;
+}
+
+// Returns the number of requests.
+static size_t supply_backlog(struct test *test)
+{
+    size_t count = 0;
+    for (int64_t height; ledger_backlog_height(test->ledger, COIN_AUX, &height); count++) {
+        const struct made_block made = block_at(test, height);
+        ledger_backlog_block(test->ledger, COIN_AUX,
+                             height < test->pruned_below ? NULL : made.bytes, made.size);
+    }
+    return count;
+}
+
+static void blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks(void **state)
+{
+    struct test *test = *state;
+    const uint8_t key[] = {COIN_AUX, 0};
+    struct gap gap;
+    restart(test, 50);
+    supply_all(test);
+    restart(test, 50);
+    assert_int_equal(supply_backlog(test), 0);
+    // The scan has now passed two solo blocks, and its store has no backlog.
+    record_remove(test->node.store, RECORD_SCAN, (struct bytes_view){key, sizeof(key)});
+    test->solo_from = 19;
+    test->solo_until = test->pruned_below = 20;
+    make_chain(test);
+    restart(test, 50);
+    assert_int_equal(supply_backlog(test), 32);
+    assert_int_equal(count_solo_payments(test), 1);
+    restart(test, 50);
+    assert_int_equal(supply_backlog(test), 1);
+    assert_int_equal(count_gaps(test, GAP_NO_SOLO, &gap), 1);
+    assert_true(gap.since_s == time_at(test, 0) && gap.until_s == time_at(test, 20));
+    test->pruned_below = 0;
+    ledger_retry(test->ledger, COIN_AUX);
+    assert_int_equal(supply_backlog(test), 19);
+    assert_int_equal(count_solo_payments(test), 2);
+    restart(test, 50);
+    assert_int_equal(supply_backlog(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
+}
+
+static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **state)
+{
+    struct test *test = *state;
+    struct coinbase_output output = {1000, maker_aux_script(2)};
+    test->solo_from = 2;
+    test->solo_until = LEDGER_SOLO_MAX + 11;
+    make_chain(test);
+    restart(test, 1000);
+    ledger_adopt(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                      .id = test->ids[1],
+                                                      .height = 1,
+                                                      .outputs = &output,
+                                                      .outputs_count = 1});
+    supply_all(test);
+    count_solo_payments(test);
+    restart(test, 1000);
+    assert_int_equal(count_solo_payments(test), LEDGER_SOLO_MAX + 10);
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_SOLO_MAX + 1);
+    assert_non_null(ledger_find(test->ledger, COIN_AUX, &test->ids[1]));
 }
 
 int main(void)
@@ -920,6 +1020,8 @@ int main(void)
         SCAN_TEST(block_whose_txid_is_known_is_not_requested),
         SCAN_TEST(range_ends_with_a_block_that_is_hours_older_than_the_pool),
         SCAN_TEST(start_migrates_nothing_without_a_scan_or_without_a_released_gap),
+        SCAN_TEST(blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks),
+        SCAN_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
