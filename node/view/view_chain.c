@@ -138,6 +138,8 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
 {
     if (!block_is_paying(block) || block_is_lost(block))
         return outside_chain(view, block);
+    if (block_is_disputed(block))
+        return (struct view_maturity){.spendable_in_s = -1, .is_unconfirmed = true};
     struct view_maturity maturity = by_depth(view, block->coin, block->height);
     // The tip of a daemon that has not answered yet, or is catching up, is too low.
     int64_t needed = ledger_maturity(view->books->ledger, block->coin);

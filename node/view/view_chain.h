@@ -23,7 +23,7 @@ struct view_maturity {
     const char *state; // "in_chain", "mature" or "orphaned"; NULL while unknown
     int64_t confirmations;
     int64_t spendable_in_s; // -1 unless the block is in the chain
-    // The state is unknown, and no daemon of the coin works. The block may be invalid or withheld.
+    // No daemon of the coin works, or the block is disputed. It may be invalid, withheld or stale.
     bool is_unconfirmed;
     const char *loss; // block_loss_text; NULL unless the block is lost
 };

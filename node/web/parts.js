@@ -327,7 +327,7 @@ export function fateOf(block) {
                  note: lossWords(block.loss, block.fate === 'accepted' ? null : block.reason) };
     if (block.is_unconfirmed)
         return { main: 'unconfirmed', tone: 'warn', note: block.fate === 'not delivered' ?
-            `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no daemon of this node has checked it' };
+            `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no daemon of this node confirms it' };
     if ((block.fate ?? null) === null)
         return { main: 'submitted', tone: 'idle', note: 'waiting for the coin daemon' };
     if (block.fate === 'rejected')

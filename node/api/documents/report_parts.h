@@ -84,8 +84,8 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
            .null = IF_UNSET, .words = "in_chain mature orphaned", .ref = "Place")
 #define COLUMN_IS_UNCONFIRMED(row, member) \
     COLUMN("is_unconfirmed", row, member, BOOL, \
-           "True if `place` is null because no daemon of this node works. The block may pay " \
-           "nothing, also if a lender has accepted it.", .ref = "IsUnconfirmed")
+           "True if `place` is null because no daemon of this node follows the coin's chain. The " \
+           "block may pay nothing, also if a daemon has accepted it.", .ref = "IsUnconfirmed")
 // clang-format on
 
 // The column "next" where only the function of the list finds out its value.

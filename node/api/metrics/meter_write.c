@@ -175,7 +175,8 @@ static void write_blocks(const struct report_sources *sources, enum coin coin,
         by_fate[block->find.has_fate ? (unsigned)block->find.fate : BLOCK_UNREACHABLE + 1]++;
         // A daemon that has accepted a block is about to name it.
         bool is_due = block->state == BLOCK_PENDING && !lacks_daemon;
-        by_state[is_due ? BLOCK_IN_CHAIN : block->state] += block_is_taken(block) ? 1 : 0;
+        enum block_state state = block_is_disputed(block) ? BLOCK_PENDING : block->state;
+        by_state[is_due ? BLOCK_IN_CHAIN : state] += block_is_taken(block) ? 1 : 0;
     }
     metrics_begin(text, metrics[0][0], metrics[0][1], "fate");
     for (unsigned i = 0; i <= BLOCK_UNREACHABLE + 1; i++)

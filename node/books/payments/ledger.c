@@ -210,6 +210,15 @@ int64_t ledger_last_time(const struct ledger *ledger)
     return (header.time > link.time ? header.time : link.time) + DISORDER_S;
 }
 
+const struct header_node *ledger_find_header(const struct ledger *ledger,
+                                             const struct header_node *best, int64_t height)
+{
+    if (best == NULL || height > best->height || height < best->height - HEADER_CHAIN_RECENT ||
+        height < (int64_t)sharechain_pool(ledger->chain)->anchor_height)
+        return NULL;
+    return header_node_ancestor(best, height);
+}
+
 // The store can have the payments of a block without its record: ledger_trim has removed that, or
 // an earlier release saved none. The block then was in the chain, and takes the time of its
 // payments, which may be in a tax file already. False if a read is late.
@@ -238,12 +247,12 @@ static void doubt_payments(struct ledger_block *block)
         block->upkeep.payments = PAYMENTS_UNCHECKED;
 }
 
-// Saves the payments of a block in the chain, or removes those of an orphan. False if a read is
-// late.
+// Saves the payments of a block in the chain, or removes those of an orphan or a disputed block.
+// False if a read is late.
 static bool write_payments(struct ledger *ledger, struct ledger_block *block)
 {
     struct coin_book *book = &ledger->books[block->coin];
-    if (!block_is_paying(block))
+    if (!block_is_paying(block) || block_is_disputed(block))
         return payments_set(ledger->store, block, false);
     if (block->outputs == NULL) {
         // The scan supplies the outputs when it reaches the block. If it had passed the block
@@ -286,6 +295,25 @@ void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_
         book->waits_for_disk = true;
     else if (has_waited)
         coin_book_recheck(book, block); // the wait may have kept it from becoming final
+}
+
+// The next pass of ledger_losses.c saves the sign.
+static void mark_dispute(struct coin_book *book, struct ledger_block *block, bool is_disputed)
+{
+    if (is_disputed == ((block->loss.signs & SIGN_DISPUTED) != 0))
+        return;
+    block->loss.signs ^= SIGN_DISPUTED;
+    book->losses.has_news = true;
+    doubt_payments(block);
+}
+
+void ledger_set_disputed(struct ledger *ledger, struct ledger_block *block, bool is_disputed)
+{
+    struct coin_book *book = &ledger->books[block->coin];
+    mark_dispute(book, block, is_disputed);
+    ledger_pay_out(ledger, block, false);
+    if (!is_disputed)
+        coin_book_recheck(book, block); // the dispute may have kept it from becoming mature
 }
 
 // Repeats the pay-out of one block that waits for the disk. True if there may be more. A question
@@ -415,6 +443,7 @@ void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_ti
         return;
     book->tip = *tip;
     book->serial++;
+    book->disputes.is_current = false;
     book->has_questions = true;
     ledger_scan_plan(ledger, book);
 }
@@ -521,8 +550,12 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     block->state = next == BLOCK_MATURE && before != BLOCK_MATURE ? BLOCK_IN_CHAIN : next;
     if (block_is_paying(block) != was_paying)
         doubt_payments(block);
+    // A block on a dead tip must not be paid even until the next review.
+    mark_dispute(book, block,
+                 block_is_disputed(block) || ledger_has_cause_to_dispute(ledger, block));
+    book->disputes.is_current = false;
     ledger_pay_out(ledger, block, false);
-    bool may_be_final = !is_waiting_for_disk(block);
+    bool may_be_final = !is_waiting_for_disk(block) && !block_is_disputed(block);
     if (may_be_final && next == BLOCK_MATURE)
         block->state = BLOCK_MATURE;
     upkeep->is_settled = may_be_final && is_deep && !block_is_paying(block);
@@ -701,7 +734,9 @@ int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin)
     if (!book->has_tip || book->has_questions || !book->has_read_shares ||
         unread_has_open_outage(&book->unread))
         return -1;
-    return book->scan.height < book->tip.height ? book->scan.height : book->tip.height;
+    int64_t height = book->scan.height < book->tip.height ? book->scan.height : book->tip.height;
+    int64_t disputed = book->disputes.lowest;
+    return disputed != 0 && disputed <= height ? disputed - 1 : height;
 }
 
 int64_t ledger_arrival(const struct ledger_block *block)

@@ -15,19 +15,20 @@
 //                                  pending find that the daemons have refused stays pending
 //   no change                      the daemon's chain ends below the block, or no answer arrives
 //
+// A block IN_CHAIN is *disputed* while the coin may have left its branch (ledger_disputes.c).
 // A block is *final* if it is mature, or *settled*: outside the chain and as deep as a mature one.
 // The state of its payments (enum payments_state):
 //
 //   UNCHECKED -> CURRENT   they were compared with the block's state, and saved or removed
-//   CURRENT -> UNCHECKED   the block enters or leaves the chain, or its outputs become known
+//   CURRENT -> UNCHECKED   the block enters or leaves the chain or a dispute, or gets its outputs
 //   any -> LATE(_LOOKUP)   a read of the store was late; no payment has changed
 //   LATE -> CURRENT        a later attempt has succeeded; UNCHECKED if the block is still pending
 //
 // Invariants:
 //
-//   - Unless they are late, a block has payments exactly if it is IN_CHAIN or MATURE and its
-//     outputs are known. Unknown outputs and unread blocks are stated as gaps (gaps.h). Late
-//     payments are not, because they follow as soon as the disk answers.
+//   - Unless they are late, a block has payments exactly if it is IN_CHAIN or MATURE, is not
+//     disputed, and its outputs are known. Disputes, unknown outputs and unread blocks are stated
+//     as gaps (gaps.h). Late payments are not, because they follow as soon as the disk answers.
 //   - Saved payments keep their time and amount.
 //   - A block becomes final only after its payments agree with its state.
 //   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its
@@ -57,6 +58,9 @@
 //                     time since the last block read is stated as a gap, which closes when the scan
 //                     has caught up. A daemon that names a block but fails five times to supply it
 //                     counts as refusing it; if all do, the block is left unread (ledger_scan.c).
+//   a stuck daemon    It accepts blocks on a tip that the coin has left. They are disputed, and the
+//                     view lists them as unconfirmed or lost. The time since the daemon's last
+//                     block from the coin's network is a gap, until the daemon has caught up.
 //   no daemon         Every new block stays PENDING, so the records of payments, and the files made
 //                     of them, get nothing. The view lists its outputs as *unconfirmed*. Headers
 //                     prove work but not validity, so they change no state: they only tell which
@@ -143,6 +147,9 @@ struct ledger_answer {
     void *context;
 };
 void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer);
+// Begins and ends disputes. Call it at every turn of the event loop. is_cut_off: the daemon seems
+// to get no blocks from the coin's network.
+void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_off);
 
 // Lost blocks (ledger_losses.c)
 
@@ -225,7 +232,8 @@ bool ledger_has_mature_from(const struct ledger *ledger, enum coin coin, int64_t
 bool ledger_has_tip(const struct ledger *ledger, enum coin coin);
 // The height of the daemon's newest block, also while it does not respond.
 int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
-// The height up to which all blocks are in the ledger, with their state; -1 while that is unknown.
+// The height up to which all blocks are in the ledger, with a state that is not disputed; -1 while
+// that is unknown.
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
 // Blocks of both coins are numbered as they arrive in this process. The last number is -1 while
 // shares with blocks of this coin are unread.

@@ -98,6 +98,7 @@ enum loss_sign {
     SIGN_FALSE_BITS = 1 << 10, // its share claims other bits than the chain requires
     SIGN_GIVEN_UP = 1 << 11,   // it was found here, and this node can no longer deliver it
     SIGN_DOUBTED = 1 << 12,    // a lender has taken it, but the lent tips do not confirm that
+    SIGN_DISPUTED = 1 << 13,   // the own daemon has it, but the coin may have left its branch
 };
 
 #define LOSS_REASON_SIZE 48
@@ -144,10 +145,16 @@ struct ledger_block {
     struct block_upkeep upkeep;
 };
 
-// True if its outputs are payments.
+// True if the daemon's chain has it. Its outputs are then payments, unless it is disputed.
 static inline bool block_is_paying(const struct ledger_block *block)
 {
     return block->state == BLOCK_IN_CHAIN || block->state == BLOCK_MATURE;
+}
+
+// ledger_disputes.c has the rules.
+static inline bool block_is_disputed(const struct ledger_block *block)
+{
+    return block->state == BLOCK_IN_CHAIN && (block->loss.signs & SIGN_DISPUTED) != 0;
 }
 
 static inline bool block_is_found_here(const struct ledger_block *block)

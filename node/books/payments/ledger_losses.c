@@ -25,7 +25,7 @@
 //   the own daemon. A false alarm therefore costs the work of a real block.
 // - Without that work, an auxiliary block is a false claim, which is neither listed nor stored.
 // - A time without a witness gives no sign, so a first sync or a restart raises no alarm by itself.
-// - A verdict changes no state and no payment.
+// - A verdict changes no state and no payment. It can only prolong a dispute.
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/base/log.h"
@@ -126,16 +126,6 @@ static bool has_cheap_blocks(const struct loss_pass *pass)
     return sharechain_pool(pass->ledger->chain)->chain->bits_rule == BITS_RETARGET_TESTNET4;
 }
 
-// NULL unless the best headers have this height in memory.
-static const struct header_node *find_header(const struct loss_pass *pass, int64_t height)
-{
-    if (pass->best == NULL || height > pass->best->height ||
-        height < pass->best->height - HEADER_CHAIN_RECENT ||
-        height < (int64_t)sharechain_pool(pass->ledger->chain)->anchor_height)
-        return NULL;
-    return header_node_ancestor(pass->best, height);
-}
-
 // The finder adds the header of its own block, so only a header on top of it is evidence.
 static enum block_place place_by_headers(const struct loss_pass *pass,
                                          const struct ledger_block *block)
@@ -143,7 +133,7 @@ static enum block_place place_by_headers(const struct loss_pass *pass,
     static const enum block_place of_old_headers[] = {[HEADERS_UNKNOWN] = PLACE_OPEN,
                                                       [HEADERS_HAVE_IT] = PLACE_IN_CHAIN,
                                                       [HEADERS_HAVE_OTHER] = PLACE_REPLACED};
-    const struct header_node *header = find_header(pass, block->height);
+    const struct header_node *header = ledger_find_header(pass->ledger, pass->best, block->height);
     if (header == NULL)
         return of_old_headers[ledger_header_evidence(pass->ledger, block)];
     if (!hash_equal(&header->id, &block->id))
@@ -179,7 +169,8 @@ static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger
 {
     int64_t height =
         pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
-    return block_is_paying(block) && find_header(pass, block->height) != NULL &&
+    return block_is_paying(block) &&
+           ledger_find_header(pass->ledger, pass->best, block->height) != NULL &&
            pass->best->height >= height + LEAD_HEIGHTS;
 }
 
@@ -284,7 +275,7 @@ static bool has_leapt(const struct loss_pass *pass)
 // True if the header of its rival is much older than the block.
 static bool is_dated_late(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    const struct header_node *header = find_header(pass, block->height);
+    const struct header_node *header = ledger_find_header(pass->ledger, pass->best, block->height);
     uint32_t rival_time = header != NULL ? header->time : 0;
     // An auxiliary header is as old as its template, so a race that the node has seen counts more.
     if (header == NULL && is_of_own_template(block) && !has_sign(block, SIGN_CONTESTED))
@@ -426,6 +417,7 @@ static void set_verdict(const struct loss_pass *pass, struct ledger_block *block
                    has_sign(block, SIGN_WAS_IN_CHAIN | SIGN_REJECTED) ||
                    (has_sign(block, SIGN_OVERDUE) && !block_is_found_here(block));
     bool was_fault = block_is_lost_by_fault(block);
+    pass->book->disputes.is_current &= verdict == block->loss.verdict;
     block->loss.verdict = verdict;
     if (was_fault || !block_is_lost_by_fault(block))
         return;
@@ -443,7 +435,7 @@ static bool needs_record(const struct ledger_block *block)
     bool is_cleared = block_is_found_here(block) && block->state == BLOCK_PENDING &&
                       (!block_is_taken(block) || rests_on_lender(block)) &&
                       has_sign(block, SIGN_WAS_IN_CHAIN);
-    return block_is_lost(block) || is_cleared || has_sign(block, SIGN_HANDED) ||
+    return block_is_lost(block) || is_cleared || has_sign(block, SIGN_HANDED | SIGN_DISPUTED) ||
            (has_sign(block, SIGN_OVERDUE | SIGN_REJECTED | SIGN_DEAD_TIP) &&
             (block_is_found_here(block) || has_sign(block, SIGN_WORK)));
 }
@@ -456,7 +448,8 @@ static void examine(const struct loss_pass *pass, struct ledger_block *block)
     if (!loss->is_watched)
         begin_watching(pass, block);
     if (place == PLACE_IN_CHAIN) {
-        loss->signs &= block->state == BLOCK_MATURE ? 0 : SIGN_DEAD_TIP | SIGN_HANDED;
+        loss->signs &=
+            block->state == BLOCK_MATURE ? 0 : SIGN_DEAD_TIP | SIGN_HANDED | SIGN_DISPUTED;
         loss->signs |= SIGN_WAS_IN_CHAIN;
     } else {
         loss->signs |= observe(pass, block, place);

@@ -203,6 +203,7 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
 {
     struct scan *scan = &book->scan;
     struct header header;
+    struct hash256 id;
     header_decode(block.data, &header);
     uint32_t *last = &scan->marks[scan->height % SCAN_MARKS];
     // If a reorganisation has replaced the previous block, the scan reads that height again.
@@ -220,7 +221,9 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
         ledger_add_gap(ledger, book->coin,
                        &(struct gap){scan->cause, scan->until_s, header.time, 0});
     scan->has_skipped = false;
-    if (header.time > scan->until_s)
+    // A block of the ledger may be on a dead tip, long after blocks that the daemon lacks.
+    header_id(block.data, &id);
+    if (header.time > scan->until_s && ledger_find(ledger, book->coin, &id) == NULL)
         scan->until_s = header.time;
 }
 
@@ -331,9 +334,11 @@ static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t n
     if (backlog->height > 0 && backlog->until_s >= backlog->since_s)
         gaps_add(gaps, &(struct gap){GAP_NO_SOLO, backlog->since_s, backlog->until_s, 0});
     unread_add_gaps(&book->unread, now_s, gaps);
+    int64_t fork_s = book->disputes.since_s;
+    bool has_fork = fork_s != 0 && fork_s < scan->until_s;
     if (scan->has_skipped || is_behind)
         gaps_add(gaps, &(struct gap){.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,
-                                     .since_s = scan->until_s,
+                                     .since_s = has_fork ? fork_s : scan->until_s,
                                      .until_s = now_s > scan->until_s ? now_s : scan->until_s});
 }
 
@@ -343,7 +348,7 @@ static void list_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s
     const struct scan *scan = &book->scan;
     bool was_away = scan->height >= 0 && scan->until_s < ledger->started_s - UNREAD_MAX_S &&
                     ledger_scan_is_behind(ledger, coin);
-    collect_gaps(book, book->is_stalled || was_away, now_s, gaps);
+    collect_gaps(book, book->is_stalled || was_away || book->disputes.lowest != 0, now_s, gaps);
 }
 
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)

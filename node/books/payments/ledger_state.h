@@ -22,7 +22,7 @@ struct block_array {
 // How far the daemon's chain has been read.
 struct scan {
     int64_t height;       // of the last block read or skipped; -1: not begun
-    int64_t until_s;      // time of the last block read, at least that of the pool's beginning
+    int64_t until_s;      // time of the last foreign block read, at least the pool's beginning
     bool has_skipped;     // older blocks were left out, and their gap has no end yet
     enum gap_cause cause; // of that gap: GAP_JOINED_LATER, or GAP_NO_BLOCKS of earlier releases
     uint32_t marks[SCAN_MARKS]; // beginnings of the newest ids, by height; 0: unknown
@@ -66,6 +66,15 @@ struct loss_watch {
     struct ring reports_ring;
 };
 
+// The state of ledger_disputes.c, as of its last pass.
+struct dispute_watch {
+    bool is_current; // no tip, answer or verdict has come since
+    bool is_cut_off;
+    struct hash256 best; // header
+    int64_t lowest;      // height of a disputed block; 0: there is none
+    int64_t since_s;     // the daemon's chain may differ from the coin's from then on; 0: unknown
+};
+
 // The blocks of one coin.
 struct coin_book {
     enum coin coin;
@@ -87,6 +96,7 @@ struct coin_book {
     struct hash256 header; // the best one, with which all pending blocks are compared; zero: none
 
     struct loss_watch losses;
+    struct dispute_watch disputes;
     struct scan scan;
     struct unread unread;
     struct solo_backlog backlog;
@@ -143,8 +153,16 @@ void ledger_adopt(struct ledger *ledger, const struct ledger_block *facts);
 // Makes payments and gaps agree with the block's state. may_be_paid: the block has no record in the
 // store, which may have its payments all the same.
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid);
+// Begins or ends the dispute of a block in the chain, and removes or saves its payments.
+void ledger_set_disputed(struct ledger *ledger, struct ledger_block *block, bool is_disputed);
+// The header at this height on the branch of `best`. NULL if it is not in memory, or best is NULL.
+const struct header_node *ledger_find_header(const struct ledger *ledger,
+                                             const struct header_node *best, int64_t height);
 // Keeps the number of blocks within its limits, one block at a time. True if there is more to do.
 bool ledger_trim(struct ledger *ledger, struct coin_book *book);
+
+// ledger_disputes.c
+bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block);
 
 // ledger_store.c
 // Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
@@ -194,8 +212,7 @@ bool ledger_review_candidate(struct ledger *ledger, struct coin_book *book);
 // Adds a block of the daemon's chain if it is a solo block.
 void ledger_recognise_solo(struct ledger *ledger, enum coin coin, int64_t height,
                            struct bytes_view block);
-// Makes all that the scan has read the backlog, unless the store has one. Call it before the scan
-// moves.
+// Makes all that the scan has read the backlog, if the store is that of an earlier release.
 void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 
 // ledger_txids.c

@@ -11,6 +11,8 @@
 #define STILL_MS INT64_C(10800000)
 // With a block a minute, such a pause happens by chance once in 900 years.
 #define AUX_STILL_MS INT64_C(1200000)
+// After a shorter pause, the blocks that the shares of peers name may still be on their way.
+#define AUX_LEAD_MS INT64_C(60000)
 
 static bool is_test_chain(const struct lag_evidence *evidence)
 {
@@ -143,6 +145,19 @@ void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence,
                   LOG_I64("longer_height", lag->pool_height),
                   LOG_TEXT("what_to_do", "check the daemon's network connection and version; "
                                          "blocks found on its chain may be orphaned"));
+}
+
+bool chain_lag_is_cut_off(const struct chain_lag *lag, enum coin coin, struct now now)
+{
+    bool is_led_by_shares = coin == COIN_AUX && !hash_is_zero(&lag->tip) &&
+                            lag->pool_height >= lag->height + LEAD_BLOCKS &&
+                            now.mono.ms - lag->since.ms >= AUX_LEAD_MS;
+    return lag->state == LAG_BEHIND || lag->is_still || is_led_by_shares;
+}
+
+bool chain_lag_lacks_blocks(const struct chain_lag *lag, enum coin coin, struct now now)
+{
+    return lag->state == LAG_SUSPECTED || lag->is_on_fork || chain_lag_is_cut_off(lag, coin, now);
 }
 
 void chain_lag_interrupt(struct chain_lag *lag)

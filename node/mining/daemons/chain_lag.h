@@ -52,6 +52,11 @@ struct lag_evidence {
 
 // Call it at each turn of the loop in which the daemon has a template.
 void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence, struct now now);
+// True if the daemon seems to get no blocks from the coin's network. This only delays payments, so
+// it needs less evidence than LAG_BEHIND, which moves miners.
+bool chain_lag_is_cut_off(const struct chain_lag *lag, enum coin coin, struct now now);
+// True in that case, and if the daemon's chain lacks blocks that the headers have.
+bool chain_lag_lacks_blocks(const struct chain_lag *lag, enum coin coin, struct now now);
 // The daemon's template has expired. The time until its next one counts for a lag that this shows.
 void chain_lag_interrupt(struct chain_lag *lag);
 // Writes or reads the state for a live upgrade.

@@ -144,7 +144,10 @@ static void follow_tip(struct chain_reader *reader, struct now now)
         reader->tip_at = now.mono;
     }
     ledger_set_tip(ledger, reader->coin, has_tip ? &tip : NULL);
-    bool is_behind = ledger_scan_is_behind(ledger, reader->coin);
+    const struct chain_lag *lag = &reader->daemons->lag;
+    ledger_review_disputes(ledger, reader->coin, chain_lag_is_cut_off(lag, reader->coin, now));
+    bool is_behind = ledger_scan_is_behind(ledger, reader->coin) ||
+                     chain_lag_lacks_blocks(lag, reader->coin, now);
     if (!is_behind || reader->behind_since.ms == 0)
         reader->behind_since.ms = is_behind ? now.mono.ms : 0;
     ledger_set_stalled(ledger, reader->coin,

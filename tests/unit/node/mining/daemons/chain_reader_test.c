@@ -72,6 +72,12 @@ bool watch_tip(const struct backend *backend, struct watch_tip *tip)
     return backend->tip > 0;
 }
 
+const struct refused_branches *backend_refused_branches(struct backend *backend)
+{
+    (void)backend;
+    return NULL;
+}
+
 bool watch_is_busy(const struct backend *backend)
 {
     return backend->is_busy;

@@ -1,0 +1,98 @@
+// Finds the blocks that the own daemon has in its chain, although the coin may have left that
+// branch. Such a block is *disputed*: it stays IN_CHAIN, but has no payments and does not mature.
+// The first row that applies counts:
+//
+//   it is mature, or the daemon has another block at its height           not disputed
+//   it is disputed, and has been judged as lost (ledger_losses.c)         disputed
+//   the best headers reach the daemon's tip, and have another block       disputed
+//   the best headers lead the daemon's tip, and have the block            not disputed
+//   the daemon is cut off, and no block of another pool builds on it      disputed
+//   otherwise                                                             not disputed
+//
+// A dispute begins at once, and ends only with an answer of the daemon at its current tip. It is
+// stored as a sign of the block. A restart forgets that the daemon is cut off, so a dispute also
+// lasts for as long as the daemon stays at its first tip.
+//
+// A peer needs a branch with the work of the daemon's chain to dispute a block by headers. It can
+// make an auxiliary daemon look cut off with a mere share, but only until that chain's next block.
+#include "node/books/payments/ledger_state.h"
+
+static const struct header_node *find_best(const struct ledger *ledger, enum coin coin)
+{
+    return coin == COIN_OWN ? header_chain_best(sharechain_headers(ledger->chain)) : NULL;
+}
+
+// True if the ledger has all blocks from this one up to the tip. They may have reached the daemon
+// through this node alone.
+static bool has_only_own_above(const struct coin_book *book, const struct ledger_block *block)
+{
+    int64_t next = block->height + 1;
+    for (size_t i = coin_book_index(book, next);
+         i < book->blocks.count && book->blocks.items[i]->height <= next; i++) {
+        if (block_is_paying(book->blocks.items[i]))
+            next = book->blocks.items[i]->height + 1;
+    }
+    return next > book->tip.height;
+}
+
+bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block)
+{
+    const struct coin_book *book = &ledger->books[block->coin];
+    const struct header_node *best = find_best(ledger, block->coin);
+    if (block->state != BLOCK_IN_CHAIN)
+        return false;
+    if (block_is_disputed(block) && block_is_lost(block))
+        return true;
+    const struct header_node *header = ledger_find_header(ledger, best, block->height);
+    if (header != NULL && best->height >= book->tip.height && !hash_equal(&header->id, &block->id))
+        return true;
+    if (header != NULL && best->height > book->tip.height)
+        return false;
+    bool was_cut_off = block_is_disputed(block) && book->tip.height <= book->start_height;
+    return (book->disputes.is_cut_off || was_cut_off) && has_only_own_above(book, block);
+}
+
+// The time of the newest block that the daemon's chain shares with the best headers. 0 if that
+// is its tip, or unknown.
+static uint32_t fork_time(const struct ledger *ledger, const struct coin_book *book)
+{
+    const struct header_node *best = find_best(ledger, book->coin);
+    const struct header_node *header =
+        best == NULL ? NULL : header_chain_find(sharechain_headers(ledger->chain), &book->tip.id);
+    while (header != NULL && header->height >= best->height - HEADER_CHAIN_RECENT &&
+           ledger_find_header(ledger, best, header->height) != header)
+        header = header->parent;
+    return header == NULL || header->height == book->tip.height ? 0 : header->time;
+}
+
+static void review(struct ledger *ledger, const struct coin_book *book, struct ledger_block *block)
+{
+    bool has_cause = ledger_has_cause_to_dispute(ledger, block);
+    bool is_answered =
+        book->has_tip && block->upkeep.checked == book->serial && block->height <= book->tip.height;
+    if (has_cause != block_is_disputed(block) && (has_cause || is_answered))
+        ledger_set_disputed(ledger, block, has_cause);
+}
+
+void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_off)
+{
+    struct coin_book *book = &ledger->books[coin];
+    struct dispute_watch *watch = &book->disputes;
+    const struct header_node *best = find_best(ledger, coin);
+    const struct hash256 best_id = best != NULL ? best->id : (struct hash256){{0}};
+    if (watch->is_current && is_cut_off == watch->is_cut_off && hash_equal(&best_id, &watch->best))
+        return;
+    *watch = (struct dispute_watch){.is_current = true,
+                                    .is_cut_off = is_cut_off,
+                                    .best = best_id,
+                                    .since_s = fork_time(ledger, book)};
+    for (size_t i = book->blocks.count; i > 0; i--) {
+        struct ledger_block *block = book->blocks.items[i - 1];
+        review(ledger, book, block);
+        if (!block_is_disputed(block))
+            continue;
+        watch->lowest = block->height;
+        if (watch->since_s == 0 || block->time < watch->since_s)
+            watch->since_s = block->time;
+    }
+}
