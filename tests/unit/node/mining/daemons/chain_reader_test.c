@@ -474,6 +474,27 @@ static void block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_us
     expect_block(test, 1, 0);
 }
 
+static void backlog_of_a_release_is_read_downwards_after_new_blocks(void **state)
+{
+    struct test *test = *state;
+    const uint8_t backlog_key[] = {COIN_AUX, 0};
+    const int64_t heights[] = {1, 2, 3, 2, 1};
+    for (size_t i = 0; i < sizeof(heights) / sizeof(heights[0]); i++) {
+        if (heights[i] == 3) {
+            ledger_free(test->books.ledger);
+            record_remove(test->node.store, RECORD_SCAN, (struct bytes_view){backlog_key, 2});
+            test->books.ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, 0);
+            ledger_follow(test->books.ledger);
+            test->backend.tip = 3;
+            turn(test, 0);
+            assert_pause(test, 2000);
+        }
+        expect_block(test, heights[i], 0);
+        supply(test, true);
+    }
+    assert_false(turn(test, 10000));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -493,6 +514,7 @@ int main(void)
         TEST(pool_with_one_coin_has_no_auxiliary_chain_to_read),
         TEST(questions_go_on_without_a_pause_while_no_block_is_wanted),
         TEST(block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_use),
+        TEST(backlog_of_a_release_is_read_downwards_after_new_blocks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
