@@ -450,7 +450,8 @@ static bool read_layers(struct config_reader *reader, int argc, const char *cons
     memset(reader->config, 0, sizeof(*reader->config));
     error_clear(reader->error);
     return set_defaults(reader) && read_file(reader, argc, argv) && read_environment(reader) &&
-           read_flags(reader, argc, argv) && read_setup(reader) && config_from_invitation(reader);
+           read_flags(reader, argc, argv) && read_setup(reader) && config_from_invitation(reader) &&
+           config_warn_of_onions(reader);
 }
 
 bool config_read_partly(int argc, const char *const *argv, struct config *config,

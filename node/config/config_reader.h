@@ -35,6 +35,9 @@ void config_file_warn_if_readable(struct config_reader *reader, const char *path
 // config_proxy.c: after all layers, switches off the keys that a proxy excludes. Always true.
 bool config_apply_proxy(struct config_reader *reader);
 
+// config_onion.c: after the invitation, warns of onion addresses without a proxy. Always true.
+bool config_warn_of_onions(struct config_reader *reader);
+
 // config_from_invitation.c: after all layers, adds the settings of an invitation in `pool`. False
 // with *error if they contradict the others.
 bool config_from_invitation(struct config_reader *reader);

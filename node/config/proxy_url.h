@@ -13,6 +13,12 @@
 #define PROXY_PUBLIC                                                                               \
     "Peers see the address of the proxy instead of yours. They still see the payout addresses "    \
     "and the hashrate of your miners."
+// The reason why a node without a proxy does not contact an onion address.
+#define PROXY_ONION_REMEDY "set proxy, or use \"Hide the IP address (Tor)\" in Settings"
+#define PROXY_ONION        "an onion address needs Tor: " PROXY_ONION_REMEDY
+#define PROXY_ONION_BOOTSTRAP                                                                      \
+    "an onion address cannot serve the mainline DHT, because Tor carries no UDP; for a seed "      \
+    "at such an address, " PROXY_ONION_REMEDY
 
 struct proxy_url {
     char host[CONFIG_HOST_SIZE]; // IPv6 without brackets; localhost becomes 127.0.0.1

@@ -47,6 +47,8 @@ const REMEDIES = [
     ['peer-listen', 'the port for other nodes', '#/settings/peer-listen'],
     ['peer-public', 'its public address', '#/settings/peer-public'],
     ['correct the key proxy and restart the node', 'correct it in Settings', '#/settings/proxy'],
+    ['set proxy, or use "Hide the IP address (Tor)" in Settings', 'use “Hide the IP address (Tor)”',
+     '#/settings/proxy'],
     ['run "shoal upgrade" or restart', 'restart'],
     ['Stop one of the two, delete identity.key in its data directory, and start it again',
      'At one of the two, download a backup and restore it with an identity of its own',

@@ -7,6 +7,7 @@
 #include "node/api/settings/settings_card.h"
 #include "node/base/hex.h"
 #include "node/config/config_check.h"
+#include "node/config/proxy_url.h"
 #include "node/config/typed.h"
 #include "node/io/pool/pool_value.h"
 #include "node/mining/swarm/swarm.h"
@@ -22,7 +23,9 @@ static void describe(struct settings_change *change, const struct trial_seeds *t
     for (size_t i = 0; i < trial->seeds->count; i++) {
         const char *seed = trial->seeds->items[i];
         write_format(&out, "%sThe seed %.*s %s.", i == 0 ? "" : " ", (int)strcspn(seed, "/"), seed,
-                     trial->has_answered[i] ? "answers" : "does not answer");
+                     trial->has_answered[i]  ? "answers"
+                     : trial->lacks_proxy[i] ? "was not asked, because " PROXY_ONION
+                                             : "does not answer");
     }
     end[out.size] = '\0';
 }

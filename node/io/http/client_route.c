@@ -28,11 +28,13 @@ void client_route_find(struct net_loop *loop, enum net_party party, const char *
                        struct client_route *route)
 {
     char host[URL_HOST_SIZE];
-    *route = (struct client_route){.way = CLIENT_WAY_DIRECT};
-    if (!net_proxy_is_set(loop))
-        return;
     const struct url parts = url_split(url);
     (void)url_read_host(&parts, host); // an invalid host is empty, and so not private
+    *route = (struct client_route){.way = CLIENT_WAY_DIRECT};
+    if (net_proxy_is_lacking(loop, host))
+        route->way = CLIENT_WAY_NONE;
+    if (!net_proxy_is_set(loop))
+        return;
     const struct net_proxy *proxy = net_proxy_find(loop, party, host);
     if (proxy == NULL) {
         route->way = party == NET_PARTY_DAEMON ? CLIENT_WAY_DIRECT : CLIENT_WAY_PRIVATE;
@@ -57,12 +59,23 @@ static curl_socket_t open_private(void *context, curlsocktype purpose, struct cu
     return socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol);
 }
 
+// libcurl 7.88 passes an onion address to the system's resolver like any other name.
+static int refuse_lookup(void *resolver, void *reserved, void *context)
+{
+    (void)resolver;
+    (void)reserved;
+    (void)context;
+    return 1;
+}
+
 bool client_route_apply(struct client_route *route, void *easy)
 {
     // Empty texts switch off the variables of the environment.
     return curl_easy_setopt(easy, CURLOPT_PROXY, route->proxy_url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SOCKS5_AUTH, (long)CURLAUTH_BASIC) == CURLE_OK &&
+           (route->way != CLIENT_WAY_NONE ||
+            curl_easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, refuse_lookup) == CURLE_OK) &&
            (route->way != CLIENT_WAY_PRIVATE ||
             (curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, open_private) == CURLE_OK &&
              curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, route) == CURLE_OK));
@@ -108,6 +121,10 @@ bool client_route_explain(const struct client_route *route, void *easy, int resu
                           size_t detail_size)
 {
     long code = CURLPX_OK;
+    if (route->way == CLIENT_WAY_NONE) {
+        snprintf(detail, detail_size, PROXY_ONION);
+        return true;
+    }
     if (route->way == CLIENT_WAY_PRIVATE && result == CURLE_COULDNT_CONNECT &&
         !route->has_private_address) {
         snprintf(

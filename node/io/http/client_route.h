@@ -12,6 +12,7 @@ enum client_way {
     CLIENT_WAY_DIRECT,
     CLIENT_WAY_PRIVATE, // direct beside a proxy: fails if the name leads to a public address
     CLIENT_WAY_PROXY,
+    CLIENT_WAY_NONE, // an onion address without a proxy: fails before its name is looked up
 };
 
 // The owner wipes it. Its texts are empty unless the way is CLIENT_WAY_PROXY.

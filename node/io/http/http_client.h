@@ -22,7 +22,7 @@ enum http_result {
     HTTP_BROKEN,       // the connection ended early, or the answer is not HTTP
     HTTP_TOO_LARGE,    // body or headers exceed the limit
     HTTP_TLS_FAILED,   // certificate or handshake
-    HTTP_PROXY_FAILED, // the proxy is down, or cannot connect; see detail
+    HTTP_PROXY_FAILED, // the proxy is down, is needed but not set, or cannot connect; see detail
     HTTP_FAILED,       // anything else; see detail
 };
 const char *http_result_text(enum http_result result);

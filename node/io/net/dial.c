@@ -96,6 +96,8 @@ static int connect_name(struct net_connection *connection, struct net_dial *dial
                         const struct net_connect_options *options)
 {
     static const struct net_connection_events events = {.closed = on_closed_early};
+    if (host_port_is_onion(options->host))
+        return UV_EAI_NONAME;
     dial->resolve =
         net_resolve_directly(connection->loop, options->host, options->port, on_resolved, dial);
     if (dial->resolve == NULL)

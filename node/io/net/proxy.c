@@ -27,6 +27,11 @@ bool net_proxy_is_set(struct net_loop *loop)
     return net_loop_proxy(loop)->view.state != NET_PROXY_NONE;
 }
 
+bool net_proxy_is_lacking(struct net_loop *loop, const char *host)
+{
+    return !net_proxy_is_set(loop) && host_port_is_onion(host);
+}
+
 bool net_proxy_is_private(const struct ip *ip)
 {
     return ip_is_home(ip) || home_network_is_shared_address(ip);
@@ -71,7 +76,7 @@ struct net_resolve *net_resolve_begin(struct net_loop *loop, const char *host, u
                                       net_resolved *resolved, void *context)
 {
     struct ip ip;
-    if (net_proxy_is_set(loop) && !ip_parse(host, &ip))
+    if (host_port_is_onion(host) || (net_proxy_is_set(loop) && !ip_parse(host, &ip)))
         return NULL;
     return net_resolve_directly(loop, host, port, resolved, context);
 }

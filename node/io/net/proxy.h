@@ -1,7 +1,8 @@
 // The SOCKS5 proxy of a loop (the key `proxy`): the rule for the connections that may go around it,
 // and its state. net_connect and node/io/http ask net_proxy_find for each connection, so their
 // callers only name the party. A connection that needs the proxy fails with it; none is repeated
-// directly. A loop with a proxy also refuses net_udp_open and net_resolve_begin.
+// directly. A loop with a proxy also refuses net_udp_open and net_resolve_begin. No loop looks up
+// an onion address (RFC 7686, section 2): without a proxy, its connection fails with PROXY_ONION.
 #ifndef SHOAL_NODE_IO_NET_PROXY_H
 #define SHOAL_NODE_IO_NET_PROXY_H
 
@@ -56,6 +57,8 @@ bool net_proxy_is_set(struct net_loop *loop);
 // IP address without brackets. Looks up no name.
 const struct net_proxy *net_proxy_find(struct net_loop *loop, enum net_party party,
                                        const char *host);
+// True if the host is an onion address and the loop has no proxy.
+bool net_proxy_is_lacking(struct net_loop *loop, const char *host);
 // True for the addresses at which NET_PARTY_OWN stays direct.
 bool net_proxy_is_private(const struct ip *ip);
 // The user and password for a connection: those of the URL, or else random ones, because Tor gives

@@ -179,6 +179,19 @@ static bool awaits_known_peers(const struct swarm *swarm, const struct network_s
            stats->sync.phase != SYNC_DONE && !mono_is_due(until, net_loop_now(swarm->core->loop));
 }
 
+// The network engine starts only once a seed has an address.
+static struct swarm_problem find_no_address(const struct swarm *swarm)
+{
+    const struct swarm_seed *seed;
+    if (!swarm->has_rendezvous && swarm_seeds_state(swarm, &seed) == SEED_UNRESOLVED)
+        return swarm_seeds_problem(swarm, STAGE_NEW);
+    return (struct swarm_problem){
+        .text = "the host names of the seeds are being resolved",
+        .advice = "If this takes long, check these names and the DNS of this machine.",
+        .stops_work = true,
+        .is_about_seeds = true};
+}
+
 struct swarm_problem swarm_problem(const struct swarm *swarm)
 {
     struct network_stats stats;
@@ -189,11 +202,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
                                       .advice = "This takes some seconds, only at the first start.",
                                       .stops_work = true};
     if (swarm->network == NULL)
-        return (struct swarm_problem){
-            .text = "the host names of the seeds are being resolved",
-            .advice = "If this takes long, check these names and the DNS of this machine.",
-            .stops_work = true,
-            .is_about_seeds = true};
+        return find_no_address(swarm);
     network_stats(swarm->network, &stats);
     if (awaits_known_peers(swarm, &stats))
         return (struct swarm_problem){

@@ -1,6 +1,7 @@
 // The node's part of rendezvous in the mainline DHT (dht/mainline): resolves the bootstrap hosts
 // when the engine asks for them, and words the reasons why it has found no peer.
 #include <stdio.h>
+#include "node/config/proxy_url.h"
 #include "node/mining/swarm/swarm_state.h"
 #include "sharechain/pool/pool_built_in.h"
 
@@ -120,7 +121,8 @@ void swarm_bootstrap_wanted(void *context, struct now now)
         host->resolve =
             net_resolve_begin(swarm->core->loop, host->name, host->port, on_resolved, host);
         if (host->resolve == NULL)
-            note_failure(host, "not a valid host name");
+            note_failure(host, host_port_is_onion(host->name) ? PROXY_ONION_BOOTSTRAP
+                                                              : "not a valid host name");
     }
 }
 
@@ -135,6 +137,8 @@ static const char *no_dht_advice(const struct swarm *swarm)
     if (swarm->bootstrap_count == 0)
         return "Regtest and devchain have no bootstrap hosts: set rendezvous-node to a node of a "
                "private mainline DHT. " OTHER_WAY;
+    if (failures == swarm->bootstrap_count && host_port_is_onion(swarm->bootstrap[0].name))
+        return "The bootstrap host is not usable: " PROXY_ONION_BOOTSTRAP ".";
     if (failures == swarm->bootstrap_count)
         return "No bootstrap host of the mainline DHT could be resolved. Check the internet "
                "connection and the DNS of this machine. " OTHER_WAY;

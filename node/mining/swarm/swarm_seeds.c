@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"
+#include "node/config/proxy_url.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define LOOK_UP_ALONE_MS 15000 // between two lookups without a peer
@@ -232,7 +233,8 @@ void swarm_seeds_resolve(struct swarm *swarm)
         seed->resolve = net_resolve_begin(swarm->core->loop, seed->name.host, seed->name.port,
                                           on_resolved, seed);
         if (seed->resolve == NULL)
-            log_failure(seed, "not a valid host name");
+            log_failure(seed, host_port_is_onion(seed->name.host) ? PROXY_ONION
+                                                                  : "not a valid host name");
         swarm->seeds_pending += seed->resolve != NULL ? 1 : 0;
     }
 }

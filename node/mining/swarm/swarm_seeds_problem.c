@@ -1,5 +1,6 @@
 // Why the seeds bring no peer, and what to do about it.
 #include <stdio.h>
+#include "node/config/proxy_url.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define UDP_ADVICE                                                                                 \
@@ -34,6 +35,9 @@ static const struct cause own = {
 static const struct cause unresolved = {
     "the host name of the seed is not found",
     BOTH("Check its spelling, and the DNS and internet connection of this machine.")};
+static const struct cause onion = {
+    "the seed has an onion address",
+    BOTH("Only Tor reaches it: " PROXY_ONION_REMEDY ". Or ask a member for another seed.")};
 #define SILENT_TEXT "the seed does not answer"
 static const struct cause silent = {SILENT_TEXT, BOTH(UDP_ADVICE INTERNET_ADVICE)};
 static const struct cause silent_proxied = {SILENT_TEXT, BOTH(PROXY_ADVICE INTERNET_ADVICE)};
@@ -58,7 +62,8 @@ static bool is_silence_real(const struct swarm *swarm)
            network_clock_ahead_ms(swarm->network, net_loop_now(swarm->core->loop)) == 0;
 }
 
-static const struct cause *find_cause(const struct swarm *swarm, enum seed_state state)
+static const struct cause *find_cause(const struct swarm *swarm, enum seed_state state,
+                                      const struct swarm_seed *seed)
 {
     // Rendezvous needs no seeds, and has problems of its own.
     if (swarm->has_rendezvous && state != SEED_OTHER_KEY)
@@ -67,7 +72,7 @@ static const struct cause *find_cause(const struct swarm *swarm, enum seed_state
     case SEED_OWN:
         return swarm->core->config->is_first_node ? NULL : &own;
     case SEED_UNRESOLVED:
-        return &unresolved;
+        return !swarm->is_proxied && host_port_is_onion(seed->name.host) ? &onion : &unresolved;
     case SEED_SILENT:
         if (!is_silence_real(swarm))
             return NULL;
@@ -87,9 +92,9 @@ static const struct cause *find_cause(const struct swarm *swarm, enum seed_state
 
 struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_stage stage)
 {
-    const struct swarm_seed *seed;
+    const struct swarm_seed *seed = NULL;
     enum seed_state state = swarm_seeds_state(swarm, &seed);
-    const struct cause *cause = find_cause(swarm, state);
+    const struct cause *cause = find_cause(swarm, state, seed);
     bool is_mining = stage == STAGE_MINING;
     if (cause == NULL)
         return (struct swarm_problem){.text = NULL};

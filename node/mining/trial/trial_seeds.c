@@ -281,6 +281,7 @@ static void ask(struct seed_run *run)
         seed->run = run;
         if (!seed_name_parse(run->trial->seeds->items[i], &seed->name, &wrong))
             continue;
+        run->trial->lacks_proxy[i] = net_proxy_is_lacking(run->loop, seed->name.host);
         if (is_proxied)
             knock(seed, seed->name.host);
         else
@@ -319,10 +320,20 @@ static void describe_silence(const struct seed_run *run, struct error *problem)
                   proxy->reason);
 }
 
+static const struct seed_name *find_onion(const struct seed_run *run)
+{
+    for (size_t i = 0; i < run->trial->seeds->count; i++) {
+        if (run->trial->lacks_proxy[i])
+            return &run->seeds[i].name;
+    }
+    return NULL;
+}
+
 static void describe(const struct seed_run *run, struct error *problem)
 {
     struct dht_stats stats = {.other_pools = 0};
     const struct seed_name *first = &run->seeds[0].name;
+    const struct seed_name *onion = find_onion(run);
     if (run->dht != NULL)
         dht_stats(run->dht, &stats);
     if (stats.other_pools > 0)
@@ -339,6 +350,9 @@ static void describe(const struct seed_run *run, struct error *problem)
             problem,
             "The answer of the seed is not valid. Check the clocks of both machines, and that "
             "the seed is not this node.");
+    else if (onion != NULL)
+        error_set(problem, "The seed %.200s was not asked, because " PROXY_ONION ".%s", onion->host,
+                  run->trial->seeds->count > 1 ? " No other seed answers." : "");
     else if (run->dht != NULL && stats.requests_sent + stats.knocks_sent == 0)
         error_set(problem, "The host name %.200s of the seed was not found. Check its spelling.",
                   first->host);

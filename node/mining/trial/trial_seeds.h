@@ -19,6 +19,7 @@ struct trial_seeds {
     const struct config_list *seeds;
     // The results
     bool has_answered[CONFIG_LIST_MAX];
+    bool lacks_proxy[CONFIG_LIST_MAX]; // it has an onion address, and was not asked
     struct error problem;
 };
 

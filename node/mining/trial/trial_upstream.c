@@ -16,6 +16,7 @@ struct asked_pool {
     struct buffer received;
     size_t read;          // bytes of the lines so far
     struct error failure; // clear: subscribed
+    bool lacks_proxy;     // its address may well be right
 };
 
 struct upstream_run {
@@ -96,6 +97,7 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
                                                   .port = url.port,
                                                   .is_encrypted = url.is_encrypted,
                                                   .timeout_ms = WAIT_MS};
+    pool->lacks_proxy = net_proxy_is_lacking(run->loop, url.host);
     pool->stream = client_stream_open(run->loop, &options, &events, pool);
     run->waiting_count += pool->stream != NULL;
     if (pool->stream == NULL)
@@ -122,8 +124,8 @@ bool trial_upstream_run(const struct config_list *urls, const char *proxy, struc
     for (size_t i = 0; i < urls->count; i++) {
         struct asked_pool *pool = &run.pools[i];
         if (is_good && error_is_set(&pool->failure))
-            error_set(problem, "The pool %.200s fails the test: %s. Check its address and port.",
-                      urls->items[i], pool->failure.text);
+            error_set(problem, "The pool %.200s fails the test: %s.%s", urls->items[i],
+                      pool->failure.text, pool->lacks_proxy ? "" : " Check its address and port.");
         is_good = is_good && !error_is_set(&pool->failure);
         client_stream_close(pool->stream);
         buffer_clear(&pool->received);

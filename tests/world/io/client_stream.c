@@ -9,8 +9,8 @@ struct client_stream {
     struct net_connection *connection; // NULL after its end
     struct client_stream_events events;
     void *context;
-    bool is_name_known;
-    bool is_closed; // by the owner; it is freed at the end of the connection
+    const char *failure; // why its host has no address; NULL: it has one
+    bool is_closed;      // by the owner; it is freed at the end of the connection
 };
 
 static void on_connected(void *context, struct net_connection *connection)
@@ -36,8 +36,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     if (stream->is_closed)
         free(stream);
     else
-        stream->events.closed(stream->context,
-                              stream->is_name_known ? reason : "host name not found");
+        stream->events.closed(stream->context, stream->failure != NULL ? stream->failure : reason);
 }
 
 struct client_stream *client_stream_open(struct net_loop *loop,
@@ -51,8 +50,11 @@ struct client_stream *client_stream_open(struct net_loop *loop,
     char ip[IP_TEXT_SIZE] = "";
     *stream = (struct client_stream){.events = *events, .context = context};
     bool has_proxy = net_proxy_is_set(loop);
-    stream->is_name_known = has_proxy || network_resolve(loop->host, options->host, &address);
-    if (stream->is_name_known && !has_proxy)
+    if (net_proxy_is_lacking(loop, options->host))
+        stream->failure = PROXY_ONION;
+    else if (!has_proxy && !network_resolve(loop->host, options->host, &address))
+        stream->failure = "host name not found";
+    else if (!has_proxy)
         ip_to_text(&address, ip);
     const struct net_connect_options connect = {.host = has_proxy ? options->host : ip,
                                                 .port = options->port,

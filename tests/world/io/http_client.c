@@ -21,6 +21,7 @@ struct http_exchange {
     struct visit *visit;
     struct net_timer *timer;
     int64_t started_ms;
+    bool lacks_proxy;
 };
 
 static void exchange_free(struct http_exchange *exchange)
@@ -40,7 +41,8 @@ static void finish(struct http_exchange *exchange, enum http_result result)
                                        .retry_after_s = got->reply.retry_after_s,
                                        .body = &got->body,
                                        .duration_ms = the_world->elapsed_ms - exchange->started_ms,
-                                       .detail = http_result_text(result)};
+                                       .detail = exchange->lacks_proxy ? PROXY_ONION
+                                                                       : http_result_text(result)};
     LIST_REMOVE(exchange, link);
     exchange->call.answered(exchange->call.context, &answer);
     exchange_free(exchange);
@@ -95,8 +97,10 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
     struct http_exchange *exchange = memory_new(1, sizeof(*exchange));
     struct client_route route;
     client_route_find(client->loop, request->party, request->url, &route);
+    exchange->lacks_proxy = route.way == CLIENT_WAY_NONE;
     struct visit_options options = {.url = request->url,
-                                    .uses_proxy = route.way == CLIENT_WAY_PROXY,
+                                    .uses_proxy =
+                                        route.way == CLIENT_WAY_PROXY || exchange->lacks_proxy,
                                     .answered = on_answered,
                                     .context = exchange};
     if (request->body != NULL) {

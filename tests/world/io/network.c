@@ -124,7 +124,7 @@ struct route route_to(struct host *from, const struct net_address *address)
 struct host *network_reach_proxy(struct net_loop *loop)
 {
     struct net_address address = {.port = loop->proxy.url.port};
-    if (!network_resolve(loop->host, loop->proxy.url.host, &address.ip))
+    if (!net_proxy_is_set(loop) || !network_resolve(loop->host, loop->proxy.url.host, &address.ip))
         return NULL;
     const struct route route = route_to(loop->host, &address);
     bool is_up = route_is_open(&route) && binding_find(BINDING_STREAM, route.to, &address) != NULL;

@@ -1,6 +1,7 @@
 // Requests, streams and mails of libcurl on a loop with a proxy. All hosts are this machine, so a
 // connection that went around the proxy would reach nothing else.
 #include "node/io/http/client_route.h"
+#include <netdb.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,6 +14,7 @@
 #include "node/io/http/http_client.h"
 #include "node/io/http/mail.h"
 #include "node/io/net/lane.h"
+#include "node/io/net/resolve.h"
 #include "tests/unit/node/io/net/scripted_proxy.h"
 
 #define HERE       "socks5://127.0.0.1"
@@ -125,11 +127,11 @@ static void on_stream_closed(void *context, const char *reason)
     net_loop_stop(outcome->loop);
 }
 
-static struct outcome open_stream(struct scripted_proxy *proxy)
+static struct outcome open_stream(struct scripted_proxy *proxy, const char *host)
 {
     struct outcome outcome = {.loop = proxy->loop};
     const struct client_stream_events events = {.closed = on_stream_closed};
-    const struct client_stream_options options = {"localhost", 1, true, TIMEOUT_MS};
+    const struct client_stream_options options = {host, 1, true, TIMEOUT_MS};
     struct client_stream *stream = client_stream_open(proxy->loop, &options, &events, &outcome);
     net_loop_run(proxy->loop);
     client_stream_close(stream);
@@ -141,11 +143,12 @@ static void stream_to_a_private_pool_has_its_tls_inside_the_proxy(void **state)
     struct scripted_proxy *proxy = *state;
     scripted_proxy_use(proxy, HERE);
     proxy->script = (struct script){{ANSWERS_LOGIN, ANSWER(REPLY_CONNECTED), ANSWER("")}};
-    open_stream(proxy);
+    open_stream(proxy, "localhost");
     assert_message(proxy, 2, "\5\1\0\3\11localhost\0\1");
     assert_int_equal(proxy->messages[3].bytes[0], 22); // a handshake of TLS
     scripted_proxy_stop(proxy);
-    assert_non_null(strstr(open_stream(proxy).text, "is not usable: connection refused"));
+    assert_non_null(
+        strstr(open_stream(proxy, "localhost").text, "is not usable: connection refused"));
 }
 
 struct mailing {
@@ -218,6 +221,59 @@ static void private_route_dials_no_other_address(void **state)
     assert_null(strstr(send_mail(proxy, url, private).text, "has no private address"));
 }
 
+static atomic_uint *lookups_count(void)
+{
+    static atomic_uint count;
+    return &count;
+}
+
+// Replaces the resolver for libcurl and libuv. libcurl needs none for localhost. The parameter
+// names in the system header are reserved.
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints,
+                struct addrinfo **result)
+{
+    (void)host;
+    (void)service;
+    (void)hints;
+    *result = NULL;
+    ++*lookups_count();
+    return EAI_NONAME;
+}
+
+static void on_dial_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)connection;
+    (void)reason;
+    net_loop_stop(context);
+}
+
+static void onion_address_without_a_proxy_is_not_looked_up(void **state)
+{
+    static const char *const hosts[] = {"abc.onion", "www.ABC.Onion.", "abc.%6fnion"};
+    static const struct net_connection_events events = {.closed = on_dial_closed};
+    struct scripted_proxy *proxy = *state;
+    char url[64];
+    *lookups_count() = 0;
+    for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
+        snprintf(url, sizeof(url), "http://%s/", hosts[i]);
+        assert_string_equal(request(proxy, NET_PARTY_DAEMON, url).text, PROXY_ONION);
+        assert_int_equal(request(proxy, NET_PARTY_OWN, url).result, HTTP_PROXY_FAILED);
+        assert_string_equal(open_stream(proxy, hosts[i]).text, PROXY_ONION);
+        snprintf(url, sizeof(url), "smtp://%s", hosts[i]);
+        assert_string_equal(send_mail(proxy, url, route_of(proxy, url)).text, PROXY_ONION);
+    }
+    assert_null(net_resolve_begin(proxy->loop, hosts[1], 1, NULL, NULL));
+    const struct net_connect_options to = {.host = hosts[1], .port = 1, .party = NET_PARTY_DAEMON};
+    net_connect(proxy->loop, &to, &events, proxy->loop);
+    net_loop_run(proxy->loop);
+    assert_int_equal(*lookups_count(), 0);
+
+    assert_int_equal(request(proxy, NET_PARTY_OWN, "http://a.onion.test/").result,
+                     HTTP_NAME_UNKNOWN);
+    assert_true(*lookups_count() > 0);
+}
+
 #define TEST(name)                                                                                 \
     cmocka_unit_test_setup_teardown(name, scripted_proxy_set_up, scripted_proxy_tear_down)
 
@@ -231,6 +287,7 @@ int main(void)
         TEST(stream_to_a_private_pool_has_its_tls_inside_the_proxy),
         TEST(mail_uses_the_proxy),
         TEST(private_route_dials_no_other_address),
+        TEST(onion_address_without_a_proxy_is_not_looked_up),
     };
     setenv("no_proxy", "*", 1);
     setenv("NO_PROXY", "*", 1);
