@@ -17,6 +17,7 @@
 #include "node/books/intake.h"
 #include "node/io/data_store.h"
 #include "node/io/net/proxy.h"
+#include "node/io/proxy_copy.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
@@ -327,6 +328,15 @@ static bool open_parts(struct node *node, struct error *error)
            takeover_finish(takeover, &node->upgrade, error);
 }
 
+// The settings themselves are intact, so a full disk is no reason to refuse miners.
+static void copy_proxy(const struct node_options *options)
+{
+    struct error error;
+    if (!proxy_copy_follow(options->config, &error))
+        log_event(options->log, LOG_WARN, "proxy", "copy of the proxy not updated",
+                  LOG_TEXT("reason", error.text));
+}
+
 struct node *node_new(const struct node_options *options, struct error *error)
 {
     struct node *node = memory_new(1, sizeof(*node));
@@ -342,6 +352,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
     store_end_start(node->core.store);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);
+    copy_proxy(options);
     return node;
 }
 

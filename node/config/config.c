@@ -298,7 +298,8 @@ static bool read_setup(struct config_reader *reader)
     snprintf(path, sizeof(path), "%s/%s", reader->config->data, CONFIG_SETUP_FILE);
     reader->layer = CONFIG_LAYER_SETUP;
     const char *used = reader->setup_path == NULL ? path : reader->setup_path;
-    return access(used, F_OK) != 0 || config_file_read(reader, used);
+    return (access(used, F_OK) != 0 || config_file_read(reader, used)) &&
+           config_keep_proxy(reader, used);
 }
 
 // The first required key without a value, or whose default file does not exist; NULL if none.

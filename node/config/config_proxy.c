@@ -1,9 +1,68 @@
-// Switches off the keys that would reveal the address of a node with a proxy. The node, its reloads
-// and its pages then see ordinary settings. They are not refused, because packages and home servers
-// set some of them where the owner cannot remove them.
+// Keeps a configuration from revealing the address of a node with a proxy. The node, its reloads
+// and its pages then see ordinary settings.
+#include "node/config/config_proxy.h"
+#include <errno.h>
+#include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include "node/config/config_reader.h"
+#include "node/config/config_setup.h"
+#include "node/config/text_file.h"
 
+enum config_layer config_proxy_source(const struct config *config)
+{
+    return config->given[config_row_index(config_row_find("proxy"))];
+}
+
+bool config_proxy_is_from_copy(const struct config *config)
+{
+    return config->proxy[0] != '\0' && config_proxy_source(config) == CONFIG_LAYER_DEFAULT;
+}
+
+// An error of the disk does not count. A user who may not enter the directory can run commands, but
+// no node.
+static bool is_absent(const char *path)
+{
+    struct stat status;
+    return lstat(path, &status) != 0 && (errno == ENOENT || errno == ENOTDIR || errno == EACCES ||
+                                         errno == ENAMETOOLONG || errno == ELOOP);
+}
+
+static bool read_copy(const char *path, struct config *config, struct error *wrong)
+{
+    const struct config_row *row = config_row_find("proxy");
+    char text[CONFIG_TEXT_SIZE] = "";
+    struct buffer out;
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    bool is_read = text_file_read(path, sizeof(text), &out, wrong);
+    if (is_read && (!config_row_set(row, text, config, wrong) || config->proxy[0] == '\0'))
+        is_read = error_set(wrong, "it is damaged");
+    explicit_bzero(text, sizeof(text));
+    config->given[config_row_index(row)] = CONFIG_LAYER_DEFAULT;
+    return is_read;
+}
+
+bool config_keep_proxy(struct config_reader *reader, const char *setup_path)
+{
+    char path[CONFIG_PATH_SIZE];
+    struct error wrong;
+    struct config *config = reader->config;
+    snprintf(path, sizeof(path), "%s" CONFIG_PROXY_COPY_ENDING, setup_path);
+    if (config->proxy[0] != '\0' || config_proxy_source(config) > CONFIG_LAYER_SETUP ||
+        is_absent(path))
+        return true;
+    if (!read_copy(path, config, &wrong))
+        return config_reader_fail(reader,
+                                  "proxy: missing in the settings, and its copy \"%.200s\" is not "
+                                  "usable (%s); " CONFIG_PROXY_LOST_REMEDY,
+                                  path, wrong.text);
+    config_reader_warn(reader, "proxy: missing in the settings, so the node keeps the last saved "
+                               "one; " CONFIG_PROXY_LOST_REMEDY);
+    return true;
+}
+
+// These keys are switched off and not refused, because packages and home servers set some of them
+// where the owner cannot remove them.
 static const struct {
     const char *name, *off;
 } revealing[] = {

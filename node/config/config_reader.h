@@ -32,7 +32,9 @@ bool config_file_read(struct config_reader *reader, const char *path);
 // For a file with a secret.
 void config_file_warn_if_readable(struct config_reader *reader, const char *path);
 
-// config_proxy.c: after all layers, switches off the keys that a proxy excludes. Always true.
+// config_proxy.c: takes the proxy from its copy if the layers have lost it. False with *error.
+bool config_keep_proxy(struct config_reader *reader, const char *setup_path);
+// After all layers, switches off the keys that a proxy excludes. Always true.
 bool config_apply_proxy(struct config_reader *reader);
 
 // config_onion.c: after the invitation, warns of onion addresses without a proxy. Always true.

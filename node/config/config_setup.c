@@ -42,8 +42,8 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
     const struct config_row *row;
     struct config *placed = memory_copy(setup, sizeof(*setup));
     snprintf(placed->data, sizeof(placed->data), "%s", data);
-    write_text(out, "# Values that were set in a browser. The configuration file, environment "
-                    "variables and flags\n# override them.\n");
+    write_text(out, "# Values that were set in a browser or restored from a backup. The "
+                    "configuration file,\n# environment variables and flags override them.\n");
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
         if (setup->given[i] != CONFIG_LAYER_SETUP)
             continue;
@@ -55,6 +55,17 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
     free(placed);
 }
 
+static bool has_proxy(const char *path)
+{
+    struct error ignored;
+    struct config *setup = memory_new(1, sizeof(*setup));
+    (void)config_setup_read(path, setup, &ignored); // the lines before a damaged one count
+    bool is_set = setup->proxy[0] != '\0';
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+    return is_set;
+}
+
 bool config_setup_settle(const char *data, bool has_started)
 {
     char before[CONFIG_PATH_SIZE], path[CONFIG_PATH_SIZE];
@@ -62,5 +73,5 @@ bool config_setup_settle(const char *data, bool has_started)
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_FILE, data);
     if (has_started)
         (void)unlink(before);
-    return !has_started && rename(before, path) == 0;
+    return !has_started && (has_proxy(before) || !has_proxy(path)) && rename(before, path) == 0;
 }

@@ -25,7 +25,7 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
 bool config_setup_needs_no_daemon(const struct config *config);
 
 // After the restart: deletes CONFIG_SETUP_BEFORE if the node has started, else puts it back. True
-// if it was put back.
+// if it was put back. That never removes a proxy: the node then stays stopped.
 bool config_setup_settle(const char *data, bool has_started);
 
 #endif

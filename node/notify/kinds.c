@@ -220,6 +220,7 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_DAEMON_SLOW] = "The coin daemon is fast enough again",
         [PROBLEM_DRAINED] = "The node accepts miners again",
         [PROBLEM_PROXY] = "The proxy works again",
+        [PROBLEM_PROXY_SETTING] = "The node follows its proxy setting again",
         [PROBLEM_TWIN] = "This node has its identity to itself again",
         [PROBLEM_NETWORK] = "The wait for other nodes is over",
         [PROBLEM_UPSTREAM_REJECTS] = "The trouble with the fall-back pool is over",

@@ -173,6 +173,8 @@ static void finish(struct settings_change *change, struct json_writer *writer)
         private_file_abandon(change->path);
     else if (!private_file_commit(change->path, &error))
         (void)settings_fail(change, NULL, error.text);
+    else
+        settings_change_finish(change);
     setup_survey_write_pool(writer, &change->pool, change->fresh.rendezvous == CONFIG_ON);
 }
 

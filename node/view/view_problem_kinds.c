@@ -18,6 +18,7 @@ static const struct {
     [PROBLEM_DAEMON_SLOW] = {.code = "daemon_slow"},
     [PROBLEM_DRAINED] = {.code = "drained"},
     [PROBLEM_PROXY] = {.code = "proxy"},
+    [PROBLEM_PROXY_SETTING] = {.code = "proxy_setting"},
     [PROBLEM_TWIN] = {.code = "identity"},
     [PROBLEM_NETWORK] = {.code = "network"},
     [PROBLEM_UPSTREAM_REJECTS] = {.code = "upstream_rejects"},

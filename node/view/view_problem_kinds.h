@@ -18,6 +18,7 @@ enum problem_kind {
     PROBLEM_DAEMON_SLOW,
     PROBLEM_DRAINED,
     PROBLEM_PROXY,
+    PROBLEM_PROXY_SETTING, // the node has a proxy and its settings have none, or the reverse
     PROBLEM_TWIN,
     PROBLEM_NETWORK,
     PROBLEM_UPSTREAM_REJECTS,

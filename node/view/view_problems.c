@@ -634,11 +634,13 @@ static void find_all(struct problem_search *search)
     find_denied_solo(search);
     if (has_begun)
         find_pause(search);
+    problem_find_unused_proxy(search);
     find_verdicts_beside_work(search);
     find_v2_keys(search);
     find_rule_change(search);
     find_daemon_warnings(search);
     problem_find_limits(search);
+    problem_find_lost_proxy(search);
     for_each_coin(search, problem_find_borrowing);
 }
 

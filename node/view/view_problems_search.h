@@ -34,5 +34,8 @@ void problem_find_borrowing(struct problem_search *search, enum coin coin);
 bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 // view_problems_miners.c
 void problem_find_limits(struct problem_search *search);
+// view_problems_proxy.c
+void problem_find_unused_proxy(struct problem_search *search);
+void problem_find_lost_proxy(struct problem_search *search);
 
 #endif

@@ -49,6 +49,8 @@ const REMEDIES = [
     ['correct the key proxy and restart the node', 'correct it in Settings', '#/settings/proxy'],
     ['set proxy, or use "Hide the IP address (Tor)" in Settings', 'use “Hide the IP address (Tor)”',
      '#/settings/proxy'],
+    ['set proxy again, or set it to an empty value to connect directly',
+     'save the proxy again, or turn it off', '#/settings/proxy'],
     ['run "shoal upgrade" or restart', 'restart'],
     ['Stop one of the two, delete identity.key in its data directory, and start it again',
      'At one of the two, download a backup and restore it with an identity of its own',

@@ -20,5 +20,10 @@ extern const struct operate_action operate_settings, operate_settings_daemon,
 // needed if a key of the dashboard differs. Sets `problem` if a part keeps its old values.
 void operate_apply_config(struct node_operate *operate, const struct config *fresh,
                           const struct certificate_files *certificate, struct error *problem);
+// For `prepare` of an action: reads the configuration beside the loop, as a reload does.
+void operate_read_config(struct operation *operation);
+// For `check` of such an action: notes whether that configuration has a proxy that the node lacks.
+// If the action fails, the owner would otherwise take the node for hidden.
+void operate_note_proxy(const struct operation *operation);
 
 #endif

@@ -149,6 +149,7 @@ const struct operate_action operate_undrain = {
 static bool check_upgrade(struct operation *operation)
 {
     struct error reason;
+    operate_note_proxy(operation);
     return upgrade_can_begin(operation->operate->upgrade, &reason) ||
            api_problem_set(&operation->task.change.problem, 409, NULL, "%s", reason.text);
 }
@@ -180,6 +181,7 @@ const struct operate_action operate_upgrade = {
                      "has the result.",
               .schema = &upgrade_schema,
               .problems = {409}},
+    .prepare = operate_read_config,
     .check = check_upgrade,
     .apply = begin_upgrade,
 };

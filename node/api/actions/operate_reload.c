@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
+#include "node/io/net/proxy.h"
 #include "node/notify/notify.h"
 #include "node/api/actions/http_port.h"
 #include "node/api/actions/operate_actions.h"
@@ -79,7 +80,7 @@ static void free_files(void *data)
     free(files);
 }
 
-static void prepare(struct operation *operation)
+void operate_read_config(struct operation *operation)
 {
     const struct node_operate *operate = operation->operate;
     struct reload_files *files = memory_new(1, sizeof(*files));
@@ -92,10 +93,20 @@ static void prepare(struct operation *operation)
     operation->task.free_files = free_files;
 }
 
+// A configuration with an error was read up to it, so it can show a proxy, but not the lack of one.
+void operate_note_proxy(const struct operation *operation)
+{
+    const struct reload_files *files = operation->task.files;
+    bool has_proxy = files->fresh.proxy[0] != '\0';
+    if (has_proxy || files->problem.status == 0)
+        net_proxy_await(operation->operate->core->loop, has_proxy);
+}
+
 static bool check(struct operation *operation)
 {
     const struct reload_files *files = operation->task.files;
     struct api_problem *problem = &operation->task.change.problem;
+    operate_note_proxy(operation);
     *problem = files->problem;
     if (problem->status != 0)
         return false;
@@ -336,6 +347,7 @@ static void apply(struct operation *operation, struct sink *answer)
         .operate = operate, .fresh = &files->fresh, .certificate = &files->certificate};
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
+    config_copy_key(operate->config, &files->fresh, "proxy"); // only its source can differ
     renew_certificate(&reload);
     renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);
@@ -369,7 +381,7 @@ const struct operate_action operate_config_reload = {
               .doc = "A wrong configuration changes nothing and is answered with 409.",
               .schema = &reload_schema,
               .problems = {409}},
-    .prepare = prepare,
+    .prepare = operate_read_config,
     .check = check,
     .apply = apply,
 };

@@ -193,9 +193,12 @@ static void apply(struct operation *operation, struct sink *answer)
     struct settings_answer row = {.result = change->result,
                                   .is_saved = !change->is_test,
                                   .restarts = !change->is_test && change->needs_restart};
+    if (row.is_saved)
+        settings_change_finish(change);
     if (row.restarts) {
         operate->restart(operate->context);
     } else if (row.is_saved) {
+        config_copy_key(operate->config, &change->fresh, "proxy"); // only its source can differ
         // Other edits of the configuration file wait for a reload.
         change->running = *operate->config;
         config_compare(&change->before, &change->fresh, copy_key, change);

@@ -7,8 +7,10 @@
 #include <sys/stat.h>
 #include "node/base/memory.h"
 #include "node/base/secret.h"
+#include "node/config/config_proxy.h"
 #include "node/config/config_table.h"
 #include "node/io/private_file.h"
+#include "node/io/proxy_copy.h"
 
 #define TOKENS_MAX 128
 #define BELONG_MAX 3
@@ -227,6 +229,15 @@ bool settings_write(struct settings_change *change, const char *path, const stru
             settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text));
 }
 
+// Puts back a proxy that the file has lost, so that no other change drops it.
+static bool read_setup(const struct settings_change *change, struct config *setup,
+                       struct error *error)
+{
+    return config_setup_read(change->path, setup, error) &&
+           (!config_proxy_is_from_copy(&change->before) ||
+            config_setup_set(setup, "proxy", change->before.proxy, error));
+}
+
 static bool read_files(struct settings_change *change)
 {
     struct error error;
@@ -240,7 +251,7 @@ static bool read_files(struct settings_change *change)
                        ? config_read_partly(change->argc, change->argv, &change->before, &error)
                        : config_read_with_setup(change->argc, change->argv, change->path,
                                                 &change->before, &error);
-    return (is_read && config_setup_read(change->path, &change->setup, &error)) ||
+    return (is_read && read_setup(change, &change->setup, &error)) ||
            settings_refuse(change, 409, NULL,
                            "The configuration has an error; correct it first: %s", error.text);
 }
@@ -334,7 +345,7 @@ static bool keep_way_back(struct settings_change *change)
         return true;
     struct config *old = memory_new(1, sizeof(*old));
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_BEFORE, change->running.data);
-    bool is_kept = config_setup_read(change->path, old, &error)
+    bool is_kept = read_setup(change, old, &error)
                        ? settings_write(change, path, old)
                        : settings_refuse(change, 409, NULL, "%s", error.text);
     explicit_bzero(old, sizeof(*old));
@@ -349,6 +360,14 @@ void settings_change_run(struct settings_change *change)
     if (!read_again(change) || !settings_loans_check(change) || !test_cards(change) ||
         change->is_test || !keep_way_back(change))
         private_file_abandon(change->path);
+}
+
+// The start tries again to write the copy, and reports one that could not be deleted as a problem.
+void settings_change_finish(const struct settings_change *change)
+{
+    struct error ignored;
+    if (strcmp(change->before.proxy, change->fresh.proxy) != 0)
+        (void)proxy_copy_follow(&change->fresh, &ignored);
 }
 
 struct settings_change *settings_change_new(const struct settings_card *const *cards, size_t count,

@@ -85,6 +85,8 @@ bool settings_change_edit(struct settings_change *change);
 // Edits and tests; blocks for seconds. Unless there is a problem or it is only a test,
 // private_file_commit of change->path then saves the change.
 void settings_change_run(struct settings_change *change);
+// Follows that commit. Blocks on the disk only if the proxy has changed, which restarts the node.
+void settings_change_finish(const struct settings_change *change);
 
 // Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as the
 // first node. `pool` may be NULL.

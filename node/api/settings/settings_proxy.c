@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/api/settings/settings_card.h"
 #include "node/config/config_table.h"
+#include "node/mining/swarm/identity_file.h"
 #include "node/mining/trial/trial_proxy.h"
 
 bool settings_proxy_is_set(const struct settings_change *change)
@@ -20,6 +21,16 @@ static bool is_as_shown(const struct settings_change *change, const char *text)
     return strcmp(shown, text) == 0;
 }
 
+// The first start skips locked keys silently, and an empty one would leave the node without a
+// proxy.
+static bool set_proxy(struct settings_change *change, const char *text)
+{
+    struct error sentence;
+    if (change->before.proxy[0] == '\0' && settings_is_locked(&change->before, "proxy", &sentence))
+        return settings_refuse(change, 409, "proxy", "%s", sentence.text);
+    return settings_set(change, "proxy", "proxy", text);
+}
+
 // The switch alone removes the proxy. A field that is empty by mistake would otherwise expose the
 // node's address.
 static bool edit_proxy(struct settings_change *change)
@@ -33,7 +44,7 @@ static bool edit_proxy(struct settings_change *change)
         is_set = settings_fail(change, "proxy",
                                "Enter HOST:PORT of the proxy, such as 127.0.0.1:9050 for Tor.");
     else if (is_given && !is_as_shown(change, text))
-        is_set = settings_set(change, "proxy", "proxy", text);
+        is_set = set_proxy(change, text);
     explicit_bzero(text, sizeof(text));
     return is_set;
 }
@@ -77,6 +88,19 @@ static bool edit(struct settings_change *change)
     return is_set;
 }
 
+// A restart with a new proxy has no way back. Only such a start reads this file, so its fault must
+// show while the node still serves the page.
+static bool test_identity(struct settings_change *change)
+{
+    struct identity identity;
+    struct error error;
+    enum identity_file state =
+        identity_file_read_proxied(change->running.data, NULL, 0, &identity, &error);
+    identity_clear(&identity);
+    return state != IDENTITY_FILE_FAILED ||
+           settings_refuse(change, 409, "proxy", "Nothing was changed: %s", error.text);
+}
+
 // Behind a new proxy, the node knows no peer, so it needs a seed that answers there.
 static bool test(struct settings_change *change)
 {
@@ -86,7 +110,7 @@ static bool test(struct settings_change *change)
                  "Without a proxy, other nodes see the IP address of this one.");
         return true;
     }
-    if (!settings_proxy_try(change, fresh->proxy))
+    if (!test_identity(change) || !settings_proxy_try(change, fresh->proxy))
         return false;
     bool has_new_seeds = change->before.seed.count == 0 && fresh->seed.count > 0;
     bool keeps_peers = change->running.proxy[0] != '\0';

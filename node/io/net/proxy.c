@@ -27,6 +27,11 @@ bool net_proxy_is_set(struct net_loop *loop)
     return net_loop_proxy(loop)->view.state != NET_PROXY_NONE;
 }
 
+void net_proxy_await(struct net_loop *loop, bool is_configured)
+{
+    net_loop_proxy(loop)->view.is_awaited = is_configured && !net_proxy_is_set(loop);
+}
+
 bool net_proxy_is_lacking(struct net_loop *loop, const char *host)
 {
     return !net_proxy_is_set(loop) && host_port_is_onion(host);

@@ -37,6 +37,7 @@ struct net_proxy_view {
     // reason. Tor without a network is NET_PROXY_UP, and this count grows.
     uint32_t unreached_count;
     char unreached_reason[NET_PROXY_REASON_SIZE];
+    bool is_awaited; // the loop has no proxy, although the configuration has one by now
 };
 
 // A part of each loop (net_loop_proxy). Only node/io changes it.
@@ -53,6 +54,8 @@ struct net_proxy {
 // is config->proxy, where "" means none.
 void net_proxy_set(struct net_loop *loop, const char *url);
 bool net_proxy_is_set(struct net_loop *loop);
+// Notes for the view whether the next start will have a proxy.
+void net_proxy_await(struct net_loop *loop, bool is_configured);
 // The proxy that a connection to this host must use; NULL if it is direct. `host` is a name or an
 // IP address without brackets. Looks up no name.
 const struct net_proxy *net_proxy_find(struct net_loop *loop, enum net_party party,

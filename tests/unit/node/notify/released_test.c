@@ -96,7 +96,8 @@ static void codes_of_problems_stay(void **state)
     assert_string_equal((const char *)codes.data,
                         "stopping disk clock daemon aux_daemon daemon_behind aux_daemon_behind "
                         "daemon_fork no_lender aux_no_lender "
-                        "work_refused aux_work_refused headers daemon_slow drained proxy identity "
+                        "work_refused aux_work_refused headers daemon_slow drained proxy "
+                        "proxy_setting identity "
                         "network upstream_rejects upstream split solo no_solo paused "
                         "block_rejected "
                         "aux_block_rejected block_lost aux_block_lost "

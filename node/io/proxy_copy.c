@@ -1,0 +1,32 @@
+#include "node/io/proxy_copy.h"
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/base/secret.h"
+#include "node/config/config_proxy.h"
+#include "node/io/private_file.h"
+
+// Saves the usual start a write, for which miners would wait in a live upgrade.
+static bool is_current(const char *path, const char *proxy)
+{
+    struct error ignored;
+    struct buffer text;
+    buffer_init(&text, CONFIG_TEXT_SIZE);
+    bool is_same =
+        private_file_read(path, "the proxy", NULL, &text, &ignored) == PRIVATE_FILE_READ &&
+        text.size == strlen(proxy) && memcmp(text.data, proxy, text.size) == 0;
+    secret_clear(&text);
+    return is_same;
+}
+
+bool proxy_copy_follow(const struct config *config, struct error *error)
+{
+    char path[PRIVATE_FILE_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_FILE CONFIG_PROXY_COPY_ENDING, config->data);
+    if (config->proxy[0] == '\0')
+        return unlink(path) == 0 || errno == ENOENT ||
+               error_set(error, "cannot delete \"%.300s\": %s", path, strerror(errno));
+    return config_proxy_source(config) > CONFIG_LAYER_FILE || is_current(path, config->proxy) ||
+           private_file_write(path, config->proxy, strlen(config->proxy), error);
+}

@@ -1,0 +1,13 @@
+// Writes the copy of the saved proxy, which node/config/config_proxy.h explains and reads. Blocks
+// on the disk, so it is for the start of a node and the moment before a restart.
+#ifndef SHOAL_NODE_IO_PROXY_COPY_H
+#define SHOAL_NODE_IO_PROXY_COPY_H
+
+#include "node/config/config.h"
+
+// Saves the proxy of a file, and deletes the copy if the configuration has no proxy. A proxy in a
+// flag or the environment is for one run, and changes nothing. False with the reason; the earlier
+// copy then stays.
+bool proxy_copy_follow(const struct config *config, struct error *error);
+
+#endif

@@ -1,0 +1,33 @@
+// The proxy in the tasks of the first start.
+#include "node/setup/task.h"
+#include "tests/support/test_folder.h"
+#include "tests/unit/node/config/config_fixture.h"
+
+static void proxy_that_an_empty_flag_would_override_is_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct test_folder folder = test_folder_new();
+    const char *const flags[] = {"--data", folder.path, "--proxy="};
+    const struct setup_start start = {&fixture->config, 3, flags};
+    char text[2048] = "";
+    struct buffer out;
+    struct http_reply reply = {.text = &out};
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    assert_true(config_read_partly(3, flags, &fixture->config, &fixture->error));
+    struct setup_task *task =
+        setup_task_new(SETUP_PROXY, &start, text_span_of("{\"proxy\":\"127.0.0.1:1\"}"));
+    setup_task_run(task);
+    assert_false(setup_task_answer(task, &reply));
+    assert_non_null(strstr(text, "started with the flag --proxy"));
+    setup_task_free(task);
+    test_folder_remove(&folder);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(proxy_that_an_empty_flag_would_override_is_refused, set_up,
+                                        tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
