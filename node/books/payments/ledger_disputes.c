@@ -9,6 +9,8 @@
 //   the daemon is cut off, and no block of another pool builds on it      disputed
 //   otherwise                                                             not disputed
 //
+// The headers of a test chain may be cheap, so they dispute no block that another pool builds on.
+//
 // A dispute begins at once, and ends only with an answer of the daemon at its current tip. It is
 // stored as a sign of the block. A restart forgets that the daemon is cut off, so a dispute also
 // lasts for as long as the daemon stays at its first tip.
@@ -45,7 +47,8 @@ bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledge
         return true;
     const struct header_node *header = ledger_find_header(ledger, best, block->height);
     if (header != NULL && best->height >= book->tip.height && !hash_equal(&header->id, &block->id))
-        return true;
+        return !chain_has_cheap_blocks(sharechain_pool(ledger->chain)->chain) ||
+               has_only_own_above(book, block);
     if (header != NULL && best->height > book->tip.height)
         return false;
     bool was_cut_off = block_is_disputed(block) && book->tip.height <= book->start_height;

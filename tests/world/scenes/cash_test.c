@@ -192,11 +192,15 @@ WORLD_TEST(node_mines_on_the_tip_of_its_daemon_while_a_longer_branch_is_parked)
     assert_int_equal(node_peers(scene.node), 1);
     assert_int_equal(find_block(world, scene.daemon, scene.rig).height, 5);
     assert_false(json_is_present(value_at(shoal_ask(scene.node, "status"), "banner")));
-    assert_records(scene.node, scene.daemon, address);
+    // Either branch may win, so the five payments are unconfirmed.
+    assert_int_equal(payments_count(scene.node, address), 0);
+    assert_true(truth_at(shoal_ask(scene.node, "blocks"), "blocks.4.is_unconfirmed"));
 
     coin_daemon_mine(far.daemon, 4); // more than twice the work
     world_until(world, rig_works_on(scene.rig, coin_daemon_tip(far.daemon).id), 5 * SECOND);
-    world_until(world, payments_count(scene.node, address) == 0, MINUTE);
+    world_until(world, !truth_at(shoal_ask(scene.node, "blocks"), "blocks.4.is_unconfirmed"),
+                MINUTE);
+    assert_int_equal(payments_count(scene.node, address), 0);
     assert_int_equal(find_block(world, far.daemon, scene.rig).height, 12);
     assert_int_equal(node_height(peer), node_height(scene.node));
     assert_records(scene.node, scene.daemon, address);

@@ -8,7 +8,8 @@
 #include "tests/world/command.h"
 #include "tests/world/scenes/loans.h"
 
-#define GAP "Gap in the records"
+#define GAP       "Gap in the records"
+#define EASY_BITS 0x207fffffu
 
 // How often the text occurs in the file of the node's own miners.
 static size_t count_in_file(struct shoal *node, const char *text)
@@ -235,15 +236,37 @@ WORLD_TEST(share_cannot_dispute_an_auxiliary_block_that_other_pools_build_on)
     assert_int_equal(count_in_file(stuck.node, GAP), 1);
 }
 
-WORLD_TEST(block_on_the_shorter_side_of_a_fork_does_not_mature)
+// The node gets the headers of a chain, and then a daemon that lacks its blocks.
+static struct scene begin_fork(struct world *world, unsigned blocks)
 {
-    struct stuck stuck = begin_stuck(world, COIN_OWN);
-    const char *txid = find_block(&stuck);
-    coin_daemon_mine(stuck.coin, 105);
-    leave_tip(&stuck);
-    coin_daemon_mine(stuck.daemon, 101);
+    struct scene scene = {.world = world,
+                          .daemon = coin_daemon_new_bits(world, "daemon", "litecoin", EASY_BITS)};
+    coin_daemon_set_version(scene.daemon, 220000);
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    shoal_give_identity(scene.node);
+    coin_daemon_mine(scene.daemon, blocks);
+    scene_start(&scene);
+    world_advance(world, 10 * SECOND);
+    coin_daemon_stop(scene.daemon);
+    scene.daemon = coin_daemon_new_bits(world, "daemon", "litecoin", EASY_BITS);
+    coin_daemon_set_version(scene.daemon, 220000);
+    world_advance(world, MINUTE);
+    scene.rig = start_solo(scene.node);
+    return scene;
+}
+
+WORLD_TEST(block_on_the_shorter_side_of_a_fork_of_a_main_chain_does_not_mature)
+{
+    struct scene scene = begin_fork(world, 105);
+    const struct rig_share block = rig_find_bits(scene.rig, EASY_BITS, 0);
+    rig_send(scene.rig, &block);
+    coin_daemon_mine(scene.daemon, 101);
     world_advance(world, 20 * SECOND);
-    assert_unconfirmed(&stuck, txid);
-    struct client *admin = client_with_role(stuck.node, "admin");
+    assert_int_equal(count_in_file(scene.node, block.block_id), 0);
+    struct client *admin = client_with_role(scene.node, "admin");
     assert_true(client_metric(admin, "shoal_blocks_placed{place=\"unconfirmed\"}") == 1);
+    coin_daemon_mine(scene.daemon, 4);
+    world_advance(world, 20 * SECOND);
+    assert_string_equal(text_at(payments_of(scene.node, scene.rig), "payments.0.place"), "mature");
 }
