@@ -52,8 +52,17 @@ set(seeds
   299 # A miner stays with a fall-back pool that takes no new logins.
   635 # The end of a Dogecoin loan disconnects the miners of a working litecoind.
 )
-foreach(seed IN LISTS seeds)
-  add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed})
+set(seeds_with_move
+  1   # The tax file lacks a solo block from between a backup and its restore.
+  16  # A restored node announces payments again.
+  117 # A backup on a full disk lacks the newest shares.
+)
+foreach(seed IN LISTS seeds seeds_with_move)
+  set(cuts e000000000000000) # the three events of a move
+  if(seed IN_LIST seeds_with_move)
+    set(cuts 0)
+  endif()
+  add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   set_tests_properties(world_search_${seed} PROPERTIES COST 100)
   shoal_label_test(world_search_${seed} world_search)
 endforeach()

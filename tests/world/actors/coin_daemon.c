@@ -460,11 +460,18 @@ struct coin_block coin_daemon_tip(const struct coin_daemon *daemon)
 
 int64_t coin_daemon_paid(const struct coin_daemon *daemon, int64_t height, const char *address)
 {
+    assert_in_range(height, 0, coin_daemon_height(daemon));
+    return coin_daemon_paid_by(daemon, chain_at(coin_daemon_chain(daemon), height), address);
+}
+
+int64_t coin_daemon_paid_by(const struct coin_daemon *daemon, const struct block_entry *block,
+                            const char *address)
+{
     const struct chain_params *chain = daemon->core->options.params;
     struct script script;
     int64_t sats = 0;
     assert_int_equal(address_decode(chain, address, strlen(address), &script), ADDRESS_OK);
-    struct tx_outputs walk = tx_outputs_begin(&block_at(daemon, height)->txs[0]);
+    struct tx_outputs walk = tx_outputs_begin(&block->block.txs[0]);
     for (struct tx_output output; tx_outputs_next(&walk, &output);) {
         if (output.script_size == script.size &&
             memcmp(output.script, script.bytes, script.size) == 0)

@@ -116,5 +116,8 @@ struct coin_block coin_daemon_block(const struct coin_daemon *daemon, int64_t he
 struct coin_block coin_daemon_tip(const struct coin_daemon *daemon);
 // What the coinbase of this block pays to the address, in satoshi.
 int64_t coin_daemon_paid(const struct coin_daemon *daemon, int64_t height, const char *address);
+// The same for a block of any branch.
+int64_t coin_daemon_paid_by(const struct coin_daemon *daemon, const struct block_entry *block,
+                            const char *address);
 
 #endif

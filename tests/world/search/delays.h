@@ -35,6 +35,9 @@
 // joining.md, "Alone means solo"
 #define DELAY_ALONE (2 * MINUTE)
 
+// architecture.md, "Durability"; the book of miners is put into the store once a minute
+#define DELAY_SAVE (90 * SECOND)
+
 // notifications.md, "Events"
 #define DELAY_NOTIFY        MINUTE
 #define DELAY_NOTIFY_BLOCKS (10 * MINUTE) // between two messages about blocks

@@ -2,7 +2,9 @@
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/search/delays.h"
 #include "tests/world/search/hashing.h"
+#include "tests/world/search/holdings.h"
 
 enum { OFF_KILLED, OFF_STOPPED };
 enum {
@@ -21,11 +23,27 @@ static bool lasts(const struct stage *stage, const struct plan_event *event)
     return stage->phases[event - stage->plan->events] == EVENT_LASTS;
 }
 
-static void note_end_of_process(const struct stage *stage, struct site *site)
+// The node has lost its records from after this time.
+static void forget(struct stage *stage, struct site *site, int64_t since_ms)
 {
+    // Two losses in a row add up.
+    if (since_ms >= site->forgot_ms || since_ms < site->remembers_ms)
+        site->remembers_ms = since_ms;
+    site->forgot_ms = stage_now(stage);
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site == site && stage->devices[i].known_ms > since_ms)
+            stage->devices[i].known_ms = 0;
+    }
+}
+
+static void note_end_of_process(struct stage *stage, struct site *site)
+{
+    const struct plan_event *full = stage_find_event(stage, DISK_IS_FULL, site->number, 0);
     site->is_drained = false;
-    if (stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL)
-        site->forgot_ms = stage_now(stage);
+    if (full == NULL)
+        return;
+    site->has_lost_marks |= site->moved_ms > stage->plan->age_ms + full->at_ms;
+    forget(stage, site, stage->plan->age_ms + full->at_ms - DELAY_SAVE);
 }
 
 static void end_node(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -44,6 +62,8 @@ static void start_node(struct stage *stage, struct site *site, const struct plan
         return;
     shoal_start(site->node);
     site->started_ms = stage_now(stage);
+    if (site->restored.path != NULL && site->restored.after == NULL)
+        site->restored.after = holdings_read(stage, site, site->restored.at_ms);
 }
 
 // A world has one upgrade at a time.
@@ -84,18 +104,23 @@ static void back_up(struct stage *stage, struct site *site, const struct plan_ev
 {
     const char *path =
         world_text(stage->world, "%s-%lld.backup", shoal_data(site->node), (long long)event->at_ms);
-    bool is_made = !site->is_elsewhere && shoal_try(site->node, "backup %s", path).status == 0;
-    site->backup = is_made ? path : NULL;
+    site->backup = (struct site_backup){.at_ms = stage_now(stage)};
+    if (site->is_elsewhere || !shoal_is_running(site->node))
+        return;
+    site->backup.before = holdings_read(stage, site, site->backup.at_ms);
+    if (shoal_try(site->node, "backup %s", path).status == 0)
+        site->backup.path = path;
 }
 
 static void restore(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    if (site->backup == NULL)
+    if (site->backup.path == NULL)
         return;
     end_node(stage, site, event);
-    shoal_run(site->node, "restore %s --replace", site->backup);
+    shoal_run(site->node, "restore %s --replace", site->backup.path);
     stage_write_setup(stage, site); // the backup has added the keys of its time
-    site->forgot_ms = stage_now(stage);
+    site->restored = site->backup;
+    forget(stage, site, site->backup.at_ms);
     start_node(stage, site, event);
 }
 
@@ -138,7 +163,7 @@ static void change_pool(struct stage *stage, struct site *site, const struct pla
         return;
     world_advance(stage->world, STAGE_STEP_MS); // the node restarts
     note_end_of_process(stage, site);
-    site->started_ms = stage_now(stage);
+    site->started_ms = site->moved_ms = stage_now(stage);
     site->is_elsewhere =
         !json_text_equals(value_at(shoal_ask(site->node, "status"), "pool.id"), id);
 }

@@ -65,6 +65,8 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
     device->shared_ms = find.at_ms;
     if (!is_here)
         return;
+    if (device->known_ms == 0)
+        device->known_ms = find.at_ms;
     stage->finds =
         memory_grow(stage->finds, stage->finds_count, &stage->finds_capacity, sizeof(find));
     stage->finds[stage->finds_count++] = find;

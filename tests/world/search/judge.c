@@ -6,8 +6,8 @@
 
 #define DOUBLINGS_MAX 4
 
-static const struct judge_rule *const rules[] = {&rule_work, &rule_blocks, &rule_problems,
-                                                 &rule_figures};
+static const struct judge_rule *const rules[] = {
+    &rule_work, &rule_blocks, &rule_problems, &rule_figures, &rule_tax, &rule_backup, &rule_news};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -104,6 +104,17 @@ int64_t judge_return_ms(const struct judge *judge, const struct site *site)
 {
     unsigned outages = judge->outages[site->number];
     return site->settings.back_s * SECOND << (outages < DOUBLINGS_MAX ? outages : DOUBLINGS_MAX);
+}
+
+const struct chain_params *judge_chain(const struct judge *judge, enum coin coin)
+{
+    const struct pool *pool = &judge->stage->pool;
+    return coin == COIN_AUX ? &pool->aux_chain->params : pool->chain;
+}
+
+const char *judge_address(const struct device *device, enum coin coin)
+{
+    return coin == COIN_AUX ? rig_aux_address(device->rig) : rig_address(device->rig);
 }
 
 const struct block_entry *judge_find_block(const struct coin_daemon *daemon,

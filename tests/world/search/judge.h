@@ -38,7 +38,8 @@ struct judge_rule {
     void (*look)(struct judge *judge, void *memory);
 };
 
-extern const struct judge_rule rule_work, rule_blocks, rule_problems, rule_figures;
+extern const struct judge_rule rule_work, rule_blocks, rule_problems, rule_figures, rule_tax,
+    rule_backup, rule_news;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
@@ -57,6 +58,8 @@ __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const
 const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
+const struct chain_params *judge_chain(const struct judge *judge, enum coin coin);
+const char *judge_address(const struct device *device, enum coin coin);
 // The block of this coin that the find has made, in any branch of the daemon; NULL if there is
 // none.
 const struct block_entry *judge_find_block(const struct coin_daemon *daemon,

@@ -6,6 +6,7 @@
 #include "tests/world/search/events.h"
 
 #define EVENTS_MIN 10
+#define EVENTS_MAX (PLAN_EVENTS_MAX - PLAN_MOVE_EVENTS)
 #define STARTS_MS  (30 * MINUTE) // all events begin within this time
 
 static unsigned below(struct seeded *rng, int64_t bound)
@@ -99,7 +100,7 @@ static int64_t draw_length(struct seeded *rng, int64_t most_ms)
 static bool can_add(const struct plan *plan, const struct plan_event *event, size_t count)
 {
     for (const struct plan_event *other = plan->events; other < plan->events + count; other++) {
-        if (event->at_ms <= other->at_ms + other->lasts_ms &&
+        if (other->is_present && event->at_ms <= other->at_ms + other->lasts_ms &&
             other->at_ms <= event->at_ms + event->lasts_ms && events_exclude(event, other))
             return false;
     }
@@ -114,8 +115,7 @@ static void draw_events(struct seeded *rng, struct plan *plan, unsigned sites)
         weights[kind] =
             kind == DEVICE_FINDS_BLOCK || chance(rng, 60) ? event_type(kind)->weight : 0;
     size_t count = 0;
-    for (size_t left = EVENTS_MIN + below(rng, PLAN_EVENTS_MAX - EVENTS_MIN + 1); left > 0;
-         left--) {
+    for (size_t left = EVENTS_MIN + below(rng, EVENTS_MAX - EVENTS_MIN + 1); left > 0; left--) {
         struct plan_event event = {.is_present = true, .kind = draw_kind(rng, weights)};
         const struct event_type *type = event_type(event.kind);
         event.way = below(rng, event_ways(event.kind));
@@ -130,6 +130,29 @@ static void draw_events(struct seeded *rng, struct plan *plan, unsigned sites)
         for (; at > 0 && plan->events[at - 1].at_ms > event.at_ms; at--)
             plan->events[at] = plan->events[at - 1];
         plan->events[at] = event;
+    }
+}
+
+// A move replaces a node's store, by a restore or a change of pool. Records are at risk only if a
+// block, or a full disk, comes shortly before, so these are drawn with it.
+static void draw_move(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event move = {.is_present = true, .site = below(rng, sites)};
+    struct plan_event disk = move, block = move;
+    move.kind = chance(rng, 65) ? NODE_IS_RESTORED : NODE_CHANGES_POOL;
+    move.at_ms = STARTS_MS / 2 + below(rng, STARTS_MS / 2);
+    move.lasts_ms = draw_length(rng, STARTS_MS / 2);
+    disk.kind = DISK_IS_FULL;
+    disk.is_present = move.kind == NODE_IS_RESTORED && chance(rng, 50);
+    disk.at_ms = move.at_ms - below(rng, STARTS_MS / 3);
+    disk.lasts_ms = move.at_ms - disk.at_ms + below(rng, move.lasts_ms * 5 / 4);
+    block.kind = DEVICE_FINDS_BLOCK;
+    block.part = below(rng, PLAN_DEVICES_MAX);
+    block.at_ms = move.at_ms - STARTS_MS / 2 + below(rng, STARTS_MS / 2 + move.lasts_ms);
+    const struct plan_event events[PLAN_MOVE_EVENTS] = {move, disk, block};
+    for (size_t i = 0; i < PLAN_MOVE_EVENTS; i++) {
+        if (can_add(plan, &events[i], EVENTS_MAX))
+            plan->events[EVENTS_MAX + i] = events[i];
     }
 }
 
@@ -149,6 +172,8 @@ struct plan plan_draw(uint64_t seed)
     for (unsigned i = 0; i < sites; i++)
         draw_site(&rng, &plan, i, sites);
     draw_events(&rng, &plan, sites);
+    if (chance(&rng, 60))
+        draw_move(&rng, &plan, sites);
     return plan;
 }
 

@@ -10,7 +10,8 @@
 #define PLAN_SITES_MAX   4
 #define PLAN_DEVICES_MAX 2 // of a site
 #define PLAN_FALL_BACKS  2
-#define PLAN_EVENTS_MAX  28
+#define PLAN_MOVE_EVENTS 3
+#define PLAN_EVENTS_MAX  (28 + PLAN_MOVE_EVENTS)
 
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
 // A club has a pool file, a private pool also a secret, and a public pool is built in.
@@ -77,7 +78,7 @@ struct plan {
     enum plan_pool pool;
     int64_t age_ms; // of undisturbed mining before the events
     struct plan_site sites[PLAN_SITES_MAX];
-    struct plan_event events[PLAN_EVENTS_MAX]; // by time
+    struct plan_event events[PLAN_EVENTS_MAX]; // the last ones are those of a move
 };
 
 struct plan plan_draw(uint64_t seed);

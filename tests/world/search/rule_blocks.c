@@ -93,10 +93,9 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
     const struct coin_daemon *network = stage->networks[coin];
     int64_t paid_sats = 0;
     for (size_t i = 0; i < stage->devices_count; i++) {
-        const struct rig *rig = stage->devices[i].rig;
-        if (!find->device->is_solo || rig == find->device->rig)
-            paid_sats += coin_daemon_paid(
-                network, height, coin == COIN_AUX ? rig_aux_address(rig) : rig_address(rig));
+        const struct device *device = &stage->devices[i];
+        if (!find->device->is_solo || device == find->device)
+            paid_sats += coin_daemon_paid(network, height, judge_address(device, coin));
     }
     if (paid_sats != coin_daemon_block(network, height).value_sats ||
         paid_sats < (int64_t)chain_reward(coin_daemon_chain(network), height))

@@ -13,6 +13,13 @@
 #define STAGE_DEVICES_MAX (PLAN_SITES_MAX * PLAN_DEVICES_MAX)
 #define STAGE_PLACES      6 // for miners at each node; as many guests come
 
+struct site_backup {
+    const char *path; // NULL: none
+    int64_t at_ms;
+    // The node's holdings before the backup, and at its start after the restore; NULL: not yet.
+    const char *before, *after;
+};
+
 struct site {
     unsigned number; // in the plan
     const char *name, *node_id, *seed_key;
@@ -21,13 +28,18 @@ struct site {
     struct cheat *cheat;
     struct coin_daemon *daemons[COINS_COUNT]; // they run also while the node does not use them
     struct inbox *inbox;
-    struct rig *guests[STAGE_PLACES]; // NULL before their first visit
-    const char *backup;               // NULL: none
+    struct rig *guests[STAGE_PLACES];    // NULL before their first visit
+    struct site_backup backup, restored; // the last one that it has made, and restored
     bool is_drained;
-    bool is_elsewhere;  // in a pool of its own
-    int64_t started_ms; // a live upgrade is no start
-    int64_t changed_ms; // of its last upgrade or reload
-    int64_t forgot_ms;  // when a restore, or a stop on a full disk, last cost it records
+    bool is_elsewhere;    // in a pool of its own
+    int64_t started_ms;   // a live upgrade is no start
+    int64_t changed_ms;   // of its last upgrade or reload
+    int64_t forgot_ms;    // when a restore, or a stop on a full disk, last cost it records
+    int64_t remembers_ms; // it has kept those up to this time
+    int64_t moved_ms;     // of its last change of pool
+    // It has changed its pool and then ended, all on one full disk. A real node refuses that
+    // change, because it cannot write its files.
+    bool has_lost_marks;
 };
 
 struct device {
@@ -38,6 +50,7 @@ struct device {
     struct rig *rig;
     bool is_solo;
     int64_t shared_ms;   // when the node last accepted a share
+    int64_t known_ms;    // of its first share that the node cannot have forgotten; 0: none
     const char *refusal; // of a valid share for a job that it still has; NULL: none
 };
 

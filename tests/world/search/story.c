@@ -1,5 +1,6 @@
 #include "tests/world/search/story.h"
 #include <stdio.h>
+#include <stdlib.h>
 #include "tests/world/search/events.h"
 
 struct story_time story_time(int64_t ms)
@@ -63,6 +64,12 @@ static void print_subject(const struct plan_event *event)
         printf("node %c", 'a' + event->site);
 }
 
+static int compare_starts(const void *a, const void *b)
+{
+    const struct plan_event *left = a, *right = b;
+    return left->at_ms < right->at_ms ? -1 : left->at_ms > right->at_ms;
+}
+
 void story_print(const struct plan *plan)
 {
     static const char *const coins[] = {"Bitcoin", "Litecoin with Dogecoin", "Bitcoin Cash"};
@@ -72,8 +79,10 @@ void story_print(const struct plan *plan)
         if (plan->sites[i].is_present)
             print_site(plan, i);
     }
+    struct plan sorted = *plan;
+    qsort(sorted.events, PLAN_EVENTS_MAX, sizeof(sorted.events[0]), compare_starts);
     for (size_t i = 0; i < PLAN_EVENTS_MAX; i++) {
-        const struct plan_event *event = &plan->events[i];
+        const struct plan_event *event = &sorted.events[i];
         if (!event->is_present)
             continue;
         int64_t at_ms = plan->age_ms + event->at_ms;

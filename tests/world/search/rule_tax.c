@@ -1,0 +1,184 @@
+// The file of `shoal payouts --csv` equals the outputs of the true chains to the site's devices, or
+// states the gap:
+//
+//   each row     is there once, and has the amount of a real output. If the node can know that the
+//                coin has left its block, the row is gone.
+//   each output  has a row, or a note names a gap of its coin around the time of its block.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/text/calendar.h"
+#include "node/coin/chain_names.h"
+#include "tests/world/command.h"
+#include "tests/world/search/delays.h"
+#include "tests/world/search/judge.h"
+
+// The file is judged by the chains as they were one round before. That leaves the node the time to
+// notice a daemon's failure or return, and to meet its peers.
+#define ROUND_MS (DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
+#define ID_SIZE  65
+
+enum { CELL_COIN = 1, CELL_HASH = 3, CELL_AMOUNT, CELL_ADDRESS };
+
+struct tax_memory {
+    const struct block_entry *tips[COINS_COUNT]; // of the last round
+    struct spell is_misled[PLAN_SITES_MAX][COINS_COUNT];
+};
+
+// One coin in the file of one site.
+struct tax_check {
+    struct judge *judge;
+    const struct site *site;
+    enum coin coin;
+    struct command_output file; // rows, and notes on the standard error
+    const struct block_entry *old_tip;
+};
+
+static const char *find_cell(const char *row, unsigned column)
+{
+    for (; column > 0; column--)
+        row = strchr(row, ',') + 1;
+    return row;
+}
+
+static bool cell_is(const char *row, unsigned column, const char *text)
+{
+    const char *cell = find_cell(row, column);
+    return strncmp(cell, text, strlen(text)) == 0 && cell[strlen(text)] == ',';
+}
+
+static size_t count_rows(const struct tax_check *check, const struct block_entry *block,
+                         const char *address)
+{
+    char id[ID_SIZE];
+    size_t count = 0;
+    hash_to_display(&block->block.id, id);
+    for (const char *at = check->file.out; (at = strstr(at, id)) != NULL; at++)
+        count += cell_is(at, CELL_ADDRESS - CELL_HASH, address);
+    return count;
+}
+
+// Either its daemon has the true chain, or the pool's headers have left the daemon's branch behind.
+static bool must_know_loss(const struct tax_check *check, const struct hash256 *id)
+{
+    const struct coin_sources *own =
+        &check->judge->sources.sites[check->site->number].coins[check->coin];
+    const struct block_entry *block =
+        chain_find(coin_daemon_chain(check->judge->stage->networks[check->coin]), id);
+    if (block == NULL && check->coin == COIN_OWN && spell_has_lasted(&own->trails_pool, ROUND_MS))
+        return true;
+    if (block != NULL &&
+        (block->is_active || block->height > check->old_tip->height || !check->old_tip->is_active))
+        return false;
+    return spell_has_lasted(&own->is_current, ROUND_MS);
+}
+
+static void check_row(const struct tax_check *check, const char *row)
+{
+    const struct stage *stage = check->judge->stage;
+    const struct coin_daemon *daemon = check->site->daemons[check->coin];
+    const char *fault = "no chain pays it to a device of this node";
+    char text[ID_SIZE] = "";
+    struct hash256 id;
+    memcpy(text, find_cell(row, CELL_HASH), ID_SIZE - 1);
+    assert_true(hash_from_display(&id, text));
+    const struct block_entry *block = chain_find(coin_daemon_chain(daemon), &id);
+    int64_t sats = (int64_t)(strtod(find_cell(row, CELL_AMOUNT), NULL) * 1e8 + 0.5);
+    for (size_t i = 0; block != NULL && i < stage->devices_count; i++) {
+        const struct device *device = &stage->devices[i];
+        const char *address = judge_address(device, check->coin);
+        // A note names each Dogecoin address whose miner is unknown.
+        if (cell_is(row, CELL_ADDRESS, address) &&
+            (device->site == check->site || strstr(check->file.error, address) != NULL) &&
+            coin_daemon_paid_by(daemon, block, address) == sats)
+            fault = count_rows(check, block, address) > 1 ? "it is there twice" : NULL;
+    }
+    if (fault == NULL && must_know_loss(check, &id))
+        fault = "the coin has left its block";
+    if (fault != NULL)
+        judge_fail(check->judge, "false payment", "the tax file of node %s has \"%.*s\", but %s",
+                   check->site->name, (int)strcspn(row, "\r\n"), row, fault);
+}
+
+static bool states_gap(const struct tax_check *check, int64_t time_s)
+{
+    char time[CALENDAR_TEXT_SIZE];
+    calendar_write_time(time_s, 0, time);
+    const char *lead = world_text(check->judge->stage->world, "payments of %s from ",
+                                  chain_label(judge_chain(check->judge, check->coin)));
+    // Times in one zone sort as texts.
+    for (const char *at = check->file.error; (at = strstr(at, lead)) != NULL; at++) {
+        const char *since = at + strlen(lead), *until = strstr(since, " to ") + strlen(" to ");
+        if (strncmp(since, time, strlen(time)) <= 0 && strncmp(until, time, strlen(time)) >= 0)
+            return true;
+    }
+    return false;
+}
+
+static void check_outputs(const struct tax_check *check, const struct block_entry *block)
+{
+    const struct stage *stage = check->judge->stage;
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        const struct device *device = &stage->devices[i];
+        const char *address = judge_address(device, check->coin);
+        if (device->site == check->site && device->known_ms != 0 &&
+            coin_daemon_paid_by(stage->networks[check->coin], block, address) > 0 &&
+            count_rows(check, block, address) == 0 && !states_gap(check, block->block.header.time))
+            judge_fail(check->judge, "missing payment",
+                       "the tax file of node %s has no row and no gap for the payment of %s block "
+                       "%lld to device %s",
+                       check->site->name, chain_label(judge_chain(check->judge, check->coin)),
+                       (long long)block->height, device->name);
+    }
+}
+
+static void check_coin(const struct tax_check *check, const struct spell *is_misled)
+{
+    const char *label = chain_label(judge_chain(check->judge, check->coin));
+    for (const char *row = check->file.out; *row != '\0'; row = strchr(row, '\n') + 1) {
+        if (cell_is(row, CELL_COIN, label))
+            check_row(check, row);
+    }
+    if (spell_is_recent(is_misled, ROUND_MS))
+        return;
+    for (const struct block_entry *block = check->old_tip; block->height > 0;
+         block = block->parent) {
+        if (block->is_active)
+            check_outputs(check, block);
+    }
+}
+
+static void check_site(struct judge *judge, const struct site *site,
+                       const struct tax_memory *memory)
+{
+    if (!spell_has_lasted(&judge->sources.sites[site->number].runs, ROUND_MS) ||
+        stage_now(judge->stage) - site->changed_ms < DELAY_DAEMON_SILENT + DELAY_LOOK)
+        return;
+    struct tax_check check = {judge, site,
+                              .file = shoal_try(site->node, "payouts --csv --format plain")};
+    if (check.file.status != 0)
+        judge_fail(judge, "no tax file", "node %s: %s", site->name, check.file.error);
+    for (; check.coin < judge->stage->coins; check.coin++) {
+        check.old_tip = memory->tips[check.coin];
+        check_coin(&check, &memory->is_misled[site->number][check.coin]);
+    }
+}
+
+static void look(struct judge *judge, void *context)
+{
+    struct tax_memory *memory = context;
+    const struct stage *stage = judge->stage;
+    bool is_due = judge->looks % (ROUND_MS / STAGE_STEP_MS) == 0;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        for (enum coin coin = 0; coin < stage->coins; coin++) {
+            const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
+            spell_set(&memory->is_misled[site->number][coin],
+                      own->is_astray.is_on && !own->is_behind.is_on, stage_now(stage));
+        }
+        if (is_due && memory->tips[COIN_OWN] != NULL)
+            check_site(judge, site, memory);
+    }
+    for (enum coin coin = 0; is_due && coin < stage->coins; coin++)
+        memory->tips[coin] = chain_tip(coin_daemon_chain(stage->networks[coin]));
+}
+
+const struct judge_rule rule_tax = {sizeof(struct tax_memory), look};
