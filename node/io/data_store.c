@@ -7,7 +7,10 @@
 #include "node/config/config.h"
 #include "node/io/pool/pool_carried.h"
 #include "node/io/pool/pool_earlier.h"
+#include "sharechain/store/record.h"
 #include "sharechain/stored_pool.h"
+
+#define SETTLE_MS 5000
 
 void data_store_log_health(struct data_store *data)
 {
@@ -152,6 +155,19 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     return true;
 }
 
+// Turns the file that a restore has left into the empty RECORD_RESTORED. Notifications remove that
+// in order with their own records, so no crash loses the fact.
+static void note_restore(struct store *store, const char *folder)
+{
+    char path[CONFIG_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/" DATA_STORE_RESTORED_FILE, folder);
+    if (access(path, F_OK) != 0)
+        return;
+    record_put(store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
+    if (store_settle(store, SETTLE_MS))
+        (void)unlink(path);
+}
+
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
                      struct error *error)
 {
@@ -165,10 +181,16 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         return false;
     struct store_lmdb_options lmdb = {
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
+    if (!open_file(data, options, &lmdb, error))
+        return false;
     // A process that takes over shares the store with the running one.
-    return open_file(data, options, &lmdb, error) &&
-           (options->lock > 0 || (change_pool(data, options, &lmdb, error) &&
-                                  pool_carried_apply(data->store, folder, data->log, error)));
+    if (options->lock > 0)
+        return true;
+    if (!change_pool(data, options, &lmdb, error) ||
+        !pool_carried_apply(data->store, folder, data->log, error))
+        return false;
+    note_restore(data->store, folder);
+    return true;
 }
 
 void data_store_close(struct data_store *data)

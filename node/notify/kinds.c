@@ -314,7 +314,7 @@ static void write_block(const struct draft *draft)
 // Only the operator can add a daemon, so the owner of an address gets no such advice.
 static void write_unconfirmed(const struct draft *draft)
 {
-    draft_text(draft, "The node has no coin daemon to confirm this.");
+    draft_text(draft, "The node has no synced coin daemon to confirm this.");
     if (draft->message->address[0] == '\0')
         draft_text(draft, " Add one, or let it finish its sync.");
 }
@@ -400,6 +400,12 @@ static void write_payment(const struct draft *draft)
 {
     write_paid(draft, "Payment received");
     draft_text(draft, "It can be spent once the block is mature.");
+}
+
+static void write_restored_payments(const struct draft *draft)
+{
+    write_paid(draft, "Payments since the backup");
+    draft_text(draft, "The node was restored, and may have reported these payments before.");
 }
 
 static void write_unconfirmed_payment(const struct draft *draft)
@@ -522,12 +528,15 @@ static const struct notify_kind kinds[] = {
     {"chain_replaced", NOTIFY_BAD, NOTIFY_OF_NODE, .write = write_chain_replaced},
     {"deep_fork", NOTIFY_BAD, NOTIFY_OF_NODE, .write = write_deep_fork},
     {"block", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_block},
-    {"payment", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_payment},
+    {"payment", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_payment, .awaits_disk = true},
+    {"restored_payments", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_restored_payments,
+     .awaits_disk = true},
     {"unconfirmed_block", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_unconfirmed_block},
     {"unconfirmed_payment", NOTIFY_GOOD, NOTIFY_OF_COINS, .write = write_unconfirmed_payment},
     // A lost race is no trouble. A fault has a message of the kind "problem", too.
     {"lost_block", NOTIFY_INFO, NOTIFY_OF_COINS, .write = write_lost_block},
-    {"lost_payment", NOTIFY_INFO, NOTIFY_OF_COINS, .write = write_lost_payment},
+    {"lost_payment", NOTIFY_INFO, NOTIFY_OF_COINS, .write = write_lost_payment,
+     .awaits_disk = true},
     {"best_share", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_best_share},
     {"summary", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_summary},
     {"test", NOTIFY_INFO, NOTIFY_OF_NODE, .write = write_test},

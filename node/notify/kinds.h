@@ -45,6 +45,7 @@ struct notify_kind {
     enum notify_subject subject;
     void (*write)(const struct draft *draft);
     bool is_about_power; // shown only to those that may see the document "power"
+    bool awaits_disk;    // sent only once it is committed, since a restart would report it anew
     // The rest describes a trouble of workers, which watch_workers.c finds, groups and reports.
     void (*examine)(const struct examined_worker *worker, struct worker_trouble *trouble);
     const char *end;      // the kind that reports its end; NULL: none

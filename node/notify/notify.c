@@ -14,6 +14,7 @@
 #include "node/base/memory.h"
 #include "node/base/token_bucket.h"
 #include "node/books/payments/ledger_block.h"
+#include "node/io/pool/pool_coins.h"
 #include "node/view/view_problem_kinds.h"
 
 #define STATE_SIZE_MAX (8u << 20)
@@ -241,6 +242,11 @@ const struct notify_history *notify_history(const struct notify *notify)
 static void save_state(struct notify *notify)
 {
     struct buffer out;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        const struct chain_params *chain = pool_coins_chain(notify->options.pool, coin);
+        if (chain != NULL)
+            paid_marks_save(watches_marks(notify->watches, coin), notify->options.store, chain);
+    }
     buffer_init(&out, STATE_SIZE_MAX);
     if (watches_save(notify->watches, &out))
         record_put(notify->options.store, RECORD_NOTIFY_STATE, RECORD_NO_KEY,
@@ -260,6 +266,11 @@ static bool load_state(struct notify *notify)
 {
     struct store *store = notify->options.store;
     struct buffer saved;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        const struct chain_params *chain = pool_coins_chain(notify->options.pool, coin);
+        if (chain != NULL && !paid_marks_load(watches_marks(notify->watches, coin), store, chain))
+            return false;
+    }
     buffer_init(&saved, STATE_SIZE_MAX);
     enum found state = record_get(store, RECORD_NOTIFY_STATE, RECORD_NO_KEY, &saved);
     if (state == FOUND_YES)
@@ -272,6 +283,32 @@ static bool load_state(struct notify *notify)
     }
     buffer_clear(&saved);
     return state != FOUND_LATER && failures != FOUND_LATER;
+}
+
+// A message that waited in the backup may have arrived since, so the summary replaces it.
+static bool move_to_summary(void *context, const struct notify_message *message)
+{
+    const struct notify *notify = context;
+    bool is_moved = false;
+    if (!message->kind->awaits_disk || message->kind->level != NOTIFY_GOOD)
+        return false;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        is_moved |= paid_marks_doubt_messages(watches_marks(notify->watches, coin), message->at);
+    return is_moved;
+}
+
+// False if the store cannot be read.
+static bool note_restore(struct notify *notify)
+{
+    enum found restored = record_any(notify->options.store, RECORD_RESTORED, RECORD_NO_KEY);
+    if (restored != FOUND_YES)
+        return restored == FOUND_NO;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        paid_marks_doubt_up_to(watches_marks(notify->watches, coin), INT64_MAX);
+    outbox_withdraw(notify->means.outbox, move_to_summary, notify);
+    save_state(notify);
+    record_remove(notify->options.store, RECORD_RESTORED, RECORD_NO_KEY);
+    return true;
 }
 
 static void update_roster(struct notify *notify)
@@ -533,7 +570,8 @@ static bool load(struct notify *notify)
     notify->roster = roster_new(store, notify->means.outbox, notify->options.clock);
     notify->history = history_new(store);
     return notify->roster != NULL && notify->history != NULL && open_secret(notify) &&
-           load_state(notify) && record_each(store, &receivers) != FOUND_LATER;
+           load_state(notify) && note_restore(notify) &&
+           record_each(store, &receivers) != FOUND_LATER;
 }
 
 struct notify *notify_new(const struct notify_options *options, struct error *error)

@@ -13,6 +13,15 @@ struct open_block *open_news_get(struct open_news *news, const struct hash256 *i
     return &news->blocks[news->count++];
 }
 
+bool open_news_has_payment(const struct open_news *news, const struct hash256 *id)
+{
+    for (size_t i = 0; i < news->count; i++) {
+        if (hash_equal(&news->blocks[i].id, id))
+            return news->blocks[i].is_payment_reported;
+    }
+    return false;
+}
+
 void open_news_fields(struct codec *codec, struct open_news *news)
 {
     codec_bool(codec, "has_begun", &news->has_begun);

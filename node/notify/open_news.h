@@ -24,6 +24,7 @@ struct open_news {
 
 // The entry of this block, which is added if there is none.
 struct open_block *open_news_get(struct open_news *news, const struct hash256 *id);
+bool open_news_has_payment(const struct open_news *news, const struct hash256 *id);
 void open_news_fields(struct codec *codec, struct open_news *news);
 
 #endif

@@ -95,8 +95,9 @@ static void save(const struct outbox *outbox, struct waiting_message *waiting)
     if (waiting->message.is_guest)
         codec_bool(&codec, "is_guest", &waiting->message.is_guest);
     if (codec_is_ok(&codec))
-        record_put(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(waiting->number, key),
-                   (struct bytes_view){out.data, out.size});
+        waiting->sequence =
+            record_put(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(waiting->number, key),
+                       (struct bytes_view){out.data, out.size});
     buffer_clear(&out);
 }
 
@@ -137,13 +138,19 @@ static bool is_of(const struct outbox *outbox, size_t i, const struct outbox_que
     return is_same(&outbox->items[i]->receiver, &queue->id);
 }
 
+static bool may_send(const struct outbox *outbox, const struct waiting_message *waiting)
+{
+    return !waiting->message.kind->awaits_disk || waiting->sequence <= store_durable(outbox->store);
+}
+
 const struct waiting_message *outbox_find_first(const struct outbox *outbox,
                                                 const struct outbox_queue *queue)
 {
     const struct waiting_message *first = NULL;
     for (size_t i = 0; i < outbox->count; i++) {
         if (is_of(outbox, i, queue) &&
-            (first == NULL || rank_of(outbox->items[i], queue) < rank_of(first, queue)))
+            (first == NULL || rank_of(outbox->items[i], queue) < rank_of(first, queue)) &&
+            may_send(outbox, outbox->items[i]))
             first = outbox->items[i];
     }
     return first;
@@ -157,7 +164,8 @@ static const struct waiting_message *find_probe(const struct outbox *outbox,
     const struct waiting_message *oldest = NULL;
     for (size_t i = 0; i < outbox->count; i++) {
         const struct waiting_message *waiting = outbox->items[i];
-        if (!is_of(outbox, i, queue) || waiting->number == queue->dispute.number)
+        if (!is_of(outbox, i, queue) || waiting->number == queue->dispute.number ||
+            !may_send(outbox, waiting))
             continue;
         if (waiting->number > queue->dispute.probe)
             return waiting;
@@ -205,6 +213,16 @@ void outbox_free(struct outbox *outbox)
         free(outbox->items[i]);
     free(outbox->items);
     free(outbox);
+}
+
+void outbox_withdraw(struct outbox *outbox,
+                     bool (*is_withdrawn)(void *context, const struct notify_message *message),
+                     void *context)
+{
+    for (size_t i = outbox->count; i > 0; i--) {
+        if (is_withdrawn(context, &outbox->items[i - 1]->message))
+            drop(outbox, i - 1);
+    }
 }
 
 void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue)

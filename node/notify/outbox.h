@@ -22,13 +22,15 @@
 //
 // Messages go out by rank: tests, then troubles and their ends, then blocks and payments, then the
 // rest. Within a rank the oldest goes first; only a probe overtakes. Messages about guests follow
-// all others, in the same order, so they are also dropped first.
+// all others, in the same order, so they are also dropped first. A message about a payment is
+// passed over until it is on the disk.
 //
 // Invariants:
 //
 //   - A queue has at most one message under way, and that message stays until its answer.
 //   - A message leaves the outbox only if it is delivered, if it is at fault itself, if its
-//     queue is full, or if its receiver is removed (roster.h). A receiver's failure drops none.
+//     queue is full, if its receiver is removed (roster.h), or if the summary of a restore replaces
+//     it. A receiver's failure drops none.
 //   - Numbers rise with each message, and `waiting` counts the messages with the queue's id.
 //   - Only messages are stored, so each queue is READY and UNPROVEN after a start. A crash between
 //     a delivery and the next commit repeats the message, with the same number.
@@ -55,6 +57,7 @@ struct receiver_id {
 
 struct waiting_message {
     uint64_t number;
+    uint64_t sequence; // of its put into the store; 0: it was loaded
     struct receiver_id receiver;
     char topic[65]; // instead of the receiver's own; "" for none
     struct notify_message message;
@@ -114,6 +117,10 @@ void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *t
                 const struct notify_message *message);
 // Counts the messages of a queue that is new to this run.
 void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue);
+// Drops the messages for which the function returns true. Call it before any queue is open.
+void outbox_withdraw(struct outbox *outbox,
+                     bool (*is_withdrawn)(void *context, const struct notify_message *message),
+                     void *context);
 // The message with the first rank; NULL: none.
 const struct waiting_message *outbox_find_first(const struct outbox *outbox,
                                                 const struct outbox_queue *queue);

@@ -37,7 +37,7 @@ struct facts {
 // Up to where the blocks of a coin are reported.
 struct coin_progress {
     bool has_begun;
-    int64_t paid_height;
+    struct paid_marks paid;
     uint64_t block_number;
     struct mono_time payments_from, blocks_from;
     // This mark is not saved. The payments that a restart skips are reported once confirmed.
@@ -61,7 +61,7 @@ struct watch_money {
 
 struct money_check {
     struct watch_money *watch;
-    struct facts facts, unconfirmed;
+    struct facts facts, unconfirmed, doubted;
     const struct look *look;
     enum coin coin; // whose news is visited
 };
@@ -151,47 +151,101 @@ static struct open_block *follow(const struct money_check *check, const struct v
     return open_news_get(&check->watch->progress[check->coin].open, &news->id);
 }
 
+static void see_news(void *context, const struct view_news *news)
+{
+    struct money_check *check = context;
+    add_news(news->is_unconfirmed ? &check->unconfirmed : &check->facts, news);
+}
+
+static struct paid_marks *marks_of(const struct money_check *check)
+{
+    return &check->watch->progress[check->coin].paid;
+}
+
+static bool is_unreported(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    const struct open_news *open = &check->watch->progress[check->coin].open;
+    const struct paid_mark *mark = paid_marks_find(marks_of(check), block->height, &block->id);
+    if (block->is_unconfirmed)
+        return mark == NULL && !open_news_has_payment(open, &block->id);
+    return mark == NULL || mark->is_doubted;
+}
+
+static void add_to_day(const struct money_check *check, const struct view_news *payment)
+{
+    struct watch_money *watch = check->watch;
+    if (payment->is_repeated) // the summary adds up all miners
+        return;
+    struct payee_day *payee = payee_of(watch, payment->payout);
+    payee->sats[check->coin] += payment->sats;
+    payee->payments++;
+    snprintf(watch->coins[check->coin], sizeof(watch->coins[0]), "%s", payment->coin);
+}
+
 static void see_payment(void *context, const struct view_news *payment)
 {
     struct money_check *check = context;
-    add_news(payment->is_unconfirmed ? &check->unconfirmed : &check->facts, payment);
-    if (payment->user == NULL)
-        follow(check, payment)->is_payment_reported = true;
+    bool is_marked = paid_marks_find(marks_of(check), payment->height, &payment->id) != NULL;
+    bool is_in_doubt = is_marked || payment->height <= marks_of(check)->doubt_height;
+    bool is_recent = payment->at_s > wall_seconds(check->look->now.wall) - DAY_S;
+    add_news(is_in_doubt ? &check->doubted : &check->facts, payment);
+    follow(check, payment)->is_payment_reported = true;
+    // A backup can be months old, and its sums have the marked blocks already.
+    if (!is_in_doubt || (is_recent && !is_marked))
+        add_to_day(check, payment);
+}
+
+static void mark_block(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    paid_marks_add(marks_of(check), block->height, &block->id, check->look->now.wall);
+    check->watch->has_changed = true;
 }
 
 static void look_for_payments(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->watch->progress[coin];
+    struct paid_marks *marks = &progress->paid;
     if (!mono_is_due(progress->payments_from, check->look->now))
         return;
-    int64_t height =
-        view_each_new_payment(check->look->view, coin, progress->paid_height, see_payment, check);
-    if (height >= 0 && height != progress->paid_height) {
-        progress->paid_height = height;
+    const struct view_news_reader reader = {.wants = is_unreported,
+                                            .visit = see_payment,
+                                            .finish = mark_block,
+                                            .context = check,
+                                            .needs_all = marks->doubt_height == INT64_MAX};
+    int64_t above = marks->history_height;
+    int64_t height = view_each_new_payment(check->look->view, coin, above, &reader);
+    if (height < 0)
+        return;
+    if (height < above) { // the beginning was that of another chain
+        paid_marks_begin(marks, height);
         check->watch->has_changed = true;
     }
-    if (begins_pause(&check->facts))
+    if (height < marks->doubt_height)
+        paid_marks_doubt_up_to(marks, height);
+    if (begins_pause(&check->facts) || begins_pause(&check->doubted))
         progress->payments_from = mono_after(check->look->now.mono, PAUSE_MS);
-    for (size_t i = 0; i < check->facts.count; i++) {
-        const struct notify_fact *fact = &check->facts.items[i];
-        if (fact->is_repeated) // the summary adds up all miners
-            continue;
-        struct payee_day *payee = payee_of(check->watch, &fact->payout);
-        payee->sats[coin] += fact->sats;
-        payee->payments++;
-        memcpy(check->watch->coins[coin], fact->coin, sizeof(fact->coin));
-    }
+    notify(check, &check->doubted, "restored_payments");
     notify(check, &check->facts, "payment");
 }
 
-// The mark of confirmed payments stays behind, so that a daemon's confirmation is reported, too.
+static void see_unconfirmed(void *context, const struct view_news *payment)
+{
+    see_news(context, payment);
+    follow(context, payment)->is_payment_reported = true;
+}
+
+// These blocks get no mark, so that a daemon's confirmation is reported, too.
 static void look_for_unconfirmed(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->watch->progress[coin];
     if (!mono_is_due(progress->unconfirmed_from, check->look->now))
         return;
+    const struct view_news_reader reader = {
+        .wants = is_unreported, .visit = see_unconfirmed, .context = check};
     int64_t above = progress->is_borrowing ? progress->unconfirmed_mark : INT64_MAX;
-    int64_t mark = view_each_new_unconfirmed(check->look->view, coin, above, see_payment, check);
+    int64_t mark = view_each_new_unconfirmed(check->look->view, coin, above, &reader);
     if (mark >= 0) {
         progress->is_borrowing = true;
         progress->unconfirmed_mark = mark;
@@ -207,12 +261,15 @@ static void begin(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->watch->progress[coin];
     const struct view *view = check->look->view;
-    progress->paid_height = view_each_new_payment(view, coin, INT64_MAX, see_payment, check);
-    if (progress->paid_height < 0 && progress->is_borrowing)
-        progress->paid_height = coin == COIN_AUX ? 0 : progress->unconfirmed_mark;
-    progress->block_number = view_each_new_block(view, coin, UINT64_MAX, see_payment, check);
-    progress->has_begun = progress->paid_height >= 0;
-    check->watch->has_changed |= progress->has_begun;
+    int64_t height = view_each_new_payment(view, coin, INT64_MAX, NULL);
+    if (height < 0 && progress->is_borrowing)
+        height = coin == COIN_AUX ? 0 : progress->unconfirmed_mark;
+    if (height < 0)
+        return;
+    if (!progress->paid.has_begun) // otherwise they come from an earlier pool
+        paid_marks_begin(&progress->paid, height);
+    progress->block_number = view_each_new_block(view, coin, UINT64_MAX, see_news, check);
+    progress->has_begun = check->watch->has_changed = true;
 }
 
 static void look_for_blocks(struct money_check *check, enum coin coin)
@@ -221,7 +278,7 @@ static void look_for_blocks(struct money_check *check, enum coin coin)
     if (!mono_is_due(progress->blocks_from, check->look->now))
         return;
     uint64_t number =
-        view_each_new_block(check->look->view, coin, progress->block_number, see_payment, check);
+        view_each_new_block(check->look->view, coin, progress->block_number, see_news, check);
     if (number != progress->block_number)
         check->watch->has_changed = true;
     progress->block_number = number;
@@ -248,6 +305,7 @@ static void follow_finds(struct money_check *check, enum coin coin)
 
 struct loss_check {
     const struct open_block *block;
+    struct paid_marks *marks;
     struct facts blocks, payments;
 };
 
@@ -258,13 +316,15 @@ static void see_loss(void *context, const struct view_news *news)
         add_news(&lost->blocks, news);
     if (news->user == NULL && lost->block->is_payment_reported)
         add_news(&lost->payments, news);
+    // If the block reaches the chain after all, its payments are news again.
+    paid_marks_remove(lost->marks, news->height, &news->id);
 }
 
 static void look_for_losses(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->watch->progress[coin];
     struct open_news *open = &progress->open;
-    struct loss_check lost = {.block = NULL};
+    struct loss_check lost = {.marks = &progress->paid};
     size_t kept = 0;
     if (!mono_is_due(progress->losses_from, check->look->now))
         return;
@@ -374,6 +434,11 @@ void watch_money_look(struct watch_money *watch, const struct look *look, int64_
     }
 }
 
+struct paid_marks *watch_money_marks(struct watch_money *watch, enum coin coin)
+{
+    return &watch->progress[coin].paid;
+}
+
 bool watch_money_has_changed(struct watch_money *watch)
 {
     bool has_changed = watch->has_changed;
@@ -381,12 +446,21 @@ bool watch_money_has_changed(struct watch_money *watch)
     return has_changed;
 }
 
+// Earlier releases have only this height. If it is above the marks, one of them has run last.
+static void paid_height_field(struct codec *codec, struct coin_progress *progress)
+{
+    int64_t top = paid_marks_top(&progress->paid), height = top;
+    codec_i64(codec, "paid_height", &height);
+    if (progress->has_begun && (!progress->paid.has_begun || height > top))
+        paid_marks_begin(&progress->paid, height);
+}
+
 static void progress_fields(struct codec *codec, struct watch_money *watch)
 {
     for (int i = 0; i < COINS_COUNT; i++) {
         struct coin_progress *progress = &watch->progress[i];
         codec_bool(codec, "has_begun", &progress->has_begun);
-        codec_i64(codec, "paid_height", &progress->paid_height);
+        paid_height_field(codec, progress);
         codec_u64(codec, "block_number", &progress->block_number);
         codec_text16(codec, "coin", watch->coins[i], sizeof(watch->coins[i]));
     }

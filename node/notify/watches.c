@@ -83,3 +83,8 @@ void watches_load(struct watches *watches, const void *record, size_t size, stru
     if (codec_has_more(&codec))
         watch_money_open_fields(&codec, watches->money);
 }
+
+struct paid_marks *watches_marks(struct watches *watches, enum coin coin)
+{
+    return watch_money_marks(watches->money, coin);
+}

@@ -4,8 +4,10 @@
 #ifndef SHOAL_NODE_NOTIFY_WATCHES_H
 #define SHOAL_NODE_NOTIFY_WATCHES_H
 
+#include "node/base/coin.h"
 #include "node/notify/event.h"
 #include "node/notify/look.h"
+#include "node/notify/paid_marks.h"
 #include "node/base/bytes.h"
 #include "node/base/env.h"
 
@@ -21,5 +23,7 @@ bool watches_look(struct watches *watches, const struct look *look);
 bool watches_save(struct watches *watches, struct buffer *out);
 // Ignores a record of an unknown version.
 void watches_load(struct watches *watches, const void *record, size_t size, struct now now);
+// As watch_money_marks.
+struct paid_marks *watches_marks(struct watches *watches, enum coin coin);
 
 #endif

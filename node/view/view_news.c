@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_payments.h"
@@ -25,41 +26,105 @@ static const char *coin_name(const struct view *view, enum coin coin)
     return name != NULL ? name : unnamed;
 }
 
-// Lists the pairs of this node's miners as a filter needs them. The caller frees them.
-static struct aux_pair *list_pairs(const struct view *view, size_t *count)
-{
-    struct aux_pair *pairs = NULL;
-    const struct aux_pair *pair;
-    size_t capacity = 0;
-    for (size_t cursor = 0; (pair = aux_book_next(view->books->aux_book, &cursor)) != NULL;) {
-        if (!view_mines_here(view, &pair->payout))
-            continue;
-        pairs = memory_grow(pairs, *count, &capacity, sizeof(*pairs));
-        pairs[(*count)++] = *pair;
-    }
-    if (*count > 0)
-        qsort(pairs, *count, sizeof(*pairs), aux_pair_compare_by_aux);
-    return pairs;
-}
+struct pair_list {
+    struct aux_pair *items;
+    size_t count, capacity;
+};
 
 struct news_walk {
     const struct view *view;
     enum coin coin;
-    view_news_visit *visit;
-    void *context;
+    const struct view_news_reader *reader;
     bool is_unconfirmed; // it visits those payments, and no confirmed ones
     const char *loss;    // of the block whose payments it visits
+    size_t count;        // of the visited payments
     // Whether the current output was visited, by is_guest. A guest that names the owner's auxiliary
     // address must not turn the owner's payment into a repetition.
     bool has_visited[2];
+    // The pairs of the window, and those of this node's miners that the current block pays.
+    struct pair_list window, paid;
 };
+
+static void clear_walk(struct news_walk *walk)
+{
+    free(walk->window.items);
+    free(walk->paid.items);
+}
+
+static void add_pair(struct pair_list *list, const struct aux_pair *pair)
+{
+    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*pair));
+    list->items[list->count++] = *pair;
+}
+
+static void sort_pairs(struct pair_list *list)
+{
+    if (list->count > 0)
+        qsort(list->items, list->count, sizeof(*list->items), aux_pair_compare_by_aux);
+}
+
+static bool is_before_aux(const void *pair, const void *aux)
+{
+    return script_compare(&((const struct aux_pair *)pair)->aux, aux) < 0;
+}
+
+// A miner's last payment can be confirmed after its shares have left the window, or after the node
+// has left the pool. Only the ledger's records then have its pair. False if their read is late.
+static bool find_miners(struct news_walk *walk, const struct script *aux)
+{
+    const struct pair_list *window = &walk->window;
+    struct payments_scripts payouts;
+    size_t first =
+        sorted_index(aux, window->items, window->count, sizeof(*window->items), is_before_aux);
+    size_t end = first;
+    for (; end < window->count && script_equal(&window->items[end].aux, aux); end++) {
+        if (view_mines_here(walk->view, &window->items[end].payout))
+            add_pair(&walk->paid, &window->items[end]);
+    }
+    if (end > first)
+        return true;
+    if (payments_read_payouts(walk->view->core->store, aux, NULL, &payouts) == FOUND_LATER)
+        return false;
+    for (size_t i = 0; i < payouts.count; i++) {
+        if (view_mines_here(walk->view, &payouts.items[i]))
+            add_pair(&walk->paid, &(struct aux_pair){.payout = payouts.items[i], .aux = *aux});
+    }
+    return true;
+}
+
+// Fills `paid`. False if a payment could miss its miner, and so would never be reported.
+static bool list_pairs(struct news_walk *walk, const struct ledger_block *block)
+{
+    const struct aux_book *book = walk->view->books->aux_book;
+    const struct aux_pair *pair;
+    bool is_whole = true;
+    if (walk->coin != COIN_AUX || block->is_solo)
+        return true;
+    if (!aux_book_is_current(book))
+        return false;
+    if (walk->window.count == 0) {
+        for (size_t cursor = 0; (pair = aux_book_next(book, &cursor)) != NULL;)
+            add_pair(&walk->window, pair);
+        sort_pairs(&walk->window);
+    }
+    walk->paid.count = 0;
+    // The loop goes on after a late read, so that the store fetches those of all outputs at once.
+    for (size_t i = 0; i < block->outputs_count; i++)
+        is_whole &= find_miners(walk, &block->outputs[i].script);
+    sort_pairs(&walk->paid);
+    return is_whole;
+}
 
 // A guest can log in with any address that the pool pays.
 static bool is_of_guest(const struct view *view, const struct script *payout)
 {
+    const struct earlier_book *earlier = ledger_earlier(view->books->ledger);
     struct miner_view miner;
-    return miner_book_find(view->books->miner_book, payout, view_now(view), &miner) &&
-           miner.is_guest;
+    if (earlier_book_has_owner(earlier, payout))
+        return false;
+    return miner_book_find(view->books->miner_book, payout, view_now(view), &miner)
+               ? miner.is_guest
+               : earlier_book_has_miner(earlier, payout);
 }
 
 static void see_payment(void *context, const struct view_payment *payment)
@@ -85,35 +150,69 @@ static void see_payment(void *context, const struct view_payment *payment)
     walk->has_visited[is_guest] = true;
     // With another kind of script, the finder has declined these coins.
     if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER)
-        walk->visit(walk->context, &news);
+        walk->reader->visit(walk->reader->context, &news);
+}
+
+static struct view_news head_of(const struct news_walk *walk, const struct ledger_block *block)
+{
+    return (struct view_news){
+        .height = block->height, .id = block->id, .is_unconfirmed = walk->is_unconfirmed};
 }
 
 static bool is_wanted(const struct news_walk *walk, const struct ledger_block *block)
 {
-    return walk->is_unconfirmed ? view_maturity(walk->view, block).is_unconfirmed
-                                : block_is_paying(block) && !block_is_lost(block);
+    const struct view_news_reader *reader = walk->reader;
+    const struct view_news head = head_of(walk, block);
+    if (block->outputs == NULL || (reader->wants != NULL && !reader->wants(reader->context, &head)))
+        return false;
+    if (view_maturity(walk->view, block).is_unconfirmed)
+        return walk->is_unconfirmed;
+    return !walk->is_unconfirmed && block_is_paying(block) && !block_is_lost(block);
 }
 
-// Visits the payments of the blocks above one height, up to the other. Returns the new mark.
-static int64_t walk_payments(struct news_walk walk, int64_t above, int64_t deep)
+// False if the block has to wait for its pairs.
+static bool visit_payments(struct news_walk *walk, const struct ledger_block *block)
 {
-    const struct view *view = walk.view;
-    // Without all pairs, a payment could miss its miner, and would never be reported.
-    if (deep <= above || (walk.coin == COIN_AUX && !aux_book_is_current(view->books->aux_book)))
-        return above;
-    struct ledger_list blocks = ledger_blocks(view->books->ledger, walk.coin);
-    size_t pairs_count = 0, count = 0;
-    struct aux_pair *pairs = walk.coin == COIN_AUX ? list_pairs(view, &pairs_count) : NULL;
-    const struct view_payment_filter filter = {walk.coin, NULL, pairs, pairs_count};
+    if (!list_pairs(walk, block))
+        return false;
+    const struct view_payment_filter filter = {walk->coin, NULL, walk->paid.items,
+                                               walk->paid.count};
+    const struct view_news head = head_of(walk, block);
+    walk->count += view_each_block_payment(walk->view, block, &filter, see_payment, walk);
+    if (walk->reader->finish != NULL)
+        walk->reader->finish(walk->reader->context, &head);
+    return true;
+}
+
+// Visits the payments of the blocks above one height, up to the other. Returns the height at which
+// it has stopped.
+static int64_t walk_payments(struct news_walk *walk, int64_t above, int64_t deep)
+{
+    struct ledger_list blocks = ledger_blocks(walk->view->books->ledger, walk->coin);
     for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
         const struct ledger_block *block = blocks.items[i];
-        if (block->height > above && is_wanted(&walk, block))
-            count += view_each_block_payment(view, block, &filter, see_payment, &walk);
-        if (count >= PAYMENTS_AT_ONCE)
+        if (block->height > above && is_wanted(walk, block))
+            visit_payments(walk, block);
+        if (walk->count >= PAYMENTS_AT_ONCE && !walk->reader->needs_all)
             deep = block->height;
     }
-    free(pairs);
-    return deep;
+    return deep > above ? deep : above;
+}
+
+static bool can_visit_all(struct news_walk *walk, int64_t above, int64_t deep)
+{
+    struct ledger *ledger = walk->view->books->ledger;
+    struct ledger_list blocks = ledger_blocks(ledger, walk->coin);
+    int64_t unread;
+    bool has_pairs = true;
+    if (ledger_complete_height(ledger, walk->coin) < deep ||
+        ledger_unread_height(ledger, walk->coin, &unread))
+        return false;
+    for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
+        if (blocks.items[i]->height > above && is_wanted(walk, blocks.items[i]))
+            has_pairs &= list_pairs(walk, blocks.items[i]);
+    }
+    return has_pairs;
 }
 
 // A mark this far above the tip is no beginning (INT64_MAX), or is of another chain.
@@ -124,7 +223,7 @@ static bool is_far_ahead(const struct view *view, enum coin coin, int64_t mark, 
 
 // Without a beginning, blocks that the ledger does not have yet are history, too.
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
-                              view_news_visit *visit, void *context)
+                              const struct view_news_reader *reader)
 {
     int64_t complete = ledger_complete_height(view->books->ledger, coin);
     int64_t deep = ledger_tip_height(view->books->ledger, coin) - PAYMENT_DEPTH + 1;
@@ -132,8 +231,14 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
         return -1;
     if (is_far_ahead(view, coin, above, deep))
         return deep > 0 ? deep : 0;
-    return walk_payments((struct news_walk){view, coin, visit, context, .is_unconfirmed = false},
-                         above, deep < complete ? deep : complete);
+    struct news_walk walk = {.view = view, .coin = coin, .reader = reader};
+    bool is_ready = !reader->needs_all || can_visit_all(&walk, above, deep);
+    if (is_ready)
+        walk_payments(&walk, above, deep < complete ? deep : complete);
+    clear_walk(&walk);
+    if (!is_ready)
+        return -1;
+    return deep > above ? deep : above;
 }
 
 static const struct block_template *find_borrowed(const struct view *view, enum coin coin)
@@ -161,7 +266,7 @@ static int64_t walk_aux_claims(struct news_walk walk, int64_t after)
         return -1;
     if (after == INT64_MAX)
         return last;
-    if (last == after || !aux_book_is_current(view->books->aux_book))
+    if (last == after)
         return after;
     struct ledger_list blocks = ledger_blocks(view->books->ledger, COIN_AUX);
     for (size_t i = 0; i < blocks.count; i++) {
@@ -169,31 +274,31 @@ static int64_t walk_aux_claims(struct news_walk walk, int64_t after)
         if (arrival > after && arrival <= last && is_undecided(view, blocks.items[i]))
             last = arrival - 1;
     }
-    size_t pairs_count = 0;
-    struct aux_pair *pairs = list_pairs(view, &pairs_count);
-    const struct view_payment_filter filter = {COIN_AUX, NULL, pairs, pairs_count};
+    bool is_whole = true;
     for (size_t i = 0; i < blocks.count; i++) {
         int64_t arrival = ledger_arrival(blocks.items[i]);
         if (arrival > after && arrival <= last && is_wanted(&walk, blocks.items[i]))
-            view_each_block_payment(view, blocks.items[i], &filter, see_payment, &walk);
+            is_whole &= visit_payments(&walk, blocks.items[i]);
     }
-    free(pairs);
-    return last;
+    clear_walk(&walk);
+    return is_whole ? last : after;
 }
 
 int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64_t above,
-                                  view_news_visit *visit, void *context)
+                                  const struct view_news_reader *reader)
 {
     const struct block_template *borrowed = find_borrowed(view, coin);
     if (borrowed == NULL)
         return -1;
-    struct news_walk walk = {view, coin, visit, context, .is_unconfirmed = true};
+    struct news_walk walk = {view, coin, reader, .is_unconfirmed = true};
     if (coin == COIN_AUX)
         return walk_aux_claims(walk, above);
     int64_t deep = borrowed->height - PAYMENT_DEPTH; // the headers prove this height
     if (is_far_ahead(view, coin, above, deep))
         return deep > 0 ? deep : 0;
-    return walk_payments(walk, above, deep);
+    int64_t mark = walk_payments(&walk, above, deep);
+    clear_walk(&walk);
+    return mark;
 }
 
 // The user name is ADDRESS.WORKER.
@@ -221,7 +326,8 @@ static void visit_find(const struct view *view, const struct ledger_block *block
         .at_s = block->find.found_at,
         .user = worker_of(block),
         .is_solo = block->is_solo,
-        .is_unconfirmed = !block_is_paying(block) && view_lacks_own_work(view, block->coin),
+        .is_unconfirmed = block_is_disputed(block) ||
+                          (!block_is_paying(block) && view_lacks_own_work(view, block->coin)),
         .id = block->id,
         .loss = settled_loss(view, block),
     };
@@ -271,15 +377,11 @@ bool view_block_outcome(const struct view *view, enum coin coin, const struct ha
         return false;
     if (block == NULL || block->state == BLOCK_MATURE)
         return true;
-    struct news_walk walk = {view, coin, visit, context, .loss = settled_loss(view, block)};
-    if (walk.loss == NULL)
-        return false;
-    if (block_is_found_here(block))
+    const struct view_news_reader reader = {.visit = visit, .context = context};
+    struct news_walk walk = {view, coin, &reader, .loss = settled_loss(view, block)};
+    bool is_visited = walk.loss != NULL && visit_payments(&walk, block);
+    if (is_visited && block_is_found_here(block))
         visit_find(view, block, visit, context);
-    size_t pairs_count = 0;
-    struct aux_pair *pairs = coin == COIN_AUX ? list_pairs(view, &pairs_count) : NULL;
-    const struct view_payment_filter filter = {coin, NULL, pairs, pairs_count};
-    view_each_block_payment(view, block, &filter, see_payment, &walk);
-    free(pairs);
-    return true;
+    clear_walk(&walk);
+    return is_visited;
 }

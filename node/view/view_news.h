@@ -1,5 +1,5 @@
-// The payments and blocks of this node's miners since a mark. A caller that keeps the returned mark
-// gets each of them once, also over a restart. Only the blocks in the ledger's memory are read.
+// The payments and blocks of this node's miners that a caller has not had yet. Only the blocks in
+// the ledger's memory are read.
 #ifndef SHOAL_NODE_VIEW_VIEW_NEWS_H
 #define SHOAL_NODE_VIEW_VIEW_NEWS_H
 
@@ -20,21 +20,32 @@ struct view_news {
     bool is_solo;        // the block pays this miner alone
     bool is_repeated;    // the previous payment again, for another miner with the same aux_script
     bool is_guest;       // a payment to an address that only guests use
-    bool is_unconfirmed; // the node borrows, and no daemon of its own has the block
+    bool is_unconfirmed; // no current daemon of this node has the block
     struct hash256 id;   // of the block
     const char *loss;    // a sentence on why it pays nothing; NULL: it may still pay
 };
 typedef void view_news_visit(void *context, const struct view_news *news);
 
-// Visits the payments of blocks above this height that are deep enough to stay. Returns the height
-// up to which all are visited, so a long backlog takes several calls; below 0: not known yet.
-// INT64_MAX visits none, and returns the mark to begin with.
+// `wants` and `finish` get only height, id and is_unconfirmed of a block, and may be NULL.
+struct view_news_reader {
+    bool (*wants)(void *context, const struct view_news *block);
+    view_news_visit *visit;
+    view_news_visit *finish; // after all payments of a block, also if it has none
+    void *context;
+    bool needs_all; // nothing is visited until one call can visit all that the daemon's chain has
+};
+
+// Visits the payments of the wanted blocks above this height that are deep enough to stay. A long
+// backlog or a late read leaves blocks for the next call. Returns the height up to which blocks are
+// that deep, which is below `above` only if that is of another chain; below 0: not known yet.
+// INT64_MAX needs no reader, and returns the height to begin with.
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
-                              view_news_visit *visit, void *context);
-// The same for unconfirmed payments; below 0 without a borrowed template. With COIN_AUX, the mark
-// is no height and holds only in this process, and blocks need no depth.
+                              const struct view_news_reader *reader);
+// The same for unconfirmed payments. Returns `above` of the next call; below 0 without a borrowed
+// template. With COIN_AUX, that is no height and holds only in this process, and blocks need no
+// depth.
 int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64_t above,
-                                  view_news_visit *visit, void *context);
+                                  const struct view_news_reader *reader);
 // Visits the blocks after this number that a daemon or a lender has accepted. Returns the number of
 // the last one that is decided. UINT64_MAX visits none, and returns the mark to begin with.
 uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,

@@ -57,7 +57,8 @@ bool view_mines_here(const struct view *view, const struct script *payout)
 {
     struct miner_view miner;
     return miner_book_find(view->books->miner_book, payout,
-                           book_clock_now(&view->books->clock, view_now(view)), &miner);
+                           book_clock_now(&view->books->clock, view_now(view)), &miner) ||
+           earlier_book_has_miner(ledger_earlier(view->books->ledger), payout);
 }
 
 static bool is_pair_before(const void *pair, const void *aux)

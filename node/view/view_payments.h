@@ -37,7 +37,7 @@ struct view_payment_filter {
     const struct aux_pair *pairs; // of these miners, sorted by the auxiliary script
     size_t pairs_count;
 };
-// True if the book of this node's miners has the address.
+// True if the book of this node's miners has the address, or had it in an earlier pool.
 bool view_mines_here(const struct view *view, const struct script *payout);
 // Visits the payments of a block in memory, whatever its state is. Returns their number.
 size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,

@@ -66,9 +66,11 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_NOTIFY_STATE] = CARRIED(STORE_META, "notify-state", CARRY_RESET),
     [RECORD_NOTIFY_FAILURES] = KIND(STORE_META, "notify-failures"),
     [RECORD_NOTIFY_RECEIVER] = CARRIED(STORE_META, "notify-to", CARRY_REPLACE),
-    [RECORD_NOTIFY_ROSTER] = KIND(STORE_META, "notify-roster"),
-    [RECORD_NOTIFY_OUTBOX] = KIND(STORE_META, "notify-out"),
+    [RECORD_NOTIFY_ROSTER] = CARRIED(STORE_META, "notify-roster", CARRY_REPLACE),
+    [RECORD_NOTIFY_OUTBOX] = CARRIED(STORE_META, "notify-out", CARRY_REPLACE),
     [RECORD_NOTIFY_HISTORY] = KIND(STORE_META, "notified"),
+    [RECORD_NOTIFY_PAID] = CARRIED(STORE_META, "notify-paid", CARRY_REPLACE),
+    [RECORD_RESTORED] = KIND(STORE_META, "restored"),
 };
 
 enum record_carry record_carry(enum record_kind kind)

@@ -59,6 +59,8 @@ enum record_kind {
     RECORD_NOTIFY_ROSTER,   // notify/roster.c
     RECORD_NOTIFY_OUTBOX,   // notify/outbox.c
     RECORD_NOTIFY_HISTORY,  // notify/history.c
+    RECORD_NOTIFY_PAID,     // notify/paid_marks.c
+    RECORD_RESTORED,        // io/data_store.c
     RECORD_KINDS_COUNT
 };
 

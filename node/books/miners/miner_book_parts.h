@@ -220,6 +220,7 @@ void miner_book_derive(struct miner_book *book, struct now now);
 bool miner_book_load(struct miner_book *book, struct now now);
 // The time of the last share in the record of an address; 0 if it has none or is damaged.
 struct wall_time miner_book_read_share_at(struct bytes_view address);
+enum miner_origin miner_book_read_origin(struct bytes_view address);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);

@@ -182,6 +182,19 @@ struct wall_time miner_book_read_share_at(struct bytes_view address)
     return codec_is_ok(&codec) ? group.tally.share_at : (struct wall_time){0};
 }
 
+enum miner_origin miner_book_read_origin(struct bytes_view address)
+{
+    struct codec codec = codec_reader(CODEC_PACKED, address.data, address.size);
+    struct tally_shape shape;
+    struct payout_group group = {.origin = ORIGIN_UNKNOWN};
+    histories_init(group.histories);
+    if (head_fields(&codec, ADDRESS_VERSION, &shape) &&
+        address_fields(&codec, &group, shape, (struct now){.wall = {0}}) == 0)
+        group.origin = origin_field(&codec, ORIGIN_UNKNOWN);
+    histories_clear(group.histories);
+    return group.origin;
+}
+
 // The part of a worker that the record of its address had in earlier releases.
 static void worker_base_fields(struct codec *codec, struct worker *worker, struct tally_shape shape,
                                struct now now)

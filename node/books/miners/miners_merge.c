@@ -1,4 +1,4 @@
-//   RECORD_MINED_HERE     script                            -> nothing
+//   RECORD_MINED_HERE     script                            -> 1; nothing if it may be a guest's
 //   RECORD_EARLIER_WORK   coin || key of RECORD_WORK_DAY    -> the work for a coin of earlier pools
 //   RECORD_WORK_ADDED     pool id                           -> nothing; see miners_merge
 #include "node/books/miners/miners_merge.h"
@@ -8,8 +8,12 @@
 
 static bool add_address(void *merge, struct bytes_view script, struct bytes_view value)
 {
-    (void)value;
-    pool_merge_add(merge, (struct merge_place){.kind = RECORD_MINED_HERE}, script, RECORD_NO_KEY);
+    static const uint8_t is_owner = 1;
+    const struct merge_place place = {.kind = RECORD_MINED_HERE};
+    if (miner_book_read_origin(value) == ORIGIN_GUEST)
+        pool_merge_add(merge, place, script, RECORD_NO_KEY);
+    else
+        pool_merge_put(merge, place, script, (struct bytes_view){&is_owner, 1});
     return true;
 }
 

@@ -7,11 +7,17 @@
 static bool load_miner(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct earlier_book *book = context;
-    (void)value;
+    struct script payout;
+    if (!script_from_bytes(&payout, key.data, key.size))
+        return true;
     book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
                                sizeof(*book->miners));
-    if (script_from_bytes(&book->miners[book->miners_count], key.data, key.size))
-        book->miners_count++;
+    book->miners[book->miners_count++] = payout;
+    if (value.size == 0)
+        return true;
+    book->owners = memory_grow(book->owners, book->owners_count, &book->owners_capacity,
+                               sizeof(*book->owners));
+    book->owners[book->owners_count++] = payout;
     return true;
 }
 
@@ -34,17 +40,26 @@ bool earlier_book_load(struct earlier_book *book, struct store *store, const str
         return false;
     if (book->miners_count > 0)
         qsort(book->miners, book->miners_count, sizeof(*book->miners), payments_compare_scripts);
+    if (book->owners_count > 0)
+        qsort(book->owners, book->owners_count, sizeof(*book->owners), payments_compare_scripts);
     return true;
 }
 
 void earlier_book_clear(struct earlier_book *book)
 {
     free(book->miners);
+    free(book->owners);
 }
 
 bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout)
 {
     return book->miners_count > 0 && bsearch(payout, book->miners, book->miners_count,
+                                             sizeof(*payout), payments_compare_scripts) != NULL;
+}
+
+bool earlier_book_has_owner(const struct earlier_book *book, const struct script *payout)
+{
+    return book->owners_count > 0 && bsearch(payout, book->owners, book->owners_count,
                                              sizeof(*payout), payments_compare_scripts) != NULL;
 }
 

@@ -16,12 +16,16 @@ struct earlier_book {
     // The payout scripts that have mined at this node.
     struct script *miners;
     size_t miners_count, miners_capacity;
+    // Those of them that are known to be no guests.
+    struct script *owners;
+    size_t owners_count, owners_capacity;
 };
 
 // Needs a zeroed struct. False if the store cannot be read. Clear it in any case.
 bool earlier_book_load(struct earlier_book *book, struct store *store, const struct pool *pool);
 void earlier_book_clear(struct earlier_book *book);
 bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout);
+bool earlier_book_has_owner(const struct earlier_book *book, const struct script *payout);
 // Adds the gaps of a coin, up to now_s.
 void earlier_book_add_gaps(const struct earlier_book *book, enum coin coin, int64_t now_s,
                            struct gaps *gaps);

@@ -127,20 +127,23 @@ void view_each_address(const struct view *view, struct now now, view_miner_visit
     view_each_miner(view, now, visit, context);
 }
 
-static int64_t each_site_payment(uint32_t addresses, int64_t above, view_news_visit *visit,
-                                 void *context)
+static int64_t each_site_payment(uint32_t addresses, int64_t above,
+                                 const struct view_news_reader *reader)
 {
-    for (uint32_t i = 0; above == 0 && i < 2 * addresses; i++) {
-        struct script payout = maker_script(1 + i % addresses);
-        visit(context,
-              &(struct view_news){
-                  .payout = &payout, .coin = "BTC", .height = 1 + i / addresses, .sats = 1000});
+    struct script payout;
+    struct view_news news = {.payout = &payout, .coin = "BTC", .height = 1, .sats = 1000};
+    for (; above == 0 && news.height <= 2 && reader->wants(reader->context, &news); news.height++) {
+        for (uint32_t i = 1; i <= addresses; i++) {
+            payout = maker_script(i);
+            reader->visit(reader->context, &news);
+        }
+        reader->finish(reader->context, &news);
     }
     return above == INT64_MAX ? 0 : 2;
 }
 
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
-                              view_news_visit *visit, void *context)
+                              const struct view_news_reader *reader)
 {
     const struct farm *farm = view->farm;
     int64_t height = 0;
@@ -149,11 +152,14 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
     if (farm->is_ledger_behind)
         return -1;
     if (farm->site_addresses > 0)
-        return each_site_payment(farm->site_addresses, above, visit, context);
+        return each_site_payment(farm->site_addresses, above, reader);
     for (size_t i = 0; i < farm->payments_count; i++) {
-        height = farm->payments[i].height;
-        if (height > above)
-            visit(context, &farm->payments[i]);
+        const struct view_news *payment = &farm->payments[i];
+        height = payment->height > height ? payment->height : height;
+        if (payment->height <= above || !reader->wants(reader->context, payment))
+            continue;
+        reader->visit(reader->context, payment);
+        reader->finish(reader->context, payment);
     }
     return height;
 }
@@ -167,10 +173,9 @@ bool view_is_borrowing(const struct view *view, enum coin coin)
 }
 
 int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64_t above,
-                                  view_news_visit *visit, void *context)
+                                  const struct view_news_reader *reader)
 {
-    return view_is_borrowing(view, coin) ? view_each_new_payment(view, coin, above, visit, context)
-                                         : -1;
+    return view_is_borrowing(view, coin) ? view_each_new_payment(view, coin, above, reader) : -1;
 }
 
 // A farm loses no blocks; tests/world/scenes/lost_blocks_test.c does.

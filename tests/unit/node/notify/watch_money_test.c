@@ -43,6 +43,7 @@ static void pass(struct fixture *fixture, int64_t ms)
     }
 }
 
+// Without the record of the marks, as in an upgrade from a release that has none.
 static void restart(struct fixture *fixture)
 {
     struct buffer saved;
@@ -82,6 +83,43 @@ static void payments_are_reported_once_and_history_is_not(void **state)
     restart(fixture);
     pass(fixture, MINUTE_MS);
     farm_expect(farm, "payment", 1);
+}
+
+static void add_payment(struct fixture *fixture, int64_t height)
+{
+    fixture->farm.payments[fixture->farm.payments_count++].height = height;
+    pass(fixture, 20 * MINUTE_MS);
+}
+
+static void late_payment_is_news_unless_it_is_history_or_from_before_a_restore(void **state)
+{
+    struct fixture *fixture = *state;
+    struct farm *farm = &fixture->farm;
+    pass(fixture, MINUTE_MS);
+    add_payment(fixture, 200);
+    farm_expect(farm, "payment", 1);
+    add_payment(fixture, 50);
+    add_payment(fixture, 150);
+    farm_expect(farm, "payment", 1);
+    paid_marks_doubt_up_to(watch_money_marks(fixture->watch, COIN_OWN), INT64_MAX);
+    pass(fixture, MINUTE_MS);
+    add_payment(fixture, 160);
+    farm_expect(farm, "restored_payments", 1);
+    add_payment(fixture, 201);
+    farm_expect(farm, "payment", 1);
+}
+
+static void payment_whose_mark_has_given_way_is_history(void **state)
+{
+    struct fixture *fixture = *state;
+    struct paid_marks *marks = watch_money_marks(fixture->watch, COIN_OWN);
+    pass(fixture, MINUTE_MS);
+    add_payment(fixture, 200);
+    for (int64_t i = 0; i < PAID_MARKS_MAX; i++)
+        paid_marks_add(marks, 300 + i, &(struct hash256){{1}}, fixture->farm.now.wall);
+    assert_int_equal(marks->count, PAID_MARKS_MAX);
+    pass(fixture, 20 * MINUTE_MS);
+    farm_expect(&fixture->farm, "payment", 1);
 }
 
 static void coins_are_reported_apart(void **state)
@@ -311,6 +349,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         FARM_TEST(payments_are_reported_once_and_history_is_not),
+        FARM_TEST(late_payment_is_news_unless_it_is_history_or_from_before_a_restore),
+        FARM_TEST(payment_whose_mark_has_given_way_is_history),
         FARM_TEST(coins_are_reported_apart),
         FARM_TEST(best_share_is_news_if_the_last_record_stood_for_days),
         FARM_TEST(summary_comes_at_eight_and_sums_up_payments),

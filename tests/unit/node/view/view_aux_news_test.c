@@ -80,9 +80,11 @@ static void payments_wait_for_the_pairs_and_are_news_only_for_miners_of_this_nod
     const struct ledger_block facts = {
         .coin = COIN_AUX, .id = {{1}}, .height = 10, .outputs = outputs, .outputs_count = MINERS};
     node_fixture_place(fixture, ledger_add(node->books.ledger, &facts), 6);
-    assert_int_equal(view_each_new_payment(node->view, COIN_AUX, 0, add_payment, &sum), 0);
+    const struct view_news_reader reader = {.visit = add_payment, .context = &sum};
+    view_each_new_payment(node->view, COIN_AUX, 0, &reader);
+    assert_int_equal(sum, 0);
     read_pairs(node->books.aux_book);
-    assert_int_equal(view_each_new_payment(node->view, COIN_AUX, 0, add_payment, &sum), 10);
+    assert_int_equal(view_each_new_payment(node->view, COIN_AUX, 0, &reader), 10);
     assert_int_equal(sum, 0xff - (1 << 4));
 }
 

@@ -83,7 +83,8 @@ static void coins_that_the_finder_has_declined_are_no_payment(void **state)
     find_solo(fixture, accepted);
     bury(fixture);
     declined->outputs[0].script = (struct script){.size = 0};
-    view_each_new_payment(fixture->node.view, COIN_OWN, 0, count_news, &count);
+    const struct view_news_reader reader = {.visit = count_news, .context = &count};
+    view_each_new_payment(fixture->node.view, COIN_OWN, 0, &reader);
     assert_int_equal(count, 1);
 }
 
@@ -106,21 +107,26 @@ static void backlog_of_payments_comes_in_parts_and_whole(void **state)
         ledger_add(node->books.ledger, &block);
     }
     bury(fixture);
-    int64_t mark = view_each_new_payment(node->view, COIN_OWN, 0, count_news, &count);
+    struct view_news_reader reader = {.visit = count_news, .context = &count};
+    int64_t deep = view_each_new_payment(node->view, COIN_OWN, 0, &reader);
     assert_int_equal(count, 32 * 128);
-    view_each_new_payment(node->view, COIN_OWN, mark, count_news, &count);
+    view_each_new_payment(node->view, COIN_OWN, deep - 3, &reader); // the 32nd block
     assert_int_equal(count, 34 * 128);
+    reader.needs_all = true;
+    view_each_new_payment(node->view, COIN_OWN, 0, &reader);
+    assert_int_equal(count, 2 * 34 * 128);
 }
 
 static void mark_needs_a_tip_and_stays_unless_it_is_of_another_chain(void **state)
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
-    assert_int_equal(view_each_new_payment(view, COIN_OWN, 3, NULL, NULL), -1);
+    const struct view_news_reader reader = {.visit = NULL};
+    assert_int_equal(view_each_new_payment(view, COIN_OWN, 3, &reader), -1);
     bury(fixture);
-    int64_t deep = view_each_new_payment(view, COIN_OWN, INT64_MAX, NULL, NULL);
-    assert_int_equal(view_each_new_payment(view, COIN_OWN, deep + 10, NULL, NULL), deep + 10);
-    assert_int_equal(view_each_new_payment(view, COIN_OWN, deep + 1000000, NULL, NULL), deep);
+    int64_t deep = view_each_new_payment(view, COIN_OWN, INT64_MAX, &reader);
+    assert_int_equal(view_each_new_payment(view, COIN_OWN, deep + 10, &reader), deep + 10);
+    assert_int_equal(view_each_new_payment(view, COIN_OWN, deep + 1000000, &reader), deep);
 }
 
 #define TEST(name)                                                                                 \

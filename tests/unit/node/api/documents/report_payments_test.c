@@ -109,8 +109,8 @@ static void block_is_paid_although_its_share_arrives_many_headers_later(void **s
     node_fixture_add_link(fixture);
     node_fixture_follow(fixture);
     assert_non_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
-    assert_true(view_each_new_payment(node->view, COIN_OWN, before, count_payment, &payments) >
-                before);
+    const struct view_news_reader reader = {.visit = count_payment, .context = &payments};
+    assert_true(view_each_new_payment(node->view, COIN_OWN, before, &reader) > before);
     assert_int_equal(payments, 1);
     struct payment_list recorded = read_payments(fixture, 1);
     size_t found = 0;

@@ -179,11 +179,12 @@ static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state
     int64_t height = block->height;
     view_each_new_block(node->view, COIN_OWN, 0, note_payment, &found);
     assert_int_equal(found.sats, VALUE);
-    view_each_new_payment(node->view, COIN_OWN, height - 1, note_payment, &paid);
+    const struct view_news_reader reader = {.visit = note_payment, .context = &paid};
+    view_each_new_payment(node->view, COIN_OWN, height - 1, &reader);
     assert_int_equal(paid.count, 0);
     node_fixture_grow(fixture, 30, 3);
     node_fixture_follow(fixture);
-    view_each_new_payment(node->view, COIN_OWN, height - 1, note_payment, &paid);
+    view_each_new_payment(node->view, COIN_OWN, height - 1, &reader);
     assert_int_equal(paid.count, 1);
     assert_int_equal(paid.sats, VALUE);
 }
