@@ -17,14 +17,15 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   world_late world_lending world_lending_bad_lender world_lost_blocks world_metrics world_no_daemon
   world_openapi world_partition world_pool_change world_public world_rule_change world_search_154
   world_search_292 world_search_635 world_seeds world_self_check world_settings world_split
-  world_surge world_tcp_join world_upstream_login)
+  world_surge world_tcp_join world_upstream_login world_paid_once)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
   miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
   sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
   standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test
-  world_guests_logins world_ledger world_lending_window world_two_coins)
+  world_guests_logins world_ledger world_lending_window world_search_1 world_search_16
+  world_search_117 world_two_coins)
 
 add_custom_target(unit_tests)
 foreach(speed short long slow)
