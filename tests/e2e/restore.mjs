@@ -27,7 +27,7 @@ const NO_SUCH_COMMAND = {
 const RENAMES = '?rename,?renameat,?renameat2';
 // For strace. The journal takes one rename, each old file one; the new files follow.
 const KILL_IN_RESTORE = ['-o', '/dev/null', '-e', `trace=${RENAMES}`,
-                         '-e', `inject=${RENAMES}:signal=KILL:when=14`];
+                         '-e', `inject=${RENAMES}:signal=KILL:when=16`];
 
 /** @param {string} path @returns {string} names and hashes of the files, without locks */
 function contentOf(path) {
