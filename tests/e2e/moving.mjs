@@ -127,7 +127,8 @@ async function askRelease(healthyAnswers, status, ...command) {
         const store = healthyAnswers-- > 0 ? { health: 'healthy', problem: null }
                                            : { health: 'disk_full', problem: 'the disk is full' };
         return { 'backup/begin': { schema: 2, config: '', pool: '', is_last: false, entries: '' },
-                 'backup/next': { is_last: true, entries: '' } }[name] ?? { ...status, store };
+                 'backup/next': { ...status, is_last: true, entries: '' } }[name] ??
+            { ...status, store };
     };
     const server = createServer((socket) => createInterface(socket).on('line', (line) => {
         const { command: document } = JSON.parse(line);
@@ -150,6 +151,8 @@ async function judgeRelease() {
                  await askRelease(0, {}, 'backup', target));
     checkRefused('also if the disk fills meanwhile', await askRelease(2, {}, 'backup', target));
     check('and leaves nothing', !existsSync(target));
+    const { error } = await askRelease(Infinity, { damaged: 3 }, 'backup', target);
+    check('a node that counts damaged records gets a warning', error.includes('damaged 3'), error);
 }
 
 await script('moving', async () => {

@@ -53,6 +53,7 @@ static void read_part(void *files, struct net_call *call)
     }
     part->state = store_copy_next(part->copy, &part->entries);
     json_write_bool(&part->writer, "is_last", part->state == STORE_COPY_LAST);
+    json_write_u64(&part->writer, "damaged", store_copy_damaged(part->copy));
     end_document(part);
 }
 
@@ -129,7 +130,6 @@ static void write_files(const struct node_operate *operate, struct json_writer *
     config_write_setup(operate->config, &config);
     pool_write_text(operate->core->pool, &pool);
     json_write_u64(writer, "schema", STORE_SCHEMA);
-    json_write_bool(writer, "has_unsaved", true);
     write_secret_text(writer, "config", &config);
     write_secret_text(writer, "pool", &pool);
 }

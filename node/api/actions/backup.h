@@ -2,10 +2,10 @@
 // its store to the command, over the control socket. The command writes the files, because a system
 // service may write to its data directory only.
 //
-// The answer to {"command":"backup/begin"} has the members schema, config and pool, and
-// `has_unsaved`, without which an earlier release omits the records that wait for the disk. This
-// answer, and that to each {"command":"backup/next"}, also has `entries`, a part of the store in
-// base64 (copy.h), and `is_last`. Only one client at a time makes a backup.
+// The answer to {"command":"backup/begin"} has the members schema, config and pool. This answer,
+// and that to each {"command":"backup/next"}, also has `entries`, a part of the store in base64
+// (copy.h), `is_last`, and `damaged`, the number of records left out so far. A release without that
+// member omits the records that wait for the disk. Only one client at a time makes a backup.
 #ifndef SHOAL_NODE_API_ACTIONS_BACKUP_H
 #define SHOAL_NODE_API_ACTIONS_BACKUP_H
 

@@ -41,7 +41,6 @@ struct backup_source {
     struct buffer config, pool;
     struct buffer part; // of the store, for store_copy_apply
     bool is_last;       // part
-    bool omits_unsaved; // the node is of an earlier release
 };
 
 struct backup {
@@ -82,6 +81,16 @@ static bool read_text(struct json_value value, struct buffer *out)
     return true;
 }
 
+// Such records stay in a store while a full or failing disk prevents its repair.
+static void warn_of_damage(uint64_t count)
+{
+    if (count > 0)
+        fprintf(stderr,
+                "shoal: warning: the disk has damaged %" PRIu64 " of the store's records, which "
+                "the backup lacks; check the disk\n",
+                count);
+}
+
 // The backup of an earlier release is whole only if its disk accepts writes.
 static bool check_disk_of_node(struct backup_source *source, struct error *error)
 {
@@ -100,7 +109,7 @@ static bool check_disk_of_node(struct backup_source *source, struct error *error
 
 static bool read_node(struct backup_source *source, const char *command, struct error *error)
 {
-    uint64_t schema = STORE_SCHEMA;
+    uint64_t schema = STORE_SCHEMA, damaged = 0;
     struct json *json = node_client_get(source->client, command, error);
     if (json == NULL && error->code == ERROR_UNKNOWN_COMMAND)
         error_set(error,
@@ -110,8 +119,7 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         return false;
     struct json_value root = json_root(json);
     bool is_first = json_to_u64(json_get(root, "schema"), &schema);
-    if (is_first)
-        source->omits_unsaved = !json_exists(json_get(root, "has_unsaved"));
+    bool omits_unsaved = !json_to_u64(json_get(root, "damaged"), &damaged);
     buffer_reset(&source->part);
     bool is_good = json_to_bool(json_get(root, "is_last"), &source->is_last) &&
                    read_base64(json_get(root, "entries"), &source->part);
@@ -126,7 +134,9 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         return error_set(
             error, "the running node has another version than this command: run \"shoal upgrade\" "
                    "first, or restart the node");
-    bool needs_check = source->omits_unsaved && (is_first || source->is_last);
+    if (source->is_last)
+        warn_of_damage(damaged);
+    bool needs_check = omits_unsaved && (is_first || source->is_last);
     return !needs_check || check_disk_of_node(source, error);
 }
 
@@ -151,11 +161,8 @@ static bool read_files(struct backup_source *source, struct error *error)
     enum store_copy_part state =
         source->copy == NULL ? STORE_COPY_FAILED : store_copy_next(source->copy, &source->part);
     source->is_last = state == STORE_COPY_LAST;
-    if (source->is_last && store_copy_damaged(source->copy) > 0) // a full disk prevents the repair
-        fprintf(stderr,
-                "shoal: warning: the disk has damaged %" PRIu64 " of the store's records, which "
-                "the backup lacks; check the disk\n",
-                store_copy_damaged(source->copy));
+    if (source->is_last)
+        warn_of_damage(store_copy_damaged(source->copy));
     if (source->is_last || state == STORE_COPY_MORE)
         return true;
     return error_set(error, "the store cannot be read: check the disk");

@@ -200,7 +200,7 @@ WORLD_TEST(node_has_another_identity_behind_the_proxy_and_keeps_both)
     const char *hidden = id_at_peer(scene.node, node);
     assert_string_not_equal(hidden, open);
     assert_string_equal(id_at_peer(scene.node, node), hidden);
-    shoal_configure(node, "proxy = \"\"");
+    shoal_configure(node, "proxy =");
     assert_string_equal(id_at_peer(scene.node, node), open);
 }
 

@@ -184,7 +184,7 @@ static bool is_completed(struct test *test)
 
 static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **state)
 {
-    static const char value[] = "a payment", words[] = "damaged 1 of";
+    static const char value[] = "a payment", words[] = "damaged 1 of", member[] = "\"damaged\":1,";
     struct test *test = *state;
     struct store *store = test->fixture.node.store;
     char path[TEST_PATH_SIZE];
@@ -201,6 +201,7 @@ static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **
     assert_false(is_completed(test));
     assert_non_null(memmem(test->answer.data, test->answer.size, words, strlen(words)));
     assert_true(is_completed(test));
+    assert_non_null(memmem(test->answer.data, test->answer.size, member, strlen(member)));
 }
 
 // No valid configuration is that large: the texts here lack their ends.
