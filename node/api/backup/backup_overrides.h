@@ -3,7 +3,12 @@
 // would lie hidden there, and return when the owner deletes the override.
 //
 // The first start removes such values. The restore cannot: the command need not get the flags and
-// the environment of the node, nor the node those of the command.
+// the environment of the node, nor the node those of the command. Two kinds of values stay:
+// - A value that a flag changes. Such a flag may be for one trial, while a flag that the old node
+//   had, too, has the value of the backup.
+// - The proxy, unless the configuration file names one. A forgotten flag or variable must not
+// reveal
+//   the node's address, and an empty value may come from a template.
 #ifndef SHOAL_NODE_API_BACKUP_BACKUP_OVERRIDES_H
 #define SHOAL_NODE_API_BACKUP_BACKUP_OVERRIDES_H
 

@@ -121,8 +121,8 @@ static void write_summary(const struct restore *restore, const char *keys, struc
     if (keys[0] != '\0')
         write_format(out,
                      "Its file " CONFIG_SETUP_FILE " has these settings of the backup: %s.\n"
-                     "The first start removes those that the configuration file, the environment "
-                     "or a flag sets.\n",
+                     "The first start removes those that the configuration file or the environment "
+                     "replaces, and logs which ones stay.\n",
                      keys);
     if (is_for_service(restore))
         write_text(out, "Start it with \"systemctl start shoal\".\n");

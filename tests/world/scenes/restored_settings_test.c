@@ -56,7 +56,7 @@ WORLD_TEST(setting_that_only_the_backup_has_is_named_and_outlasts_other_override
     assert_false(shoal_try_start(node));
     shoal_configure(node, "coin-price =\npeer-listen = 0.0.0.0:8400");
     shoal_start(node);
-    assert_contains(shoal_log(node), "using settings of the backup keys=coin-price ");
+    assert_contains(shoal_log(node), "keeping settings of the backup keys=coin-price ");
     restart_with(node, "coin-price = 10");
     restart_with(node, "coin-price =");
     assert_value(node, "coin-price", "7");
