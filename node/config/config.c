@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "node/base/secret.h"
 #include "node/config/config_check.h"
+#include "node/config/config_proxy.h"
 #include "node/config/config_reader.h"
 #include "node/config/config_setup.h"
 #include "node/config/daemon_setting.h"
@@ -573,8 +574,9 @@ void config_write_setup(const struct config *config, struct buffer *out)
     const char *section = "";
     const struct config_row *row;
     for (size_t i = 0; (row = row_in_file(i)) != NULL; i++) {
-        bool is_written =
-            config->given[config_row_index(row)] != CONFIG_LAYER_DEFAULT && !row->is_program;
+        bool is_set = config->given[config_row_index(row)] != CONFIG_LAYER_DEFAULT ||
+                      (row->kind == CONFIG_PROXY && config_proxy_is_from_copy(config));
+        bool is_written = is_set && !row->is_program;
         for (size_t j = 0; j < sizeof(elsewhere) / sizeof(elsewhere[0]); j++)
             is_written = is_written && strcmp(row->name, elsewhere[j]) != 0;
         if (!is_written)

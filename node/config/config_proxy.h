@@ -1,5 +1,6 @@
-// A node that has a saved proxy must not connect directly because a file has lost that line. So the
-// data directory has a copy of the value (node/io/proxy_copy.h), which is the default of the key:
+// A node whose proxy was saved in a browser or restored must not connect directly because
+// CONFIG_SETUP_FILE has lost that line. So the data directory has a copy of the value
+// (node/io/proxy_copy.h), which is the default of the key:
 //
 //   the key in the settings                          the copy   the node
 //   has a value                                      any        uses that value
@@ -18,6 +19,7 @@
 // Follows the path of CONFIG_SETUP_FILE. So the draft of that file, which Settings tests under
 // another name, is read without the copy.
 #define CONFIG_PROXY_COPY_ENDING ".proxy"
+#define CONFIG_PROXY_COPY        CONFIG_SETUP_FILE CONFIG_PROXY_COPY_ENDING
 #define CONFIG_PROXY_LOST_REMEDY "set proxy again, or set it to an empty value to connect directly"
 
 enum config_layer config_proxy_source(const struct config *config);

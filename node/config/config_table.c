@@ -103,9 +103,7 @@ static const struct config_row rows[] = {
              "socks5://[user:password@]host:port. The node reaches peers, fall-back pools and "
              "receivers only through it, and lets it resolve their names. Daemons, and devices "
              "and receivers in a private network, stay direct. The node has no port for peers, "
-             "no UPnP and no rendezvous, so it needs a seed or an invitation. A saved proxy stays "
-             "in use "
-             "if its line is deleted; an empty value turns it off"},
+             "no UPnP and no rendezvous, so it needs a seed or an invitation"},
     {"upnp", "", CONFIG_SWITCH, FIELD(upnp), "1", NO_RANGE, .value_name = "0|1", .range = "0 or 1",
      .help = "Forward the peer port on the home router by UPnP"},
     {"daemon", "", CONFIG_URLS, FIELD(daemon.urls), "", NO_RANGE, .value_name = "URL",

@@ -23,10 +23,11 @@ static bool is_current(const char *path, const char *proxy)
 bool proxy_copy_follow(const struct config *config, struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
-    snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_FILE CONFIG_PROXY_COPY_ENDING, config->data);
-    if (config->proxy[0] == '\0')
+    enum config_layer source = config_proxy_source(config);
+    snprintf(path, sizeof(path), "%s/" CONFIG_PROXY_COPY, config->data);
+    if (config->proxy[0] == '\0' || source == CONFIG_LAYER_FILE)
         return unlink(path) == 0 || errno == ENOENT ||
                error_set(error, "cannot delete \"%.300s\": %s", path, strerror(errno));
-    return config_proxy_source(config) > CONFIG_LAYER_FILE || is_current(path, config->proxy) ||
+    return source != CONFIG_LAYER_SETUP || is_current(path, config->proxy) ||
            private_file_write(path, config->proxy, strlen(config->proxy), error);
 }

@@ -5,9 +5,9 @@
 
 #include "node/config/config.h"
 
-// Saves the proxy of a file, and deletes the copy if the configuration has no proxy. A proxy in a
-// flag or the environment is for one run, and changes nothing. False with the reason; the earlier
-// copy then stays.
+// Copies the proxy of CONFIG_SETUP_FILE. Deletes the copy if there is no proxy, or if the
+// configuration file sets it, whose line the copy must not outlast. A proxy in a flag or the
+// environment changes nothing. False with the reason; the earlier copy then stays.
 bool proxy_copy_follow(const struct config *config, struct error *error);
 
 #endif

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include "node/base/json.h"
 #include "node/base/memory.h"
+#include "node/config/config_proxy.h"
 #include "node/config/config_setup.h"
 #include "node/io/data_store.h"
 #include "node/io/net/loop.h"
@@ -77,7 +78,7 @@ bool backup_is_file_name(const char *name)
 bool backup_is_about_start(const char *name)
 {
     return strcmp(name, START_FAILURE_FILE) == 0 || strcmp(name, CONFIG_SETUP_BEFORE) == 0 ||
-           strcmp(name, DATA_STORE_RESTORED_FILE) == 0;
+           strcmp(name, CONFIG_PROXY_COPY) == 0 || strcmp(name, DATA_STORE_RESTORED_FILE) == 0;
 }
 
 void backup_part_name(size_t number, char out[BACKUP_NAME_SIZE])

@@ -95,10 +95,16 @@ static void keep_page(struct fitting *fitting)
     }
 }
 
-// An earlier backup may have left the key with an empty value.
+// The copy of a lost proxy counts. An earlier backup may have left the key with an empty value.
 static bool has_chosen_proxy(const struct config *own)
 {
-    return layer_of(own, "proxy") == CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
+    return layer_of(own, "proxy") <= CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
+}
+
+static void take_proxy(struct config *setup, const struct config *own)
+{
+    config_copy_key(setup, own, "proxy");
+    mark_set(setup, "proxy");
 }
 
 static bool turns_off_proxy(const struct config *own, const struct config *restored)
@@ -112,7 +118,7 @@ static void keep_proxy(struct fitting *fitting)
 {
     const struct config *own = &fitting->machine->config;
     if (has_chosen_proxy(own))
-        config_copy_key(&fitting->setup, own, "proxy");
+        take_proxy(&fitting->setup, own);
     else if (fitting->setup.proxy[0] != '\0' && !is_locked(fitting, "proxy"))
         error_append(fitting->note, " The node connects only through the proxy of the backup. If "
                                     "this machine has another one, change it in Settings.");
@@ -326,21 +332,34 @@ static void inspect_address(const struct inspection *inspection, const char *key
     warn_of(inspection, &fault);
 }
 
-bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error)
+static bool read_setup(const char *data, const char *name, struct config *setup,
+                       struct error *error)
 {
-    static const char staged[] = CONFIG_SETUP_FILE BACKUP_STAGED;
     char path[BACKUP_PATH_SIZE];
-    if (!has_chosen_proxy(own))
-        return true;
-    struct config *setup = memory_new(1, sizeof(*setup));
-    backup_path(data, staged, path);
+    backup_path(data, name, path);
     backup_use_rights_of(data);
     bool is_read = config_setup_read(path, setup, error);
     backup_use_own_rights();
-    config_copy_key(setup, own, "proxy");
-    bool is_kept = is_read && write_setup(data, staged, setup, error);
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
+    return is_read;
+}
+
+bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error)
+{
+    static const char staged[] = CONFIG_SETUP_FILE BACKUP_STAGED;
+    struct error ignored;
+    struct {
+        struct config replaced, staged;
+    } *files = memory_new(1, sizeof(*files));
+    // `own` lacks the saved proxy if a flag or variable of the command overrides it.
+    (void)read_setup(data, CONFIG_SETUP_FILE, &files->replaced, &ignored);
+    const struct config *saved = has_chosen_proxy(own) ? own : &files->replaced;
+    bool is_kept = !has_chosen_proxy(saved);
+    if (!is_kept && read_setup(data, staged, &files->staged, error)) {
+        take_proxy(&files->staged, saved);
+        is_kept = write_setup(data, staged, &files->staged, error);
+    }
+    explicit_bzero(files, sizeof(*files));
+    free(files);
     return is_kept;
 }
 

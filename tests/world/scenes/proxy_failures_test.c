@@ -154,22 +154,56 @@ WORLD_TEST(node_does_not_start_with_unusable_settings_or_an_unusable_copy)
     assert_is_hidden(node);
 }
 
-WORLD_TEST(only_an_empty_value_turns_off_the_proxy_of_the_configuration_file)
+static void back_up(struct shoal *node)
+{
+    shoal_run(node, "backup %s.saved", shoal_data(node));
+}
+
+static void restore(struct shoal *node, const char *flags)
+{
+    shoal_stop(node);
+    assert_int_equal(
+        shoal_try(node, "restore %s.saved --replace%s", shoal_data(node), flags).status, 0);
+    host_forget_contacts(shoal_host(node));
+    shoal_start(node);
+}
+
+WORLD_TEST(proxy_of_the_configuration_file_ends_with_its_line_also_after_a_restore)
+{
+    struct shoal *node = start_hidden(world);
+    back_up(node);
+    shoal_configure(node, "proxy = tor:9050");
+    restore(node, "");
+    assert_is_hidden(node);
+    shoal_configure(node, "proxy ="); // deletes the line
+    assert_stays_direct(node);
+}
+
+WORLD_TEST(backup_has_the_proxy_of_the_copy_as_a_setting)
+{
+    struct shoal *node = start_hidden(world);
+    put_file(node, "setup.conf", "");
+    assert_true(shoal_upgrade(node));
+    back_up(node);
+    assert_int_equal(access(world_text(world, "%s.saved/setup.conf.proxy", shoal_data(node)), F_OK),
+                     -1);
+    assert_int_equal(unlink(path_of(node, "setup.conf.proxy")), 0);
+    restore(node, "");
+    assert_is_hidden(node);
+    assert_int_equal(access(path_of(node, "setup.conf.proxy"), F_OK), 0);
+}
+
+WORLD_TEST(restore_keeps_a_proxy_that_only_one_of_its_two_files_has)
 {
     struct shoal *node = start_member(world);
-    shoal_configure(node, "proxy = tor:9050");
-    assert_true(shoal_upgrade(node));
-    world_advance(world, 20 * SECOND);
-    host_forget_contacts(shoal_host(node));
-    shoal_configure(node, "proxy ="); // deletes the line
-    shoal_reload(node);
-    world_until(world, strcmp(banner_of(node), LOST) == 0, SECOND);
-    assert_true(shoal_upgrade(node));
+    back_up(node);
+    put_file(node, "setup.conf", "proxy = tor:9050");
+    restore(node, " --proxy elsewhere:9050");
     assert_is_hidden(node);
-    shoal_configure(node, "proxy = \"\"");
-    assert_stays_direct(node);
-    shoal_configure(node, "proxy =");
-    assert_stays_direct(node);
+    put_file(node, "setup.conf", "");
+    restore(node, "");
+    assert_is_hidden(node);
+    assert_string_equal(banner_of(node), "");
 }
 
 WORLD_TEST(new_proxy_is_a_problem_after_a_reload_or_a_failed_upgrade)
