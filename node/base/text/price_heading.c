@@ -1,22 +1,38 @@
 #include "node/base/text/price_heading.h"
 #include <string.h>
+#include "node/base/text/currency.h"
+#include "node/base/text/typed_price.h"
 
-#define NAME_SIZE   32
+#define NAME_SIZE   48
 #define COLUMNS_MAX 200
 #define SEPARATORS  "\t;,|"
 
-// Names in small letters without other signs, the best first. A star stands for any rest, such as a
-// currency. The exports have these headings:
+// Names in small letters without accents and other signs, the best first. A currency may follow a
+// name, and a star stands for any rest. The exports have these headings:
 //   CoinGecko      snapped_at,price,... or event_date,close_price_usd,...
 //   CoinMarketCap  timeOpen;timeClose;...;open;high;low;close;... or timestamp;price;volume
 //   Yahoo          Date,Open,High,Low,Close,Adj Close,Volume, or Price,Close,... from yfinance
-static const char *const date_names[] = {"timeopen", "snappedat", "eventdate", "date*", "datum",
-                                         "day",      "time*",     "opentime",  NULL};
-static const char *const price_names[] = {"close*", "closing*", "priceclose", "adjclose*", "price",
-                                          "price*", "schluss*", "kurs*",      "preis*",    NULL};
-static const char *const other_names[] = {"closetime*", "closedate*",   "priceopen",  "pricehigh",
-                                          "pricelow",   "pricechange*", "pricedate*", NULL};
-static const char *const figure_names[] = {"marketcap*", "volume*", "totalvolume*", NULL};
+// clang-format off
+static const char *const date_names[] = {
+    "timeopen", "snappedat", "eventdate", "date*", "datum*", "fecha", "data", "dato", "tarih",
+    "дата", "日付*", "日期", "날짜", "day", "time*", "zeit*", "opentime", NULL};
+static const char *const price_names[] = {
+    // The closing or last price
+    "close*", "closing*", "priceclose", "adjclose*", "schluss*", "zuletzt", "letzter", "cloture",
+    "coursdecloture", "prixdecloture", "fermeture", "dernier", "cierre", "preciodecierre", "ultimo",
+    "chiusura", "prezzodichiusura", "fechamento", "precodefechamento", "slot", "slotkoers",
+    "laatste", "zamkniecie", "zamknięcie", "ostatnio", "закрытие", "ценазакрытия", "終値", "收盘",
+    "收盘价", "종가",
+    // Any price
+    "price", "price*", "kurs*", "preis*", "cours", "prix", "precio", "prezzo", "preco", "koers",
+    "prijs", "cena", "pris", "fiyat", "цена", "курс", "価格", "价格", "가격", NULL};
+static const char *const figure_names[] = {
+    "marketcap*", "volume*", "totalvolume*", "marktkap*", "capitali*", "umsatz*", "handelsvolum*",
+    "wolumen*", "объем*", "объём*", "出来高", "交易量", "거래량", NULL};
+// clang-format on
+static const char *const other_names[] = {
+    "closetime*", "closedate*", "priceopen",   "pricehigh", "pricelow",     "pricechange*",
+    "pricedate*", "kursander*", "preisander*", "kursdatum", "schlusszeit*", NULL};
 
 // Removes the next cell from *rest, which becomes NULL after the last one.
 static struct text_span take_cell(const char **rest, char separator)
@@ -46,21 +62,54 @@ size_t price_heading_count(const struct price_heading *heading, const char *line
     return count;
 }
 
+// The small letter without its accent; 0 for a character that is no letter.
+static uint32_t fold_letter(uint32_t code)
+{
+    static const char latin_1[] = "aaaaaaaceeeeiiiidnoooooxouuuuyts"; // from U+00C0, and U+00E0
+    // Extended Latin, Cyrillic, and the scripts of East Asia
+    static const struct utf8_range others[] = {{0x100, 0x17f}, {0x430, 0x45f}, {0x3040, 0xd7a3}};
+    if ((code | 0x20) >= 'a' && (code | 0x20) <= 'z')
+        return code | 0x20;
+    if (code >= 0xc0 && code <= 0xff)
+        return (uint32_t)latin_1[code & 0x1f];
+    if (code >= 0x410 && code <= 0x42f) // Cyrillic capitals
+        return code + 0x20;
+    return utf8_is_in(others, sizeof(others) / sizeof(others[0]), code) ? code : 0;
+}
+
+static void fold_name(struct text_span cell, char name[NAME_SIZE])
+{
+    size_t size = 0;
+    for (size_t i = 0, step; i < cell.size && size + UTF8_SIZE_MAX < NAME_SIZE; i += step) {
+        uint32_t code;
+        step = utf8_read(cell.at + i, cell.size - i, &code);
+        if (step == 0) { // Windows-1252
+            step = 1;
+            code = (uint8_t)cell.at[i];
+        }
+        code = fold_letter(code);
+        if (code != 0)
+            size += utf8_write(code, name + size);
+    }
+    name[size] = '\0';
+}
+
 // The place of the cell's name in the list; SIZE_MAX if it has none.
 static size_t find_name(struct text_span cell, const char *const *names)
 {
     char name[NAME_SIZE] = "";
-    for (size_t i = 0, size = 0; i < cell.size && size + 1 < sizeof(name); i++) {
-        char letter = (char)(cell.at[i] | 0x20);
-        if (letter >= 'a' && letter <= 'z')
-            name[size++] = letter;
-    }
+    size_t with_currency = SIZE_MAX;
+    fold_name(cell, name);
     for (size_t i = 0; names[i] != NULL; i++) {
         size_t size = strcspn(names[i], "*");
-        if (strncmp(name, names[i], size) == 0 && (names[i][size] == '*' || name[size] == '\0'))
+        if (strncmp(name, names[i], size) != 0)
+            continue;
+        if (names[i][size] == '*' || name[size] == '\0')
             return i;
+        if (currency_of_word(text_span_of(name + size)) != NULL)
+            with_currency = i;
     }
-    return SIZE_MAX;
+    return with_currency;
 }
 
 static bool read_with(const char *line, char separator, struct price_heading *heading)
@@ -96,6 +145,25 @@ bool price_heading_read(const char *line, struct price_heading *heading)
             *heading = read;
             return true;
         }
+    }
+    return false;
+}
+
+bool price_heading_is_above(const char *line, const char *row, size_t *numbers)
+{
+    for (const char *separator = SEPARATORS; *separator != '\0'; separator++) {
+        const struct price_heading heading = {.separator = *separator};
+        char digits[TYPED_NUMBER_SIZE];
+        size_t names, cells;
+        price_heading_count(&heading, line, &names);
+        price_heading_count(&heading, row, &cells);
+        if (cells <= 2 || cells > names)
+            continue;
+        take_cell(&row, *separator);
+        for (*numbers = 0; row != NULL;)
+            *numbers +=
+                typed_price_read(take_cell(&row, *separator), digits) != TYPED_NUMBER_INVALID;
+        return true;
     }
     return false;
 }

@@ -15,6 +15,9 @@ struct price_heading {
 // False if the line names no column of prices. The closing price is preferred; the date is in the
 // first column unless another has such a name.
 bool price_heading_read(const char *line, struct price_heading *heading);
+// True if the row has more than two cells, and the line has a name for each, known or not. *numbers
+// is then set to the number of cells after the first that could be a price.
+bool price_heading_is_above(const char *line, const char *row, size_t *numbers);
 // True if the line names dates and then volumes or market caps, whose rows look like those of
 // prices.
 bool price_heading_has_other_figures(const char *line);

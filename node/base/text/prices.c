@@ -11,8 +11,9 @@
 #define BLANKS     " \t;=\"|"
 #define BETWEEN    BLANKS ","
 #define DAY_S      86400
-#define SHOWN_MAX  40 // bytes of a value in a message
-#define FACTOR_MAX 10 // between a price and its neighbour that settles what it means
+#define SHOWN_MAX  40   // bytes of a value in a message
+#define FACTOR_MAX 10   // between a price and its neighbour that settles what it means
+#define TEXTS_MAX  1000 // titles, headings and remarks; a file with more is no table of prices
 
 static const char not_a_price[] = "is not a price: write it as 61000.00";
 static const char not_a_date[] = "is not a date: write it as 2026-12-31, before its price";
@@ -25,6 +26,11 @@ static const char other_columns[] =
     "does not have the columns of the heading: complete the line, and put quotes around values "
     "with a separator";
 static const char no_prices[] = "has no column of prices: export the prices, or name it \"price\"";
+static const char unknown_heading[] =
+    "has no known name for the column of prices: name that column \"price\", and that of the dates "
+    "\"date\"";
+static const char only_text[] = "is not a date with a price, like too many lines before it: use a "
+                                "CSV file of dates and prices";
 static const char two_prices[] = "has several columns of prices: keep only one";
 
 struct row {
@@ -40,6 +46,8 @@ struct reading {
     struct row *rows;
     size_t count, capacity;
     struct price_heading heading; // count 0: none
+    const char *text;             // the latest line of text that is no known heading, or NULL
+    size_t text_line, texts_count;
     struct typed_date date;
     bool awaits_price; // of `date`, which stood alone in its line
     size_t line;
@@ -120,9 +128,10 @@ static bool is_price(struct text_span text)
 static struct text_span find_price(const char *text, size_t gap)
 {
     const char *at = text + gap;
-    struct text_span cell = {at, strcspn(at, "\t;\"|")};
     // Only a cell that is set off by more than spaces may contain some: 61 000,50.
-    if (strcspn(text, "\t;\"|") < gap && is_price(cell))
+    const bool is_set_off = strspn(text, " =,") < gap;
+    struct text_span cell = {at, strcspn(at, is_set_off ? "\t;\"|" : BLANKS)};
+    if (is_set_off && is_price(cell))
         return cell;
     struct text_span word = {at, typed_price_currency_size(cell)};
     word.size += word.size > 0 ? strspn(at + word.size, " ") : 0;
@@ -226,10 +235,14 @@ static bool read_text(struct reading *reading, const char *line, struct text_spa
 {
     if (is_row)
         return fail(reading, date, not_a_date);
+    if (++reading->texts_count > TEXTS_MAX)
+        return fail(reading, text_span_of(line), only_text);
     if (price_heading_read(line, &reading->heading))
         return !reading->heading.has_two_prices || fail(reading, text_span_of(line), two_prices);
     if (price_heading_has_other_figures(line))
         return fail(reading, text_span_of(line), no_prices);
+    reading->text = line;
+    reading->text_line = reading->line;
     if (reading->count > 0 || strpbrk(line, DIGITS) != NULL)
         count_unused(reading, PRICES_TEXT, reading->line);
     return true;
@@ -268,6 +281,20 @@ static bool read_line(struct reading *reading, const char *line)
     return read_text(reading, line,
                      (struct text_span){first, strcspn(first, is_numeric ? BETWEEN : "\t;\"")},
                      is_numeric || is_like_row(first));
+}
+
+// The first row below a heading of unknown names is no fault of its own. It must not pass either if
+// it has two numbers: the columns 89,90 would be one price.
+static bool read_line_or_blame_heading(struct reading *reading, const char *row)
+{
+    const char *above = reading->count == 0 && reading->heading.count == 0 ? reading->text : NULL;
+    const bool is_read = read_line(reading, row);
+    size_t numbers;
+    if (above == NULL || (is_read && reading->count == 0) ||
+        !price_heading_is_above(above, row, &numbers) || numbers < (is_read ? 2 : 1))
+        return is_read;
+    reading->line = reading->text_line;
+    return fail(reading, text_span_of(above), unknown_heading);
 }
 
 static int compare_rows(const void *a, const void *b)
@@ -344,7 +371,7 @@ static bool read_table(struct reading *reading, struct text_span lines)
     size_t last_line = 1;
     for (; line < lines.at + lines.size; line += strlen(line) + 1) {
         reading->line++;
-        if (!read_line(reading, line))
+        if (!read_line_or_blame_heading(reading, line))
             return false;
         if (line[0] != '\0') {
             last = text_span_of(line);
@@ -376,7 +403,9 @@ static char *copy_lines(const char *text, size_t *size)
                 step = 1;
                 code = (uint8_t)line.at[i];
             }
-            if (code == 0x2019) {
+            if (code >= ' ' && code <= '~') {
+                lines[(*size)++] = (char)code;
+            } else if (code == 0x2019) {
                 lines[(*size)++] = '\'';
             } else if (code != '\t' && utf8_is_blank(code)) {
                 lines[(*size)++] = ' ';

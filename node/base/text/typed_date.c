@@ -72,11 +72,30 @@ static bool set_days(struct typed_date *date, int64_t year, int64_t month, int64
     return calendar_read_days(text, &date->first_day, &date->end_day);
 }
 
+// Chinese, Japanese and Korean dates have a word after each number.
+static bool take_unit(const char **text, const char *han, const char *hangul)
+{
+    if (strncmp(*text, han, strlen(han)) != 0 && strncmp(*text, hangul, strlen(hangul)) != 0)
+        return false;
+    *text += strlen(han); // both have three bytes
+    return true;
+}
+
+static bool take_number_with_unit(const char **text, const char *han, const char *hangul,
+                                  int64_t *value)
+{
+    *text += strspn(*text, " ");
+    return take_number(text, 1, 2, value) && take_unit(text, han, hangul);
+}
+
 static bool take_year_first(const char **text, struct typed_date *date)
 {
     int64_t year, month = MISSING, day = MISSING;
     if (!take_number(text, 4, 4, &year))
         return false;
+    if (take_unit(text, "年", "년"))
+        return take_number_with_unit(text, "月", "월", &month) &&
+               take_number_with_unit(text, "日", "일", &day) && set_days(date, year, month, day);
     const char sign[] = {**text, '\0'};
     if (take_sign(text, "-/.") && !take_number(text, 1, 2, &month))
         return false;

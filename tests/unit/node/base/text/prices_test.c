@@ -94,6 +94,13 @@ static void exports_give_the_price_of_each_day(void **state)
         "Date,Price,Open,Vol.\n12/26/2026 11:59 PM,90.5,1,2K\n12/25/2026,85.125,1,2K\n",
         "Date,Price\n26/12/2026,90.5\n25/12/2026,85.125\n",
         "2026-12-25,85.125\nDec 26 2026,90.5\n",
+        "Datum;Eröffnungskurs;Zuletzt;Kursänderung\n26.12.2026;1;90,5;2\n25.12.2026;1;85,125;2\n",
+        "Ouv.;Date;CLÔTURE (EUR)\n1;26/12/2026;90,5\n1;25/12/2026;85,125\n",
+        "Apertura;Fecha;\xdaltimo\n1;26.12.2026;90,5\n1;25.12.2026;85,125\n",
+        "Data,Abertura,Fechamento\n2026-12-26,1,90.5\n2026-12-25,1,85.125\n",
+        "Дата;Откр.;Цена\n26.12.2026;1;90,5\n25.12.2026;1;85,125\n",
+        "日付,始値,終値\n2026年12月26日,1,90.5\n2026年12月25日,1,85.125\n",
+        "Päivä;Hinta;Lähde\n26.12.2026;90,5;pörssi\n25.12.2026;85,125;pörssi\n",
     };
     (void)state;
     for (size_t i = 0; i < COUNT(tables); i++) {
@@ -171,7 +178,10 @@ static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
         {"Date,Close,Volume\n2026-12-25,80,1\nDez 26 2026,90,1", "line 3: \"Dez 26 2026\""},
         {"2026-12-26,90,1234567", "heading that names the columns"},
         {"Date,Price\n2026-12-26,90,1234567", "heading that names the columns"},
-        {"Date;Open;High\n2026-12-26;90;91", "heading that names the columns"},
+        {"Date;Open;High\n2026-12-26;90;91", "line 1: \"Date;Open;High\" has no known name"},
+        {"Päivä,Avaus,Päätös\n2026-12-26,89,90", "has no known name"},
+        {"Pari;Päivä;Päätös\nLTC;2026-12-26;90", "has no known name"},
+        {"Datum;Marktkapitalisierung\n26.12.2026;7000000000", "no column of prices"},
         {"Date,Close,Volume\n2026-12-26,61,234.50,7", "columns of the heading"},
         {"Date,Open,Close\n2026-12-26,90", "columns of the heading"},
         {"Date,Open,Close,Volume\n2026-12-26,90,500000", "columns of the heading"},
@@ -196,6 +206,22 @@ static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
     }
 }
 
+static void long_text_is_refused_before_its_end(void **state)
+{
+    struct prices prices;
+    struct error error;
+    struct buffer text;
+    (void)state;
+    buffer_init(&text, 100000);
+    for (size_t i = 0; i < 5000; i++)
+        write_text(&text, "a,b,c\n");
+    write_u8(&text, 0);
+    assert_false(prices_read(&prices, (const char *)text.data, &error));
+    assert_non_null(strstr(error.text, "line 1001: \"a,b,c\" is not a date with a price"));
+    prices_clear(&prices);
+    buffer_clear(&text);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -205,6 +231,7 @@ int main(void)
         cmocka_unit_test(date_is_in_the_zone_of_the_table_or_else_of_the_user),
         cmocka_unit_test(each_line_without_a_price_is_counted),
         cmocka_unit_test(unclear_prices_are_refused_with_line_value_and_cause),
+        cmocka_unit_test(long_text_is_refused_before_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

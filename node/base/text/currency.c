@@ -1,0 +1,39 @@
+#include "node/base/text/currency.h"
+#include <string.h>
+#include <strings.h>
+
+#define CODE_SIZE 3
+
+const char *currency_of_word(struct text_span word)
+{
+    static const char *const codes[] = {"AED", "ARS", "AUD", "BGN", "BRL", "CAD", "CHF", "CLP",
+                                        "CNY", "CZK", "DKK", "EUR", "GBP", "HKD", "HUF", "IDR",
+                                        "ILS", "INR", "ISK", "JPY", "KRW", "KZT", "MXN", "MYR",
+                                        "NGN", "NOK", "NZD", "PKR", "PLN", "PYG", "RUB", "SAR",
+                                        "SEK", "SGD", "THB", "TWD", "UAH", "USD", "VND", "ZAR"};
+    // In small letters these are ordinary words, as in try.csv.
+    static const char *const capitals[] = {"COP", "PEN", "PHP", "RON", "TRY"};
+    if (word.size != CODE_SIZE)
+        return NULL;
+    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+        if (strncasecmp(word.at, codes[i], CODE_SIZE) == 0)
+            return codes[i];
+    }
+    for (size_t i = 0; i < sizeof(capitals) / sizeof(capitals[0]); i++) {
+        if (memcmp(word.at, capitals[i], CODE_SIZE) == 0)
+            return capitals[i];
+    }
+    return NULL;
+}
+
+const char *currency_of_sign(const char *text)
+{
+    // The single bytes are those of Windows-1252.
+    static const char *const signs[][2] = {
+        {"\u20ac", "EUR"}, {"\x80", "EUR"}, {"\u00a3", "GBP"}, {"\xa3", "GBP"}, {"US$", "USD"}};
+    for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
+        if (text[0] == signs[i][0][0] && strncmp(text, signs[i][0], strlen(signs[i][0])) == 0)
+            return signs[i][1];
+    }
+    return NULL;
+}
