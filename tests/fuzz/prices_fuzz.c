@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/text/prices.h"
+#include "node/coin/coin_prices.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -28,7 +28,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     char *text = memory_new(size + 1, 1);
     if (size > 0)
         memcpy(text, data, size);
-    if (prices_read(&prices, text, &error))
+    const struct chain_params *chains[COINS_RECORDED_MAX] = {chain_params_by_name("litecoin")};
+    if (coin_prices_read(&prices, &(struct coin_prices_input){text, "", chains, COIN_OWN}, &error))
         check_prices(&prices);
     else
         assert(error.text[0] != '\0');

@@ -26,6 +26,9 @@ struct prices {
     struct price *items; // by time
     size_t count;
     bool is_utc;
+    // The currency that the table or its name states, and a second one; else NULL. Only
+    // coin_prices_read sets them.
+    const char *currency, *other_currency;
     struct {
         size_t count, first_line;
     } unused[PRICES_UNUSED_COUNT];

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "node/base/plain_text.h"
 #include "node/coin/chain_names.h"
+#include "node/coin/coin_prices.h"
 #include "node/config/text_file.h"
 
 #define PRICES_SIZE_MAX (16u << 20) // twelve years of daily rows take 1 MB
@@ -95,77 +96,6 @@ static bool find_coin(const struct command_chains *chains, struct text_span name
             (is_word(name, "aux") || is_word(name, aux_chain_by_name(aux->name)->password_key)));
 }
 
-// The size of the word at the start of a text, or of two that name a coin: "Bitcoin Cash" does not
-// mention Bitcoin.
-static size_t name_size(const char *text)
-{
-    const struct chain_params *chain;
-    size_t first = strspn(text, LETTERS), second = first + strspn(text + first, JOINERS);
-    struct text_span both = {text, second + strspn(text + second, LETTERS)};
-    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
-        if (is_word(both, chain->title))
-            return both.size;
-    }
-    return first;
-}
-
-// Headings are skipped, so the table of another coin would otherwise pass for that of this one.
-static bool mentions(const char *text, const struct chain_params *chain)
-{
-    for (size_t size; *(text += strcspn(text, LETTERS)) != '\0'; text += size) {
-        size = name_size(text);
-        if (is_name_of((struct text_span){text, size}, chain) ||
-            is_name_of((struct text_span){text, size + strspn(text + size, LETTERS "-")}, chain))
-            return true;
-    }
-    return false;
-}
-
-static bool refuse_other_coin(const struct command_chains *chains, enum coin coin,
-                              const char *other, struct error *error)
-{
-    return error_set(
-        error,
-        "the prices for %s mention %s: give each coin its own --price COIN=PRICE or --price "
-        "COIN=FILE",
-        chain_label(chains->of[coin]), other);
-}
-
-// The unit of a real coin that the name of a file mentions instead of this one; NULL: none.
-static const char *find_foreign_unit(const char *name, const struct chain_params *own)
-{
-    if (own->coin == NULL || mentions(name, own))
-        return NULL;
-    for (unsigned number = 0; number < COINS_RECORDED_MAX; number++) {
-        const struct chain_params *chain = chain_params_by_record_number(number);
-        if (chain != NULL && chain->coin != NULL && mentions(name, chain))
-            return chain->coin;
-    }
-    return NULL;
-}
-
-// Such as litecoin and litecoin-regtest, which have the same names.
-static bool is_of_one_family(const struct chain_params *a, const struct chain_params *b)
-{
-    return a != NULL &&
-           (is_name_of(text_span_of(a->name), b) || is_name_of(text_span_of(b->name), a));
-}
-
-// name: of the file, without its folder. Exports have their coin only there: doge-usd-max.csv.
-static bool is_of_coin(const char *name, const char *text, const struct command_chains *chains,
-                       enum coin coin, struct error *error)
-{
-    for (enum coin other = COIN_OWN; other < COINS_RECORDED_MAX; other++) {
-        if (other != coin && !is_of_one_family(chains->of[other], chains->of[coin]) &&
-            (mentions(text, chains->of[other]) ||
-             (mentions(name, chains->of[other]) && !mentions(name, chains->of[coin]))))
-            return refuse_other_coin(chains, coin, chain_label(chains->of[other]), error);
-    }
-    // The node need not have mined that coin: Bitcoin's prices are easily taken for Bitcoin Cash's.
-    const char *foreign = find_foreign_unit(name, chains->of[coin]);
-    return foreign == NULL || refuse_other_coin(chains, coin, foreign, error);
-}
-
 // Appends the text and a zero.
 static bool read_file(const char *path, struct buffer *text, struct error *error)
 {
@@ -191,7 +121,8 @@ static bool read_given(const char *given, const struct command_chains *chains, e
 {
     struct buffer text;
     const char *slash = strrchr(given, '/');
-    if (is_of_coin("", given, chains, coin, error) && prices_read(prices, given, error))
+    struct coin_prices_input input = {given, "", chains->of, coin};
+    if (coin_prices_read(prices, &input, error))
         return true;
     prices_clear(prices);
     bool is_numeric = given[0] == '\0' || strchr("0123456789.,-$", given[0]) != NULL;
@@ -199,10 +130,10 @@ static bool read_given(const char *given, const struct command_chains *chains, e
         access(given, F_OK) != 0)
         return false;                        // prices in a wrong form
     buffer_init(&text, 2 * PRICES_SIZE_MAX); // UTF-16 can grow by half
-    bool is_read = read_file(given, &text, error) &&
-                   is_of_coin(slash == NULL ? given : slash + 1, (const char *)text.data, chains,
-                              coin, error) &&
-                   prices_read(prices, (const char *)text.data, error);
+    bool is_read = read_file(given, &text, error);
+    input.text = (const char *)text.data;
+    input.file_name = slash == NULL ? given : slash + 1;
+    is_read = is_read && coin_prices_read(prices, &input, error);
     buffer_clear(&text);
     return is_read;
 }
