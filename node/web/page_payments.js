@@ -21,7 +21,7 @@ const REVOKE_MS = 60000;
 
 /**
  * @param {string} address
- * @param {string} what - "payments", "payments.csv", "statement" or "statement.csv".
+ * @param {string} what - "payments", "payments/file", "statement" or "statement.csv".
  * @param {Record<string, string | null | undefined>} query - Empty values are left out.
  * @returns {string} The path of a document.
  */
@@ -30,9 +30,18 @@ function pathOf(address, what, query) {
     return `addresses/${encodeURIComponent(address)}/${what}?${new URLSearchParams(given)}`;
 }
 
-const FORMATS = [['comma', '0.5, separated by commas'],
-                 ['decimal-comma', '0,5, separated by semicolons'],
-                 ['semicolon', '0.5, separated by semicolons']];
+const FORMATS = [['comma', 'Spreadsheet: 0.5, separated by commas'],
+                 ['decimal-comma', 'Spreadsheet: 0,5, separated by semicolons'],
+                 ['semicolon', 'Spreadsheet: 0.5, separated by semicolons'],
+                 ['koinly', 'Koinly'],
+                 ['cointracking', 'CoinTracking']];
+/** @type {Record<string, (() => string) | undefined>} */
+const IMPORT_HINTS = {
+    koinly: () => 'Import the file into a wallet of its own in Koinly. Its times are in UTC. ' +
+        'Koinly has its own prices; yours need a currency, as in 90 EUR.',
+    cointracking: () => 'Use the CSV Import of CoinTracking. Your account there must have the ' +
+        `time zone of the file, ${zone()}, and the currency of any prices that you enter.`,
+};
 const SEMICOLON_REGIONS = ['CH', 'LI'];
 
 /** @returns {string} The CSV format that spreadsheets of this country expect. */
@@ -58,6 +67,13 @@ async function request(path, outcome) {
     return detail === '' ? answer : null;
 }
 
+/** @param {Blob} content @param {string} name - Of the file. */
+function save(content, name) {
+    const url = URL.createObjectURL(content);
+    make('a', { href: url, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(url), REVOKE_MS);
+}
+
 /**
  * Saves a document as a file.
  * @param {string} path
@@ -66,11 +82,8 @@ async function request(path, outcome) {
  */
 async function download(path, name, outcome) {
     const answer = await request(path, outcome);
-    if (answer === null)
-        return;
-    const url = URL.createObjectURL(await answer.blob());
-    make('a', { href: url, download: name }).click();
-    setTimeout(() => URL.revokeObjectURL(url), REVOKE_MS);
+    if (answer !== null)
+        save(await answer.blob(), name);
 }
 
 /**
@@ -176,24 +189,51 @@ const paymentColumns = [
     { label: 'Amount', kind: 'number', cell: (payment) => paidCell(payment.money, payment) },
 ];
 
+/** @param {HTMLElement} place @param {string[]} texts */
+function showNotes(place, texts) {
+    rebuild(place, texts, () => texts.map((text) => make('p', { class: 'exactness' }, text)));
+}
+
+/**
+ * Saves the file of payments, and shows its notes: that of a tax program has no rows for them.
+ * @param {Context} context
+ * @param {Values} values
+ * @param {HTMLElement} outcome
+ * @param {HTMLElement} notes
+ */
+async function downloadPayments({ parameter, places }, values, outcome, notes) {
+    showNotes(notes, []);
+    const answer = await request(pathOf(parameter, 'payments/file', {
+        ...values, zone: zone(), ...chosenCoin(places) }), outcome);
+    if (answer === null)
+        return;
+    /** @type {Api['PaymentsFile']} */
+    const file = await answer.json();
+    const program = values.format in IMPORT_HINTS ? ` ${values.format}` : '';
+    save(new Blob([file.text], { type: 'text/csv' }),
+         `payments ${values.since} ${values.until}${program}.csv`);
+    showNotes(notes, file.notes.map(({ text }) => `Note on this file: ${text}`));
+}
+
 /** @param {Context} context */
 function makeFileCard(context) {
     const card = makeCard('payments-file', 'File for tax records', 'A CSV file with date, block, ' +
-        'hash, amount, address and transaction id of each payment. A price adds the value. ' +
-        'For several prices, write each after the date from which it applies: 2026-01 61000.00 ' +
-        '2026-02 58000.00.');
-    card.body.append(makeQuery([
+        'hash, amount, address and transaction id of each payment, for a spreadsheet or a tax ' +
+        'program. A price adds the value. For several prices, write each after the date from ' +
+        'which it applies: 2026-01 61000.00 2026-02 58000.00.');
+    const hint = make('p', { class: 'after', hidden: '' });
+    const notes = make('div', { role: 'status' });
+    const form = makeQuery([
         ...dateFields(new Date(new Date().getFullYear(), 0, 1)),
         { name: 'price', label: 'Price of one coin (optional)', optional: true },
         { name: 'aux_price', label: 'Price of the second coin (optional)', optional: true },
-        { name: 'format', label: 'Numbers in your spreadsheet', options: FORMATS,
-          value: usualFormat() },
-    ], {
-        'Download CSV': (values, outcome) => download(
-            pathOf(context.parameter, 'payments.csv',
-                   { ...values, zone: zone(), ...chosenCoin(context.places) }),
-            `payments ${values.since} ${values.until}.csv`, outcome),
-    }));
+        { name: 'format', label: 'Format', options: FORMATS, value: usualFormat() },
+    ], { 'Download CSV': (values, outcome) => downloadPayments(context, values, outcome, notes) });
+    form.addEventListener('change', () => {
+        setText(hint, IMPORT_HINTS[String(new FormData(form).get('format'))]?.() ?? '');
+        hint.hidden = hint.textContent === '';
+    });
+    card.body.append(form, hint, notes);
     return card;
 }
 
@@ -336,8 +376,9 @@ function makeList(id, name, context) {
 
 /** @param {Context} context */
 function makeUnconfirmed(context) {
-    const card = makeCard('unconfirmed', 'Unconfirmed payments', 'No coin daemon of this node has ' +
-        'checked these blocks. Once one works, each payment is confirmed or disappears.');
+    const card = makeCard('unconfirmed', 'Unconfirmed payments', 'No full node that follows the ' +
+        'coin’s chain has confirmed these blocks. Once one works, each payment is confirmed or ' +
+        'disappears.');
     const place = makeTablePlace(card.body, 'Unconfirmed payments by block', paymentColumns);
     /** @param {Known['payments']} payments */
     const show = (payments) => {
@@ -396,8 +437,7 @@ export const payments = {
                 setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);
             fillPlace(relatedPlace, last.related, { key: ({ script }) => script, empty: '' });
             labelPrices(file, last);
-            rebuild(notes, notesOf(last), (texts) =>
-                texts.map((text) => make('p', { class: 'exactness' }, text)));
+            showNotes(notes, notesOf(last));
             const total = last.related.reduce((sum, each) => sum + (each.total ?? 0), last.total);
             statement.card.hidden = last.is_aux || last.is_earlier_coin;
             file.card.hidden = choice.hidden = total === 0;

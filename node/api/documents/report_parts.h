@@ -29,7 +29,7 @@ extern const struct report_document report_status_document, report_miners_docume
     report_invitation_document, report_config_document, report_notifications_document,
     report_payees_document, report_payment_rows_document, report_notified_document,
     report_connect_document, report_activity_document, report_public_nodes_document,
-    report_work_document;
+    report_work_document, report_payments_file_document;
 
 // Whether the answer may contain this node's IP address, or what leads to it (report_dht.c).
 bool report_may_see_address(const struct report_sources *sources, const struct report_call *call);

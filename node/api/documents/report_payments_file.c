@@ -1,7 +1,8 @@
-// The file of payments: the only place that decides its rows and notes. It leaves the node in two
-// ways. The document "payments_csv" is the finished file of one address. The document
-// "payment_rows" has the same rows and notes in pages, also for all miners; `shoal payouts --csv`
-// joins these, so that neither a large file nor a large table of prices is ever in the node.
+// The file of payments: the only place that decides its rows and notes. It leaves the node in three
+// ways. The document "payments_csv" is the finished file of one address; "payments_file" has that
+// file and its notes, which are thus of the same moment. The document "payment_rows" has the same
+// rows and notes in pages, also for all miners; `shoal payouts --csv` joins these, so that neither
+// a large file nor a large table of prices is ever in the node.
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include "node/api/documents/report_records.h"
 #include "node/base/sorted.h"
 #include "node/books/payments/payment_walk.h"
+#include "node/coin/coin_prices.h"
 
 #define TIME_END_S (INT64_C(1) << 32) // after the time of any block
 
@@ -19,6 +21,7 @@ struct file_page {
     struct payment_csv file;
     const char *chain;                   // of the requested address
     char next[PAYMENT_WALK_CURSOR_SIZE]; // "" on the last page
+    const char *text;                    // of the finished file
 };
 
 // False if the script has no address, and so no rows.
@@ -307,45 +310,92 @@ const struct report_document report_payment_rows_document = {
     .put = put_page,
 };
 
-// The document "payments_csv"
+// The documents "payments_csv" and "payments_file"
+
+static void read_price(const struct report_sources *sources, struct report_call *call,
+                       const char *parameter, enum coin coin, struct payment_csv *file)
+{
+    const struct api_value *value = report_value(call, parameter);
+    const struct chain_params *chains[COINS_RECORDED_MAX];
+    const struct coin_prices_input input = {value->text, "", chains, coin};
+    struct error error;
+    if (!value->is_given || call->status != 200)
+        return;
+    for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++)
+        chains[each] = report_coins_has(sources, each) ? report_chain_params(sources, each) : NULL;
+    if (!coin_prices_read(&file->prices[coin], &input, &error) ||
+        !payment_csv_check_prices(file, &error))
+        report_fail(call, 400, parameter, "\"%s\": %s", parameter, error.text);
+}
 
 // "price" is for the coin of the address. False if the call has failed.
-static bool read_prices(struct report_call *call, const struct report_payments *payments,
-                        struct prices *prices)
+static bool read_prices(const struct report_sources *sources, struct report_call *call,
+                        const struct report_payments *payments, struct payment_csv *file)
 {
     enum coin coin = payments->paid.payees[0].coin,
               aux = payments->paid.is_aux ? coin : payments->paid.other;
     const struct api_value *price = report_value(call, "price");
     const struct api_value *aux_price = report_value(call, "aux_price");
-    struct error error;
     if (aux_price->is_given && !payments->paid.is_aux && !payments->paid.has_other)
         report_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
     else if (aux_price->is_given && price->is_given && payments->paid.is_aux)
         report_fail(call, 400, "price",
                     "the file of an auxiliary address has one coin: give only one price");
-    else if (price->is_given && !prices_read(&prices[coin], price->text, &error))
-        report_fail(call, 400, "price", "\"price\": %s", error.text);
-    else if (aux_price->is_given && !prices_read(&prices[aux], aux_price->text, &error))
-        report_fail(call, 400, "aux_price", "\"aux_price\": %s", error.text);
+    read_price(sources, call, "price", coin, file);
+    read_price(sources, call, "aux_price", aux, file);
     return call->status == 200;
+}
+
+// Leaves the notes in `file`, which the caller clears.
+static void make_file(const struct report_sources *sources, struct report_call *call,
+                      struct payment_csv *file, struct buffer *out)
+{
+    struct report_payments payments;
+    *file = (struct payment_csv){.csv.zone = &payments.period.zone};
+    payment_csv_set_format(file, report_value(call, "format")->text);
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
+        file->labels[coin] =
+            report_coins_has(sources, coin) ? report_coin_label(sources, coin) : NULL;
+    if (report_payments_read(sources, call, &payments) &&
+        read_prices(sources, call, &payments, file)) {
+        add_address(sources, &payments, 0, TIME_END_S, file);
+        payment_csv_write(file, out);
+    }
+    file->csv.zone = NULL;
+    view_payments_clear(&payments.paid);
 }
 
 static void write_file(const struct report_sources *sources, struct report_call *call,
                        struct buffer *out)
 {
-    struct report_payments payments;
-    struct payment_csv file = {.csv = {.form = csv_form(report_value(call, "format")->text),
-                                       .zone = &payments.period.zone}};
-    if (report_payments_read(sources, call, &payments) &&
-        read_prices(call, &payments, file.prices)) {
-        for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
-            file.labels[coin] =
-                report_coins_has(sources, coin) ? report_coin_label(sources, coin) : NULL;
-        add_address(sources, &payments, 0, TIME_END_S, &file);
-        payment_csv_write(&file, out);
-    }
-    view_payments_clear(&payments.paid);
+    struct payment_csv file;
+    make_file(sources, call, &file, out);
+    call->notes_count = file.notes_count;
     payment_csv_clear(&file);
+}
+
+static const struct column file_columns[] = {
+    LIST("notes", put_notes, payment_csv_note_schema,
+         "Gaps, and what else a reader of this file must know."),
+    COLUMN("text", file_page, text, TEXT, "The whole CSV file."),
+};
+static const struct schema file_schema = SCHEMA(file_page, file_columns, .name = "PaymentsFile");
+
+static void put_file(const struct report_sources *sources, struct report_call *call,
+                     struct sink *sink)
+{
+    struct file_page page = {.text = NULL};
+    struct buffer text;
+    buffer_init(&text, REPORT_SIZE_MAX);
+    make_file(sources, call, &page.file, &text);
+    write_u8(&text, 0);
+    page.text = (const char *)text.data;
+    if (text.failed)
+        report_fail(call, 500, NULL, "the document is too large");
+    if (call->status == 200)
+        SINK_PUT(sink, &page);
+    buffer_clear(&text);
+    payment_csv_clear(&page.file);
 }
 
 static const struct api_parameter payments_csv_parameters[] = {
@@ -355,27 +405,44 @@ static const struct api_parameter payments_csv_parameters[] = {
     {PARAMETER_ZONE},
     {PARAMETER_COIN},
     {PARAMETER_RECORDED_CHAIN},
-    {PARAMETER_FORMAT},
+    {"format", API_WORD, .words = CSV_FORMS " " TAX_PROGRAMS,
+     .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers; plain: "
+                "for databases and programs; koinly, cointracking: for these tax programs."},
     {"price", API_NAME, .min = 1, .max = 255,
      .meaning =
          "Price of the coin of the address, or several with the dates from which they apply: "
-         "2026-01 61000 2026-02 58000.50. Adds the columns price and value."},
+         "2026-01 61000 2026-02 58000.50. Adds the columns price and value. Koinly needs a "
+         "currency: 90 EUR."},
     {"aux_price", API_NAME, .min = 1, .max = 255,
      .meaning = "The same for the coin of the auxiliary chain."},
 };
 
 const struct report_document report_payments_csv_document = {
-    .route = {.name = "payments_csv",
-              .path = "addresses/{address}/payments.csv",
-              .summary = "The same payments as a CSV file, the oldest first.",
-              .doc = "Columns: date, coin, block, hash, amount, address, with prices also price "
-                     "and value, and txid. An unknown price or txid is empty. The file of a payout "
-                     "address also has the payments to its auxiliary addresses. Gaps and notes "
-                     "follow as rows whose only cell begins with `Note:`. The plain format has the "
-                     "columns time, coin, height, hash, amount, address, is_mature and txid, and "
-                     "no such rows: the JSON document has its gaps and notes.",
-              API_PARAMETERS(payments_csv_parameters),
-              .media_type = "text/csv"},
+    .route =
+        {.name = "payments_csv",
+         .path = "addresses/{address}/payments.csv",
+         .summary = "The same payments as a CSV file, the oldest first.",
+         .doc =
+             "Columns: date, coin, block, hash, amount, address, with prices also price "
+             "and value, and txid. An unknown price or txid is empty. The file of a payout "
+             "address also has the payments to its auxiliary addresses. Gaps and notes "
+             "follow as rows whose only cell begins with `Note:`. The plain format has the "
+             "columns time, coin, height, hash, amount, address, is_mature and txid, and "
+             "no such rows; neither have the formats of tax programs. If a file has gaps or notes, "
+             "the header field `Shoal-Notes` has their number, and `payments/file` their texts.",
+         API_PARAMETERS(payments_csv_parameters),
+         .media_type = "text/csv"},
     .life_ms = 1000,
     .write_csv = write_file,
+};
+
+const struct report_document report_payments_file_document = {
+    .route = {.name = "payments_file",
+              .path = "addresses/{address}/payments/file",
+              .summary = "The CSV file of payments together with its gaps and notes.",
+              .doc = "For the formats that have no rows of notes.",
+              API_PARAMETERS(payments_csv_parameters),
+              .schema = &file_schema},
+    .life_ms = 1000,
+    .put = put_file,
 };

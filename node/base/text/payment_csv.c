@@ -43,6 +43,7 @@ struct priced_row {
     struct payment_csv_row payment;
     const char *price; // of the day; "" if unknown
     double value;
+    const char *currency; // of the value; "" if unknown
 };
 
 static const struct column priced_columns[] = {
@@ -64,6 +65,32 @@ static bool has_prices(const struct payment_csv *file)
             return true;
     }
     return false;
+}
+
+void payment_csv_set_format(struct payment_csv *file, const char *word)
+{
+    file->program = tax_program_find(word);
+    file->csv.form = file->program == TAX_PROGRAM_NONE ? csv_form(word) : CSV_PLAIN;
+}
+
+bool payment_csv_check_prices(const struct payment_csv *file, struct error *error)
+{
+    const char *currency = NULL;
+    for (size_t i = 0; i < COINS_RECORDED_MAX && file->program != TAX_PROGRAM_NONE; i++) {
+        const struct prices *prices = &file->prices[i];
+        if (prices->other_currency != NULL)
+            return error_set(error, "the prices for %s mention both %s and %s: keep one currency",
+                             file->labels[i], prices->currency, prices->other_currency);
+        if (prices->currency == NULL || file->program == TAX_PROGRAM_KOINLY)
+            continue;
+        if (currency != NULL && strcmp(currency, prices->currency) != 0)
+            return error_set(error,
+                             "the prices are in %s and in %s: give all in the currency of your "
+                             "CoinTracking account",
+                             currency, prices->currency);
+        currency = prices->currency;
+    }
+    return true;
 }
 
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row)
@@ -93,6 +120,20 @@ static int compare_rows(const void *a, const void *b)
     return left < right ? -1 : left > right;
 }
 
+static int compare_blocks(const struct payment_csv_row *left, const struct payment_csv_row *right)
+{
+    const int order = strcmp(left->coin, right->coin);
+    return order != 0 ? order : memcmp(&left->hash, &right->hash, sizeof(left->hash));
+}
+
+// Keeps the rows of a block together, also if another block has the same time.
+static int compare_rows_by_block(const void *a, const void *b)
+{
+    const struct payment_csv_row *left = *(const void *const *)a, *right = *(const void *const *)b;
+    const int order = left->time_s == right->time_s ? compare_blocks(left, right) : 0;
+    return order != 0 ? order : compare_rows(a, b);
+}
+
 static void count_old(struct old_prices *old, int64_t time_s, int64_t age_days)
 {
     if (old->count++ == 0)
@@ -108,24 +149,114 @@ static void set_price(struct payment_csv *file, enum coin coin, struct priced_ro
     row->price = prices_at(&file->prices[coin], file->csv.zone, time_s, &age_days);
     if (age_days > 0)
         count_old(&file->old[coin], time_s, age_days);
-    if (row->price[0] == '\0')
+    if (row->price[0] == '\0') {
         file->unpriced[coin]++;
-    else
-        row->value = (double)row->payment.amount_sats / SATS_PER_COIN * strtod(row->price, NULL);
-}
-
-static void write_row(struct payment_csv *file, const struct payment_csv_row *row)
-{
-    if (!has_prices(file)) {
-        CSV_ADD(&file->csv, row);
         return;
     }
-    struct priced_row priced = {*row, "", NAN};
+    row->value = (double)row->payment.amount_sats / SATS_PER_COIN * strtod(row->price, NULL);
+    if (file->prices[coin].currency != NULL)
+        row->currency = file->prices[coin].currency;
+}
+
+// Koinly takes a value only with its currency. That of the node's settings would be a guess: most
+// exports are in dollars.
+static bool lacks_currency(const struct payment_csv *file, enum coin coin)
+{
+    const struct prices *prices = &file->prices[coin];
+    return file->program == TAX_PROGRAM_KOINLY && prices->count > 0 && prices->currency == NULL;
+}
+
+static struct priced_row price_row(struct payment_csv *file, const struct payment_csv_row *row)
+{
+    struct priced_row priced = {*row, "", NAN, ""};
+    if (!has_prices(file))
+        return priced;
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (file->labels[coin] != NULL && strcmp(file->labels[coin], row->coin) == 0)
+        if (file->labels[coin] != NULL && strcmp(file->labels[coin], row->coin) == 0 &&
+            !lacks_currency(file, coin))
             set_price(file, coin, &priced);
     }
-    CSV_ADD(&file->csv, &priced);
+    return priced;
+}
+
+static void write_table(struct payment_csv *file, const void **order, struct buffer *out)
+{
+    const bool is_priced = has_prices(file);
+    qsort(order, file->rows_count, sizeof(*order), compare_rows);
+    csv_begin(&file->csv, is_priced ? &priced_schema : &payment_csv_row_schema, out);
+    for (size_t i = 0; i < file->rows_count; i++) {
+        const struct priced_row row = price_row(file, order[i]);
+        if (is_priced)
+            CSV_ADD(&file->csv, &row);
+        else
+            CSV_ADD(&file->csv, &row.payment);
+    }
+}
+
+// Writes the first of these rows, for Koinly with the others of its block. Returns their number.
+static size_t write_income(struct payment_csv *file, const void *const *rows, size_t left)
+{
+    struct payment_csv_row sum = *(const struct payment_csv_row *)rows[0];
+    size_t count = 1;
+    while (file->program == TAX_PROGRAM_KOINLY && count < left &&
+           compare_blocks(&sum, rows[count]) == 0)
+        sum.amount_sats += ((const struct payment_csv_row *)rows[count++])->amount_sats;
+    const struct priced_row priced = price_row(file, &sum);
+    const struct tax_income income = {.time_s = sum.time_s,
+                                      .height = sum.height,
+                                      .amount_sats = sum.amount_sats,
+                                      .coin = sum.coin,
+                                      .block = &sum.hash,
+                                      .txid = hash_is_zero(&sum.txid) ? NULL : &sum.txid,
+                                      .address = sum.address,
+                                      .addresses_count = count,
+                                      .value = priced.value,
+                                      .currency = priced.currency};
+    tax_program_add(file->program, &file->csv, &income);
+    return count;
+}
+
+static void note_imported_values(struct payment_csv *file, enum coin coin)
+{
+    const struct prices *prices = &file->prices[coin];
+    if (lacks_currency(file, coin))
+        payment_csv_add_note(
+            file,
+            "The prices of %s are left out because they name no currency, so Koinly uses its own. "
+            "Write it as in 90 EUR, or in the name of their file.",
+            file->labels[coin]);
+    if (file->unpriced[coin] > 0)
+        payment_csv_add_note(file,
+                             "Payments of %s without a price have an empty value (%zu). The tax "
+                             "program uses its own prices for them.",
+                             file->labels[coin], file->unpriced[coin]);
+    if (prices->count > 0 && file->program == TAX_PROGRAM_COINTRACKING)
+        payment_csv_add_note(file,
+                             "The values are right only if the currency of your CoinTracking "
+                             "account is %s.",
+                             prices->currency != NULL ? prices->currency : "that of the prices");
+}
+
+static void write_import(struct payment_csv *file, const void **order, struct buffer *out)
+{
+    size_t written = 0, without_txid = 0;
+    qsort(order, file->rows_count, sizeof(*order), compare_rows_by_block);
+    csv_begin(&file->csv, tax_program_schema(file->program), out);
+    for (size_t i = 0; i < file->rows_count; written++) {
+        without_txid += hash_is_zero(&((const struct payment_csv_row *)order[i])->txid);
+        i += write_income(file, order + i, file->rows_count - i);
+    }
+    if (written < file->rows_count)
+        payment_csv_add_note(file, "Payments of one transaction to several addresses are added up "
+                                   "in one row. Check in the file for spreadsheets that all "
+                                   "addresses are yours.");
+    if (without_txid > 0)
+        payment_csv_add_note(file,
+                             "Some payments have no transaction id (%zu). A later file may have "
+                             "it: importing both would count them twice.",
+                             without_txid);
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
+        note_imported_values(file, coin);
 }
 
 static void note_old_prices(struct payment_csv *file, enum coin coin)
@@ -175,10 +306,10 @@ void payment_csv_write(struct payment_csv *file, struct buffer *out)
     const void **order = memory_new(file->rows_count + 1, sizeof(*order));
     for (size_t i = 0; i < file->rows_count; i++)
         order[i] = &file->rows[i];
-    qsort(order, file->rows_count, sizeof(*order), compare_rows);
-    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &payment_csv_row_schema, out);
-    for (size_t i = 0; i < file->rows_count; i++)
-        write_row(file, order[i]);
+    if (file->program == TAX_PROGRAM_NONE)
+        write_table(file, order, out);
+    else
+        write_import(file, order, out);
     free(order);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         note_old_prices(file, coin);

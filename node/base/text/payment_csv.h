@@ -8,6 +8,7 @@
 #include "node/base/coin.h"
 #include "node/base/text/csv.h"
 #include "node/base/text/prices.h"
+#include "node/base/text/tax_program.h"
 
 // The rows of a coin whose price is that of an earlier day, month or year.
 struct old_prices {
@@ -40,6 +41,7 @@ extern const struct schema payment_csv_note_schema;
 struct payment_csv {
     // Set by the caller
     struct csv csv;                         // its form and time zone
+    enum tax_program program;               // which imports the file
     const char *labels[COINS_RECORDED_MAX]; // of the coins that may have prices, as in the rows
     // Without any, the columns price and value are missing.
     struct prices prices[COINS_RECORDED_MAX];
@@ -53,13 +55,20 @@ struct payment_csv {
     struct old_prices old[COINS_RECORDED_MAX];
 };
 
-// Payments of the same second are written in the order in which they were added.
+// Sets form and program from one of CSV_FORMS or TAX_PROGRAMS; NULL is the default.
+void payment_csv_set_format(struct payment_csv *file, const char *word);
+// False if the tax program would take the values for those of another currency. Set the format, the
+// labels and the prices before.
+bool payment_csv_check_prices(const struct payment_csv *file, struct error *error);
+// Payments of the same second are written in the order in which they were added; for a tax program,
+// by block.
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row);
 // A note that repeats the previous one is left out: two pages can have rows of one address.
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 // Writes the payments, the oldest first, and then the notes. To these it adds its own: about old
-// prices, and lines that give no price. A plain file leaves the notes to the caller. Call it once.
+// prices, and lines that give no price. A plain file, and that of a tax program, leave the notes to
+// the caller. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);
 // Frees the prices and the added rows.
 void payment_csv_clear(struct payment_csv *file);

@@ -123,12 +123,11 @@ const struct command_verb command_certificate_verbs[] = {
         "to", "DATE", "last day, in the same format", false                                        \
     }
 
-#define FORMAT_OPTION                                                                              \
-    {"format", "comma|semicolon|decimal-comma|plain",                                              \
-     "CSV format that your spreadsheet expects. Most of Europe and South "                         \
-     "America: decimal-comma; Switzerland: semicolon; databases and programs: plain. "             \
-     "Default: comma",                                                                             \
-     false}
+#define FORMATS "comma|semicolon|decimal-comma|plain"
+#define FORMATS_HELP                                                                               \
+    "CSV format that your spreadsheet expects. Most of Europe and South America: decimal-comma; "  \
+    "Switzerland: semicolon; databases and programs: plain. "
+#define FORMAT_OPTION {"format", FORMATS, FORMATS_HELP "Default: comma", false}
 
 const struct command_option command_payouts_options[] = {
     {"csv", NULL, "print all payments as a CSV file, for tax records", false},
@@ -143,7 +142,10 @@ const struct command_option command_payouts_options[] = {
      "value. It applies to the coin of ADDRESS, else to the pool's coin. Repeat it for a second "
      "coin, with the name in front: DOGE=0.2 or DOGE=FILE",
      false},
-    FORMAT_OPTION,
+    {"format", FORMATS "|koinly|cointracking",
+     FORMATS_HELP "The last two are imported by the tax programs Koinly, always in UTC, and "
+                  "CoinTracking. Default: comma",
+     false},
     {"json", NULL, "print the whole document as JSON", false},
     {0},
 };

@@ -79,13 +79,14 @@ static bool read_page(struct payouts *payouts, enum coin *coin)
     return true;
 }
 
-// On standard error, because the file itself is usually redirected, and a plain one has no notes.
+// On standard error, because the file itself is usually redirected, and only one for
+// spreadsheets has notes.
 static void print_warnings(const struct payment_csv *file)
 {
     for (size_t i = 0; i < file->notes_count; i++)
         command_fail(EXIT_OK, "%s", file->notes[i].text);
     for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
-        if (file->unpriced[i] == 0)
+        if (file->unpriced[i] == 0 || file->program != TAX_PROGRAM_NONE) // which has a note
             continue;
         const char *coin = file->labels[i];
         char advice[100] = "they are older than its first price";
@@ -103,10 +104,16 @@ static int print_file(struct payouts *payouts)
         if (payouts->chains.of[coin] != NULL)
             payouts->file.labels[coin] = chain_label(payouts->chains.of[coin]);
     }
+    if (!payment_csv_check_prices(&payouts->file, &payouts->error))
+        return command_fail(EXIT_MISUSED, "--price: %s", payouts->error.text);
     buffer_init(&text, FILE_SIZE_MAX);
     payment_csv_write(&payouts->file, &text);
     int status = command_print(&text);
     print_warnings(&payouts->file);
+    if (payouts->file.program == TAX_PROGRAM_COINTRACKING &&
+        !command_line_has(payouts->line, "zone"))
+        command_fail(EXIT_OK, "the times are in UTC: if your CoinTracking account has another time "
+                              "zone, name it with --zone");
     return status;
 }
 
@@ -116,8 +123,8 @@ static int run_csv(struct payouts *payouts)
     const char *name = command_line_value(line, "zone");
     struct payment_csv *file = &payouts->file;
     struct error error;
-    file->csv =
-        (struct csv){.form = csv_form(command_line_value(line, "format")), .zone = &payouts->zone};
+    file->csv.zone = &payouts->zone;
+    payment_csv_set_format(file, command_line_value(line, "format"));
     if (!zone_file_read(name == NULL ? "UTC" : name, &payouts->zone, &error))
         return command_fail(EXIT_MISUSED, "--zone: %s", error.text);
     // The prices come after the first page, which names the coin of a price without COIN=.
@@ -164,6 +171,8 @@ int command_payouts(struct command_line *line)
     struct payouts payouts = {.line = line};
     if (command_line_has(line, "all") && (!is_csv || has_address))
         return command_fail(EXIT_MISUSED, "--all needs --csv, and no ADDRESS");
+    if (!is_csv && tax_program_find(command_line_value(line, "format")) != TAX_PROGRAM_NONE)
+        return command_fail(EXIT_MISUSED, "the file for a tax program needs --csv");
     if (!command_period_read(line, &payouts.period))
         return EXIT_MISUSED;
     if (!is_csv && !has_address)

@@ -120,6 +120,21 @@ async function judgePayments(watched, scene) {
     check('the file of a payout address has each coin at its own price',
           rows.includes(`${scene.address('p2wpkh')},90,`) && rows.includes(`${address},0.2,`),
           rows);
+    await page.selectOption('#payments-file select', 'koinly');
+    await page.fill('#payments-file input[name=price]', '90 EUR');
+    await page.fill('#payments-file input[name=aux_price]', '');
+    const [koinly] = await Promise.all([page.waitForEvent('download'),
+                                        page.click('#payments-file button')]);
+    await watched.waitForText('#payments-file', 'without a price have an empty value');
+    const imported = readFileSync(await koinly.path(), 'utf8');
+    check('the file for a tax program has its notes beside it',
+          imported.startsWith('Koinly Date,') && imported.includes(',EUR,mining,') &&
+          !imported.includes('Note') && rows.startsWith('\ufeff'), imported);
+    const answer = await fetch(new URL(`api/v1/addresses/${scene.address('p2wpkh')}/payments.csv` +
+        '?format=koinly&price=90EUR', scene.url));
+    check('a program that gets such a file learns that it has notes',
+          (await answer.text()).startsWith('Koinly Date,') &&
+          Number(answer.headers.get('shoal-notes')) > 0);
     await watched.unfold('statement');
     await page.fill('#statement input[name=sum]', '0.1');
     await page.click('#statement button');

@@ -199,17 +199,18 @@ static struct rig *pay_in_all_ways(struct paid *paid)
 
 WORLD_TEST(route_and_command_give_the_same_bytes_in_each_format_with_and_without_prices)
 {
-    static const char *const formats[] = {"comma", "semicolon", "decimal-comma", "plain"};
+    static const char *const formats[] = {"comma", "semicolon", "decimal-comma",
+                                          "plain", "koinly",    "cointracking"};
     static const char *const prices[][2] = {
         {"", ""},
-        {"&price=2026-12+90.5", " --price 2026-12=90.5"},
-        {"&price=90&aux_price=0.2", " --price 90 --price aux=0.2"},
+        {"&price=2026-12+90.5+EUR", " --price 2026-12=90.5EUR"},
+        {"&price=90+EUR&aux_price=0.2+EUR", " --price 90EUR --price aux=0.2EUR"},
     };
     struct paid paid = begin_paid(world);
     const struct scene *scene = &paid.scene;
     pay_in_all_ways(&paid);
     const char *address = rig_address(scene->rig);
-    for (size_t i = 0; i < 4 * 3; i++) {
+    for (size_t i = 0; i < 6 * 3; i++) {
         const char *format = formats[i / 3], *const *price = prices[i % 3];
         const char *file = download(scene, address,
                                     world_text(world, "zone=-05:00&format=%s%s", format, price[0]));

@@ -236,6 +236,62 @@ static void old_prices_and_unused_lines_are_noted(void **state)
     }
 }
 
+// Two blocks of one second. The first pays equal amounts to two addresses; the second has no txid.
+static void assert_import(const char *format, const char *wanted, const char *const notes[3])
+{
+    struct zone zone;
+    struct error error;
+    struct buffer out;
+    struct payment_csv file = {.csv.zone = &zone, .labels = {"BTC"}};
+    struct payment_csv_row rows[] = {row, row, row};
+    rows[1].height = 2;
+    rows[1].hash = (struct hash256){{0xef}};
+    rows[1].txid = (struct hash256){{0}};
+    memcpy(rows[2].address, "bc1q12345678", sizeof("bc1q12345678"));
+    zone_init_fixed(&zone, 3600);
+    payment_csv_set_format(&file, format);
+    assert_true(prices_read(&file.prices[COIN_OWN], "2026 1 2027 1000", &error));
+    file.prices[COIN_OWN].currency = "EUR";
+    payment_csv_add_note(&file, "A gap.");
+    for (size_t i = 0; i < 3; i++)
+        payment_csv_add(&file, &rows[i]);
+    buffer_init(&out, 4000);
+    payment_csv_write(&file, &out);
+    assert_written(&out, wanted);
+    assert_int_equal(file.notes_count, 3);
+    for (size_t i = 0; i < 3; i++)
+        assert_non_null(strstr(file.notes[i].text, notes[i]));
+    payment_csv_clear(&file);
+}
+
+static void koinly_gets_one_row_for_each_transaction_in_utc(void **state)
+{
+    (void)state;
+    assert_import(
+        "koinly",
+        "Koinly Date,Amount,Currency,Net Worth Amount,Net Worth Currency,Tag,Description,TxHash\n"
+        "2026-12-31 23:30:00,0.12600000,BTC,126.00,EUR,mining,Block 1 to 2 addresses," TXID "\n"
+        "2026-12-31 23:30:00,0.06300000,BTC,63.00,EUR,mining,Block 2 to bc1q,\n",
+        (const char *[]){"A gap.", "are added up", "no transaction id (1)"});
+}
+
+static void cointracking_gets_an_id_for_each_payment_and_local_times(void **state)
+{
+    (void)state;
+    assert_import(
+        "cointracking",
+        "Type,Buy Amount,Buy Currency,Sell Amount,Sell Currency,Fee,Fee Currency,Exchange,"
+        "Trade-Group,Comment,Date,Liquidity pool (optional),Tx-ID (optional),"
+        "Buy Value in Account Currency (optional),Sell Value in Account Currency (optional)\n"
+        "Mining,0.06300000,BTC,,,,,shoal,,Block 1 to bc1q,2027-01-01 00:30:00,," TXID
+        "-bc1q,63.00,\n"
+        "Mining,0.06300000,BTC,,,,,shoal,,Block 1 to bc1q12345678,2027-01-01 00:30:00,," TXID
+        "-12345678,63.00,\n"
+        "Mining,0.06300000,BTC,,,,,shoal,,Block 2 to bc1q,2027-01-01 00:30:00,," ZEROS
+        "ef-bc1q,63.00,\n",
+        (const char *[]){"A gap.", "no transaction id (1)", "account is EUR"});
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -246,6 +302,8 @@ int main(void)
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
         cmocka_unit_test(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once),
         cmocka_unit_test(old_prices_and_unused_lines_are_noted),
+        cmocka_unit_test(koinly_gets_one_row_for_each_transaction_in_utc),
+        cmocka_unit_test(cointracking_gets_an_id_for_each_payment_and_local_times),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

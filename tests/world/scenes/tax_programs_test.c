@@ -1,0 +1,85 @@
+// The files that tax programs import, and the notes beside them.
+#include <string.h>
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+static struct answer get(const struct scene *scene, const char *document, const char *query)
+{
+    return client_get(
+        client_new(scene->node, "visitor"),
+        world_text(scene->world, "addresses/%s/%s?%s", rig_address(scene->rig), document, query));
+}
+
+WORLD_TEST(koinly_gets_all_that_a_coinbase_pays_and_no_value_without_a_currency)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *ben = rig_start(scene.node, "ben");
+    rig_submit(ben, SHARE_LINK);
+    scene_share_payouts(&scene);
+    rig_submit(ben, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    const struct coin_block block = coin_daemon_tip(scene.daemon);
+    const long long sats = coin_daemon_paid(scene.daemon, block.height, rig_address(ben)) +
+                           coin_daemon_paid(scene.daemon, block.height, rig_address(scene.rig));
+    const struct command_output output =
+        shoal_try(scene.node, "payouts --csv --format koinly --price 90");
+    assert_contains(output.error, "left out because they name no currency");
+    assert_contains(
+        output.out,
+        world_text(world, ",%lld.%08lld,devchain,,,mining,Block %lld to 2 addresses,%s\n",
+                   sats / 100000000, sats % 100000000, (long long)block.height, block.txid));
+}
+
+WORLD_TEST(gap_is_stated_beside_the_file)
+{
+    static const char *const formats[] = {"koinly", "cointracking"};
+    struct scene scene = scene_begin(world);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(get(&scene, "payments.csv", "format=koinly").reply.notes_count, 0);
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 30 * MINUTE);
+    const char *gap = text_at(get(&scene, "payments", "").json, "gaps.0.text");
+    for (size_t i = 0; i < 2; i++) {
+        const char *query = world_text(world, "format=%s", formats[i]);
+        const struct command_output output = shoal_try(scene.node, "payouts --csv --%s", query);
+        assert_contains(output.out, coin_daemon_tip(scene.daemon).txid);
+        assert_null(strstr(output.out, gap));
+        assert_contains(output.error, gap);
+        const struct json_value both = get(&scene, "payments/file", query).json;
+        assert_string_equal(text_at(both, "text"), output.out);
+        assert_string_equal(text_at(both, "notes.0.text"), gap);
+        for (int repeated = 0; repeated < 2; repeated++) // the second answer is from the cache
+            assert_int_equal(get(&scene, "payments.csv", query).reply.notes_count, 1);
+    }
+    assert_string_equal(text_at(get(&scene, "payments/file", "").json, "text"),
+                        get(&scene, "payments.csv", "").text);
+}
+
+WORLD_TEST(route_and_command_refuse_prices_that_would_give_wrong_values)
+{
+    static const struct {
+        const char *format, *price, *aux_price, *cause;
+    } cases[] = {
+        {"koinly", "2026;90EUR;2027;99USD", "1EUR", "both EUR and USD"},
+        {"cointracking", "90EUR", "0.2USD", "in EUR and in USD"},
+        {"comma", "0.0012BTC", "0.2", "mention BTC"},
+    };
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct answer answer =
+            get(&scene, "payments.csv",
+                world_text(world, "format=%s&price=%s&aux_price=%s", cases[i].format,
+                           cases[i].price, cases[i].aux_price));
+        assert_int_equal(answer.status, 400);
+        assert_contains(answer.text, cases[i].cause);
+        const struct command_output output =
+            shoal_try(scene.node, "payouts --csv --format %s --price %s --price aux=%s",
+                      cases[i].format, cases[i].price, cases[i].aux_price);
+        assert_int_equal(output.status, 2);
+        assert_string_equal(output.out, "");
+        assert_contains(output.error, cases[i].cause);
+    }
+}
