@@ -304,7 +304,7 @@ static bool note_restore(struct notify *notify)
     if (restored != FOUND_YES)
         return restored == FOUND_NO;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        paid_marks_doubt_up_to(watches_marks(notify->watches, coin), INT64_MAX);
+        paid_marks_note_restore(watches_marks(notify->watches, coin), now_of(notify).wall);
     outbox_withdraw(notify->means.outbox, move_to_summary, notify);
     save_state(notify);
     record_remove(notify->options.store, RECORD_RESTORED, RECORD_NO_KEY);

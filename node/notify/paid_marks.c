@@ -1,10 +1,14 @@
 // RECORD_NOTIFY_PAID has the name of the chain as its key, and marks_fields as its value.
 #include "node/notify/paid_marks.h"
+#include <assert.h>
 #include <string.h>
 #include "node/base/codec.h"
 #include "node/base/sorted.h"
+#include "node/books/payments/ledger.h"
 
 #define VERSION 1
+
+static_assert(PAID_MARKS_MAX > LEDGER_OWN_MAX + LEDGER_SOLO_MAX, "each block can have a mark");
 
 void paid_marks_begin(struct paid_marks *marks, int64_t height)
 {
@@ -68,6 +72,12 @@ void paid_marks_remove(struct paid_marks *marks, int64_t height, const struct ha
         remove_at(marks, (size_t)(mark - marks->items));
 }
 
+void paid_marks_note_restore(struct paid_marks *marks, struct wall_time now)
+{
+    marks->restored_at = now;
+    paid_marks_doubt_up_to(marks, INT64_MAX);
+}
+
 void paid_marks_doubt_up_to(struct paid_marks *marks, int64_t height)
 {
     marks->doubt_height = height;
@@ -90,9 +100,11 @@ static void marks_fields(struct codec *codec, struct paid_marks *marks)
     codec_bool(codec, "has_begun", &marks->has_begun);
     codec_i64(codec, "history_height", &marks->history_height);
     codec_i64(codec, "doubt_height", &marks->doubt_height);
+    codec_wall(codec, "restored_at", &marks->restored_at);
     codec_count(codec, "marks", &marks->count, PAID_MARKS_MAX);
     for (struct paid_mark *mark = marks->items; mark < marks->items + marks->count; mark++) {
         codec_i64(codec, "height", &mark->height);
+        codec_require(codec, mark == marks->items || mark[-1].height <= mark->height);
         codec_bytes(codec, "id", mark->id, sizeof(mark->id));
         codec_wall(codec, "at", &mark->at);
         codec_bool(codec, "is_doubted", &mark->is_doubted);

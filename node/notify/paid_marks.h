@@ -16,7 +16,7 @@
 #include "node/coin/chain_params.h"
 #include "sharechain/store/record.h"
 
-#define PAID_MARKS_MAX 2048 // more than the ledger keeps in memory
+#define PAID_MARKS_MAX 2560 // more than the ledger keeps in memory
 
 struct paid_mark {
     int64_t height;
@@ -32,6 +32,8 @@ struct paid_marks {
     // Blocks without a mark are in doubt up to this height. From a restore until its summary, that
     // is INT64_MAX.
     int64_t doubt_height;
+    // So are those from before the last restore: its daemon may have lacked them at the summary.
+    struct wall_time restored_at;
     struct paid_mark items[PAID_MARKS_MAX + 1]; // by height; paid_marks_add needs one spare entry
     size_t count;
     bool has_changed;
@@ -47,6 +49,7 @@ void paid_marks_add(struct paid_marks *marks, int64_t height, const struct hash2
                     struct wall_time at);
 void paid_marks_remove(struct paid_marks *marks, int64_t height, const struct hash256 *id);
 
+void paid_marks_note_restore(struct paid_marks *marks, struct wall_time now);
 // Sets doubt_height.
 void paid_marks_doubt_up_to(struct paid_marks *marks, int64_t height);
 // Puts the blocks in doubt whose messages are of this time. False if there is none.

@@ -187,7 +187,8 @@ static void see_payment(void *context, const struct view_news *payment)
 {
     struct money_check *check = context;
     bool is_marked = paid_marks_find(marks_of(check), payment->height, &payment->id) != NULL;
-    bool is_in_doubt = is_marked || payment->height <= marks_of(check)->doubt_height;
+    bool is_in_doubt = is_marked || payment->height <= marks_of(check)->doubt_height ||
+                       payment->at_s < wall_seconds(marks_of(check)->restored_at);
     bool is_recent = payment->at_s > wall_seconds(check->look->now.wall) - DAY_S;
     add_news(is_in_doubt ? &check->doubted : &check->facts, payment);
     follow(check, payment)->is_payment_reported = true;

@@ -173,6 +173,26 @@ WORLD_TEST(summary_replaces_a_message_that_waited_in_the_backup)
     assert_int_equal(announced(site.hook, SUMMARY), sats);
 }
 
+WORLD_TEST(restore_beside_a_daemon_that_catches_up_later_repeats_nothing)
+{
+    struct site site = begin(scene_prepare(world));
+    struct coin_daemon *late = coin_daemon_new(world, "late", "devchain");
+    coin_daemon_connect(late, site.scene.daemon);
+    int64_t first_sats = pay(&site, site.scene.rig);
+    confirm(&site);
+    shoal_run(site.scene.node, "backup %s.backup", shoal_data(site.scene.node));
+    coin_daemon_isolate(late, true);
+    int64_t sats = pay(&site, site.scene.rig);
+    confirm(&site);
+    shoal_configure(site.scene.node, "daemon = %s", coin_daemon_url(late));
+    restore(&site);
+    world_advance(world, 3 * MINUTE);
+    coin_daemon_isolate(late, false);
+    world_advance(world, PAUSE);
+    assert_int_equal(announced(site.hook, PAYMENT), first_sats + sats);
+    assert_int_equal(announced(site.hook, SUMMARY), sats);
+}
+
 WORLD_TEST(stop_on_a_full_disk_repeats_nothing)
 {
     struct site site = begin(scene_prepare(world));

@@ -147,7 +147,8 @@ static void read_message(struct judge *judge, const struct site *site, struct si
 static bool is_resent(struct json_value messages, size_t count, struct json_value body)
 {
     for (struct json_value other = json_first(messages); count-- > 0; other = json_next(other)) {
-        if (integer_at(other, "body.number") == integer_at(body, "number"))
+        if (integer_at(other, "body.number") == integer_at(body, "number") &&
+            strcmp(text_at(other, "body.title"), text_at(body, "title")) == 0)
             return true;
     }
     return false;
