@@ -71,6 +71,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_NOTIFY_HISTORY] = KIND(STORE_META, "notified"),
     [RECORD_NOTIFY_PAID] = CARRIED(STORE_META, "notify-paid", CARRY_REPLACE),
     [RECORD_RESTORED] = KIND(STORE_META, "restored"),
+    [RECORD_FORGOTTEN] = CARRIED(STORE_META, "forgotten", CARRY_ADD),
 };
 
 enum record_carry record_carry(enum record_kind kind)

@@ -236,6 +236,8 @@ static void read_miners_page(const struct report_sources *sources, struct report
     }
     if (strcmp(report_value(call, "miners")->text, "here") == 0)
         walk.filter = choose_filter(&miners, walk.coin);
+    if (walk.filter != NULL && !after->is_given)
+        report_note_restores(sources, call, &period, &page->file);
     add_miners(sources, call, &walk, &page->file);
     free(miners.known.items);
     if (!walk.is_done || resume(sources, &walk, walk.coin + 1, NULL))
@@ -287,7 +289,7 @@ static void put_page(const struct report_sources *sources, struct report_call *c
 static const struct api_parameter page_parameters[] = {
     {"miners", API_WORD, .words = "here all",
      .meaning = "Those that have ever mined at this node, with the auxiliary addresses of unknown "
-                "miners; or also those at other nodes."},
+                "miners; or also those at other nodes, and all solo miners of shoal."},
     {PARAMETER_ADDRESS("Instead of `miners`: the address whose file is wanted.")},
     {PARAMETER_COIN},
     {PARAMETER_RECORDED_CHAIN},

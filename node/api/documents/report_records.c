@@ -268,7 +268,8 @@ const struct report_document report_payees_document = {
               .path = "payees",
               .role = API_VIEWER,
               .summary = "All addresses that blocks have ever paid in one coin.",
-              .doc = "Also those of miners at other nodes. The dates select only the gaps.",
+              .doc = "Also those of miners at other nodes, and of all solo blocks of shoal. The "
+                     "dates select only the gaps.",
               API_PARAMETERS(payees_parameters),
               .schema = &payees_schema},
     .life_ms = 1000,

@@ -1,6 +1,6 @@
 // Each earlier pool has a record for each coin and cause:
 //   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps
-// The record of GAP_LEFT_POOL also has all gaps of the pool's ledger. Records pass from store to
+// The record of GAP_LEFT_POOL also has the gaps of the pool's ledger. Records pass from store to
 // store with each change of pool, so two copies can meet. The one as of the later time counts.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
@@ -72,13 +72,18 @@ static bool copy_record(void *context, struct bytes_view key, struct bytes_view 
     return true;
 }
 
+int64_t earlier_gaps_window_s(const struct pool *pool)
+{
+    return ((int64_t)pool->window_blocks + EPOCH_BLOCKS) * pool->chain->spacing;
+}
+
 // Reads the gaps of the earlier ledger. If miners worked there, it adds one for the time after the
 // node left, because a pool goes on paying until their work has left the window. False if the store
 // cannot be read.
 static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_record *record)
 {
     const struct pool *pool = merge->from_pool;
-    int64_t window_s = ((int64_t)pool->window_blocks + EPOCH_BLOCKS) * pool->chain->spacing;
+    int64_t window_s = earlier_gaps_window_s(pool);
     int64_t read_until_s = pool->genesis_time;
     record->as_of_s = pool->genesis_time;
     enum found miners = record_any(merge->from, RECORD_ADDRESS, RECORD_NO_KEY);
@@ -97,6 +102,18 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
     return true;
 }
 
+// An earlier release skips a record with a cause that it does not know, so GAP_NO_SOLO has its own.
+static void put_left(struct pool_merge *merge, const struct gaps_record *all)
+{
+    struct gaps_record left = *all, solo = *all;
+    left.gaps.count = solo.gaps.count = 0;
+    solo.key[KEY_SIZE - 1] = GAP_NO_SOLO;
+    for (const struct gap *gap = all->gaps.items; gap < all->gaps.items + all->gaps.count; gap++)
+        gaps_add(gap->cause == GAP_NO_SOLO ? &solo.gaps : &left.gaps, gap);
+    put_if_later(merge, &left);
+    put_if_later(merge, &solo);
+}
+
 void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE])
 {
     struct merge_coin coin;
@@ -106,7 +123,7 @@ void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_
             continue;
         struct gaps_record record = record_of(coin.to, id, GAP_LEFT_POOL);
         if (read_left(merge, coin.from, &record))
-            put_if_later(merge, &record);
+            put_left(merge, &record);
         else
             merge->result = POOL_MERGE_READ_FAILED;
     }
@@ -147,18 +164,23 @@ bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]
 }
 
 struct gaps_loading {
-    // The record of the current pool is skipped. It exists if the node has left this pool and
+    // The records of the current pool are skipped. They exist if the node has left this pool and
     // returned, and the ledger then has the newer state of these gaps.
     struct gaps_record own;
     struct gaps *gaps;
 };
 
+static bool is_of_own_ledger(const struct gaps_loading *loading, const uint8_t key[KEY_SIZE])
+{
+    return memcmp(key, loading->own.key, KEY_SIZE - 1) == 0 &&
+           (key[KEY_SIZE - 1] == GAP_LEFT_POOL || key[KEY_SIZE - 1] == GAP_NO_SOLO);
+}
+
 static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct gaps_loading *loading = context;
     struct gaps_record record = {.as_of_s = 0};
-    if (key.size != KEY_SIZE || memcmp(key.data, loading->own.key, KEY_SIZE) == 0 ||
-        !decode(value, &record))
+    if (key.size != KEY_SIZE || is_of_own_ledger(loading, key.data) || !decode(value, &record))
         return true;
     for (size_t i = 0; i < record.gaps.count; i++)
         gaps_add(loading->gaps, &record.gaps.items[i]);

@@ -7,6 +7,8 @@
 #include "node/io/pool/pool_kept.h"
 #include "node/io/pool/pool_merge.h"
 
+// How long a pool goes on paying a miner that has stopped.
+int64_t earlier_gaps_window_s(const struct pool *pool);
 // Copies the gaps of the earlier store: those of its own pool, and those that it has from pools
 // before it. Adds one for the time in which its pool may have gone on paying.
 void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE]);

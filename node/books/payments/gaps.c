@@ -15,8 +15,9 @@ static const struct {
     [GAP_DAMAGED] = {"damaged", "the store of an earlier pool is damaged"},
     [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of an earlier pool; "
                                     "its log has the reason"},
-    [GAP_NO_SOLO] = {"no_solo", "an earlier release did not search the chain for solo blocks; the "
-                                "pool's blocks are not affected"},
+    [GAP_NO_SOLO] = {"no_solo", "an earlier release did not search the chain for solo blocks. This "
+                                "affects only solo blocks found at another node, or forgotten in a "
+                                "restore or on a full disk"},
 };
 
 const char *gap_cause_word(enum gap_cause cause)

@@ -176,7 +176,8 @@ static inline bool block_is_lost(const struct ledger_block *block)
 // The loss of a solo block that only the scan has seen concerns neither this node nor the pool.
 static inline bool block_is_listed_as_lost(const struct ledger_block *block)
 {
-    return block_is_lost(block) && (!block->is_solo || block_is_found_here(block));
+    return block_is_lost(block) && (!block->is_solo || block_is_found_here(block) ||
+                                    (block->loss.signs & SIGN_HANDED) != 0);
 }
 
 static inline bool block_is_lost_by_fault(const struct ledger_block *block)

@@ -132,7 +132,7 @@ const struct command_verb command_certificate_verbs[] = {
 const struct command_option command_payouts_options[] = {
     {"csv", NULL, "print all payments as a CSV file, for tax records", false},
     DATE_OPTIONS,
-    {"all", NULL, "also the payments to miners of other nodes, with --csv and without ADDRESS",
+    {"all", NULL, "with --csv and no ADDRESS: also other nodes' miners, and all solo blocks",
      false},
     {"zone", "ZONE", "time zone of all dates, such as Europe/London or +01:00. Default: UTC",
      false},

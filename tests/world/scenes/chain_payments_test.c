@@ -9,6 +9,7 @@
 #include "tests/world/scenes/loans.h"
 
 #define GAP       "Gap in the records"
+#define RESTORED  "The node was restored"
 #define EASY_BITS 0x207fffffu
 
 // How often the text occurs in the file of the node's own miners.
@@ -65,6 +66,9 @@ WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_
     coin_daemon_prune(scene.daemon, 2);
     coin_daemon_prune(scene.aux_daemon, 2);
     restart(scene.node);
+    assert_int_equal(count_in_file(scene.node, RESTORED), 1);
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv --all"), RESTORED));
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv --to 2001"), RESTORED));
     assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
 }
 
@@ -132,6 +136,20 @@ WORLD_TEST(solo_block_of_a_stranger_is_no_payment_and_no_loss_of_this_node)
     world_advance(world, 10 * SECOND);
     assert_int_equal(integer_at(payments_of(scene.node, rig), "total"), 0);
     assert_int_equal(count_at(shoal_ask(scene.node, "blocks"), "lost"), 0);
+}
+
+WORLD_TEST(solo_block_of_a_borrower_is_a_loss_of_its_lender)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "lend-templates = 1");
+    scene_start(&scene);
+    struct shoal *borrower = loans_add_borrower(&scene, "borrower", scene.node);
+    loans_start(&scene, borrower, "ben");
+    rig_submit(start_solo(borrower), SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    coin_daemon_reorganise(scene.daemon, 1);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(count_at(shoal_ask(scene.node, "blocks"), "lost"), 1);
 }
 
 // A second node of the pool, whose daemon of one coin gets no blocks.

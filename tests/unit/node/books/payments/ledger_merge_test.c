@@ -364,6 +364,21 @@ static void pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid(void
     assert_int_equal(gaps_of(&test->plain, COIN_OWN, 2000).items[0].since_s, 1000);
 }
 
+static void gap_that_releases_do_not_know_has_a_record_of_its_own(void **state)
+{
+    struct test *test = *state;
+    uint8_t key[10] = {COIN_OWN, [9] = GAP_NO_SOLO};
+    memcpy(key + 1, earlier_id, POOL_KEPT_ID_SIZE);
+    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SOLO, 1, 2, 0});
+    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SHARES, 3, 4, 0});
+    merge(&test->earlier, &test->used);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 2);
+    record_remove(test->used.node.store, RECORD_EARLIER_GAPS, (struct bytes_view){key, 10});
+    reopen(&test->used);
+    const struct gaps gaps = gaps_of(&test->used, COIN_OWN, 0);
+    assert_true(gaps.count == 1 && gaps.items[0].cause == GAP_NO_SHARES);
+}
+
 static void gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible(void **state)
 {
     static const int64_t times_s[][2] = {{500, 500}, {0, 1000}, {2000, 1000}};
@@ -493,6 +508,7 @@ int main(void)
         TEST(any_late_read_of_either_store_fails_the_merge),
         TEST(any_late_read_fails_the_load_of_a_ledger),
         TEST(pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid),
+        TEST(gap_that_releases_do_not_know_has_a_record_of_its_own),
         TEST(gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible),
         TEST(gap_of_the_current_pool_and_damaged_gaps_are_not_stated),
         TEST(miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts),

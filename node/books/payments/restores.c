@@ -1,0 +1,35 @@
+//   RECORD_FORGOTTEN   since || until -> nothing; both are Unix times, as in a header
+#include "node/books/payments/restores.h"
+
+bool restores_note(struct store *store, int64_t since_s, int64_t until_s)
+{
+    uint8_t bytes[2 * sizeof(uint32_t)];
+    struct buffer key;
+    enum found restored = record_any(store, RECORD_RESTORED, RECORD_NO_KEY);
+    if (restored != FOUND_YES)
+        return restored == FOUND_NO;
+    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    write_u32_be(&key, (uint32_t)since_s);
+    write_u32_be(&key, (uint32_t)until_s);
+    record_put(store, RECORD_FORGOTTEN, (struct bytes_view){key.data, key.size}, RECORD_NO_KEY);
+    return true;
+}
+
+static bool add_time(void *times, struct bytes_view key, struct bytes_view value)
+{
+    struct reader reader = reader_init(key.data, key.size);
+    struct gap gap = {.since_s = read_u32_be(&reader)};
+    (void)value;
+    gap.until_s = read_u32_be(&reader);
+    if (reader_is_done(&reader))
+        gaps_add(times, &gap);
+    return true;
+}
+
+enum found restores_read(struct store *store, struct gaps *times)
+{
+    const struct record_walk walk = {
+        .kind = RECORD_FORGOTTEN, .visitor = add_time, .context = times};
+    times->count = 0;
+    return record_each(store, &walk);
+}
