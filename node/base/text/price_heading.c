@@ -14,18 +14,19 @@
 //   Yahoo          Date,Open,High,Low,Close,Adj Close,Volume, or Price,Close,... from yfinance
 // clang-format off
 static const char *const date_names[] = {
-    "timeopen", "snappedat", "eventdate", "date*", "datum*", "fecha", "data", "dato", "tarih",
-    "дата", "日付*", "日期", "날짜", "day", "time*", "zeit*", "opentime", NULL};
+    "timeopen", "snappedat", "eventdate", "date*", "datum*", "day", "time*", "opentime", "fecha",
+    "data", "dato", "tarih", "дата", "日付*", "日期", "날짜", "tag", "zeitstempel*", "zeitpunkt*",
+    "zeit", NULL};
 static const char *const price_names[] = {
     // The closing or last price
     "close*", "closing*", "priceclose", "adjclose*", "schluss*", "zuletzt", "letzter", "cloture",
     "coursdecloture", "prixdecloture", "fermeture", "dernier", "cierre", "preciodecierre", "ultimo",
-    "chiusura", "prezzodichiusura", "fechamento", "precodefechamento", "slot", "slotkoers",
+    "chiusura", "prezzodichiusura", "fechamento", "precodefechamento", "slotkoers",
     "laatste", "zamkniecie", "zamknięcie", "ostatnio", "закрытие", "ценазакрытия", "終値", "收盘",
     "收盘价", "종가",
-    // Any price
-    "price", "price*", "kurs*", "preis*", "cours", "prix", "precio", "prezzo", "preco", "koers",
-    "prijs", "cena", "pris", "fiyat", "цена", "курс", "価格", "价格", "가격", NULL};
+    // Any price. The Dutch "slot" is a closing price, but also an English word.
+    "price", "price*", "kurs*", "preis*", "slot", "cours", "prix", "precio", "prezzo", "preco",
+    "koers", "prijs", "cena", "pris", "fiyat", "цена", "курс", "価格", "价格", "가격", NULL};
 static const char *const figure_names[] = {
     "marketcap*", "volume*", "totalvolume*", "marktkap*", "capitali*", "umsatz*", "handelsvolum*",
     "wolumen*", "объем*", "объём*", "出来高", "交易量", "거래량", NULL};
@@ -94,12 +95,9 @@ static void fold_name(struct text_span cell, char name[NAME_SIZE])
     name[size] = '\0';
 }
 
-// The place of the cell's name in the list; SIZE_MAX if it has none.
-static size_t find_name(struct text_span cell, const char *const *names)
+static size_t find_folded(const char *name, const char *const *names)
 {
-    char name[NAME_SIZE] = "";
     size_t with_currency = SIZE_MAX;
-    fold_name(cell, name);
     for (size_t i = 0; names[i] != NULL; i++) {
         size_t size = strcspn(names[i], "*");
         if (strncmp(name, names[i], size) != 0)
@@ -110,6 +108,17 @@ static size_t find_name(struct text_span cell, const char *const *names)
             with_currency = i;
     }
     return with_currency;
+}
+
+// The place of the cell's name in the list; SIZE_MAX if it has none. A name may follow its
+// translation into another script.
+static size_t find_name(struct text_span cell, const char *const *names)
+{
+    char name[NAME_SIZE] = "";
+    fold_name(cell, name);
+    const size_t place = find_folded(name, names);
+    const char *latin = name + strcspn(name, "abcdefghijklmnopqrstuvwxyz");
+    return place != SIZE_MAX || latin == name ? place : find_folded(latin, names);
 }
 
 static bool read_with(const char *line, char separator, struct price_heading *heading)

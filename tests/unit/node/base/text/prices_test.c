@@ -100,6 +100,11 @@ static void exports_give_the_price_of_each_day(void **state)
         "Data,Abertura,Fechamento\n2026-12-26,1,90.5\n2026-12-25,1,85.125\n",
         "Дата;Откр.;Цена\n26.12.2026;1;90,5\n25.12.2026;1;85,125\n",
         "日付,始値,終値\n2026年12月26日,1,90.5\n2026年12月25日,1,85.125\n",
+        "Date,Slot,Price\n2026-12-26,1,90.5\n2026-12-25,1,85.125\n",
+        "Timestamp,Price,Data\n2026-12-26,90.5,final\n2026-12-25,85.125,final\n",
+        "Tag;Zeit;Kurs\n26.12.2026;18:00;90,5\n25.12.2026;18:00;85,125\n",
+        "Stand;Kurs;Zeitzone\n26.12.2026;90,5;MEZ\n25.12.2026;85,125;MEZ\n",
+        "日期 Date,开盘 Open,收盘 Close\n2026-12-26,1,90.5\n2026-12-25,1,85.125\n",
         "Päivä;Hinta;Lähde\n26.12.2026;90,5;pörssi\n25.12.2026;85,125;pörssi\n",
     };
     (void)state;
