@@ -48,11 +48,12 @@ static void remove_invited(struct config *setup, const char *pool)
     struct invitation invitation;
     struct error ignored;
     if (invitation_text_read_value(pool, &invitation, &ignored) == INVITATION_OK) {
-        config_setup_remove(setup, "pool"); // without its secret, it would be another network
         for (size_t i = 0; i < invitation.seeds_count; i++)
             remove_seed(setup, invitation.seeds[i]);
-        if (invitation.secret[0] != '\0')
+        if (invitation.secret[0] != '\0') {
             config_setup_remove(setup, "secret");
+            config_setup_remove(setup, "pool"); // without its secret, it would be another network
+        }
         if (invitation.has_rendezvous && setup->rendezvous == CONFIG_ON)
             config_setup_remove(setup, "rendezvous");
     }

@@ -7,8 +7,7 @@
 // - A value that a flag changes. Such a flag may be for one trial, while a flag that the old node
 //   had, too, has the value of the backup.
 // - The proxy, unless the configuration file names one. A forgotten flag or variable must not
-// reveal
-//   the node's address, and an empty value may come from a template.
+//   reveal the node's address, and an empty value may come from a template.
 #ifndef SHOAL_NODE_API_BACKUP_BACKUP_OVERRIDES_H
 #define SHOAL_NODE_API_BACKUP_BACKUP_OVERRIDES_H
 

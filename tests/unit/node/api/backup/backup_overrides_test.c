@@ -1,5 +1,6 @@
 // Flags and variables at the first start after a restore. The scene restored_settings has the file.
 #include "node/api/backup/backup_overrides.h"
+#include "node/config/invitation_text.h"
 #include "node/io/private_file.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
@@ -41,6 +42,15 @@ static void flag_removes_only_its_own_value(void **state)
     assert_non_null(strstr(fixture->config.pool, "/pool"));
 }
 
+static void invitation_to_another_pool_in_a_flag_leaves_the_restored_pool(void **state)
+{
+    struct fixture *fixture = *state;
+    char flag[sizeof("--pool=") + INVITATION_TEXT_SIZE] = "--pool=";
+    assert_true(invitation_encode(&(struct invitation){.pool_size = 1}, flag + strlen(flag)));
+    assert_non_null(
+        strstr(start_once(fixture, flag), "keeping settings of the backup keys=\"pool,"));
+}
+
 static void variable_removes_any_value_and_the_log_names_it(void **state)
 {
     struct fixture *fixture = *state;
@@ -65,6 +75,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(flag_removes_only_its_own_value),
+        TEST(invitation_to_another_pool_in_a_flag_leaves_the_restored_pool),
         TEST(variable_removes_any_value_and_the_log_names_it),
         TEST(no_flag_or_variable_removes_the_proxy),
     };
