@@ -1,11 +1,15 @@
 #include "node/coin/coin_prices.h"
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
+#include "node/base/memory.h"
 #include "node/base/text/currency.h"
+#include "node/base/text/price_heading.h"
 #include "node/coin/chain_names.h"
 
 #define COUNT(array)  (sizeof(array) / sizeof((array)[0]))
-#define JOINERS       " -_/" // between the words of a name or of a pair
+#define JOINERS       " -_/\u00a0" // between the words of a name or of a pair
+#define TITLES_MAX    20           // lines above a heading
 #define WORD_SIZE_MAX 32
 
 // Much traded or mined coins that no pool pays.
@@ -16,7 +20,9 @@ static const char *const other_coins[] = {
 static const char *const other_tickers[] = {"ADA", "DASH", "DOT", "ETC", "KAS", "SOL", "TRX"};
 // Exchanges quote in these as in a currency, but they are none for taxes.
 static const char *const stablecoins[] = {"USDT", "USDC", "BUSD"};
-// Bitcoin.com and bitcoin.de publish the prices of other coins, too.
+// These firms, and sites such as bitcoin.de, publish the prices of other coins, too.
+static const char *const firms[] = {"Bitcoin Suisse", "BTC Direct", "BTC Echo", "BTC Markets",
+                                    "BtcTurk"};
 static const char *const domains[] = {".com", ".de", ".org"};
 
 struct coin_name {
@@ -90,9 +96,9 @@ static struct text_span word_at(const char *text)
     return word;
 }
 
-static const char *skip_joiner(const char *text)
+static const char *skip_joiners(const char *text)
 {
-    return *text != '\0' && strchr(JOINERS, *text) != NULL ? text + 1 : text;
+    return text + strspn(text, JOINERS);
 }
 
 // The text behind a name at its beginning, or NULL. Letter case and joiners do not matter.
@@ -100,7 +106,7 @@ static const char *skip_name(const char *text, const char *name)
 {
     for (; *name != '\0'; name++) {
         if (*name == ' ' || *name == '-')
-            text = skip_joiner(text);
+            text = skip_joiners(text);
         else if (tolower((unsigned char)*text++) != tolower((unsigned char)*name))
             return NULL;
     }
@@ -120,11 +126,11 @@ static bool begins_with_word(const char *text, const char *const *words, size_t 
 // A name ends with its word, or before the second half of a pair: BTCUSD, LTCBTC, BitcoinPrices.
 static bool is_end_of(const struct coin_names *names, const struct coin_name *name, const char *end)
 {
-    const char *next = skip_joiner(end);
+    const char *next = skip_joiners(end);
     if (currency_of_word(word_at(next)) != NULL ||
         begins_with_word(next, stablecoins, COUNT(stablecoins)))
         return true;
-    if (name->needs_currency || begins_with_word(end, domains, COUNT(domains)))
+    if (name->needs_currency)
         return false;
     if (!isalpha((unsigned char)end[0]) ||
         (isupper((unsigned char)end[0]) && islower((unsigned char)end[1])))
@@ -171,18 +177,50 @@ static void find_mentions(const struct coin_names *names, const char *text, stru
 {
     const char *second = NULL; // where the second half of a pair would begin
     while (*text != '\0') {
-        const bool is_second = text == second;
+        const char *begin = text;
         const struct coin_name *name =
             isalpha((unsigned char)*text) ? take_coin(names, &text) : NULL;
         if (name == NULL) {
             take_currency(found, &text);
             continue;
         }
-        found->has_wanted |= name->is_wanted && !is_second;
+        if (begins_with_word(begin, firms, COUNT(firms)) ||
+            begins_with_word(text, domains, COUNT(domains)))
+            continue;
+        found->has_wanted |= name->is_wanted && begin != second;
         if (!name->is_wanted && found->other == NULL)
             found->other = name->label;
-        second = skip_joiner(text);
+        second = skip_joiners(text);
     }
+}
+
+// Any column can show that the table is about another coin. Only that of the prices tells their
+// currency: volumes are often in dollars.
+static void find_in_heading(const struct coin_names *names, char *line,
+                            const struct price_heading *heading, struct mentions *found)
+{
+    struct mentions all = *found;
+    find_mentions(names, line, &all);
+    found->other = all.other;
+    const struct text_span cell = price_heading_cell(heading, line, heading->price);
+    line[cell.at + cell.size - line] = '\0';
+    find_mentions(names, cell.at, found);
+}
+
+static void find_in_table(const struct coin_names *names, const char *text, struct mentions *found)
+{
+    struct text_span rest = text_span_of(text);
+    for (size_t i = 0; i <= TITLES_MAX && rest.size > 0; i++) {
+        const struct text_span span = plain_text_line(&rest);
+        char *line = memcpy(memory_new(span.size + 1, 1), span.at, span.size);
+        struct price_heading heading;
+        if (price_heading_read(line, &heading))
+            find_in_heading(names, line, &heading, found);
+        else
+            find_mentions(names, line, found);
+        free(line);
+    }
+    find_mentions(names, rest.at, found);
 }
 
 bool coin_prices_read(struct prices *prices, const struct coin_prices_input *input,
@@ -194,11 +232,11 @@ bool coin_prices_read(struct prices *prices, const struct coin_prices_input *inp
     if (!prices_read(prices, input->text, error))
         return false;
     list_names(input, &names);
-    find_mentions(&names, input->text, &found);
+    find_in_table(&names, input->text, &found);
     if (found.other != NULL)
         return error_set(error,
                          "the prices for %s mention %s: give each coin its own prices, in a "
-                         "currency such as USD",
+                         "currency such as USD, or delete the column or remark with that name",
                          label, found.other);
     found.has_wanted = false;
     find_mentions(&names, input->file_name, &found);

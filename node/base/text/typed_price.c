@@ -1,6 +1,8 @@
 #include "node/base/text/typed_price.h"
+#include <ctype.h>
 #include <string.h>
 #include <strings.h>
+#include "node/base/text/currency.h"
 
 size_t typed_price_currency_size(struct text_span text)
 {
@@ -8,6 +10,11 @@ size_t typed_price_currency_size(struct text_span text)
     // The cent is left out, because it changes the number.
     static const struct utf8_range signs[] = {
         {'$', '$'}, {0x80, 0x80}, {0xa3, 0xa5}, {0x20a0, 0x20cf}};
+    struct text_span word = {text.at, 0};
+    while (word.size < text.size && isalpha((unsigned char)text.at[word.size]))
+        word.size++;
+    if (currency_of_word(word) != NULL) // also in small letters
+        return word.size;
     size_t letters = 0;
     while (letters < text.size && text.at[letters] >= 'A' && text.at[letters] <= 'Z')
         letters++;

@@ -44,6 +44,7 @@ static void prices_of_another_coin_are_refused_with_its_name(void **state)
         {"bitcoin", "eth-usd-max.csv", "90", "mention ETH"},
         {"bitcoin", "", PAIR("SOL-EUR"), "mention SOL"},
         {"bitcoincash-regtest", "BTCUSD.csv", "90", "mention BTC"},
+        {"bitcoin", "", "Date,Close,Volume LTC\n2026-12-26,90,1", "mention LTC"},
         {"regtest", "LTCUSD.csv", "90", "mention LTC"},
     };
     (void)state;
@@ -60,6 +61,13 @@ static void prices_of_the_coin_have_the_currency_that_they_name(void **state)
         {"bitcoin", "ethan try etc.csv", "$90", "none"},
         {"bitcoin", "", "Cota\u00e7\u00e3o\n2026 90", "none"}, // has the byte of the pound
         {"litecoin-regtest", "ltc-chf-max.csv", "90", "CHF"},
+        {"bitcoin", "", "90 eur", "EUR"},
+        {"bitcoin", "", "Title\nDate,Close,Volume USD\n2026-12-26,90,1", "none"},
+        {"bitcoin", "", "Date,Volume (USD),Close (EUR)\n2026-12-26,1,90", "EUR"},
+        {"bitcoin", "", "Date,Close,Currency\n2026-12-26,90,CHF", "CHF"},
+        {"bitcoincash", "Bitcoin - Cash.csv", "Bitcoin\u00a0Cash\n2026 90", "none"},
+        {"bitcoincash", "bitcoin-cash.de.csv", "90", "none"},
+        {"litecoin", "BTCMarkets.csv", "Source: Bitcoin Suisse\n2026 90", "none"},
         {"regtest", "BTCEUR.csv", "90", "EUR"},
     };
     (void)state;
