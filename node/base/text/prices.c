@@ -16,6 +16,7 @@
 #define TEXTS_MAX  1000 // titles, headings and remarks; a file with more is no table of prices
 
 static const char not_a_price[] = "is not a price: write it as 61000.00";
+static const char unknown_unit[] = "is not a price: write it as 61000.00 or 61000.00 EUR";
 static const char not_a_date[] = "is not a date: write it as 2026-12-31, before its price";
 static const char two_dates[] =
     "could begin with the day or with the month: write dates as 2026-12-31";
@@ -278,6 +279,9 @@ static bool read_line(struct reading *reading, const char *line)
     if (typed_date_read(first, reading->order, &date) > 0)
         return read_pairs(reading, line);
     bool is_numeric = strspn(first, DIGITS) > 0;
+    const struct text_span number = {first, strspn(first, DIGITS ".,")};
+    if (!reading->has_lines && is_price(number) && strpbrk(first + number.size, DIGITS) == NULL)
+        return fail(reading, text_span_of(first), unknown_unit);
     return read_text(reading, line,
                      (struct text_span){first, strcspn(first, is_numeric ? BETWEEN : "\t;\"")},
                      is_numeric || is_like_row(first));

@@ -197,6 +197,7 @@ static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
         {"2026-12-26 1,2 Mio. EUR", "is not a price"},
         {"date,price_usd,price_eur\n2026-12-26,90,80", "several columns of prices"},
         {"Date,Open,Close\n2026-12-26\nSum,1,2\n90", "line 3: \"Sum,1,2\" is not a price"},
+        {"90,50 Euro", "\"90,50 Euro\" is not a price"},
         {"-5", "-5"},
         {"", "price"},
         {"Date,Price\n", "price"},
