@@ -52,7 +52,8 @@ struct chain_params {
     const char *name; // as in a pool file
     // Its number in records while the node's pool does not pay it (node/base/coin.h). It is stored.
     uint8_t record_number;
-    const char *coin; // unit of amounts: "BTC"; NULL for test networks
+    const char *coin;       // unit of amounts: "BTC"; NULL for test networks
+    const char *coin_alias; // its other ticker at some exchanges, or NULL
     // In sentences: "Bitcoin". Without CashAddr also the scheme of its URIs. NULL for test networks
     const char *title;
     // A block explorer with the pages /block/ID and /address/ADDRESS; NULL for test networks

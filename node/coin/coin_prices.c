@@ -32,7 +32,7 @@ struct coin_name {
 
 struct coin_names {
     struct coin_name
-        items[(size_t)3 * COINS_RECORDED_MAX + COUNT(other_coins) + COUNT(other_tickers)];
+        items[(size_t)4 * COINS_RECORDED_MAX + COUNT(other_coins) + COUNT(other_tickers)];
     size_t count;
 };
 
@@ -77,6 +77,8 @@ static void list_names(const struct coin_prices_input *input, struct coin_names 
             add_name(names, real->title, real->coin, stands_for(wanted, real));
             add_name(names, real->coin, real->coin, stands_for(wanted, real));
         }
+        if (real != NULL && real->coin_alias != NULL)
+            add_name(names, real->coin_alias, real->coin, stands_for(wanted, real));
         if (paid != NULL && paid->coin == NULL)
             add_name(names, paid->name, paid->name, is_of_one_family(wanted, paid));
     }

@@ -45,6 +45,8 @@ static void prices_of_another_coin_are_refused_with_its_name(void **state)
         {"bitcoin", "", PAIR("SOL-EUR"), "mention SOL"},
         {"bitcoincash-regtest", "BTCUSD.csv", "90", "mention BTC"},
         {"bitcoin", "", "Date,Close,Volume LTC\n2026-12-26,90,1", "mention LTC"},
+        {"bitcoincash", "XBTEUR_1440.csv", "90", "mention BTC"},
+        {"litecoin", "", PAIR("XDG/USD"), "mention DOGE"},
         {"regtest", "LTCUSD.csv", "90", "mention LTC"},
     };
     (void)state;
@@ -68,6 +70,7 @@ static void prices_of_the_coin_have_the_currency_that_they_name(void **state)
         {"bitcoincash", "Bitcoin - Cash.csv", "Bitcoin\u00a0Cash\n2026 90", "none"},
         {"bitcoincash", "bitcoin-cash.de.csv", "90", "none"},
         {"litecoin", "BTCMarkets.csv", "Source: Bitcoin Suisse\n2026 90", "none"},
+        {"bitcoin", "XBTEUR_1440.csv", "90", "EUR"},
         {"regtest", "BTCEUR.csv", "90", "EUR"},
     };
     (void)state;
