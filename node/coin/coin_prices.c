@@ -196,25 +196,35 @@ static void find_mentions(const struct coin_names *names, const char *text, stru
     }
 }
 
-// Any column can show that the table is about another coin. Only that of the prices tells their
-// currency: volumes are often in dollars.
-static void find_in_heading(const struct coin_names *names, char *line,
+static char *copy_of(struct text_span span)
+{
+    return memcpy(memory_new(span.size + 1, 1), span.at, span.size);
+}
+
+// Any column can show that the table is about another coin, except a further price, which may be
+// quoted in one: price_btc. Only the chosen price tells the currency: volumes are often in dollars.
+static void find_in_heading(const struct coin_names *names, const char *line,
                             const struct price_heading *heading, struct mentions *found)
 {
-    struct mentions all = *found;
-    find_mentions(names, line, &all);
-    found->other = all.other;
-    const struct text_span cell = price_heading_cell(heading, line, heading->price);
-    line[cell.at + cell.size - line] = '\0';
-    find_mentions(names, cell.at, found);
+    for (size_t i = 0; i < heading->count; i++) {
+        const struct text_span cell = price_heading_take_cell(heading, &line);
+        if (i != heading->price && price_heading_names_price(cell))
+            continue;
+        char *text = copy_of(cell);
+        struct mentions all = *found;
+        find_mentions(names, text, &all);
+        free(text);
+        found->other = all.other;
+        if (i == heading->price)
+            *found = all;
+    }
 }
 
 static void find_in_table(const struct coin_names *names, const char *text, struct mentions *found)
 {
     struct text_span rest = text_span_of(text);
     for (size_t i = 0; i <= TITLES_MAX && rest.size > 0; i++) {
-        const struct text_span span = plain_text_line(&rest);
-        char *line = memcpy(memory_new(span.size + 1, 1), span.at, span.size);
+        char *line = copy_of(plain_text_line(&rest));
         struct price_heading heading;
         if (price_heading_read(line, &heading))
             find_in_heading(names, line, &heading, found);

@@ -45,6 +45,11 @@ static struct text_span take_cell(const char **rest, char separator)
     return plain_text_trim_item((struct text_span){begin, (size_t)(at - begin)});
 }
 
+struct text_span price_heading_take_cell(const struct price_heading *heading, const char **rest)
+{
+    return take_cell(rest, heading->separator);
+}
+
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index)
 {
@@ -119,6 +124,11 @@ static size_t find_name(struct text_span cell, const char *const *names)
     const size_t place = find_folded(name, names);
     const char *latin = name + strcspn(name, "abcdefghijklmnopqrstuvwxyz");
     return place != SIZE_MAX || latin == name ? place : find_folded(latin, names);
+}
+
+bool price_heading_names_price(struct text_span cell)
+{
+    return find_name(cell, price_names) != SIZE_MAX;
 }
 
 static bool read_with(const char *line, char separator, struct price_heading *heading)

@@ -21,9 +21,13 @@ bool price_heading_is_above(const char *line, const char *row, size_t *numbers);
 // True if the line names dates and then volumes or market caps, whose rows look like those of
 // prices.
 bool price_heading_has_other_figures(const char *line);
+// True if this cell of a heading names a column of prices, whether or not it is the best one.
+bool price_heading_names_price(struct text_span cell);
 // A cell of a line, without its quotes and blanks; empty beyond the last one.
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index);
+// The first cell of *rest, which moves behind it and becomes NULL after the last one.
+struct text_span price_heading_take_cell(const struct price_heading *heading, const char **rest);
 // The number of cells. *filled is set to the number without the empty ones at the end.
 size_t price_heading_count(const struct price_heading *heading, const char *line, size_t *filled);
 

@@ -47,6 +47,7 @@ static void prices_of_another_coin_are_refused_with_its_name(void **state)
         {"bitcoin", "", "Date,Close,Volume LTC\n2026-12-26,90,1", "mention LTC"},
         {"bitcoincash", "XBTEUR_1440.csv", "90", "mention BTC"},
         {"litecoin", "", PAIR("XDG/USD"), "mention DOGE"},
+        {"litecoin", "", "date,price_btc\n2026-12-26,1", "mention BTC"},
         {"regtest", "LTCUSD.csv", "90", "mention LTC"},
     };
     (void)state;
@@ -71,6 +72,7 @@ static void prices_of_the_coin_have_the_currency_that_they_name(void **state)
         {"bitcoincash", "bitcoin-cash.de.csv", "90", "none"},
         {"litecoin", "BTCMarkets.csv", "Source: Bitcoin Suisse\n2026 90", "none"},
         {"bitcoin", "XBTEUR_1440.csv", "90", "EUR"},
+        {"litecoin", "", "date,price_btc,close_usd\n2026-12-26,0.001,90", "USD"},
         {"regtest", "BTCEUR.csv", "90", "EUR"},
     };
     (void)state;
