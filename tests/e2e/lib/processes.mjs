@@ -41,7 +41,7 @@ export function sanitizerReports() {
     });
 }
 
-// The path of a program in PATH; undefined if it is not installed.
+// The path of a program in PATH or /usr/sbin; undefined if it is not installed.
 export function findProgram(name) {
     const places = [...process.env.PATH.split(':'), '/usr/sbin']; // as install-packages searches
     return places.map((place) => resolve(place, name)).find(existsSync);
