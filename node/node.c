@@ -81,7 +81,7 @@ static void publish(void *context, const struct event *event)
 static void on_turn_ended(void *context, struct now now)
 {
     struct node *node = context;
-    data_store_log_health(&node->data);
+    data_store_follow_health(&node->data);
     mining_turn_ended(&node->mining, now);
     dashboard_follow(&node->dashboard);
     if (!node->is_read_timed && store_reading(node->core.store) != STORE_IDLE) {

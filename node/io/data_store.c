@@ -1,5 +1,6 @@
 #include "node/io/data_store.h"
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -11,13 +12,29 @@
 #include "sharechain/stored_pool.h"
 
 #define SETTLE_MS 5000
+#define LOOK_MS   100
 
-void data_store_log_health(struct data_store *data)
+// Runs on the loop, but only when the disk has just answered a commit.
+static void mark_unsaved(struct data_store *data, bool is_unsaved)
+{
+    char path[CONFIG_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/" DATA_STORE_UNSAVED_FILE, data->folder);
+    int file = is_unsaved ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
+    if (file >= 0)
+        close(file);
+    if (!is_unsaved)
+        (void)unlink(path);
+    data->is_marked = is_unsaved;
+}
+
+void data_store_follow_health(struct data_store *data)
 {
     enum store_health health = store_health(data->store);
     if (health == data->health)
         return;
     data->health = health;
+    if (health == STORE_DISK_FULL || (health == STORE_HEALTHY && data->is_marked))
+        mark_unsaved(data, health == STORE_DISK_FULL);
     struct error trouble;
     store_health_text(data->store, &trouble);
     if (health == STORE_HEALTHY)
@@ -155,17 +172,24 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     return true;
 }
 
-// Turns the file that a restore has left into the empty RECORD_RESTORED. Notifications remove that
-// in order with their own records, so no crash loses the fact.
-static void note_restore(struct store *store, const char *folder)
+// Turns a file that tells of lost records into empty records. The ledger and the notifications
+// remove these in order with their own, so no crash loses the fact.
+static void note_loss(const struct data_store *data, const char *name)
 {
     char path[CONFIG_PATH_SIZE];
-    snprintf(path, sizeof(path), "%s/" DATA_STORE_RESTORED_FILE, folder);
+    snprintf(path, sizeof(path), "%s/%s", data->folder, name);
     if (access(path, F_OK) != 0)
         return;
-    record_put(store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
-    if (store_settle(store, SETTLE_MS))
-        (void)unlink(path);
+    record_put(data->store, RECORD_FORGOTTEN, RECORD_NO_KEY, RECORD_NO_KEY);
+    if (strcmp(name, DATA_STORE_RESTORED_FILE) == 0)
+        record_put(data->store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
+    for (int ms = 0; ms < SETTLE_MS && store_health(data->store) != STORE_DISK_FULL;
+         ms += LOOK_MS) {
+        if (store_settle(data->store, LOOK_MS)) {
+            (void)unlink(path);
+            return;
+        }
+    }
 }
 
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
@@ -175,6 +199,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     char path[CONFIG_TEXT_SIZE + 16];
     snprintf(path, sizeof(path), "%s/chain", folder);
     data->log = options->log;
+    data->folder = folder;
     data->wake = net_wake_new(options->loop, options->woken, options->context);
     error_set(error, "too many open files: raise the limit (ulimit -n)");
     if (data->wake == NULL || !data_store_make_folder(folder, error) || !may_use(path, error))
@@ -189,7 +214,8 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     if (!change_pool(data, options, &lmdb, error) ||
         !pool_carried_apply(data->store, folder, data->log, error))
         return false;
-    note_restore(data->store, folder);
+    note_loss(data, DATA_STORE_RESTORED_FILE);
+    note_loss(data, DATA_STORE_UNSAVED_FILE);
     return true;
 }
 

@@ -11,12 +11,17 @@
 
 // An empty file in the data directory, from a restore until the next start.
 #define DATA_STORE_RESTORED_FILE "restored"
+// An empty file, for which even a full disk has room. It exists while records wait for that disk,
+// so a start that finds it knows of their loss.
+#define DATA_STORE_UNSAVED_FILE "unsaved"
 
 struct data_store {
-    struct log *log; // borrowed
+    struct log *log;    // borrowed
+    const char *folder; // borrowed
     struct store *store;
     struct net_wake *wake;
     enum store_health health; // as last logged
+    bool is_marked;           // by DATA_STORE_UNSAVED_FILE
 };
 
 struct data_store_options {
@@ -37,8 +42,8 @@ bool data_store_make_folder(const char *folder, struct error *error);
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
                      struct error *error);
 void data_store_close(struct data_store *data);
-// Logs when writes begin to fail, and when they succeed again.
-void data_store_log_health(struct data_store *data);
+// Logs when writes begin to fail, and when they succeed again. Keeps DATA_STORE_UNSAVED_FILE.
+void data_store_follow_health(struct data_store *data);
 // Logs repairs, migrations and compactions.
 void data_store_log_notices(struct data_store *data);
 

@@ -78,7 +78,8 @@ bool backup_is_file_name(const char *name)
 bool backup_is_about_start(const char *name)
 {
     return strcmp(name, START_FAILURE_FILE) == 0 || strcmp(name, CONFIG_SETUP_BEFORE) == 0 ||
-           strcmp(name, CONFIG_PROXY_COPY) == 0 || strcmp(name, DATA_STORE_RESTORED_FILE) == 0;
+           strcmp(name, CONFIG_PROXY_COPY) == 0 || strcmp(name, DATA_STORE_RESTORED_FILE) == 0 ||
+           strcmp(name, DATA_STORE_UNSAVED_FILE) == 0;
 }
 
 void backup_part_name(size_t number, char out[BACKUP_NAME_SIZE])

@@ -237,7 +237,7 @@ static void read_miners_page(const struct report_sources *sources, struct report
     if (strcmp(report_value(call, "miners")->text, "here") == 0)
         walk.filter = choose_filter(&miners, walk.coin);
     if (walk.filter != NULL && !after->is_given)
-        report_note_restores(sources, call, &period, &page->file);
+        report_note_forgotten(sources, call, &period, &page->file);
     add_miners(sources, call, &walk, &page->file);
     free(miners.known.items);
     if (!walk.is_done || resume(sources, &walk, walk.coin + 1, NULL))

@@ -61,9 +61,9 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
                      const struct report_period *period, report_gap_seen *seen, void *context);
 // A report_gap_seen that puts the gap into a sink.
 void report_put_gap(void *sink, const struct report_gap *gap);
-// Adds a note for each restore that may have cost the file of this node's miners an address.
-void report_note_restores(const struct report_sources *sources, struct report_call *call,
-                          const struct report_period *period, struct payment_csv *file);
+// Adds a note for each time in which the file of this node's miners may lack a forgotten address.
+void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
+                           const struct report_period *period, struct payment_csv *file);
 
 // The payments of a request about one address (report_payments.c).
 struct report_payments {

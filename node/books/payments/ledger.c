@@ -6,8 +6,8 @@
 #include "node/base/memory.h"
 #include "node/base/sorted.h"
 #include "node/books/payments/earlier_gaps.h"
+#include "node/books/payments/forgotten.h"
 #include "node/books/payments/ledger_state.h"
-#include "node/books/payments/restores.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 
@@ -108,12 +108,14 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
     book->has_questions = true;
 }
 
-// The newest header or link of a restored store is older than its backup, but may be dated ahead.
-static bool note_restore(const struct ledger *ledger)
+// The newest header or link of a store is older than the records that it lost, but may be dated
+// ahead.
+static bool date_forgotten(const struct ledger *ledger)
 {
     int64_t newest_s = ledger_last_time(ledger) - DISORDER_S;
-    return restores_note(ledger->store, newest_s - DISORDER_S,
-                         ledger->started_s + earlier_gaps_window_s(sharechain_pool(ledger->chain)));
+    return forgotten_date(ledger->store, newest_s - DISORDER_S,
+                          ledger->started_s +
+                              earlier_gaps_window_s(sharechain_pool(ledger->chain)));
 }
 
 struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struct store *store,
@@ -130,7 +132,7 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
             .coin = coin,
             .by_id = map_new(env),
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
-    ledger->is_loaded = ledger_load(ledger) && note_restore(ledger) &&
+    ledger->is_loaded = ledger_load(ledger) && date_forgotten(ledger) &&
                         earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
     // Documents count confirmations from these heights until the daemons report their tips.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;

@@ -9,7 +9,7 @@
 #include "tests/world/scenes/loans.h"
 
 #define GAP       "Gap in the records"
-#define RESTORED  "The node was restored"
+#define FORGOTTEN "has not logged in again"
 #define EASY_BITS 0x207fffffu
 
 // How often the text occurs in the file of the node's own miners.
@@ -66,9 +66,9 @@ WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_
     coin_daemon_prune(scene.daemon, 2);
     coin_daemon_prune(scene.aux_daemon, 2);
     restart(scene.node);
-    assert_int_equal(count_in_file(scene.node, RESTORED), 1);
-    assert_null(strstr(shoal_run(scene.node, "payouts --csv --all"), RESTORED));
-    assert_null(strstr(shoal_run(scene.node, "payouts --csv --to 2001"), RESTORED));
+    assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv --all"), FORGOTTEN));
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv --to 2001"), FORGOTTEN));
     assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
 }
 
@@ -86,6 +86,22 @@ WORLD_TEST(solo_block_on_a_full_disk_is_paid_after_a_crash)
     shoal_start(scene.node);
     scene_await_work(scene.node);
     assert_int_equal(count_at(shoal_ask(scene.node, "blocks"), "blocks"), 0);
+    assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
+}
+
+WORLD_TEST(address_that_a_full_disk_has_lost_is_a_stated_gap_until_it_returns)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    shoal_fill_disk(scene.node, true);
+    rig_submit(start_solo(scene.node), SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    shoal_kill(scene.node);
+    shoal_fill_disk(scene.node, false);
+    shoal_start(scene.node);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(count_in_file(scene.node, coin_daemon_block(scene.daemon, 1).txid), 0);
+    assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
     assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
 }
 

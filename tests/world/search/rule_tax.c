@@ -4,6 +4,7 @@
 //   each row     is there once, and has the amount of a real output. If the node can know that the
 //                coin has left its block, the row is gone.
 //   each output  has a row, or a note names a gap of its coin around the time of its block.
+//                For a device that the node can have forgotten, the note on that is enough.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
@@ -14,8 +15,9 @@
 
 // The file is judged by the chains as they were one round before. That leaves the node the time to
 // notice a daemon's failure or return, and to meet its peers.
-#define ROUND_MS (DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
-#define ID_SIZE  65
+#define ROUND_MS  (DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
+#define ID_SIZE   65
+#define FORGOTTEN "has not logged in again"
 
 enum { CELL_COIN = 1, CELL_HASH = 3, CELL_AMOUNT, CELL_ADDRESS };
 
@@ -120,7 +122,8 @@ static void check_outputs(const struct tax_check *check, const struct block_entr
     for (size_t i = 0; i < stage->devices_count; i++) {
         const struct device *device = &stage->devices[i];
         const char *address = judge_address(device, check->coin);
-        if (device->site == check->site && device->known_ms != 0 &&
+        bool is_noted = device->known_ms == 0 && strstr(check->file.error, FORGOTTEN) != NULL;
+        if (device->site == check->site && !is_noted &&
             coin_daemon_paid_by(stage->networks[check->coin], block, address) > 0 &&
             count_rows(check, block, address) == 0 && !states_gap(check, block->block.header.time))
             judge_fail(check->judge, "missing payment",

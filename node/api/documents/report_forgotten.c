@@ -1,9 +1,9 @@
-// The gap that a restore leaves in the file of this node's miners. It is stated for as long as a
-// block of its time (restores.h) pays an address that the file leaves out.
+// The gap that forgotten addresses leave in the file of this node's miners. It is stated for as
+// long as a block of its time (forgotten.h) pays an address that the file leaves out.
 #include "node/api/documents/report_records.h"
 #include "node/base/text/calendar.h"
 #include "node/books/payments/payment_walk.h"
-#include "node/books/payments/restores.h"
+#include "node/books/payments/forgotten.h"
 
 // Bounds the cost of a request. A search that does not end within these pages states the gap.
 #define PAGES_MAX 4
@@ -53,19 +53,20 @@ static void add_note(struct payment_csv *file, const struct zone *zone, int64_t 
     calendar_write_time(since_s, zone_offset(zone, since_s), since);
     calendar_write_time(until_s, zone_offset(zone, until_s), until);
     payment_csv_add_note(file,
-                         "The node was restored from a backup. If an address first mined here "
-                         "after that backup and has not logged in again, this file lacks its "
-                         "payments from %s to %s. The file of that address has them.",
+                         "The node was restored from a backup, or stopped on a full disk. If an "
+                         "address first mined here in the lost time and has not logged in again, "
+                         "this file lacks its payments from %s to %s. The file of that address has "
+                         "them.",
                          since, until);
 }
 
-void report_note_restores(const struct report_sources *sources, struct report_call *call,
-                          const struct report_period *period, struct payment_csv *file)
+void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
+                           const struct report_period *period, struct payment_csv *file)
 {
     struct gaps times;
     int64_t first_s, last_s, now_s = wall_seconds(view_now(sources->view).wall);
     report_period_bounds(period, &first_s, &last_s);
-    report_found(call, restores_read(sources->store, &times));
+    report_found(call, forgotten_read(sources->store, &times));
     for (size_t i = 0; i < times.count && call->status == 200; i++) {
         int64_t since_s = times.items[i].since_s > first_s ? times.items[i].since_s : first_s;
         int64_t end_s = times.items[i].until_s < last_s ? times.items[i].until_s : last_s;

@@ -1,17 +1,21 @@
 //   RECORD_FORGOTTEN   since || until -> nothing; both are Unix times, as in a header
-#include "node/books/payments/restores.h"
+// io/data_store.c notices the loss but not its time, and leaves a record with an empty key.
+#include "node/books/payments/forgotten.h"
 
-bool restores_note(struct store *store, int64_t since_s, int64_t until_s)
+bool forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
 {
     uint8_t bytes[2 * sizeof(uint32_t)];
-    struct buffer key;
-    enum found restored = record_any(store, RECORD_RESTORED, RECORD_NO_KEY);
-    if (restored != FOUND_YES)
-        return restored == FOUND_NO;
+    struct buffer key, value;
+    buffer_init(&value, SIZE_MAX);
+    enum found undated = record_get(store, RECORD_FORGOTTEN, RECORD_NO_KEY, &value);
+    buffer_clear(&value);
+    if (undated != FOUND_YES)
+        return undated == FOUND_NO;
     buffer_init_fixed(&key, bytes, sizeof(bytes));
     write_u32_be(&key, (uint32_t)since_s);
     write_u32_be(&key, (uint32_t)until_s);
     record_put(store, RECORD_FORGOTTEN, (struct bytes_view){key.data, key.size}, RECORD_NO_KEY);
+    record_remove(store, RECORD_FORGOTTEN, RECORD_NO_KEY);
     return true;
 }
 
@@ -26,7 +30,7 @@ static bool add_time(void *times, struct bytes_view key, struct bytes_view value
     return true;
 }
 
-enum found restores_read(struct store *store, struct gaps *times)
+enum found forgotten_read(struct store *store, struct gaps *times)
 {
     const struct record_walk walk = {
         .kind = RECORD_FORGOTTEN, .visitor = add_time, .context = times};
