@@ -225,7 +225,8 @@ static bool is_far_ahead(const struct view *view, enum coin coin, int64_t mark, 
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
                               const struct view_news_reader *reader)
 {
-    int64_t complete = ledger_complete_height(view->books->ledger, coin);
+    // Known payments do not wait for the scan, which may wait for the pool's shares.
+    int64_t checked = ledger_checked_height(view->books->ledger, coin);
     int64_t deep = ledger_tip_height(view->books->ledger, coin) - PAYMENT_DEPTH + 1;
     if (!ledger_has_tip(view->books->ledger, coin))
         return -1;
@@ -234,7 +235,7 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
     struct news_walk walk = {.view = view, .coin = coin, .reader = reader};
     bool is_ready = !reader->needs_all || can_visit_all(&walk, above, deep);
     if (is_ready)
-        walk_payments(&walk, above, deep < complete ? deep : complete);
+        walk_payments(&walk, above, deep < checked ? deep : checked);
     clear_walk(&walk);
     if (!is_ready)
         return -1;

@@ -738,17 +738,24 @@ bool ledger_follow(struct ledger *ledger)
     return has_more;
 }
 
+int64_t ledger_checked_height(const struct ledger *ledger, enum coin coin)
+{
+    const struct coin_book *book = &ledger->books[coin];
+    if (!book->has_tip || book->has_questions || !book->has_read_shares)
+        return -1;
+    int64_t disputed = book->disputes.lowest;
+    return disputed != 0 && disputed <= book->tip.height ? disputed - 1 : book->tip.height;
+}
+
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
     // After an outage, peers may still bring the shares of the blocks that the scan has passed. The
-    // scan reads only while the share-chain is synced, so its first block ends that doubt.
-    if (!book->has_tip || book->has_questions || !book->has_read_shares ||
-        unread_has_open_outage(&book->unread))
+    // scan reads only once the node has synced or is alone, so its first block ends that doubt.
+    if (unread_has_open_outage(&book->unread) || book->awaits_shares)
         return -1;
-    int64_t height = book->scan.height < book->tip.height ? book->scan.height : book->tip.height;
-    int64_t disputed = book->disputes.lowest;
-    return disputed != 0 && disputed <= height ? disputed - 1 : height;
+    int64_t checked = ledger_checked_height(ledger, coin);
+    return book->scan.height < checked ? book->scan.height : checked;
 }
 
 int64_t ledger_arrival(const struct ledger_block *block)

@@ -197,6 +197,9 @@ void ledger_retry(struct ledger *ledger, enum coin coin);
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
 // Sets whether that has lasted so long that the unread blocks count as a gap.
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
+// A node that is alone lacks the pool's shares, and may mine solo for months. Its scan goes on, but
+// only up to the first block that may be the pool's.
+void ledger_set_alone(struct ledger *ledger, enum coin coin, bool is_alone);
 
 // Reading. The functions that take a ledger read only its memory.
 
@@ -232,8 +235,10 @@ bool ledger_has_mature_from(const struct ledger *ledger, enum coin coin, int64_t
 bool ledger_has_tip(const struct ledger *ledger, enum coin coin);
 // The height of the daemon's newest block, also while it does not respond.
 int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
-// The height up to which all blocks are in the ledger, with a state that is not disputed; -1 while
-// that is unknown.
+// The height up to which the ledger's blocks have a state that is not disputed; -1 while that is
+// unknown.
+int64_t ledger_checked_height(const struct ledger *ledger, enum coin coin);
+// The same, but only as far as the ledger has all blocks.
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
 // Blocks of both coins are numbered as they arrive in this process. The last number is -1 while
 // shares with blocks of this coin are unread.

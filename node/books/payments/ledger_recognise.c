@@ -126,8 +126,12 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
                                      block_payouts_read(block.data, block.size, is_aux, outputs)};
     header_id(block.data, &facts.id);
     block_payouts_txid(block.data, block.size, is_aux, &facts.txid);
+    book->awaits_shares = book->is_alone && facts.outputs_count > 0 &&
+                          ledger_find(ledger, book->coin, &facts.id) == NULL;
+    if (book->awaits_shares)
+        return false;
     sharechain_tip(ledger->chain, &newest);
-    if (book->start_time == 0)
+    if (book->start_time == 0 && !book->is_alone)
         book->start_time = newest.time;
     ledger_recognise_solo(ledger, book->coin, height, block);
     if (is_aux)

@@ -182,7 +182,8 @@ bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *he
 {
     const struct coin_book *book = &ledger->books[coin];
     *height = book->scan.height + 1;
-    return book->has_tip && book->has_read_shares && *height <= book->tip.height;
+    return book->has_tip && book->has_read_shares && !book->awaits_shares &&
+           *height <= book->tip.height;
 }
 
 // A mark is never 0, which stands for an unknown block.
@@ -241,7 +242,7 @@ bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height
 {
     struct coin_book *book = &ledger->books[coin];
     return unread_next(&book->unread, book->tip.height, height) != NULL && book->has_tip &&
-           book->has_read_shares;
+           book->has_read_shares && !book->awaits_shares;
 }
 
 // Removes the range if it has no more blocks to read. `header` is that of the block just read, the
@@ -316,6 +317,12 @@ bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin)
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled)
 {
     ledger->books[coin].is_stalled = is_stalled;
+}
+
+void ledger_set_alone(struct ledger *ledger, enum coin coin, bool is_alone)
+{
+    ledger->books[coin].is_alone = is_alone;
+    ledger->books[coin].awaits_shares &= is_alone;
 }
 
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)

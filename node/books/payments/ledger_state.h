@@ -103,6 +103,8 @@ struct coin_book {
     struct coinbase_search search;
     struct txid_work txids;
     bool is_stalled;
+    bool is_alone;      // see ledger_set_alone
+    bool awaits_shares; // the scan has met a block that it cannot judge alone
     // Blocks up to either of these were found before this start. Both come from the chains, because
     // the node's clock may be wrong.
     int64_t start_height; // of the first tip
@@ -202,7 +204,8 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book);
 void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book);
 
 // ledger_recognise.c
-// Adds a block of the daemon's chain if it is the pool's or a solo block. False if a read is late.
+// Adds a block of the daemon's chain if it is the pool's or a solo block. False if a read is late,
+// or if the block has to wait for the shares.
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block);
 // Adds the next due candidate if its miners have become known. True if more are due.

@@ -95,7 +95,7 @@ target_compile_definitions(notify_kinds_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_S
 target_link_libraries(notify_program_test PRIVATE test_loop)
 target_compile_definitions(notify_program_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_options(view_aux_news_test PRIVATE
-  -Wl,--wrap=ledger_complete_height,--wrap=stratum_each_line)
+  -Wl,--wrap=ledger_checked_height,--wrap=stratum_each_line)
 target_link_options(view_daemon_problems_test PRIVATE -Wl,--wrap=backend_get_view)
 target_link_options(view_devices_test PRIVATE
   -Wl,--wrap=devices_find,--wrap=stratum_each_line,--wrap=stratum_line_device)

@@ -82,6 +82,46 @@ WORLD_TEST(node_of_a_built_in_pool_mines_solo_until_it_has_a_peer)
     world_until(world, inbox_count(hook, "\"solved\"") == 1, 2 * MINUTE);
 }
 
+WORLD_TEST(lone_node_finds_its_solo_block_after_a_restore)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = prepare(world, "regtest");
+    shoal_configure(scene.node, "notify = http://hook/");
+    scene_start(&scene);
+    world_advance(world, MINUTE);
+    shoal_run(scene.node, "backup %s/saved", world_folder(world));
+    assert_mines_solo(&scene);
+    const struct coin_block block = coin_daemon_tip(scene.daemon);
+    coin_daemon_mine(scene.daemon, 6);
+    shoal_stop(scene.node);
+    shoal_run(scene.node, "restore %s/saved --replace", world_folder(world));
+    shoal_start(scene.node);
+    world_until(world, inbox_count(hook, "restored_payments") == 1, 5 * MINUTE);
+    assert_contains(shoal_run(scene.node, "payouts --csv"), block.txid);
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv"), "Note:"));
+}
+
+WORLD_TEST(lone_node_leaves_a_block_of_the_pool_unread_but_announces_its_own)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = prepare(world, "regtest");
+    scene_start(&scene);
+    start_peer(&scene);
+    struct scene lone = scene;
+    lone.node = add_node(&scene, "lone");
+    shoal_configure(lone.node, "notify = http://hook/");
+    shoal_start(lone.node);
+    scene_await_work(lone.node);
+    lone.rig = rig_start_with(lone.node, "cho", RIG_V1, "x");
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, MINUTE);
+    assert_mines_solo(&lone);
+    coin_daemon_mine(scene.daemon, 6);
+    world_advance(world, 11 * MINUTE);
+    assert_int_equal(inbox_count(hook, "\"event\":\"payment\""), 1);
+    assert_contains(shoal_run(lone.node, "payouts --csv"), "Gap in the records");
+}
+
 WORLD_TEST(two_minutes_without_a_peer_mean_solo_until_the_next_sync)
 {
     struct scene scene = prepare(world, "regtest");

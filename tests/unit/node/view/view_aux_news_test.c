@@ -14,11 +14,11 @@
 #define MINERS 8
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(ledger_complete_height) __wrap_ledger_complete_height;
+__typeof__(ledger_checked_height) __wrap_ledger_checked_height;
 __typeof__(stratum_each_line) __wrap_stratum_each_line;
 
-// The fixture has no auxiliary chain to scan.
-int64_t __wrap_ledger_complete_height(const struct ledger *ledger, enum coin coin)
+// The fixture has no auxiliary daemon to ask.
+int64_t __wrap_ledger_checked_height(const struct ledger *ledger, enum coin coin)
 {
     return ledger_tip_height(ledger, coin);
 }
