@@ -222,11 +222,16 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
 void data_store_close(struct data_store *data)
 {
     struct error reason;
+    // The last commit may be the first that finds the disk full, or the first that finds room.
+    if (data->store != NULL && !store_settle(data->store, LOOK_MS))
+        data_store_follow_health(data);
     if (!store_close_with_reason(data->store, &reason))
         log_event(data->log, LOG_ERROR, "store", "stopped with unsaved data",
                   LOG_TEXT("reason", reason.text),
                   LOG_TEXT("what_to_do",
                            "free disk space or repair the disk before the next start; the "
                            "node then downloads missing shares from its peers"));
+    else if (data->is_marked)
+        mark_unsaved(data, false);
     net_wake_free(data->wake);
 }

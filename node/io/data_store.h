@@ -11,8 +11,8 @@
 
 // An empty file in the data directory, from a restore until the next start.
 #define DATA_STORE_RESTORED_FILE "restored"
-// An empty file, for which even a full disk has room. It exists while records wait for that disk,
-// so a start that finds it knows of their loss.
+// An empty file, for which a full disk usually has room. It exists while records wait for that
+// disk, so a start that finds it knows of their loss.
 #define DATA_STORE_UNSAVED_FILE "unsaved"
 
 struct data_store {

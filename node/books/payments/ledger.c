@@ -750,11 +750,13 @@ int64_t ledger_checked_height(const struct ledger *ledger, enum coin coin)
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
+    int64_t checked = ledger_checked_height(ledger, coin);
+    if (book->awaits_shares) // nothing more can be found, perhaps for months
+        return checked;
     // After an outage, peers may still bring the shares of the blocks that the scan has passed. The
     // scan reads only once the node has synced or is alone, so its first block ends that doubt.
-    if (unread_has_open_outage(&book->unread) || book->awaits_shares)
+    if (unread_has_open_outage(&book->unread))
         return -1;
-    int64_t checked = ledger_checked_height(ledger, coin);
     return book->scan.height < checked ? book->scan.height : checked;
 }
 

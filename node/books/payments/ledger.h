@@ -193,7 +193,7 @@ bool ledger_backlog_height(const struct ledger *ledger, enum coin coin, int64_t 
 void ledger_backlog_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // Makes the ledger request the blocks again that no daemon has supplied.
 void ledger_retry(struct ledger *ledger, enum coin coin);
-// True if no daemon works, or if more than its newest block is unread.
+// True if no daemon works, or if more than its newest block is unread, or one awaits shares.
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
 // Sets whether that has lasted so long that the unread blocks count as a gap.
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
@@ -238,7 +238,7 @@ int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
 // The height up to which the ledger's blocks have a state that is not disputed; -1 while that is
 // unknown.
 int64_t ledger_checked_height(const struct ledger *ledger, enum coin coin);
-// The same, but only as far as the ledger has all blocks.
+// The same, but only as far as the ledger has all blocks that it can find.
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
 // Blocks of both coins are numbered as they arrive in this process. The last number is -1 while
 // shares with blocks of this coin are unread.

@@ -311,7 +311,7 @@ void ledger_retry(struct ledger *ledger, enum coin coin)
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
-    return !book->has_tip || book->scan.height < book->tip.height - 1;
+    return !book->has_tip || book->awaits_shares || book->scan.height < book->tip.height - 1;
 }
 
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled)

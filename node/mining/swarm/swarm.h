@@ -139,6 +139,9 @@ struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin);
 bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo);
 void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 
+// True after NETWORK_ALONE_MS without a peer.
+bool swarm_is_alone(const struct swarm *swarm);
+
 struct swarm_view {
     struct network *network;         // NULL until it has started
     const struct identity *identity; // the id is zero until its proof of work is found

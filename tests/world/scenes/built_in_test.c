@@ -120,6 +120,17 @@ WORLD_TEST(lone_node_leaves_a_block_of_the_pool_unread_but_announces_its_own)
     world_advance(world, 11 * MINUTE);
     assert_int_equal(inbox_count(hook, "\"event\":\"payment\""), 1);
     assert_contains(shoal_run(lone.node, "payouts --csv"), "Gap in the records");
+
+    // The summary after a restore does not wait for that block either.
+    shoal_run(lone.node, "backup %s/saved", world_folder(world));
+    shoal_stop(lone.node);
+    shoal_run(lone.node, "restore %s/saved --replace", world_folder(world));
+    shoal_start(lone.node);
+    world_advance(world, 3 * MINUTE);
+    lone.rig = rig_start_with(lone.node, "cho", RIG_V1, "x");
+    assert_mines_solo(&lone);
+    coin_daemon_mine(scene.daemon, 6);
+    world_until(world, inbox_count(hook, "\"event\":\"payment\"") == 2, 11 * MINUTE);
 }
 
 WORLD_TEST(two_minutes_without_a_peer_mean_solo_until_the_next_sync)

@@ -2,6 +2,7 @@
 // and no block on a tip that the coin has left.
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "node/base/coin.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
@@ -103,6 +104,22 @@ WORLD_TEST(address_that_a_full_disk_has_lost_is_a_stated_gap_until_it_returns)
     assert_int_equal(count_in_file(scene.node, coin_daemon_block(scene.daemon, 1).txid), 0);
     assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
     assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
+}
+
+WORLD_TEST(stop_whose_last_commit_finds_the_disk_full_marks_the_loss)
+{
+    struct scene scene = scene_prepare(world);
+    scene_start(&scene);
+    world_advance(world, MINUTE);
+    const char *mark = world_text(world, "%s/unsaved", shoal_data(scene.node));
+    shoal_fill_disk(scene.node, true);
+    start_solo(scene.node);
+    assert_int_not_equal(access(mark, F_OK), 0);
+    shoal_stop(scene.node);
+    assert_int_equal(access(mark, F_OK), 0);
+    shoal_fill_disk(scene.node, false);
+    shoal_start(scene.node);
+    assert_int_not_equal(access(mark, F_OK), 0);
 }
 
 WORLD_TEST(solo_block_at_another_node_is_a_gap_until_a_daemon_supplies_it)

@@ -58,9 +58,11 @@ static void auxiliary_output_belongs_to_each_miner_that_names_its_address(void *
         assert_true(script_equal(seen.items[i].payout, &pairs[i].payout));
         assert_int_equal(seen.items[i].is_repeated, i == 1);
     }
-    // A solo block belongs to its finder, which needs no pair.
-    const struct ledger_block solo = {
+    // A solo block belongs to its finder, which needs no pair, but must be a miner of this node.
+    struct ledger_block solo = {
         .coin = COIN_AUX, .is_solo = true, .outputs = outputs, .outputs_count = 1};
+    assert_int_equal(view_each_block_payment(fixture->node.view, &solo, &filter, see, &seen), 0);
+    solo.find.number = 1;
     assert_int_equal(view_each_block_payment(fixture->node.view, &solo, &filter, see, &seen), 1);
 }
 
