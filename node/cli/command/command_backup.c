@@ -60,6 +60,8 @@ static bool read_base64(struct json_value value, struct buffer *out)
     if (!json_is_text(value))
         return false;
     json_raw(value, &text, &text_size);
+    if (text_size == 0) // an empty buffer has no memory, and libsodium accepts no NULL
+        return true;
     if (!buffer_reserve(out, text_size) ||
         sodium_base642bin(out->data + out->size, text_size, text, text_size, NULL, &size, NULL,
                           sodium_base64_VARIANT_ORIGINAL) != 0)
