@@ -169,7 +169,7 @@ static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger
 {
     int64_t height =
         pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
-    return block_is_paying(block) &&
+    return block_is_paying(block) && pass->best != NULL &&
            ledger_find_header(pass->ledger, pass->best, block->height) != NULL &&
            pass->best->height >= height + LEAD_HEIGHTS;
 }
