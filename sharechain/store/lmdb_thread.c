@@ -41,6 +41,8 @@ bool lmdb_thread_stop(struct lmdb_thread *thread, unsigned timeout_ms)
     if (has_ended) {
         pthread_join(thread->id, NULL);
         clear(thread);
+    } else {
+        pthread_detach(thread->id);
     }
     return has_ended;
 }
