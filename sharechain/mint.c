@@ -142,7 +142,7 @@ static void mint_aux_work(const struct pool *pool, const struct mint_spec *spec,
 
 static bool has_good_values(const struct pool *pool, const struct mint *mint)
 {
-    uint64_t subsidy = chain_subsidy(pool->chain, mint->height);
+    uint64_t subsidy = chain_subsidy(pool->chain, mint->pace, mint->height);
     return share_value_is_valid(subsidy, mint->coinbase_value) &&
            (!mint->has_aux_work ||
             share_value_is_valid(pool->aux_chain->nominal_value, mint->aux_work.value));
@@ -184,6 +184,7 @@ enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spe
     struct mint *mint = memory_new(1, sizeof(*mint));
     mint->references = 1;
     mint->height = prev->height + 1;
+    mint->pace = prev->pace;
     mint->prev = spec->prev;
     mint->coinbase_value = spec->coinbase_value;
     mint->has_witness = spec->has_witness;
@@ -281,6 +282,7 @@ void mint_write_prefix(const struct mint *mint, const struct payee *payee, struc
         .outputs = outputs,
         .outputs_count = mint_outputs(mint, COIN_OWN, payee, outputs),
         .witness_commitment = mint->has_witness ? &mint->witness_commitment : NULL,
+        .is_final = pace_is_fast(mint->pace, mint->height),
     };
     coinbase_write_prefix(&spec, out);
     free(outputs);

@@ -51,7 +51,7 @@ struct payout_spec payout_spec_of(const struct pool *pool, const struct header_n
     return (struct payout_spec){
         .outputs_max = aux != NULL ? aux->outputs : pool->outputs,
         .min_payout = aux != NULL ? aux->min_payout : pool->min_payout,
-        .subsidy = aux != NULL ? aux->nominal_value : chain_subsidy(pool->chain, prev->height + 1),
+        .subsidy = aux != NULL ? aux->nominal_value : prev->child_subsidy,
         .pool_id = pool->id,
         .prev = prev->id,
     };

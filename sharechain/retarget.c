@@ -41,8 +41,8 @@ static struct u256 scale_target(const struct u256 *target, uint64_t factor, uint
     return u256_add(&scaled, &rest);
 }
 
-// The bits of target * 2^(x / 65536), at least 1 and at most `easiest`.
-static uint32_t scale_bits(const struct u256 *target, int64_t x, const struct u256 *easiest)
+// target * 2^(x / 65536), at most 2^256 - 1.
+static struct u256 scale_by_power(const struct u256 *target, int64_t x)
 {
     uint64_t f = (uint64_t)x & 65535;
     int64_t i = (x - (int64_t)f) / 65536;
@@ -53,9 +53,15 @@ static uint32_t scale_bits(const struct u256 *target, int64_t x, const struct u2
         bool fits = (int64_t)u256_bit_length(&scaled) + i - 16 <= 256;
         scaled = fits ? u256_shift_left(&scaled, (unsigned)(i - 16)) : u256_max();
     }
-    if (u256_is_zero(&scaled))
-        scaled = u256_from_u64(1);
-    return target_compact(u256_compare(&scaled, easiest) > 0 ? easiest : &scaled);
+    return scaled;
+}
+
+// The bits of a target, at least 1 and at most `easiest`.
+static uint32_t limited_bits(struct u256 target, const struct u256 *easiest)
+{
+    if (u256_is_zero(&target))
+        target = u256_from_u64(1);
+    return target_compact(u256_compare(&target, easiest) > 0 ? easiest : &target);
 }
 
 uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t time,
@@ -65,10 +71,11 @@ uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t tim
     struct u256 easiest;
     bool expands = target_expand(bits, &target) && target_expand(pool->easiest_bits, &easiest);
     assert(expands); // both were checked when their objects were decoded
-    return scale_bits(&target, retarget_x(pool, time, anchor_time), &easiest);
+    return limited_bits(scale_by_power(&target, retarget_x(pool, time, anchor_time)), &easiest);
 }
 
-uint32_t retarget_asert_bits(const struct chain_params *params, int64_t height, uint32_t time)
+uint32_t retarget_asert_bits(const struct chain_params *params, struct pace pace, int64_t height,
+                             uint32_t time)
 {
     const struct asert_schedule *schedule = &params->asert;
     struct u256 target;
@@ -76,9 +83,14 @@ uint32_t retarget_asert_bits(const struct chain_params *params, int64_t height, 
     bool expands =
         target_expand(schedule->bits, &target) && target_expand(params->bits_limit, &limit);
     assert(expands);
-    int64_t late_s = (int64_t)time - schedule->time - (height - schedule->height) * params->spacing;
+    int64_t ticks = pace_ticks(pace, height) - pace_ticks(PACE_USUAL, schedule->height);
+    int64_t late_s = (int64_t)time - schedule->time - ticks * params->spacing / TICKS_PER_LEVEL;
     // The coin rounds x towards zero, unlike section 4.
-    return scale_bits(&target, late_s * 65536 / schedule->half_life_s, &limit);
+    struct u256 of_level = scale_by_power(&target, late_s * 65536 / schedule->half_life_s);
+    bool overflowed = false;
+    struct u256 of_block =
+        u256_multiply_u64(&of_level, pace_blocks_per_level(pace, height + 1), &overflowed);
+    return limited_bits(overflowed ? limit : of_block, &limit);
 }
 
 uint32_t retarget_ease(const struct pool *pool, uint32_t bits, int64_t blocks)

@@ -15,8 +15,9 @@
 // the time of the anchor's own anchor.
 uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t time,
                             uint32_t anchor_time);
-// The bits of the child of a header with this height and time, on a chain with BITS_ASERT.
-uint32_t retarget_asert_bits(const struct chain_params *params, int64_t height, uint32_t time);
+// The bits of the child of a header with this pace, height and time, on a chain with BITS_ASERT.
+uint32_t retarget_asert_bits(const struct chain_params *params, struct pace pace, int64_t height,
+                             uint32_t time);
 // Eases these bits for a share whose prev is `blocks` above its anchor's tip. Changes only those of
 // a detached share in version 3.
 uint32_t retarget_ease(const struct pool *pool, uint32_t bits, int64_t blocks);

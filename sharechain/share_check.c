@@ -138,6 +138,7 @@ static void write_prefix(struct sharechain *chain, const struct share *share,
         .height = context->prev->height + 1,
         .aux = aux_of(chain, share, context, commitment),
         .witness_commitment = share->has_witness ? &share->witness_commitment : NULL,
+        .is_final = pace_is_fast(context->prev->pace, context->prev->height + 1),
     };
     spec.outputs = chain->outputs;
     spec.outputs_count = list_outputs(chain, share, context);

@@ -491,7 +491,8 @@ struct mint {
     struct u256 link_target;
     struct u256 grain_target; // with shift 0
     uint8_t grain_shift_max;
-    int64_t height; // of the block
+    int64_t height;   // of the block
+    struct pace pace; // of prev
     uint64_t coinbase_value;
     // Range and bits for ntime: the time rules and, on testnet4, the bits that depend on the time.
     uint32_t header_time_min;

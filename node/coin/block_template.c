@@ -67,7 +67,7 @@ static enum template_result keep_marked(struct template_parse *parse, const bool
 {
     struct block_template *made = parse->made;
     struct template_txs *txs = &made->memory->txs;
-    uint64_t subsidy = chain_subsidy(parse->params, made->height);
+    uint64_t subsidy = chain_subsidy(parse->params, PACE_USUAL, made->height);
     made->txs = txs->txs;
     for (size_t i = 0; i < txs->count; i++) {
         if (is_kept[i]) {
@@ -134,7 +134,7 @@ static enum template_result keep_all_or_none(struct template_parse *parse,
     if (is_sifted || count > LIMIT_TEMPLATE_TXS ||
         frame_size(needs, count) + template_txs_size(list) > size_max) {
         made->txs_dropped = (size_t)count;
-        made->coinbase_value = chain_subsidy(parse->params, made->height);
+        made->coinbase_value = chain_subsidy(parse->params, PACE_USUAL, made->height);
         return TEMPLATE_OK;
     }
     enum template_result result = read_txs(parse);
@@ -247,7 +247,7 @@ struct block_template *block_template_new_empty(const struct chain_params *param
     made->time = header->time;
     made->min_time = min_time;
     made->has_min_time = true;
-    made->coinbase_value = chain_subsidy(params, height);
+    made->coinbase_value = chain_subsidy(params, PACE_USUAL, height);
     made->is_provisional = true;
     return made;
 }

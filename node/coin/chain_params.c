@@ -10,6 +10,8 @@
 
 // Without segwit an output has at most 34 bytes, so 60 fit every device that takes 48 on Bitcoin.
 #define CASH_OUTPUTS 60
+// 2027-05-15 12:00 UTC. The daemons use it on regtest, too.
+#define CASH_FAST_TIME 1810382400
 
 #define BITCOIN_FIRST_BLOCK "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f"
 #define REGTEST_FIRST_BLOCK "0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206"
@@ -205,6 +207,8 @@ static const struct chain_params chains[] = {
         .bits_limit = 0x1d00ffff,
         .asert = {.bits = 0x1804dafe, .height = 661646, .time = 1605447844, .half_life_s = 172800},
         .spacing = 600,
+        .fast_time = CASH_FAST_TIME,
+        .fast_warning_level = 1003500,
         .pool_version_min = 3,
         .usual_outputs = CASH_OUTPUTS,
         .anchor_height_min = 663264,
@@ -239,6 +243,7 @@ static const struct chain_params chains[] = {
         .bits_rule = BITS_CONSTANT,
         .bits_limit = 0x207fffff,
         .spacing = 600,
+        .fast_time = CASH_FAST_TIME,
         .pool_version_min = 3,
         .usual_outputs = CASH_OUTPUTS,
         .p2pkh_version = 0x6f,
@@ -305,14 +310,26 @@ bool chain_has_segwit(const struct chain_params *params)
     return params->bech32_prefix != NULL;
 }
 
-// subsidy(height) = 50e8 >> (height / interval), 0 from 64 halvings on.
-uint64_t chain_subsidy(const struct chain_params *params, int64_t height)
+uint64_t chain_subsidy(const struct chain_params *params, struct pace pace, int64_t height)
 {
     assert(height >= 0);
     if (params->fixed_subsidy > 0)
         return params->fixed_subsidy;
-    int64_t halvings = height / params->halving_interval;
-    return halvings < HALVINGS_TO_ZERO ? (uint64_t)SUBSIDY_FIRST >> halvings : 0;
+    int64_t halvings = pace_level(pace, height).number / params->halving_interval;
+    uint64_t of_level = halvings < HALVINGS_TO_ZERO ? (uint64_t)SUBSIDY_FIRST >> halvings : 0;
+    return of_level / pace_blocks_per_level(pace, height);
+}
+
+struct pace chain_pace_at(const struct chain_params *params, struct pace of_parent, int64_t height,
+                          uint32_t median_time)
+{
+    bool is_due = params->fast_time != 0 && median_time >= params->fast_time;
+    return is_due && of_parent.fast_above == 0 ? (struct pace){height} : of_parent;
+}
+
+uint32_t chain_block_spacing(const struct chain_params *params, struct pace pace, int64_t height)
+{
+    return params->spacing / pace_blocks_per_level(pace, height);
 }
 
 uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_bits,

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/coin/pace.h"
 #include "node/coin/pow/pow.h"
 
 enum chain_code {
@@ -29,7 +30,7 @@ enum bits_rule {
     BITS_OF_ANCHOR,         // the bits of the anchor header
 };
 
-// The constants of BITS_ASERT. A block has these bits if its parent is on the schedule: one block
+// The constants of BITS_ASERT. A block has these bits if its parent is on the schedule: one level
 // per `spacing` since the block of this height and time.
 struct asert_schedule {
     uint32_t bits;
@@ -60,14 +61,18 @@ struct chain_params {
     const char *explorer;
     const char *usual_aux_chain; // name of the auxiliary chain of new pools; NULL: none
     enum pow_kind pow;
-    uint64_t fixed_subsidy; // of every block; 0: 50 coins, halved at each interval
-    uint32_t halving_interval;
-    uint16_t maturity; // confirmations until a coinbase can be spent
+    uint64_t fixed_subsidy;    // of every block; 0: 50 coins, halved at each interval
+    uint32_t halving_interval; // in levels
+    uint16_t maturity;         // levels until a coinbase can be spent
     enum bits_rule bits_rule;
     uint32_t bits_limit; // easiest bits of the coin; 0 with BITS_OF_ANCHOR
     struct asert_schedule asert;
-    // Target time between blocks in s; 2016 of them are the timespan of a retarget
+    // Target time of a level in s; 2016 of them are the timespan of a retarget
     uint32_t spacing;
+    // T: blocks are fast above the first header with at least this median time; 0: never
+    uint32_t fast_time;
+    // A level shortly before that header is expected. Peers that lack the rule warn of it; 0: none
+    uint32_t fast_warning_level;
     bool retarget_reaches_before; // Litecoin: a retarget measures from one block earlier
     // Litecoin: halves the target near the limit, where the product would need 257 bits
     bool retarget_halves_first;
@@ -136,7 +141,12 @@ bool chain_has_cheap_blocks(const struct chain_params *params);
 // False if the chain pays only P2PKH and P2SH, and its blocks have no witness data.
 bool chain_has_segwit(const struct chain_params *params);
 // subsidy(height) of protocol section 0, in satoshi.
-uint64_t chain_subsidy(const struct chain_params *params, int64_t height);
+uint64_t chain_subsidy(const struct chain_params *params, struct pace pace, int64_t height);
+// The pace of a header with this height and median time, given that of its parent.
+struct pace chain_pace_at(const struct chain_params *params, struct pace of_parent, int64_t height,
+                          uint32_t median_time);
+// The target time in s between the block at this height and its parent.
+uint32_t chain_block_spacing(const struct chain_params *params, struct pace pace, int64_t height);
 // Bits after a retarget: `scaled_bits` scaled by the time from first_time to last_time, limited to
 // a factor of four in both directions and to the coin's easiest bits (protocol section 1; vectors
 // of kind "retarget").

@@ -6,6 +6,7 @@
 #define COINBASE_VERSION  2
 #define OUTPOINT_INDEX    0xffffffffu
 #define INPUT_SEQUENCE    0xfffffffeu
+#define FINAL_SEQUENCE    0xffffffffu
 #define HEIGHT_PUSH_MAX   9
 #define SCRIPT_SIG_AT     41 // offset of the scriptSig's size, which is one byte
 #define OP_1              0x51
@@ -88,7 +89,7 @@ void coinbase_write_prefix(const struct coinbase_spec *spec, struct buffer *out)
     assert(spec->height >= 1 && spec->outputs_count <= COINBASE_OUTPUTS_MAX);
     write_u32(out, COINBASE_VERSION);
     coinbase_write_input(spec->height, spec->is_solo, spec->aux, out);
-    write_u32(out, INPUT_SEQUENCE);
+    write_u32(out, spec->is_final ? FINAL_SEQUENCE : INPUT_SEQUENCE);
     write_varint(out, spec->outputs_count + (spec->witness_commitment != NULL) + 1);
     coinbase_write_outputs(spec->outputs, spec->outputs_count, out);
     if (spec->witness_commitment != NULL) {

@@ -36,6 +36,9 @@ struct coinbase_spec {
     // The block pays only the miner that finds it. Its coinbase does not name the pool, because
     // statistics would count the block as the pool's, and it is no share.
     bool is_solo;
+    // The input's sequence turns the lock time off. Fast blocks need that: their coin compares the
+    // lock time, which is a height here, with a level.
+    bool is_final;
 };
 
 // Appends the prefix (without witness data), for a late extranonce. Its size is at most

@@ -193,7 +193,8 @@ static double lot_part(const struct view *view, enum coin coin)
     bool is_aux = coin == COIN_AUX;
     double part = is_aux
                       ? (double)pool->aux_chain->min_payout / (double)pool->aux_chain->nominal_value
-                      : (double)pool->min_payout / (double)chain_subsidy(pool->chain, mint->height);
+                      : (double)pool->min_payout /
+                            (double)chain_subsidy(pool->chain, mint->pace, mint->height);
     const struct payout_plan *plan = is_aux ? mint->aux_plan : mint->plan;
     if (is_unshared(mint, coin) || payout_plan_count(plan) == payout_plan_exact(plan))
         return fmin(part, 1);

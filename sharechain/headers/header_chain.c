@@ -135,7 +135,7 @@ static struct header_node *anchor_new(const struct pool *pool)
     anchor->height = pool->anchor_height;
     set_period(pool, anchor);
     anchor->median_time = median_time_of(pool, anchor);
-    anchor->child_subsidy = chain_subsidy(pool->chain, anchor->height + 1);
+    anchor->child_subsidy = chain_subsidy(pool->chain, anchor->pace, anchor->height + 1);
     return anchor;
 }
 
@@ -210,7 +210,7 @@ uint32_t header_chain_required_bits(const struct header_chain *chain,
     case BITS_RETARGET_TESTNET4:
         return is_retarget ? retarget_after(chain, parent) : testnet4_bits(params, parent, time);
     case BITS_ASERT:
-        return retarget_asert_bits(params, parent->height, parent->time);
+        return retarget_asert_bits(params, parent->pace, parent->height, parent->time);
     case BITS_CONSTANT:
         return params->bits_limit;
     case BITS_OF_ANCHOR:
@@ -318,7 +318,8 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
     node->height = parent->height + 1;
     node->chainwork = u256_add(&parent->chainwork, &work);
     node->median_time = median_time_of(chain->pool, node);
-    node->child_subsidy = chain_subsidy(chain->pool->chain, node->height + 1);
+    node->pace = chain_pace_at(chain->pool->chain, parent->pace, node->height, node->median_time);
+    node->child_subsidy = chain_subsidy(chain->pool->chain, node->pace, node->height + 1);
     set_period(chain->pool, node);
     struct header_ref ref = header_ref_of(node);
     const struct header_node *best = chain->best;

@@ -38,6 +38,7 @@ struct header_node {
     const struct header_node *skip;   // an ancestor, for logarithmic walks; may be NULL
     struct u256 chainwork;            // cumulative work; 0 for the anchor header
     int64_t height;                   // block height
+    struct pace pace;                 // of its branch
     uint32_t time;
     uint32_t median_time; // a child's time must be above it (section 6)
     uint32_t bits;
@@ -47,6 +48,11 @@ struct header_node {
     uint64_t child_subsidy; // of the next block
     uint8_t bytes[HEADER_SIZE];
 };
+
+static inline struct level header_level(const struct header_node *node)
+{
+    return pace_level(node->pace, node->height);
+}
 
 // Called within header_chain_add, once for each header that became good (parents first) or invalid.
 // Must not add headers.

@@ -65,7 +65,7 @@ static bool decode(const struct header_chain *chain, const struct header_ref *re
     node->chainwork = u256_from_bytes_le(work);
     node->time = header.time;
     node->bits = header.bits;
-    node->child_subsidy = chain_subsidy(chain->pool->chain, ref->height + 1);
+    node->child_subsidy = chain_subsidy(chain->pool->chain, node->pace, ref->height + 1);
     return hash_equal(&node->id, &ref->id);
 }
 

@@ -462,7 +462,8 @@ bool chain_is_aux(const struct chain *chain)
 
 uint64_t chain_reward(const struct chain *chain, int64_t height)
 {
-    return chain_is_aux(chain) ? AUX_REWARD : chain_subsidy(chain->options.params, height);
+    return chain_is_aux(chain) ? AUX_REWARD
+                               : chain_subsidy(chain->options.params, PACE_USUAL, height);
 }
 
 uint32_t chain_bits(const struct chain *chain)

@@ -172,7 +172,7 @@ static void job_init(struct growth *growth, struct job *job)
         .prev = prev->id,
         .now = {growth->clock_s * 1000},
         .has_witness = true,
-        .coinbase_value = chain_subsidy(growth->pool.chain, prev->height + 1) + fees,
+        .coinbase_value = chain_subsidy(growth->pool.chain, prev->pace, prev->height + 1) + fees,
         .aux_work = growth->pool.aux_chain != NULL ? &aux : NULL,
     };
     enum mint_result result = sharechain_mint(growth->chain, &spec, &job->mint);

@@ -131,7 +131,7 @@ static void mint_work(struct scene *scene)
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct mint_spec spec = {
         .prev = best->id,
-        .coinbase_value = chain_subsidy(node->pool->chain, best->height + 1),
+        .coinbase_value = chain_subsidy(node->pool->chain, best->pace, best->height + 1),
         .now = {scene->clock_s * 1000},
     };
     mint_release(node->mining.work.mint);

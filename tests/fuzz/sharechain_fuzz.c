@@ -265,7 +265,7 @@ static void mint(struct trial *trial, const struct material *material)
     struct mint_spec spec = {
         .prev = prev->id,
         .now = {(int64_t)(material->pool.genesis_time + 1000) * 1000},
-        .coinbase_value = chain_subsidy(material->pool.chain, prev->height + 1),
+        .coinbase_value = chain_subsidy(material->pool.chain, prev->pace, prev->height + 1),
     };
     struct mint *made;
     enum mint_result result = sharechain_mint(trial->chain, &spec, &made);

@@ -44,8 +44,8 @@ static struct header next_header(const struct coin_model *coin, struct u256 *tar
     if (next.time <= last.time)
         next.time = last.time + 1;
     if (coin->params.bits_rule == BITS_ASERT)
-        next.bits = retarget_asert_bits(&coin->params, COIN_ANCHOR_HEIGHT + (int64_t)coin->count,
-                                        last.time);
+        next.bits = retarget_asert_bits(&coin->params, PACE_USUAL,
+                                        COIN_ANCHOR_HEIGHT + (int64_t)coin->count, last.time);
     else if ((coin->count + 1) % COIN_PERIOD == 0)
         next.bits = chain_retarget_bits(&coin->params, last.bits, coin->period_time, last.time);
     if (!target_expand(next.bits, target))

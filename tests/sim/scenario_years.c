@@ -194,7 +194,8 @@ void scenario_decade(const struct scenario_run *run)
     report_at_least(report, "retargets by more than 20 %", (double)count_retargets(&net->coin),
                     each, 5);
     report_holds(report, "the subsidy was halved",
-                 chain_subsidy(params, height) < chain_subsidy(params, COIN_ANCHOR_HEIGHT));
+                 chain_subsidy(params, PACE_USUAL, height) <
+                     chain_subsidy(params, PACE_USUAL, COIN_ANCHOR_HEIGHT));
     report_at_most(report, "a node mints again after 45 minutes away, most", returns.minutes_s,
                    seconds, 30);
     report_at_most(report, "after three weeks, most", returns.weeks_s, seconds, 120);

@@ -139,7 +139,8 @@ struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec)
     struct mint_spec mint_spec = {.prev = spec->prev, .now = spec->now, .aux_work = spec->aux_work};
     mint_spec.coinbase_value = spec->coinbase_value;
     if (spec->coinbase_value == 0 && prev != NULL)
-        mint_spec.coinbase_value = chain_subsidy(sharechain_pool(chain)->chain, prev->height + 1);
+        mint_spec.coinbase_value =
+            chain_subsidy(sharechain_pool(chain)->chain, prev->pace, prev->height + 1);
     struct mint *mint;
     return sharechain_mint(chain, &mint_spec, &mint) == MINT_OK ? mint : NULL;
 }

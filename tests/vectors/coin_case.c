@@ -31,7 +31,7 @@ enum case_outcome vector_subsidy_case(const struct vector_case *c)
     if (!vector_read_chain(c, &params) || !vector_read_i64(c, c->inputs, "height", &height))
         return CASE_FAILED;
     vector_known_keys(c, c->expect, "subsidy");
-    vector_check_u64(c, c->expect, "subsidy", chain_subsidy(params, height));
+    vector_check_u64(c, c->expect, "subsidy", chain_subsidy(params, PACE_USUAL, height));
     return vector_outcome(c);
 }
 

@@ -66,7 +66,7 @@ static bool is_beyond_asert_limits(const struct chain_port *port, const struct h
     if (coin->bits_rule != BITS_ASERT)
         return false;
     uint32_t anchor_bits = header_chain_anchor(sharechain_headers(port->chain))->bits;
-    uint32_t child_bits = retarget_asert_bits(coin, height, header->time);
+    uint32_t child_bits = retarget_asert_bits(coin, PACE_USUAL, height, header->time);
     return (int64_t)header->time - wall_seconds(now.wall) > ASERT_AHEAD_MAX_S ||
            !is_as_hard(header->bits, ASERT_EASIER_BITS, anchor_bits) ||
            !is_as_hard(child_bits, ASERT_EASIER_BITS, anchor_bits);

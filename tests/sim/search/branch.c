@@ -39,7 +39,8 @@ static bool begin(struct search_node *node, const struct branch_plan *plan, stru
     bool is_detached = plan->late_links == 0 && best->height > fork.tip_height + DETACHED_BLOCKS;
     int64_t prev_height = is_detached ? best->height : fork.tip_height;
     const struct mint_spec spec = {.prev = is_detached ? best->id : fork.tip,
-                                   .coinbase_value = chain_subsidy(pool->chain, prev_height + 1),
+                                   .coinbase_value =
+                                       chain_subsidy(pool->chain, PACE_USUAL, prev_height + 1),
                                    .now = sim_now(search_host(node)).wall,
                                    .is_alone = is_detached};
     if (sharechain_mint(chain, &spec, &branch->mint) != MINT_OK)

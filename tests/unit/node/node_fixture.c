@@ -186,7 +186,7 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
         .id = made.id,
         .share = made.id,
         .height = height,
-        .value_sats = chain_subsidy(fixture->pool.chain, height),
+        .value_sats = chain_subsidy(fixture->pool.chain, PACE_USUAL, height),
         .payout_script = maker_script(1),
         .is_link = true,
         .find.found_at = fixture->clock_s,
@@ -263,7 +263,7 @@ void node_fixture_mint(struct node_fixture *fixture)
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct mint_spec spec = {
         .prev = best->id,
-        .coinbase_value = chain_subsidy(node->pool->chain, best->height + 1) + 12345,
+        .coinbase_value = chain_subsidy(node->pool->chain, best->pace, best->height + 1) + 12345,
         .aux_work = aux_work_of(fixture),
         .now = {fixture->clock_s * 1000},
     };

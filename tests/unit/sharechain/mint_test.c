@@ -115,7 +115,7 @@ static void first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_p
     uint32_t ahead_s = clock_s + 7000;
     add_header(headers, ahead_s);
     const struct mint_spec spec = {.prev = header_chain_best(headers)->id,
-                                   .coinbase_value = chain_subsidy(pool.chain, 2016),
+                                   .coinbase_value = chain_subsidy(pool.chain, PACE_USUAL, 2016),
                                    .now = {(int64_t)clock_s * 1000}};
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_OK);
     assert_int_equal(mint->height, 2016);
@@ -132,7 +132,8 @@ static bool is_restored(struct sharechain *from, struct sharechain *to, bool is_
     const struct pool *pool = sharechain_pool(from);
     const struct header_node *prev = header_chain_best(sharechain_headers(from));
     const struct mint_spec spec = {.prev = prev->id,
-                                   .coinbase_value = chain_subsidy(pool->chain, prev->height + 1),
+                                   .coinbase_value =
+                                       chain_subsidy(pool->chain, prev->pace, prev->height + 1),
                                    .now = {((int64_t)pool->genesis_time + 100) * 1000},
                                    .is_alone = is_alone};
     struct mint *mint;

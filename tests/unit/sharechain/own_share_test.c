@@ -89,7 +89,8 @@ static struct mint *new_mint(struct pair *pair)
     const struct header_node *best = header_chain_best(sharechain_headers(pair->own));
     struct mint_spec spec = {
         .prev = best->id,
-        .coinbase_value = chain_subsidy(pair->pool.chain, best->height + 1) + pick(pair, 1000),
+        .coinbase_value =
+            chain_subsidy(pair->pool.chain, best->pace, best->height + 1) + pick(pair, 1000),
         .has_witness = pick(pair, 2) == 0,
         .aux_work = pick(pair, 3) > 0 ? &aux_work : NULL,
         .now = {pair->clock_s * 1000},

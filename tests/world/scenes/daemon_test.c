@@ -207,7 +207,7 @@ WORLD_TEST(miners_get_an_empty_block_while_the_template_is_late)
     struct coin_block block = coin_daemon_tip(scene.daemon);
     assert_int_equal(block.height, 2);
     assert_int_equal(block.transactions, 1);
-    assert_int_equal(block.value_sats, chain_subsidy(scene.pool.chain, 2));
+    assert_int_equal(block.value_sats, chain_subsidy(scene.pool.chain, PACE_USUAL, 2));
 }
 
 WORLD_TEST(late_template_does_not_interrupt_the_miners)

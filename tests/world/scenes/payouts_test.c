@@ -31,7 +31,8 @@ WORLD_TEST(block_pays_subsidy_and_fees_in_proportion_to_the_credits)
         int64_t cleo = paid_by_tip(scene.daemon, rig_address(rigs[2]));
         assert_int_equal(block.payouts, 3);
         assert_in_range(2 * cleo, 3 * ben - 3 * ben / 1000, 3 * ben + 3 * ben / 1000);
-        assert_true(block.value_sats > (int64_t)chain_subsidy(scene.pool.chain, block.height));
+        assert_true(block.value_sats >
+                    (int64_t)chain_subsidy(scene.pool.chain, PACE_USUAL, block.height));
     }
 }
 

@@ -149,17 +149,17 @@ static void subsidy_halves_until_nothing_is_left(void **state)
     const struct chain_params *bitcoin = chain_params_by_name("bitcoin");
     const struct chain_params *litecoin = chain_params_by_name("litecoin");
     const struct chain_params *regtest = chain_params_by_name("regtest");
-    assert_int_equal(chain_subsidy(bitcoin, 0), 5000000000);
-    assert_int_equal(chain_subsidy(bitcoin, 209999), 5000000000);
-    assert_int_equal(chain_subsidy(bitcoin, 840000), 312500000);
-    assert_int_equal(chain_subsidy(bitcoin, 6720000), 1);
-    assert_int_equal(chain_subsidy(bitcoin, 6930000), 0);
-    assert_int_equal(chain_subsidy(litecoin, 839999), 5000000000);
-    assert_int_equal(chain_subsidy(litecoin, 840000), 2500000000);
-    assert_int_equal(chain_subsidy(regtest, 150), 2500000000);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 0), 5000000000);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 209999), 5000000000);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 840000), 312500000);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 6720000), 1);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 6930000), 0);
+    assert_int_equal(chain_subsidy(litecoin, PACE_USUAL, 839999), 5000000000);
+    assert_int_equal(chain_subsidy(litecoin, PACE_USUAL, 840000), 2500000000);
+    assert_int_equal(chain_subsidy(regtest, PACE_USUAL, 150), 2500000000);
     // On many processors a shift by 64 or more would return the whole subsidy.
-    assert_int_equal(chain_subsidy(bitcoin, 64 * 210000), 0);
-    assert_int_equal(chain_subsidy(bitcoin, INT64_MAX), 0);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 64 * 210000), 0);
+    assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, INT64_MAX), 0);
 }
 
 int main(void)

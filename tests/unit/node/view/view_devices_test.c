@@ -76,7 +76,7 @@ static void limits_of_logged_in_devices_are_listed_up_to_a_maximum(void **state)
     struct node_work *work = &fixture->node.mining.work;
     struct view_template shown;
     work->block_template = node_fixture_template(fixture->pool.chain, &fixture->pool.id, 1,
-                                                 chain_subsidy(fixture->pool.chain, 1));
+                                                 chain_subsidy(fixture->pool.chain, PACE_USUAL, 1));
     assert_false(view_template(fixture->node.view, &shown));
     node_fixture_mint(fixture);
     assert_true(view_template(fixture->node.view, &shown));

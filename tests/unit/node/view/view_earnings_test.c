@@ -21,7 +21,7 @@ static void parts_below_the_smallest_payout_are_drawn_by_lot(void **state)
 {
     struct node_fixture *fixture = *state;
     size_t paid = 0, unpaid = 0;
-    fixture->pool.min_payout = chain_subsidy(fixture->pool.chain, 1) / 100 * 45;
+    fixture->pool.min_payout = chain_subsidy(fixture->pool.chain, PACE_USUAL, 1) / 100 * 45;
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
     for (uint32_t miner = 1; miner <= 3; miner++) {

@@ -434,7 +434,7 @@ static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
         uint64_t sum = 0;
         for (size_t j = 0; j < paid->outputs_count; j++)
             sum += paid->outputs[j].amount;
-        assert_int_equal(sum, chain_subsidy(fixture->pool.chain, paid->height));
+        assert_int_equal(sum, chain_subsidy(fixture->pool.chain, PACE_USUAL, paid->height));
         assert_int_equal(paid->outputs_count, 3);
     }
     // What the chain forgets stays: the book is read from the store alone.

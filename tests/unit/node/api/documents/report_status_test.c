@@ -191,7 +191,7 @@ static void payments_below_the_minimum_are_larger_and_rarer(void **state)
         node_fixture_mint(fixture);
         double value = (double)fixture->node.mining.work.mint->coinbase_value;
         if (is_drawn)
-            fixture->pool.min_payout = chain_subsidy(fixture->pool.chain, 1) / 10 * 9;
+            fixture->pool.min_payout = chain_subsidy(fixture->pool.chain, PACE_USUAL, 1) / 10 * 9;
         ask(&fixture->node, &status, "{\"command\":\"status\"}");
         ask_address(fixture, 2, &answer);
         struct json_value payment = json_get(json_get(answer.root, "earnings"), "payment");

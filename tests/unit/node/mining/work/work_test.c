@@ -133,7 +133,7 @@ static void new_tip_has_empty_work_until_its_template_arrives(void **state)
     assert_int_equal(stratum_era(node->stratum), era + 1);
     assert_true(hash_equal(&node->mining.work.prev, &tip->id));
     assert_int_equal(node->mining.work.mint->coinbase_value,
-                     chain_subsidy(node->pool->chain, tip->height + 1));
+                     chain_subsidy(node->pool->chain, tip->pace, tip->height + 1));
 
     // Its template arrives: shares of the empty block stay valid.
     bring_template(fixture, tip->bits);
@@ -142,7 +142,7 @@ static void new_tip_has_empty_work_until_its_template_arrives(void **state)
     work_make(&node->mining.work);
     assert_int_equal(stratum_era(node->stratum), era + 1);
     assert_int_equal(node->mining.work.mint->coinbase_value,
-                     chain_subsidy(node->pool->chain, tip->height + 1) + 1000);
+                     chain_subsidy(node->pool->chain, tip->pace, tip->height + 1) + 1000);
 
     work_tip_changed(&node->mining.work, &tip->id);
     work_follow_sources(&node->mining.work);
