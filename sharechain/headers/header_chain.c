@@ -86,12 +86,13 @@ const struct header_node *header_node_ancestor(const struct header_node *node, i
 }
 
 bool header_node_leads(const struct header_node *best, const struct header_node *node,
-                       unsigned blocks)
+                       unsigned levels)
 {
     struct u256 target;
     if (!target_expand(node->usual_bits, &target))
         return false;
     struct u256 block = target_work(&target);
+    uint64_t blocks = (uint64_t)levels * pace_blocks_per_level(node->pace, node->height);
     struct u256 least = u256_multiply_u64(&block, blocks, NULL);
     struct u256 lead = u256_subtract(&best->chainwork, &node->chainwork);
     return u256_compare(&lead, &least) >= 0;
@@ -285,6 +286,24 @@ enum verdict header_chain_verdict(const struct header_chain *chain, const struct
          !header_index_is_lost(chain->index, &ref)))
         return VERDICT_VALID;
     return hash_set_has(&chain->invalid, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
+}
+
+enum found header_chain_pace_of(struct header_chain *chain, const struct header *header,
+                                struct pace *pace)
+{
+    const struct chain_params *coin = chain->pool->chain;
+    *pace = PACE_USUAL;
+    // The median time of a good header is never above its own time, so this needs no ancestor.
+    if (!has_reached_fast_time(coin, header->time))
+        return FOUND_YES;
+    enum found found = header_cache_fill(chain, &header->prev);
+    if (found != FOUND_YES)
+        return found;
+    const struct header_node *parent = header_chain_find(chain, &header->prev);
+    const struct header_node node = {
+        .parent = parent, .height = parent->height + 1, .time = header->time};
+    *pace = chain_pace_at(coin, parent->pace, node.height, median_time_of(chain->pool, &node));
+    return FOUND_YES;
 }
 
 // Checks a header whose parent is good (section 6). Proof of work comes last, because scrypt is

@@ -22,7 +22,7 @@
 
 #define HEADER_CHAIN_WAITING_MAX  4096
 #define HEADER_CHAIN_INVALID_MAX  8192
-#define HEADER_CHAIN_RECENT       2016  // heights below the best header that stay in memory
+#define HEADER_CHAIN_RECENT       2016  // levels below the best header that stay in memory
 #define HEADER_CHAIN_RECALLED_MAX 65536 // nodes in memory below the kept height
 
 // A proof-of-work hash that meets every target, for headers that were checked before.
@@ -74,6 +74,8 @@ bool header_chain_load(struct header_chain *chain);
 bool header_chain_load_newer(struct header_chain *chain);
 // True once a stored header was missing or wrong, even if it has arrived again since.
 bool header_chain_has_found_damage(const struct header_chain *chain);
+// True if a load has found a header from U on that a release without fast blocks had stored.
+bool header_chain_has_rechecked(const struct header_chain *chain);
 // Frees the nodes below this height, except the anchor and recent ones. No other call frees nodes.
 void header_chain_keep_from(struct header_chain *chain, int64_t height);
 // True if that call is due again: many old headers were read since, or a deep reorganisation is not
@@ -83,6 +85,10 @@ bool header_chain_has_upkeep(const struct header_chain *chain);
 // pow: the header's proof-of-work hash, or NULL to compute it here.
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
                               const struct hash256 *pow);
+// The pace that this header has if it is good. Its parent must be good. FOUND_NO: the record of an
+// ancestor is damaged.
+MUST_USE enum found header_chain_pace_of(struct header_chain *chain, const struct header *header,
+                                         struct pace *pace);
 // Does not read the disk. A header below the kept height may count as unknown.
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id);
 // Returns the good header with this id if it is in memory, else NULL. The recent headers are, and
@@ -125,10 +131,10 @@ size_t header_chain_count(const struct header_chain *chain); // good headers
 // The ancestor of node, or node itself, at this height. It must be between the heights of anchor
 // and node. NULL if a header on the way is not in memory; the recent ones always are.
 const struct header_node *header_node_ancestor(const struct header_node *node, int64_t height);
-// True if the best header leads node by the work of this many blocks. Heights prove less: on
+// True if the best header leads node by the work of this many levels. Heights prove less: on
 // testnet4 any peer can add headers of the minimum difficulty.
 bool header_node_leads(const struct header_node *best, const struct header_node *node,
-                       unsigned blocks);
+                       unsigned levels);
 // The bits required of a child of parent with this time (rules of the coin, section 1).
 uint32_t header_chain_required_bits(const struct header_chain *chain,
                                     const struct header_node *parent, uint32_t time);

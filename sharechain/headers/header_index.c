@@ -24,6 +24,7 @@ struct header_index {
     uint8_t salt[SALT_SIZE];
     struct index_page *pages;
     size_t pages_count, pages_capacity;
+    size_t count;         // of the entries in all pages
     size_t first_changed; // no page below it has changed
     size_t last_found;    // the next search begins in this page
 };
@@ -107,8 +108,11 @@ static struct index_page *change_page(struct header_index *index, int64_t height
 
 static void drop_pages(struct header_index *index, size_t kept)
 {
-    while (index->pages_count > kept)
-        free(index->pages[--index->pages_count].entries);
+    while (index->pages_count > kept) {
+        struct index_page *page = &index->pages[--index->pages_count];
+        index->count -= page->count;
+        free(page->entries);
+    }
 }
 
 void header_index_cut(struct header_index *index, size_t pages_count)
@@ -140,10 +144,7 @@ void header_index_free(struct header_index *index)
 
 size_t header_index_count(const struct header_index *index)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < index->pages_count; i++)
-        count += index->pages[i].count;
-    return count;
+    return index->count;
 }
 
 void header_index_add(struct header_index *index, const struct header_ref *ref)
@@ -160,6 +161,7 @@ void header_index_add(struct header_index *index, const struct header_ref *ref)
     memmove(page->entries + at + 1, page->entries + at, (page->count - at) * sizeof(entry));
     page->entries[at] = entry;
     page->count++;
+    index->count++;
     if (entry_offset(entry) == page->heights)
         page->heights++;
 }
@@ -275,6 +277,7 @@ bool header_index_restore(struct header_index *index, uint32_t number, struct by
     struct index_page *page = append_page(index);
     page->count = reader.left / sizeof(uint64_t);
     page->capacity = page->count;
+    index->count += page->count;
     page->heights = HEADER_PAGE_HEIGHTS;
     page->entries = memory_new(page->count, sizeof(uint64_t));
     for (size_t i = 0; i < page->count; i++)

@@ -1,6 +1,10 @@
 // Restores the header chain from the store: the saved pages of the index, and then the headers
 // above them, which are checked again except for their proof of work. A store without these pages
 // is read whole, once.
+//
+// Pages that end in an outdated record are left out, so all headers that an earlier release has
+// stored from U on are checked again. Good ones get new records, lowest first, so a start after a
+// crash continues the work. The others stay in the store, outside the index.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -13,15 +17,16 @@
 
 // A visitor must not write, so headers are read first and added afterwards.
 struct stored_headers {
+    const struct header_chain *chain;
     uint8_t from[STORE_KEY_SIZE_MAX]; // where the next batch begins
     size_t from_size;
     bool is_full;
     size_t count;
     struct {
         uint8_t bytes[HEADER_SIZE];
-        bool is_complete; // has more than the header
+        enum header_form form;
     } records[BATCH_MAX];
-    size_t read, good; // in all batches
+    size_t read, good; // in all batches, without outdated records: these may be invalid
 };
 
 static bool visit_record(void *context, struct bytes_view key, struct bytes_view value)
@@ -33,11 +38,13 @@ static bool visit_record(void *context, struct bytes_view key, struct bytes_view
         batch->is_full = true;
         return false;
     }
-    batch->read++;
-    if (value.size < HEADER_SIZE || batch->count == BATCH_MAX)
+    struct header_node node;
+    enum header_form form = header_store_parse(batch->chain, value, &node);
+    batch->read += form != HEADER_FORM_OUTDATED;
+    if (form == HEADER_FORM_NONE || batch->count == BATCH_MAX)
         return true;
-    memcpy(batch->records[batch->count].bytes, value.data, HEADER_SIZE);
-    batch->records[batch->count++].is_complete = value.size > HEADER_SIZE;
+    memcpy(batch->records[batch->count].bytes, node.bytes, HEADER_SIZE);
+    batch->records[batch->count++].form = form;
     return true;
 }
 
@@ -57,9 +64,13 @@ static bool add_batch(struct header_chain *chain, struct stored_headers *batch)
         struct hash256 prev = header_prev_of(bytes);
         if (!header_chain_has(chain, &prev))
             continue;
-        chain->is_restoring = batch->records[i].is_complete;
+        enum header_form form = batch->records[i].form;
+        chain->is_restoring = form == HEADER_FORM_WHOLE;
         verdict = header_chain_add(chain, bytes, &header_pow_checked);
-        batch->good += verdict == VERDICT_VALID;
+        if (form == HEADER_FORM_OUTDATED)
+            chain->has_rechecked |= verdict == VERDICT_VALID;
+        else
+            batch->good += verdict == VERDICT_VALID;
     }
     chain->is_restoring = false;
     chain->is_loading = false;
@@ -74,6 +85,7 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
     struct stored_headers *batch = memory_new(1, sizeof(*batch));
     header_store_key(&(struct header_ref){.height = height}, batch->from);
     batch->from_size = HEADER_KEY_SIZE;
+    batch->chain = chain;
     bool is_read = false;
     do {
         uint8_t from[STORE_KEY_SIZE_MAX];
@@ -86,7 +98,7 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
                                          .context = batch};
         is_read = record_each(chain->store, &walk) != FOUND_LATER && add_batch(chain, batch);
         if (is_first)
-            header_cache_sweep(chain, chain->best->height - HEADER_CHAIN_RECENT);
+            header_cache_sweep(chain, header_recent_height(chain));
     } while (is_read && batch->is_full);
     bool has_skipped = is_first && is_read && batch->good < batch->read;
     chain->cache->has_skipped |= has_skipped;
@@ -98,8 +110,8 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
     return is_read;
 }
 
-// Makes the last header of the restored pages the best one. FOUND_NO: it is damaged, or an ancestor
-// that its child needs.
+// Makes the last header of the restored pages the best one. FOUND_NO: it is outdated or damaged, or
+// an ancestor that its child needs is.
 static enum found resume_at(struct header_chain *chain, int64_t height)
 {
     uint8_t bytes[HEADER_SIZE];
@@ -136,6 +148,11 @@ bool header_chain_load_newer(struct header_chain *chain)
 {
     int64_t best = chain->best->height;
     return load_from(chain, best > HEADERS_AGAIN ? best - HEADERS_AGAIN : 0, false);
+}
+
+bool header_chain_has_rechecked(const struct header_chain *chain)
+{
+    return chain->has_rechecked;
 }
 
 bool header_chain_has_found_damage(const struct header_chain *chain)

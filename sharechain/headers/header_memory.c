@@ -5,6 +5,12 @@
 
 #define SWEEP_HEIGHTS 256 // a sweep visits all nodes, so it waits until it can free so many
 
+int64_t header_recent_height(const struct header_chain *chain)
+{
+    const struct header_node *best = chain->best;
+    return pace_first_height(best->pace, level_add(header_level(best), -HEADER_CHAIN_RECENT));
+}
+
 struct header_cache *header_cache_new(const struct env *env)
 {
     struct header_cache *cache = memory_new(1, sizeof(*cache));
@@ -151,7 +157,7 @@ bool header_chain_has_upkeep(const struct header_chain *chain)
 void header_chain_keep_from(struct header_chain *chain, int64_t height)
 {
     struct header_cache *cache = chain->cache;
-    int64_t recent = chain->best->height - HEADER_CHAIN_RECENT;
+    int64_t recent = header_recent_height(chain);
     if (chain->store == NULL)
         return;
     header_branch_resume(chain);

@@ -30,6 +30,7 @@ struct header_chain {
     struct store *store; // NULL: none
     bool is_restoring;   // the header that is being added has its record
     bool is_loading;     // a batch of records is being added; the index marks the best one after it
+    bool has_rechecked;  // see header_chain_has_rechecked
     struct header_chain_events events;
     struct pow_memory *pow_memory;
     struct header_cache *cache;
@@ -60,7 +61,14 @@ static inline struct hash256 header_prev_of(const uint8_t bytes[HEADER_SIZE])
     return header.prev;
 }
 
+static inline bool has_reached_fast_time(const struct chain_params *coin, uint32_t time)
+{
+    return coin->fast_time != 0 && time >= coin->fast_time;
+}
+
 // header_memory.c
+// The height of the lowest recent header.
+int64_t header_recent_height(const struct header_chain *chain);
 struct header_cache *header_cache_new(const struct env *env);
 void header_cache_free(struct header_cache *cache);
 // Takes ownership of the node.
@@ -74,6 +82,15 @@ void header_cache_sweep(struct header_chain *chain, int64_t height);
 #define HEADER_KEY_SIZE (4 + 32)
 void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE]);
 void header_store_put(const struct header_chain *chain, const struct header_node *node);
+enum header_form {
+    HEADER_FORM_NONE,     // too short for a header
+    HEADER_FORM_BARE,     // nothing of use beside the header
+    HEADER_FORM_OUTDATED, // from U on, but checked by a release without fast blocks
+    HEADER_FORM_WHOLE,
+};
+// Sets the members of node that the record contains.
+enum header_form header_store_parse(const struct header_chain *chain, struct bytes_view record,
+                                    struct header_node *node);
 // Fills a node, without its pointers. FOUND_NO: the record is damaged.
 MUST_USE enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
                                      struct header_node *node);

@@ -4,11 +4,15 @@
 // usual_bits || chainwork, little-endian without its highest zero bytes. A record so restores its
 // node without any ancestor. Older releases wrote only the header; header_load.c completes those.
 //
+// From U on, the value is u32 U || the same || a zero byte, with which no chainwork ends. U stands
+// first so that a release without fast blocks refuses the record instead of misreading it.
+//
 // RECORD_HEADER_INDEX: be32 number -> a page of the index.
 #include <string.h>
 #include "sharechain/headers/header_state.h"
 
-#define RECORD_SIZE_MAX (HEADER_SIZE + 4 * 4 + 32)
+#define RECORD_SIZE_MAX (4 + HEADER_SIZE + 4 * 4 + 32 + 1)
+#define PACE_MARK       0
 #define PAGE_KEY_SIZE   4
 
 void header_chain_use_store(struct header_chain *chain, struct store *store)
@@ -34,35 +38,55 @@ void header_store_put(const struct header_chain *chain, const struct header_node
     header_store_key(&ref, key);
     u256_to_bytes_le(&node->chainwork, work);
     buffer_init_fixed(&record, bytes, sizeof(bytes));
+    bool has_pace = node->pace.fast_above != 0;
+    if (has_pace)
+        write_u32(&record, (uint32_t)node->pace.fast_above);
     write_bytes(&record, node->bytes, HEADER_SIZE);
     write_u32(&record, node->median_time);
     write_u32(&record, node->period_bits);
     write_u32(&record, node->period_time);
     write_u32(&record, node->usual_bits);
     write_bytes(&record, work, (u256_bit_length(&node->chainwork) + 7) / 8);
+    if (has_pace)
+        write_u8(&record, PACE_MARK);
     record_put(chain->store, RECORD_HEADER, (struct bytes_view){key, sizeof(key)},
                (struct bytes_view){bytes, record.size});
 }
 
-// Returns false if the record is not that of this header.
-static bool decode(const struct header_chain *chain, const struct header_ref *ref,
-                   struct bytes_view record, struct header_node *node)
+enum header_form header_store_parse(const struct header_chain *chain, struct bytes_view record,
+                                    struct header_node *node)
 {
-    struct reader reader = reader_init(record.data, record.size);
+    bool has_pace = record.size > HEADER_SIZE && record.data[record.size - 1] == PACE_MARK;
+    struct reader reader = reader_init(record.data, record.size - has_pace);
     uint8_t work[32] = {0};
-    struct header header;
-    *node = (struct header_node){.height = ref->height};
+    node->pace.fast_above = has_pace ? read_u32(&reader) : 0;
     read_bytes(&reader, node->bytes, HEADER_SIZE);
+    if (reader.failed)
+        return HEADER_FORM_NONE;
     node->median_time = read_u32(&reader);
     node->period_bits = read_u32(&reader);
     node->period_time = read_u32(&reader);
     node->usual_bits = read_u32(&reader);
     if (reader.failed || reader.left > sizeof(work))
-        return false;
+        return HEADER_FORM_BARE;
     read_bytes(&reader, work, reader.left);
+    node->chainwork = u256_from_bytes_le(work);
+    // The median time never falls along a branch, so it shows whether a header is from U on.
+    return has_pace == has_reached_fast_time(chain->pool->chain, node->median_time)
+               ? HEADER_FORM_WHOLE
+               : HEADER_FORM_OUTDATED;
+}
+
+// Returns false unless it is a whole record of this header.
+static bool decode(const struct header_chain *chain, const struct header_ref *ref,
+                   struct bytes_view record, struct header_node *node)
+{
+    struct header header;
+    *node = (struct header_node){.height = ref->height};
+    if (header_store_parse(chain, record, node) != HEADER_FORM_WHOLE)
+        return false;
     header_decode(node->bytes, &header);
     header_id(node->bytes, &node->id);
-    node->chainwork = u256_from_bytes_le(work);
     node->time = header.time;
     node->bits = header.bits;
     node->child_subsidy = chain_subsidy(chain->pool->chain, node->pace, ref->height + 1);
@@ -154,8 +178,7 @@ void header_store_save_index(struct header_chain *chain)
     uint32_t number;
     struct buffer page;
     buffer_init(&page, SIZE_MAX);
-    while (header_index_take_changed(chain->index, chain->best->height - HEADER_CHAIN_RECENT,
-                                     &number, &page)) {
+    while (header_index_take_changed(chain->index, header_recent_height(chain), &number, &page)) {
         make_page_key(number, key);
         record_put(chain->store, RECORD_HEADER_INDEX, (struct bytes_view){key, sizeof(key)},
                    (struct bytes_view){page.data, page.size});
