@@ -3,8 +3,9 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 
-#define TX_SIZE_MIN  65
-#define TOKEN_PREFIX 0xef // as the first byte of an output script
+#define TX_SIZE_MIN     65
+#define TOKEN_PREFIX    0xef // as the first byte of an output script
+#define FAST_FUTURE_MAX 720  // in seconds
 
 int cash_compare_ids(const struct hash256 *a, const struct hash256 *b)
 {
@@ -97,4 +98,11 @@ bool cash_is_parked(int64_t depth, int64_t length)
 {
     int64_t margin = depth == 2 ? 0 : depth == 3 ? 1 : depth;
     return depth >= 2 && length <= depth + margin;
+}
+
+// Slow blocks may have left the median further ahead, and the chain must be able to go on.
+int64_t cash_fast_time_max(int64_t parent_median_time, int64_t now)
+{
+    int64_t usual = now + FAST_FUTURE_MAX;
+    return parent_median_time > usual ? parent_median_time + 1 : usual;
 }

@@ -1,5 +1,6 @@
-// The rules in which Bitcoin Cash differs from Bitcoin, as Bitcoin Cash Node 28 has them. They are
-// written here a second time, so that a wrong row or rule in the node shows as a refused block.
+// The rules in which Bitcoin Cash differs from Bitcoin, as Bitcoin Cash Node 28 has them, and the
+// fast blocks of CHIP-2025-03. They are written here a second time, so that a wrong row or rule in
+// the node shows as a refused block.
 // Tokens in transactions, the adaptive size limit and final blocks are left out.
 #ifndef SHOAL_TESTNET_DEVCHAIN_CASH_H
 #define SHOAL_TESTNET_DEVCHAIN_CASH_H
@@ -15,6 +16,9 @@
 #define CASH_COINBASE_ROOM      1000        // that a template leaves for header and coinbase
 #define CASH_BYTES_PER_SIGCHECK 141
 #define CASH_TX_SIZE_MAX        1000000
+// The children of a block with at least this median time are fast. Regtest has the same time.
+#define CASH_ACTIVATION_TIME 1810382400
+#define CASH_FAST_TICKS      60 // of a fast block
 
 // The order of transactions in a block: their ids as numbers. Returns what memcmp does.
 int cash_compare_ids(const struct hash256 *a, const struct hash256 *b);
@@ -28,5 +32,7 @@ size_t *cash_order_by_ancestry(const struct tx_view *txs, size_t count);
 // True if the daemon parks a branch of `length` blocks that would replace `depth` blocks: it keeps
 // its tip, even if the branch has more work. All blocks have the same work.
 bool cash_is_parked(int64_t depth, int64_t length);
+// The latest valid time of a fast block, within the limit for all blocks.
+int64_t cash_fast_time_max(int64_t parent_median_time, int64_t now);
 
 #endif

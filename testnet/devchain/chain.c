@@ -16,6 +16,7 @@
 #define TIME_WARP_MAX    7200 // BIP 54, in seconds
 #define VERSION_MIN      4    // BIP 34, 66 and 65 are active from block 1
 #define GENESIS_SIZE_MAX (1u << 20)
+#define FIRST_REWARD     (50 * UINT64_C(100000000))
 #define AUX_REWARD       (10000 * UINT64_C(100000000)) // of Dogecoin from block 600000 on
 
 struct chain {
@@ -81,6 +82,39 @@ int64_t chain_time_min(const struct chain *chain, const struct block_entry *pare
     return of_period > after_median ? of_period : after_median;
 }
 
+static int64_t time_max(const struct block_entry *parent, struct wall_time now)
+{
+    int64_t of_all = wall_seconds(now) + FUTURE_MAX;
+    int64_t of_fast = cash_fast_time_max(chain_median_time(parent), wall_seconds(now));
+    return parent->last_slow != NULL && of_fast < of_all ? of_fast : of_all;
+}
+
+int64_t chain_child_spacing(const struct block_entry *parent)
+{
+    return parent->last_slow != NULL ? CASH_FAST_TICKS : CHAIN_BLOCK_TICKS;
+}
+
+int64_t chain_child_ticks(const struct block_entry *parent)
+{
+    return parent->ticks + chain_child_spacing(parent);
+}
+
+uint64_t chain_child_part(const struct block_entry *parent, uint64_t amount)
+{
+    return amount * (uint64_t)chain_child_spacing(parent) / CHAIN_BLOCK_TICKS;
+}
+
+// The height at which a chain of slow blocks reaches the ticks of a child of this block.
+static int64_t child_slow_height(const struct block_entry *parent)
+{
+    return (chain_child_ticks(parent) + CHAIN_BLOCK_TICKS - 1) / CHAIN_BLOCK_TICKS;
+}
+
+bool chain_is_final(const struct block_entry *parent, const struct tx_view *tx)
+{
+    return tx_is_final(tx, child_slow_height(parent), chain_median_time(parent));
+}
+
 enum bip54_state chain_bip54(const struct chain *chain)
 {
     return chain->options.bip54;
@@ -114,14 +148,14 @@ static uint64_t coinbase_amount(const struct block *block)
 }
 
 // Connects all transactions of a block to the tip, or none.
-static enum block_verdict connect_txs(struct chain *chain, const struct block *block,
-                                      int64_t height)
+static enum block_verdict connect_txs(struct chain *chain, const struct block *block)
 {
-    uint64_t allowed = chain_reward(chain, height);
+    int64_t ticks = chain_child_ticks(tip(chain));
+    uint64_t allowed = chain_reward(chain, tip(chain));
     for (size_t i = 0; i < block->txs_count; i++) {
         uint64_t fee;
         const struct tx_view *tx = block_tx_to_connect(block, i);
-        enum block_verdict verdict = coins_connect(chain->coins, tx, height, &fee);
+        enum block_verdict verdict = coins_connect(chain->coins, tx, ticks, &fee);
         if (verdict == VERDICT_OK && tx_has_relative_lock(tx) && i > 0) {
             coins_disconnect(chain->coins, tx);
             verdict = VERDICT_NONFINAL;
@@ -144,7 +178,7 @@ static enum block_verdict connect_entry(struct chain *chain, struct block_entry 
         chain->rejects_next = false;
         return VERDICT_SCRIPT;
     }
-    enum block_verdict verdict = connect_txs(chain, &entry->block, entry->height);
+    enum block_verdict verdict = connect_txs(chain, &entry->block);
     if (verdict != VERDICT_OK)
         return verdict;
     chain->active = memory_grow(chain->active, chain->active_count, &chain->active_capacity,
@@ -218,7 +252,7 @@ static enum block_verdict check_header(const struct chain *chain, const struct b
         bool is_first = (parent->height + 1) % chain->options.params->bip54_period == 0;
         return is_first ? VERDICT_TIME_WARP : VERDICT_TIME_NEGATIVE;
     }
-    if (!attempt->is_stored && header->time > wall_seconds(attempt->now) + FUTURE_MAX)
+    if (!attempt->is_stored && header->time > time_max(parent, attempt->now))
         return VERDICT_TIME_TOO_NEW;
     uint32_t mask = block->kind == BLOCK_AUX ? AUXPOW_BASE_VERSION_MASK : UINT32_MAX;
     return (int32_t)(header->version & mask) < VERSION_MIN ? VERDICT_VERSION : VERDICT_OK;
@@ -250,9 +284,10 @@ static enum block_verdict check_coinbase_lock(const struct tx_view *coinbase, in
 static enum block_verdict check_in_place(const struct chain *chain, const struct block *block,
                                          const struct block_entry *parent)
 {
-    int64_t median_time = chain_median_time(parent);
+    if (block->kind == BLOCK_CASH && block->size > chain_size_limit(chain, parent))
+        return VERDICT_SIZE;
     for (size_t i = 0; i < block->txs_count; i++) {
-        if (!tx_is_final(&block->txs[i], parent->height + 1, median_time))
+        if (!chain_is_final(parent, &block->txs[i]))
             return VERDICT_NONFINAL;
     }
     if (!has_height(block, parent->height + 1))
@@ -271,8 +306,6 @@ static enum block_verdict check(const struct chain *chain, const struct block *b
         return VERDICT_NO_COINBASE_FIRST;
     enum block_verdict verdict =
         attempt->is_proposal ? VERDICT_OK : block_check_work(block, chain->pow);
-    if (verdict == VERDICT_OK && block->kind == BLOCK_CASH && block->size > chain_size_limit(chain))
-        verdict = VERDICT_SIZE;
     if (verdict == VERDICT_OK)
         verdict = block_check(block);
     if (verdict != VERDICT_OK)
@@ -302,10 +335,16 @@ static struct block_entry *insert(struct chain *chain, const uint8_t *bytes, siz
     entry->height =
         entry->parent == NULL ? chain->options.genesis_height : entry->parent->height + 1;
     entry->chainwork = chain->work;
+    entry->ticks = CHAIN_BLOCK_TICKS * entry->height;
     if (entry->parent != NULL) {
+        entry->ticks = chain_child_ticks(entry->parent);
+        entry->last_slow = entry->parent->last_slow;
         entry->chainwork = u256_add(&entry->parent->chainwork, &chain->work);
         entry->parent->has_child = true;
     }
+    uint32_t activation = chain->options.activation_time;
+    if (entry->last_slow == NULL && activation != 0 && chain_median_time(entry) >= activation)
+        entry->last_slow = entry;
     map_set(chain->entries, &entry->block.id, entry);
     chain->size += size;
     return entry;
@@ -333,7 +372,7 @@ static enum block_verdict propose(struct chain *chain, const struct block *block
         return VERDICT_NOT_ON_TIP;
     enum block_verdict verdict = check(chain, block, attempt);
     if (verdict == VERDICT_OK)
-        verdict = connect_txs(chain, block, tip(chain)->height + 1);
+        verdict = connect_txs(chain, block);
     if (verdict == VERDICT_OK)
         disconnect_txs(chain, block, block->txs_count);
     return verdict;
@@ -448,11 +487,12 @@ enum block_kind chain_kind(const struct chain *chain)
     return chain->options.kind;
 }
 
-uint64_t chain_size_limit(const struct chain *chain)
+uint64_t chain_size_limit(const struct chain *chain, const struct block_entry *parent)
 {
     if (chain->options.kind != BLOCK_CASH)
         return chain_is_aux(chain) ? BLOCK_AUX_SIZE_MAX : BLOCK_SIZE_MAX;
-    return chain->options.size_limit > 0 ? chain->options.size_limit : CASH_SIZE_LIMIT;
+    uint64_t limit = chain->options.size_limit;
+    return chain_child_part(parent, limit > 0 ? limit : CASH_SIZE_LIMIT);
 }
 
 bool chain_is_aux(const struct chain *chain)
@@ -460,10 +500,12 @@ bool chain_is_aux(const struct chain *chain)
     return chain->options.kind == BLOCK_AUX;
 }
 
-uint64_t chain_reward(const struct chain *chain, int64_t height)
+uint64_t chain_reward(const struct chain *chain, const struct block_entry *parent)
 {
-    return chain_is_aux(chain) ? AUX_REWARD
-                               : chain_subsidy(chain->options.params, PACE_USUAL, height);
+    if (chain_is_aux(chain))
+        return AUX_REWARD;
+    int64_t halvings = child_slow_height(parent) / chain->options.params->halving_interval;
+    return chain_child_part(parent, halvings < 64 ? FIRST_REWARD >> halvings : 0);
 }
 
 uint32_t chain_bits(const struct chain *chain)

@@ -15,10 +15,16 @@
 #include "testnet/devchain/block.h"
 #include "testnet/devchain/coins.h"
 
+#define CHAIN_BLOCK_TICKS 600 // of every block but the fast ones of Bitcoin Cash
+
 struct block_entry {
     struct block block;         // owns a copy of the bytes
     struct block_entry *parent; // NULL for genesis
     int64_t height;
+    // Subsidy, maturity and lock times follow the sum of the ticks of all blocks up to this one.
+    int64_t ticks;
+    // The last slow block of this branch, which may be this one; NULL before the activation.
+    const struct block_entry *last_slow;
     struct u256 chainwork; // from genesis up to and including this block
     bool is_active;        // in the best chain
     bool is_invalid;       // this block or an ancestor cannot be connected
@@ -41,8 +47,9 @@ struct chain_options {
     uint32_t genesis_time; // s
     // Replaces the header of block 0, to pose as a real chain; NULL: none. Only chain_new reads it.
     const uint8_t *genesis_header;
-    int64_t genesis_height; // above 0 for a real chain whose earlier blocks are left out
-    uint64_t size_limit;    // of a block of Bitcoin Cash; 0: CASH_SIZE_LIMIT
+    int64_t genesis_height;   // above 0 for a real chain whose earlier blocks are left out
+    uint64_t size_limit;      // of a slow block of Bitcoin Cash; 0: CASH_SIZE_LIMIT
+    uint32_t activation_time; // of its fast blocks; 0: the daemon lacks their rules
     enum bip54_state bip54;
     // Stores a valid block before it is connected; false on failure. NULL: blocks are not stored.
     bool (*store)(void *context, const uint8_t *bytes, size_t size);
@@ -71,12 +78,12 @@ void chain_reject_next(struct chain *chain);
 
 const struct chain_params *chain_params(const struct chain *chain);
 enum block_kind chain_kind(const struct chain *chain);
-// The size of the largest valid block, in bytes.
-uint64_t chain_size_limit(const struct chain *chain);
+// The size of the largest valid child of this block, in bytes.
+uint64_t chain_size_limit(const struct chain *chain, const struct block_entry *parent);
 // True for an auxiliary chain: blocks can have an AuxPoW and no segwit.
 bool chain_is_aux(const struct chain *chain);
-// What the coinbase of a block at this height can pay in addition to the fees, in satoshi.
-uint64_t chain_reward(const struct chain *chain, int64_t height);
+// What the coinbase of a child of this block can pay in addition to the fees, in satoshi.
+uint64_t chain_reward(const struct chain *chain, const struct block_entry *parent);
 enum bip54_state chain_bip54(const struct chain *chain);
 uint32_t chain_bits(const struct chain *chain);
 const struct coins *chain_coins(const struct chain *chain);
@@ -96,6 +103,13 @@ uint64_t chain_size(const struct chain *chain);
 int64_t chain_median_time(const struct block_entry *entry);
 // The earliest valid time of a child of this block.
 int64_t chain_time_min(const struct chain *chain, const struct block_entry *parent);
+// The ticks that a child of this block adds, which are its target time, and the sum with them.
+int64_t chain_child_spacing(const struct block_entry *parent);
+int64_t chain_child_ticks(const struct block_entry *parent);
+// The part of an amount for each slow block that a child of this block gets.
+uint64_t chain_child_part(const struct block_entry *parent, uint64_t amount);
+// True if the lock time allows the transaction in a child of this block.
+bool chain_is_final(const struct block_entry *parent, const struct tx_view *tx);
 // The last common block of two branches.
 const struct block_entry *chain_fork(const struct block_entry *a, const struct block_entry *b);
 

@@ -74,7 +74,7 @@ bool coins_next(const struct coins *coins, struct coins_walk *walk, struct unspe
     }
 }
 
-enum block_verdict coins_check_tx(const struct tx_view *tx, int64_t height, coin_lookup *lookup,
+enum block_verdict coins_check_tx(const struct tx_view *tx, int64_t ticks, coin_lookup *lookup,
                                   const void *context, uint64_t *fee)
 {
     uint64_t paid_in = 0;
@@ -84,8 +84,8 @@ enum block_verdict coins_check_tx(const struct tx_view *tx, int64_t height, coin
         struct unspent_output coin;
         if (!lookup(context, &input.txid, input.index, &coin) || coin.is_spent)
             return VERDICT_INPUT_MISSING;
-        bool is_young = coin.is_coinbase && height - coin.height < COINS_MATURITY;
-        if (is_young && coin.height > 0)
+        bool is_young = coin.is_coinbase && ticks - coin.ticks < COINS_MATURITY_TICKS;
+        if (is_young && coin.ticks > 0)
             return VERDICT_PREMATURE_SPEND;
         paid_in += coin.amount; // cannot overflow: the sum of all coins is far below 2^64
         if (!open_script_is_spent_by(coin.script, coin.script_size, &input))
@@ -121,7 +121,7 @@ static void mark_inputs(struct coins *coins, const struct tx_view *tx, bool is_s
     }
 }
 
-static void add_outputs(struct coins *coins, const struct tx_view *tx, int64_t height)
+static void add_outputs(struct coins *coins, const struct tx_view *tx, int64_t ticks)
 {
     size_t count = tx->summary.outputs_count;
     struct coin_set *set = memory_new(1, sizeof *set + count * sizeof set->coins[0]);
@@ -133,25 +133,25 @@ static void add_outputs(struct coins *coins, const struct tx_view *tx, int64_t h
         set->coins[i] = (struct unspent_output){.amount = output.amount,
                                                 .script = output.script,
                                                 .script_size = output.script_size,
-                                                .height = height,
+                                                .ticks = ticks,
                                                 .is_coinbase = tx_is_coinbase(tx)};
     void *before = map_set(coins->sets, &set->txid, set);
     assert(before == NULL);
 }
 
-enum block_verdict coins_connect(struct coins *coins, const struct tx_view *tx, int64_t height,
+enum block_verdict coins_connect(struct coins *coins, const struct tx_view *tx, int64_t ticks,
                                  uint64_t *fee)
 {
     *fee = 0;
     if (coins_has_tx(coins, &tx->summary.txid))
         return VERDICT_TXID_TWICE;
     if (!tx_is_coinbase(tx)) {
-        enum block_verdict verdict = coins_check_tx(tx, height, lookup_here, coins, fee);
+        enum block_verdict verdict = coins_check_tx(tx, ticks, lookup_here, coins, fee);
         if (verdict != VERDICT_OK)
             return verdict;
     }
     mark_inputs(coins, tx, true);
-    add_outputs(coins, tx, height);
+    add_outputs(coins, tx, ticks);
     return VERDICT_OK;
 }
 

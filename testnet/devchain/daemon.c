@@ -75,6 +75,7 @@ struct daemon *daemon_new(const struct env *env, const struct daemon_options *op
                                   .genesis_header = options->genesis_header,
                                   .genesis_height = options->genesis_height,
                                   .size_limit = options->size_limit,
+                                  .activation_time = options->activation_time,
                                   .bip54 = options->bip54,
                                   .store = keep,
                                   .store_context = daemon};
@@ -162,7 +163,7 @@ static bool mine_and_submit(struct daemon *daemon, const struct template *templa
                             struct hash256 *id)
 {
     struct buffer block;
-    buffer_init(&block, 2 * chain_size_limit(daemon->chain));
+    buffer_init(&block, 2 * chain_size_limit(daemon->chain, template->parent));
     bool is_taken = template_mine(daemon->chain, template, daemon->env, mine, &block);
     if (is_taken) {
         header_id(block.data, id);

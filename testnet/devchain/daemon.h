@@ -27,10 +27,11 @@ struct daemon_options {
     enum block_kind kind;
     uint32_t bits;
     uint32_t genesis_time;
-    // These three are as in struct chain_options.
+    // These four are as in struct chain_options.
     const uint8_t *genesis_header;
     int64_t genesis_height;
     uint64_t size_limit;
+    uint32_t activation_time;
     const struct earlier_block *earlier_blocks; // for getblockhash below genesis_height
     enum bip54_state bip54;
     uint32_t version;       // in getnetworkinfo; 0: that of devchain, or of Bitcoin Cash Node

@@ -118,7 +118,7 @@ void generator_find_funds(struct generator *generator, const struct chain *chain
     struct unspent_output coin;
     while (coins_next(chain_coins(chain), &walk, &coin)) {
         struct purse purse = {walk.txid, walk.index, coin.amount};
-        bool is_ours = !coin.is_coinbase || coin.height == 0;
+        bool is_ours = !coin.is_coinbase || coin.ticks == 0;
         if (is_ours && !mempool_spends(mempool, &walk.txid, walk.index))
             offer(generator, &purse, coin.script, coin.script_size);
     }

@@ -22,7 +22,7 @@ struct mempool {
 struct pool_lookup {
     const struct mempool *mempool;
     const struct coins *coins;
-    int64_t height; // of the next block
+    int64_t ticks; // of the next block
 };
 
 static struct hash256 outpoint_key(const struct hash256 *txid, uint32_t index)
@@ -109,7 +109,7 @@ static bool lookup(const void *context, const struct hash256 *txid, uint32_t ind
     *coin = (struct unspent_output){.amount = output.amount,
                                     .script = output.script,
                                     .script_size = output.script_size,
-                                    .height = where->height};
+                                    .ticks = where->ticks};
     return true;
 }
 
@@ -156,12 +156,12 @@ static enum block_verdict check(const struct mempool *mempool, const struct chai
         return VERDICT_TX_CONFIRMED;
     if (mempool_find(mempool, &tx->summary.txid) != NULL)
         return VERDICT_TX_KNOWN;
-    if (!tx_is_final(tx, tip->height + 1, chain_median_time(tip)) || tx_has_relative_lock(tx))
+    if (!chain_is_final(tip, tx) || tx_has_relative_lock(tx))
         return VERDICT_NONFINAL;
     if (conflicts(mempool, tx))
         return VERDICT_TX_CONFLICT;
-    struct pool_lookup where = {mempool, chain_coins(chain), tip->height + 1};
-    verdict = coins_check_tx(tx, tip->height + 1, lookup, &where, fee);
+    struct pool_lookup where = {mempool, chain_coins(chain), chain_child_ticks(tip)};
+    verdict = coins_check_tx(tx, where.ticks, lookup, &where, fee);
     if (verdict != VERDICT_OK)
         return verdict;
     if (!is_cash && count_ancestors(mempool, tx) > MEMPOOL_ANCESTORS_MAX)

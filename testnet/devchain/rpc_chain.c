@@ -106,6 +106,44 @@ void rpc_getblockhash(struct rpc_call *call)
         rpc_write_hash(&call->result, NULL, &entry->block.id);
 }
 
+static int64_t spacing_of(const struct block_entry *entry)
+{
+    return entry->parent != NULL ? chain_child_spacing(entry->parent) : CHAIN_BLOCK_TICKS;
+}
+
+static void write_target_times(struct json_writer *out, const struct block_entry *entry)
+{
+    json_write_i64(out, "target_time", spacing_of(entry));
+    json_write_i64(out, "next_target_time", chain_child_spacing(entry));
+}
+
+static void write_block_or_null(struct json_writer *out, const char *height_name,
+                                const char *hash_name, const struct block_entry *entry)
+{
+    if (entry == NULL) {
+        json_write_null(out, height_name);
+        json_write_null(out, hash_name);
+        return;
+    }
+    json_write_i64(out, height_name, entry->height);
+    rpc_write_hash(out, hash_name, &entry->block.id);
+}
+
+static void write_upgrade_status(struct json_writer *out, const struct daemon *daemon)
+{
+    const struct block_entry *slow = chain_tip(daemon->chain)->last_slow;
+    const struct block_entry *fast =
+        slow != NULL ? chain_at(daemon->chain, slow->height + 1) : NULL;
+    json_begin_object(out, "upgrade_status");
+    json_write_text(out, "name", "May 2027 Upgrade (regtestnet)");
+    json_write_bool(out, "mempool_activated", slow != NULL);
+    json_write_u64(out, "mempool_activation_mtp", daemon->options.activation_time);
+    write_block_or_null(out, "block_preactivation_height", "block_preactivation_hash", slow);
+    write_block_or_null(out, "block_postactivation_height", "block_postactivation_hash", fast);
+    json_write_null(out, "software_expiration_time");
+    json_end_object(out);
+}
+
 void rpc_getblockchaininfo(struct rpc_call *call)
 {
     const struct chain *chain = call->daemon->chain;
@@ -130,6 +168,11 @@ void rpc_getblockchaininfo(struct rpc_call *call)
     rpc_write_chainwork(out, "chainwork", &tip->chainwork);
     json_write_u64(out, "size_on_disk", chain_size(chain));
     json_write_bool(out, "pruned", false);
+    if (call->daemon->options.activation_time != 0) {
+        json_write_i64(out, "blocks_ticks", tip->ticks);
+        write_target_times(out, tip);
+        write_upgrade_status(out, call->daemon);
+    }
     rpc_write_warnings(call);
     json_end_object(out);
 }
@@ -145,6 +188,12 @@ static void write_header(struct rpc_call *call, const struct block_entry *entry)
     rpc_write_hash(out, "hash", &entry->block.id);
     json_write_i64(out, "confirmations", entry->is_active ? depth : -1);
     json_write_i64(out, "height", entry->height);
+    if (call->daemon->options.activation_time != 0) {
+        int64_t depth_ticks = chain_tip(chain)->ticks - entry->ticks + spacing_of(entry);
+        json_write_i64(out, "confirmations_ticks", entry->is_active ? depth_ticks : -1);
+        json_write_i64(out, "ticks", entry->ticks);
+        write_target_times(out, entry);
+    }
     json_write_i64(out, "version", (int32_t)header->version);
     rpc_write_hex32(out, "versionHex", header->version);
     rpc_write_hash(out, "merkleroot", &header->merkle_root);

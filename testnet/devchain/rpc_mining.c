@@ -134,7 +134,7 @@ static void write_soft_forks(struct rpc_call *call, const struct template *templ
 
 static void write_limits(struct rpc_call *call, const struct template *template)
 {
-    uint64_t size = chain_size_limit(call->daemon->chain);
+    uint64_t size = chain_size_limit(call->daemon->chain, template->parent);
     json_write_u64(&call->result, "sigoplimit",
                    template->kind == BLOCK_CASH ? size / CASH_BYTES_PER_SIGCHECK
                                                 : BLOCK_SIGOP_COST_MAX / sigop_scale(template));
@@ -178,6 +178,8 @@ static void write_template(struct rpc_call *call, const struct template *templat
     json_write_u64(out, "curtime", template->time);
     rpc_write_hex32(out, "bits", template->bits);
     json_write_i64(out, "height", template->height);
+    if (call->daemon->options.activation_time != 0)
+        json_write_i64(out, "target_time", chain_child_spacing(template->parent));
     if (template->kind == BLOCK_SEGWIT)
         json_write_hex(out, "default_witness_commitment", commitment, sizeof commitment);
     json_end_object(out);

@@ -23,6 +23,7 @@ struct devchain_options {
     bool scrypt;
     bool aux;
     bool cash;
+    uint64_t activation_time;
     const char *bits;
     uint64_t hashrate;
     double spacing;
@@ -47,6 +48,9 @@ static const struct option options[] = {
      .help =
          "the rules and RPC of Bitcoin Cash Node on regtest (chain bitcoincash-regtest); every\n"
          "second hash is a block"},
+    {"upgrade2027activationtime", OPTION_COUNT, FIELD(activation_time), .min = 1, .max = 4000000000,
+     .value_name = "SECONDS",
+     .help = "with --cash: the median time from which blocks are fast; default 1810382400"},
     {"bip54", OPTION_CHOICE, FIELD(bip54), .choices = "off|started|active", .fallback = "off",
      .help = "state of the soft fork BIP 54; not with --scrypt, --aux or --cash"},
     {"bits", OPTION_TEXT, FIELD(bits), .value_name = "HEX",
@@ -191,6 +195,8 @@ static bool use_cash(const struct devchain_options *typed, struct daemon_options
     daemon->params = chain_params_by_name("bitcoincash-regtest");
     daemon->kind = BLOCK_CASH;
     daemon->bits = CASH_BITS;
+    daemon->activation_time =
+        typed->activation_time != 0 ? (uint32_t)typed->activation_time : CASH_ACTIVATION_TIME;
     daemon->genesis_header = genesis_of_regtest;
     return true;
 }
@@ -215,6 +221,8 @@ static bool check(const struct devchain_options *typed, struct devchain_settings
         .directory = typed->data};
     if (typed->cash && !use_cash(typed, &settings->daemon, error))
         return false;
+    if (!typed->cash && typed->activation_time != 0)
+        return fail(error, "--upgrade2027activationtime: needs --cash");
     settings->port =
         typed->port != NOT_GIVEN ? (uint16_t)typed->port : settings->daemon.params->rpc_port;
     log_level_from_text(typed->log_level, &settings->log_level);

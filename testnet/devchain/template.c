@@ -39,8 +39,9 @@ struct block_room {
 static struct block_room room_of(const struct chain *chain)
 {
     if (chain_kind(chain) == BLOCK_CASH) {
-        uint64_t limit = chain_size_limit(chain);
-        uint64_t size = limit < CASH_TEMPLATE_SIZE_MAX ? limit : CASH_TEMPLATE_SIZE_MAX;
+        uint64_t limit = chain_size_limit(chain, chain_tip(chain));
+        uint64_t wanted = chain_child_part(chain_tip(chain), CASH_TEMPLATE_SIZE_MAX);
+        uint64_t size = limit < wanted ? limit : wanted;
         return (struct block_room){4 * (size - CASH_COINBASE_ROOM), UINT64_MAX};
     }
     // Weight of the header, a transaction count of up to 3 bytes and the coinbase.
@@ -103,7 +104,7 @@ static void begin(const struct chain *chain, const struct block_entry *parent, s
                                   .bits = chain_bits(chain),
                                   .min_time = (uint32_t)min_time,
                                   .time = (uint32_t)time,
-                                  .coinbase_value = chain_reward(chain, parent->height + 1)};
+                                  .coinbase_value = chain_reward(chain, parent)};
 }
 
 void template_build(const struct chain *chain, const struct mempool *mempool, struct wall_time now,

@@ -59,6 +59,7 @@ struct world *world_new(uint64_t seed, const char *folder)
     struct world *world = memory_new(1, sizeof(*world));
     world->seed = world->random_state = seed;
     world->folder = folder;
+    world->start_s = WORLD_START_S;
     world->env = (struct env){.random = seeded_random, .context = world, .log = log_new_silent()};
     TAILQ_INIT(&world->loops);
     TAILQ_INIT(&world->bindings);
@@ -145,6 +146,17 @@ void world_keep_waiting(struct world *world, const struct world_wait *wait)
 int64_t world_elapsed(const struct world *world)
 {
     return world->elapsed_ms;
+}
+
+void world_set_start(struct world *world, int64_t seconds)
+{
+    assert_int_equal(world->hosts_count, 0);
+    world->start_s = seconds;
+}
+
+int64_t world_start(const struct world *world)
+{
+    return world->start_s;
 }
 
 const struct env *world_env(struct world *world)

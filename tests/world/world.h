@@ -56,6 +56,9 @@ struct world_wait {
 void world_keep_waiting(struct world *world, const struct world_wait *wait);
 // Milliseconds since the world began.
 int64_t world_elapsed(const struct world *world);
+// Before the first host: the world begins at this Unix time instead of WORLD_START_S.
+void world_set_start(struct world *world, int64_t seconds);
+int64_t world_start(const struct world *world);
 
 // The world's folder is the home directory until the test ends.
 void world_use_own_home(struct world *world);

@@ -6,7 +6,6 @@
 #include "node/base/memory.h"
 #include "node/coin/address.h"
 #include "sharechain/pool/pool_built_in.h"
-#include "testnet/devchain/cash.h"
 #include "testnet/devchain/genesis.h"
 #include "testnet/devchain/http.h"
 #include "testnet/devchain/open_script.h"
@@ -123,12 +122,12 @@ static void end(void *context)
     free(daemon);
 }
 
-static struct daemon_options options_for(const char *chain)
+static struct daemon_options options_for(const struct world *world, const char *chain)
 {
     const struct aux_chain *aux = aux_chain_by_name(chain);
     struct daemon_options options = {.params = chain_params_by_name(chain),
                                      .kind = BLOCK_SEGWIT,
-                                     .genesis_time = WORLD_START_S - 600,
+                                     .genesis_time = (uint32_t)world_start(world) - 600,
                                      .spacing = 600,
                                      .transactions = TRANSACTIONS};
     if (aux != NULL) {
@@ -141,6 +140,7 @@ static struct daemon_options options_for(const char *chain)
     if (strcmp(chain, COIN_DAEMON_CASH) == 0) {
         options.kind = BLOCK_CASH;
         options.bits = CASH_BITS;
+        options.activation_time = CASH_ACTIVATION_TIME;
         options.genesis_header = genesis_of_regtest;
         return options;
     }
@@ -167,13 +167,13 @@ static struct coin_daemon *make(struct world *world, const char *name,
 
 struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain)
 {
-    const struct daemon_options options = options_for(chain);
+    const struct daemon_options options = options_for(world, chain);
     return make(world, name, &options);
 }
 
 struct coin_daemon *coin_daemon_new_cash(struct world *world, const char *name, uint64_t size_limit)
 {
-    struct daemon_options options = options_for(COIN_DAEMON_CASH);
+    struct daemon_options options = options_for(world, COIN_DAEMON_CASH);
     options.size_limit = size_limit;
     return make(world, name, &options);
 }
@@ -208,11 +208,11 @@ static const struct {
 };
 
 // The options borrow the anchor of `pool`.
-static struct daemon_options options_for_main(enum main_coin coin, int64_t height,
-                                              struct pool *pool)
+static struct daemon_options options_for_main(const struct world *world, enum main_coin coin,
+                                              int64_t height, struct pool *pool)
 {
     assert_true(pool_built_in_find(main_coins[coin].pool, pool));
-    struct daemon_options options = options_for(pool->chain->name);
+    struct daemon_options options = options_for(world, pool->chain->name);
     options.kind = coin == MAIN_BITCOIN ? BLOCK_SEGWIT : BLOCK_CASH;
     options.bits = main_coins[coin].bits;
     options.version = coin == MAIN_BITCOIN ? 290000 : 0;
@@ -229,7 +229,7 @@ struct coin_daemon *coin_daemon_new_main(struct world *world, const char *name, 
                                          int64_t height)
 {
     struct pool pool;
-    const struct daemon_options options = options_for_main(coin, height, &pool);
+    const struct daemon_options options = options_for_main(world, coin, height, &pool);
     return make(world, name, &options);
 }
 
@@ -253,23 +253,31 @@ void coin_daemon_swap(struct coin_daemon *a, struct coin_daemon *b)
     relay(b);
 }
 
-// The new chain still refers to the other struct, which therefore lasts as long as the world.
+// Returns the old core. The new chain still refers to that struct, which therefore lasts as long as
+// the world.
+static const struct daemon *replace_core(struct coin_daemon *daemon,
+                                         const struct daemon_options *options)
+{
+    struct error error;
+    struct daemon *other =
+        daemon_new(daemon->core->env, options, net_loop_now(daemon->loop), &error);
+    swap_cores(daemon->core, other);
+    world_at_end(daemon->world, free_core, other);
+    return other;
+}
+
 void coin_daemon_set_main(struct coin_daemon *daemon, enum main_coin coin, int64_t height)
 {
     struct pool pool;
-    struct error error;
-    const struct daemon_options options = options_for_main(coin, height, &pool);
-    struct daemon *other =
-        daemon_new(daemon->core->env, &options, net_loop_now(daemon->loop), &error);
-    swap_cores(daemon->core, other);
-    world_at_end(daemon->world, free_core, other);
+    const struct daemon_options options = options_for_main(daemon->world, coin, height, &pool);
+    replace_core(daemon, &options);
     relay(daemon);
 }
 
 struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
                                           enum bip54_state state)
 {
-    struct daemon_options options = options_for("devchain");
+    struct daemon_options options = options_for(world, "devchain");
     options.bits = EASIEST_BITS;
     options.bip54 = state;
     options.transactions = 0;
@@ -279,7 +287,7 @@ struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
 struct coin_daemon *coin_daemon_new_bits(struct world *world, const char *name, const char *chain,
                                          uint32_t bits)
 {
-    struct daemon_options options = options_for(chain);
+    struct daemon_options options = options_for(world, chain);
     options.bits = bits;
     return make(world, name, &options);
 }
@@ -292,10 +300,31 @@ struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, 
 struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *name,
                                              const struct pool *pool)
 {
-    struct daemon_options options = options_for(pool->chain->name);
+    struct daemon_options options = options_for(world, pool->chain->name);
     options.bits = EASIEST_BITS;
     options.genesis_header = pool->anchor_header;
     return make(world, name, &options);
+}
+
+void coin_daemon_set_activation(struct coin_daemon *daemon, uint32_t time)
+{
+    struct daemon_options options = daemon->core->options;
+    assert_string_equal(options.params->name, COIN_DAEMON_CASH);
+    options.activation_time = time;
+    const struct daemon *old = replace_core(daemon, &options);
+    daemon->core->fault = old->fault;
+    for (int64_t height = 1; height <= chain_tip(old->chain)->height; height++) {
+        const struct block *block = &chain_at(old->chain, height)->block;
+        daemon_submit(daemon->core, block->bytes, block->size, wall_of(daemon));
+    }
+    generator_find_funds(daemon->core->generator, daemon->core->chain, daemon->core->mempool);
+    relay_both_ways(daemon);
+}
+
+int64_t coin_daemon_last_slow(const struct coin_daemon *daemon)
+{
+    const struct block_entry *last_slow = chain_tip(daemon->core->chain)->last_slow;
+    return last_slow != NULL ? last_slow->height : 0;
 }
 
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version)
@@ -399,6 +428,16 @@ void coin_daemon_mine(struct coin_daemon *daemon, unsigned count)
         assert_true(daemon_generate(daemon->core, &mine, wall_of(daemon), &id));
     }
     relay(daemon);
+}
+
+void coin_daemon_activate(struct coin_daemon *daemon)
+{
+    int64_t time_ms = daemon->core->options.activation_time * SECOND;
+    assert_true(time_ms > 0);
+    if (wall_of(daemon).ms < time_ms)
+        world_advance(daemon->world, time_ms - wall_of(daemon).ms);
+    while (chain_tip(daemon->core->chain)->last_slow == NULL)
+        coin_daemon_mine(daemon, 1);
 }
 
 void coin_daemon_fill(struct coin_daemon *daemon, size_t count, size_t size)

@@ -4,6 +4,7 @@
 #define SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
 
 #include "sharechain/pool/pool.h"
+#include "testnet/devchain/cash.h"
 #include "testnet/devchain/daemon.h"
 #include "testnet/devchain/fault.h"
 #include "tests/world/world.h"
@@ -51,6 +52,12 @@ struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, 
 // a block, and so is every link.
 struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *name,
                                              const struct pool *pool);
+// Moves the activation of a daemon of COIN_DAEMON_CASH from CASH_ACTIVATION_TIME to this Unix time.
+// With 0 it plays a release without fast blocks and their RPC fields. It checks its best chain
+// again, and keeps the blocks up to the first invalid one. Its connections stay open.
+void coin_daemon_set_activation(struct coin_daemon *daemon, uint32_t time);
+// U: the height of the last slow block of its best chain; 0 before the activation.
+int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
 // The member "version" of its getnetworkinfo.
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
 // The member "warnings" of its getblockchaininfo; NULL: none. The text is borrowed.
@@ -92,6 +99,8 @@ uint64_t coin_daemon_proposals(const struct coin_daemon *daemon);
 
 // Adds blocks of other pools, at once: advance to let nodes notice them.
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);
+// Advances to its activation time, if that is ahead, and adds blocks until the next one is fast.
+void coin_daemon_activate(struct coin_daemon *daemon);
 // Adds a chain of `count` transactions of `size` bytes each, at least 100, to its mempool. Only
 // Bitcoin Cash accepts more than 25.
 void coin_daemon_fill(struct coin_daemon *daemon, size_t count, size_t size);

@@ -93,6 +93,7 @@ struct binding {
 struct ending;
 
 struct world {
+    int64_t start_s;
     int64_t elapsed_ms;
     uint64_t seed, random_state;
     uint64_t host_states[WORLD_HOSTS_MAX];

@@ -26,7 +26,7 @@ struct now host_now(const struct host *host)
 {
     int64_t ms = the_world->elapsed_ms;
     return (struct now){.mono.ms = ms + host->mono_ahead_ms,
-                        .wall.ms = ms + WORLD_START_S * SECOND + host->wall_ahead_ms};
+                        .wall.ms = ms + the_world->start_s * SECOND + host->wall_ahead_ms};
 }
 
 struct net_loop *host_loop(struct host *host)

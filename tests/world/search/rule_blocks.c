@@ -91,6 +91,7 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
 {
     const struct stage *stage = judge->stage;
     const struct coin_daemon *network = stage->networks[coin];
+    const struct chain *chain = coin_daemon_chain(network);
     int64_t paid_sats = 0;
     for (size_t i = 0; i < stage->devices_count; i++) {
         const struct device *device = &stage->devices[i];
@@ -98,7 +99,7 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
             paid_sats += coin_daemon_paid(network, height, judge_address(device, coin));
     }
     if (paid_sats != coin_daemon_block(network, height).value_sats ||
-        paid_sats < (int64_t)chain_reward(coin_daemon_chain(network), height))
+        paid_sats < (int64_t)chain_reward(chain, chain_at(chain, height - 1)))
         judge_fail(judge, "unpaid block", "the %sblock %lld of device %s pays its miners only %lld",
                    coin_word(coin), (long long)height, find->device->name, (long long)paid_sats);
 }

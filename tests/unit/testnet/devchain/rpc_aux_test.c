@@ -170,7 +170,8 @@ static void chain_is_that_of_the_pool_file(void **state)
     assert_int_equal(params->pow, expected->params.pow);
     assert_int_equal(params->p2pkh_version, expected->params.p2pkh_version);
     assert_int_equal(params->p2sh_versions[0], expected->params.p2sh_versions[0]);
-    assert_int_equal(chain_reward(f.daemon->chain, 1), expected->nominal_value);
+    assert_int_equal(chain_reward(f.daemon->chain, chain_tip(f.daemon->chain)),
+                     expected->nominal_value);
     rpc_tear_down(&f);
 }
 
