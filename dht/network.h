@@ -30,7 +30,7 @@
 #define NETWORK_SAVE_MS      300000 // between two `save`
 #define NETWORK_TWIN_MS      PEERS_RETRY_MAX_MS
 #define NETWORK_PROXY_MS     60000 // for a proxy to open a connection; Tor builds a circuit first
-#define NETWORK_BLOCK_DEPTH  6     // depth of the block that topic keys depend on, see docs/p2p.md
+#define NETWORK_BLOCK_DEPTH  6     // levels above the block that topic keys depend on
 #define NETWORK_WRITE_QUEUED (32 << 10) // a connection with more queued gets no more data
 
 struct network;
@@ -71,9 +71,9 @@ struct network_events {
     void (*alone)(void *context, struct now now);
     // network_clock_ahead_ms is not 0. Repeated every NETWORK_CLOCK_LOG_MS.
     void (*clock_wrong)(void *context, int64_t ahead_ms, struct now now);
-    // Most peers know a change of rules at this coin height, and this node does not. 0: the last
+    // Most peers know a change of rules at this coin level, and this node does not. 0: the last
     // such warning is withdrawn. May be NULL.
-    void (*rules_change)(void *context, uint32_t height, struct now now);
+    void (*rules_change)(void *context, uint32_t level, struct now now);
     // Enough nodes report this as our public address; is_reachable: another node connected to it.
     void (*address_learned)(void *context, const struct endpoint *endpoint, bool is_reachable,
                             struct now now);
@@ -112,9 +112,9 @@ struct network_config {
     bool is_first_node;  // --first-node: first node of a new pool, synced without peers
     bool was_synced;     // a moment ago, by another process
     bool needs_peers;    // from `alone` on, it is not synced until it has synced with a peer again
-    // Coin height of the newest change of rules that this node knows; 0: none
-    uint32_t switch_height;
-    uint32_t switch_ahead_max; // blocks; a peer's claim of a later change is ignored
+    // Coin level of the newest change of rules that this node knows; 0: none
+    uint32_t switch_level;
+    uint32_t switch_ahead_max; // levels; a peer's claim of a later change is ignored
     size_t inbound_max;        // 0: default of peers.h; same for the next one
     size_t outbound_max;
     size_t gossip_seen_max;
@@ -175,8 +175,8 @@ enum network_seed_state network_seed_state(const struct network *network,
                                            const struct network_seed *seed, struct now now);
 // Knocks at a seed to find out whether it has another key. A node with another key is not trusted.
 void network_check_seed(struct network *network, const struct endpoint *seed, struct now now);
-// The coin header that topic keys depend on (docs/p2p.md): the latest one at a height divisible by
-// 144 that is six blocks deep. `before` is the one that preceded it in this role, or NULL.
+// The coin header that topic keys depend on (docs/wire.md). `before` is the one that preceded it in
+// this role, or NULL.
 void network_set_topic_block(struct network *network, const struct hash256 *block,
                              const struct hash256 *before);
 // An address of a bootstrap host of the mainline DHT, see `bootstrap_wanted`. IPv6 is ignored.

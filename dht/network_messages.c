@@ -321,7 +321,7 @@ static void receive_hello(struct stream *stream, const struct peer_message *mess
     stream->knows_loans = (message->capabilities & PEER_CAN_LOAN) != 0;
     stream->takes_empty_blocks = (message->capabilities & PEER_CAN_EMPTY_BLOCK) != 0;
     network_receive_clock(stream, message->time, now);
-    network_receive_switch(stream, message->switch_height, now);
+    network_receive_switch(stream, message->switch_level, now);
     if (stream->phase == STREAM_GREETING)
         network_open_peer(stream, now);
     if (stream->phase == STREAM_OPEN)

@@ -152,7 +152,7 @@ void network_send_hello(struct stream *stream, struct now now)
                                        .capabilities = PEER_CAN_LOAN | PEER_CAN_EMPTY_BLOCK,
                                        .port = network->config.port,
                                        .time = (uint32_t)wall_seconds(now.wall),
-                                       .switch_height = network->config.switch_height,
+                                       .switch_level = network->config.switch_level,
                                        .tip = network->tip};
     stream->hello_sent = now.mono;
     if (network_send(stream, TRANSPORT_LANE_URGENT, &hello))

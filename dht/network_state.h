@@ -153,9 +153,9 @@ struct stream {
     } work_claim;                                   // of the record that the peer sent about itself
     unsigned expected[PEER_TYPES_END - PEER_HELLO]; // outstanding answers to our requests, by type
     struct chain_tip tip;                           // from the peer's last HELLO
-    int64_t ahead_ms;       // how far our clock was ahead of the peer's at its last HELLO
-    int64_t clock_ms;       // our wall clock less the monotonic one at that time
-    uint32_t switch_height; // from its last HELLO
+    int64_t ahead_ms;      // how far our clock was ahead of the peer's at its last HELLO
+    int64_t clock_ms;      // our wall clock less the monotonic one at that time
+    uint32_t switch_level; // from its last HELLO
     struct endpoint endpoint;
     struct peers_dial dial;     // of an outbound connection: the node we dialled
     uint64_t ticket;            // of a dial-back
@@ -196,9 +196,9 @@ struct address_check {
 // Votes of peers on a change of rules, see network_switch.c.
 struct switch_votes {
     bool has_majority;
-    uint32_t height;        // that the majority names; 0: no change that this node lacks
+    uint32_t level;         // that the majority names; 0: no change that this node lacks
     struct mono_time since; // of that majority
-    uint32_t warned;        // height of the last `rules_change`
+    uint32_t warned;        // level of the last `rules_change`
 };
 
 struct discovery {
@@ -520,7 +520,7 @@ void network_check_clock(struct network *network, struct now now);
 // network_switch.c.
 
 // Stores the element `switch` of the peer's HELLO.
-void network_receive_switch(struct stream *stream, uint32_t height, struct now now);
+void network_receive_switch(struct stream *stream, uint32_t level, struct now now);
 void network_count_switch(struct network *network, struct now now);
 
 #endif

@@ -1,5 +1,5 @@
 // The warning before a change of the pool's rules (docs/protocol.md, Changes of rules). Each HELLO
-// names the coin height of the newest change that its sender knows. Claims cannot be checked, so
+// names the coin level of the newest change that its sender knows. Claims cannot be checked, so
 // they have no effect except the warning.
 //
 // The warning outlasts the peers that caused it: after the change, old and new nodes ban each
@@ -13,10 +13,10 @@ static void count_later(struct network *network, struct now now)
     network->switch_at = mono_min(network->switch_at, mono_after(now.mono, NETWORK_SWITCH_MS));
 }
 
-void network_receive_switch(struct stream *stream, uint32_t height, struct now now)
+void network_receive_switch(struct stream *stream, uint32_t level, struct now now)
 {
-    stream->switch_height = height;
-    if (height > stream->network->config.switch_height)
+    stream->switch_level = level;
+    if (level > stream->network->config.switch_level)
         count_later(stream->network, now);
 }
 
@@ -28,19 +28,19 @@ static bool is_open(const struct stream *stream, struct now now)
 
 // 0 if this node knows the change, or if no release can have announced it. Nothing withdraws the
 // warning of a change that has passed, so only peers that this node has chosen vote for one.
-static uint32_t vote_of(const struct stream *stream, uint32_t blocks)
+static uint32_t vote_of(const struct stream *stream, uint32_t coin_level)
 {
     const struct network_config *config = &stream->network->config;
-    uint32_t height = stream->switch_height;
-    bool is_credible = height > blocks ? height - blocks <= config->switch_ahead_max
-                                       : stream->kind == STREAM_OUTBOUND;
-    return is_credible && height > config->switch_height ? height : 0;
+    uint32_t level = stream->switch_level;
+    bool is_credible = level > coin_level ? level - coin_level <= config->switch_ahead_max
+                                          : stream->kind == STREAM_OUTBOUND;
+    return is_credible && level > config->switch_level ? level : 0;
 }
 
-// The greatest height that VOTERS_MIN peers name, and more than half name or exceed: a newer
-// release also knows the changes before its own. False if there is none. Height 0 needs a majority
+// The greatest level that VOTERS_MIN peers name, and more than half name or exceed: a newer
+// release also knows the changes before its own. False if there is none. Level 0 needs a majority
 // itself.
-static bool find_majority(const struct network *network, uint32_t blocks, struct now now,
+static bool find_majority(const struct network *network, uint32_t coin_level, struct now now,
                           uint32_t *found)
 {
     struct stream *witnesses[STREAMS_MAX];
@@ -48,29 +48,29 @@ static bool find_majority(const struct network *network, uint32_t blocks, struct
     bool is_found = false;
     *found = 0;
     for (size_t i = 0; i < count; i++) {
-        uint32_t height = vote_of(witnesses[i], blocks);
+        uint32_t level = vote_of(witnesses[i], coin_level);
         size_t same = 0;
         size_t later = 0;
         for (size_t j = 0; j < count; j++) {
-            uint32_t other = vote_of(witnesses[j], blocks);
-            same += other == height;
-            later += other > height && height != 0;
+            uint32_t other = vote_of(witnesses[j], coin_level);
+            same += other == level;
+            later += other > level && level != 0;
         }
-        if (same >= VOTERS_MIN && 2 * (same + later) > count && height >= *found) {
-            *found = height;
+        if (same >= VOTERS_MIN && 2 * (same + later) > count && level >= *found) {
+            *found = level;
             is_found = true;
         }
     }
     return is_found;
 }
 
-static void warn(struct network *network, uint32_t height, struct now now)
+static void warn(struct network *network, uint32_t level, struct now now)
 {
-    if (height == network->switch_votes.warned)
+    if (level == network->switch_votes.warned)
         return;
-    network->switch_votes.warned = height;
+    network->switch_votes.warned = level;
     if (network->events.rules_change != NULL)
-        network->events.rules_change(network->events.context, height, now);
+        network->events.rules_change(network->events.context, level, now);
 }
 
 // A minority becomes the majority when other peers leave, without another HELLO. So the counting
@@ -78,7 +78,7 @@ static void warn(struct network *network, uint32_t height, struct now now)
 static bool is_contested(const struct network *network)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
-        if (network->summaries[i].stream->switch_height > network->config.switch_height)
+        if (network->summaries[i].stream->switch_level > network->config.switch_level)
             return true;
     }
     return network->switch_votes.warned != 0;
@@ -88,21 +88,21 @@ void network_count_switch(struct network *network, struct now now)
 {
     struct switch_votes *votes = &network->switch_votes;
     struct chain_tip tip;
-    uint32_t height;
+    uint32_t level;
     network->config.chain->tip(network->config.chain->context, &tip);
-    bool has_majority = find_majority(network, tip.blocks, now, &height);
-    if (!votes->has_majority || height != votes->height)
+    bool has_majority = find_majority(network, tip.level, now, &level);
+    if (!votes->has_majority || level != votes->level)
         votes->since = now.mono;
     votes->has_majority = has_majority;
-    votes->height = height;
+    votes->level = level;
     bool has_lasted = has_majority && mono_is_due(mono_after(votes->since, MAJORITY_MS), now);
     // A node that returns after the change cannot follow its peers, and soon bans them.
-    bool is_left_behind = height <= tip.blocks && !network_is_synced(network);
-    // A warning for another height ends at once, so that the next one is a new problem, and is
+    bool is_left_behind = level <= tip.level && !network_is_synced(network);
+    // A warning for another level ends at once, so that the next one is a new problem, and is
     // notified. From the block of the change on, the remaining peers are old ones and know of none.
-    if (height != 0 && height != votes->warned)
-        warn(network, has_lasted || is_left_behind ? height : 0, now);
-    else if (height == 0 && has_lasted && votes->warned > tip.blocks)
+    if (level != 0 && level != votes->warned)
+        warn(network, has_lasted || is_left_behind ? level : 0, now);
+    else if (level == 0 && has_lasted && votes->warned > tip.level)
         warn(network, 0, now);
     network->switch_at = MONO_NEVER;
     if (is_contested(network))

@@ -173,7 +173,7 @@ static void make_mining(struct node *node)
     node->core = (struct node_core){.config = options->config,
                                     .pool = options->pool,
                                     .is_built_in = pool_is_built_in(options->pool),
-                                    .switch_height = options->switch_height,
+                                    .switch_level = options->switch_level,
                                     .loop = options->loop,
                                     .log = options->log,
                                     .env = &node->env,

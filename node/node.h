@@ -26,8 +26,9 @@ struct node_options {
     struct log *log;                     // borrowed
     const struct log_output *log_output; // log destination; borrowed
     struct takeover *takeover;           // borrowed until node_new returns; usually NULL
-    // Coin height of the newest change of the pool's rules that this program has; 0: none.
-    uint32_t switch_height;
+    // Coin level of the newest change of the pool's rules that this program has; 0: that of the
+    // pool's chain.
+    uint32_t switch_level;
     // The next version has taken over (node/mining/upgrade): ends the process at once. NULL:
     // impossible.
     void (*replaced)(void *context);

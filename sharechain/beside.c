@@ -191,7 +191,8 @@ bool sharechain_is_in_the_way(const struct sharechain *chain)
     const struct sharechain *other = chain->home->other;
     return other != NULL && chain->best != chain->genesis && store_is_nearly_full(chain->store) &&
            other->best->height > other->trust.whole_from &&
-           chain->best->tip->height <= best_at(other, other->trust.whole_from)->tip->height;
+           !level_is_below(link_tip_level(best_at(other, other->trust.whole_from)),
+                           link_tip_level(chain->best));
 }
 
 bool sharechain_drop_own(struct sharechain *chain)

@@ -5,18 +5,32 @@
 #include "sharechain/state.h"
 
 #define BEST_CAPACITY_FIRST 1024
-#define DAEMON_BEHIND_MAX   144 // blocks behind the best header; then it is gone or syncing
+#define DAEMON_BEHIND_MAX   144 // levels behind the best header; then it is gone or syncing
 
-void sharechain_set_daemon_height(struct sharechain *chain, int64_t height)
+void sharechain_set_daemon_tip(struct sharechain *chain, const struct header_node *tip)
 {
-    chain->home->daemon_height = height;
+    chain->home->daemon_height = tip != NULL ? tip->height : -1;
+    if (tip != NULL)
+        chain->home->daemon_level = header_level(tip);
 }
 
-int64_t sharechain_blocks(const struct sharechain *chain)
+static bool is_daemon_current(const struct sharechain *chain)
 {
-    int64_t daemon = chain->home->daemon_height;
-    int64_t header = header_chain_best(chain->headers)->height;
-    return daemon < 0 || daemon + DAEMON_BEHIND_MAX < header ? header : daemon;
+    struct level best = header_level(header_chain_best(chain->headers));
+    return chain->home->daemon_height >= 0 &&
+           levels_above(best, chain->home->daemon_level) <= DAEMON_BEHIND_MAX;
+}
+
+struct level sharechain_coin_level(const struct sharechain *chain)
+{
+    return is_daemon_current(chain) ? chain->home->daemon_level
+                                    : header_level(header_chain_best(chain->headers));
+}
+
+int64_t sharechain_coin_height(const struct sharechain *chain)
+{
+    return is_daemon_current(chain) ? chain->home->daemon_height
+                                    : header_chain_best(chain->headers)->height;
 }
 
 static struct u256 work_of(uint32_t bits)
@@ -25,27 +39,27 @@ static struct u256 work_of(uint32_t bits)
     return target_work(&target);
 }
 
-static bool recent_work(const struct sharechain *chain, struct link *link, int64_t blocks,
+static bool recent_work(const struct sharechain *chain, struct link *link, struct level level,
                         struct u256 *work)
 {
-    int64_t cut = blocks - chain->pool->window_blocks;
+    struct level cut = history_cut(chain->pool, level);
     const struct link *old = link_last_with_tip_at_most(link, cut);
     *work = u256_subtract(&link->work, &old->work);
-    if (old == chain->genesis || old->tip->height <= cut)
+    if (old == chain->genesis || !level_is_below(cut, link_tip_level(old)))
         return true;
     struct u256 root = work_of(old->bits);
     *work = u256_add(work, &root);
     return false;
 }
 
-bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id, int64_t blocks,
-                        struct u256 *work)
+bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id,
+                        struct level level, struct u256 *work)
 {
     struct link *link = find_entry_link(chain, id);
     *work = link == NULL ? u256_from_u64(0) : link->work;
     if (link == NULL)
         return hash_equal(id, &chain->pool->id);
-    return chain->pool->version < 3 || recent_work(chain, link, blocks, work);
+    return chain->pool->version < 3 || recent_work(chain, link, level, work);
 }
 
 // Positive if the chain of `a`, with `more` added, has more work than that of `b`.
@@ -54,9 +68,9 @@ static int compare_work(const struct sharechain *chain, struct link *a, const st
 {
     struct u256 work_a, work_b;
     if (chain->pool->version >= 3) {
-        int64_t blocks = sharechain_blocks(chain);
-        recent_work(chain, a, blocks, &work_a);
-        recent_work(chain, b, blocks, &work_b);
+        struct level level = sharechain_coin_level(chain);
+        recent_work(chain, a, level, &work_a);
+        recent_work(chain, b, level, &work_b);
         work_a = u256_add(&work_a, more);
         int order = u256_compare(&work_a, &work_b);
         if (order != 0)

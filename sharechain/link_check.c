@@ -34,8 +34,7 @@ static bool grain_is_includable(const struct sharechain *chain, const struct ent
     // credited by one. Rule 5: the epoch of its payout list is that of this branch.
     return !grain->is_detached && grain_height <= height &&
            grain_height >= height - chain->pool->horizon && !entry_is_settled(grain, anchor) &&
-           link_epoch(grain->anchor, grain->prev->height) ==
-               link_epoch(anchor, grain->prev->height);
+           link_epoch(grain->anchor, grain->prev) == link_epoch(anchor, grain->prev);
 }
 
 // Rule 4: the grain's anchor is an ancestor link or was credited by one. Otherwise the same body
@@ -119,6 +118,7 @@ static void credit_grain(const struct pool *pool, struct credit_list *list,
 }
 
 // Grains whose prev is further than this behind the link's tip earn nothing on the auxiliary chain.
+// It counts blocks, not levels, because each block has a draw.
 #define AUX_BLOCKS 5
 
 // Section 7, credits of L: the link's own scripts receive its weight, unless detached.

@@ -1,8 +1,8 @@
 // The tree of links: ancestors, epochs and payout windows. Skip pointers and the sum of credits in
 // each link make searches logarithmic.
 //
-// Tip heights can fall along a chain of links, because a branch of the coin can have more work and
-// fewer blocks. Searches by tip height therefore use the lowest one between a link and its skip.
+// Tip levels can fall along a chain of links, because a branch of the coin can have more work and
+// fewer levels. Searches by tip level therefore use the lowest one between a link and its skip.
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +10,8 @@
 #include "node/coin/pow/sha256.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
+
+#define WINDOW_BITS_PERIOD 2016 // heights with the same b (section 8)
 
 // Skip pointers: each link points back by a distance derived from its height, so that a walk to any
 // ancestor takes a logarithmic number of steps. Like a skip list, without randomness.
@@ -62,10 +64,10 @@ struct link *link_common_ancestor(struct link *a, struct link *b)
     return a;
 }
 
-struct link *link_last_with_tip_at_most(struct link *link, int64_t height)
+struct link *link_last_with_tip_at_most(struct link *link, struct level level)
 {
-    while (link->tip->height > height && link->parent != NULL) {
-        if (link->skip != NULL && link->skip_tip_min > height)
+    while (level_is_below(level, link_tip_level(link)) && link->parent != NULL) {
+        if (link->skip != NULL && level_is_below(level, link->skip_tip_min))
             link = link->skip;
         else
             link = link->parent;
@@ -73,10 +75,10 @@ struct link *link_last_with_tip_at_most(struct link *link, int64_t height)
     return link;
 }
 
-// Section 8, epoch: the last link among A and its ancestors with height(tip) <= height(prev) - 6.
-struct link *link_epoch(struct link *anchor, int64_t prev_height)
+// Section 8, epoch: the last link among A and its ancestors with level(tip) <= level(prev) - 6.
+struct link *link_epoch(struct link *anchor, const struct header_node *prev)
 {
-    return link_last_with_tip_at_most(anchor, prev_height - 6);
+    return link_last_with_tip_at_most(anchor, level_add(header_level(prev), -EPOCH_LEVELS));
 }
 
 void link_join(const struct sharechain *chain, struct link *link, struct link *parent)
@@ -94,14 +96,14 @@ void link_set_skip(const struct sharechain *chain, struct link *link)
     link->skip = link_ancestor(link->parent, height);
     // Combines the minima of the parent's stretches into the minimum from link to skip, without
     // skip.
-    int64_t lowest = link->tip->height;
+    struct level lowest = link_tip_level(link);
     struct link *at = link->parent;
     while (at != link->skip) {
         if (at->skip != NULL && at->skip->height >= link->skip->height) {
-            lowest = at->skip_tip_min < lowest ? at->skip_tip_min : lowest;
+            lowest = level_min(lowest, at->skip_tip_min);
             at = at->skip;
         } else {
-            lowest = at->tip->height < lowest ? at->tip->height : lowest;
+            lowest = level_min(lowest, link_tip_level(at));
             at = at->parent;
         }
     }
@@ -115,8 +117,11 @@ struct u256 sharechain_window_wanted(const struct sharechain *chain, const struc
     bool is_good = target_expand(header_chain_plain_bits(chain->headers, tip), &target);
     assert(is_good); // bits of a good header
     struct u256 work = target_work(&target);
+    // The window counts the work of levels. k is that of the header with these bits, which can
+    // still be slow when the tip is fast.
+    uint64_t k = pace_blocks_per_level(tip->pace, tip->height - tip->height % WINDOW_BITS_PERIOD);
     bool overflowed = false;
-    struct u256 wanted = u256_multiply_u64(&work, chain->pool->window_multiple, &overflowed);
+    struct u256 wanted = u256_multiply_u64(&work, k * chain->pool->window_multiple, &overflowed);
     if (overflowed)
         wanted = u256_max(); // more than all existing work: the window extends to link 1
     else
@@ -142,9 +147,13 @@ static struct link *ancestor_with_credits_after(const struct sharechain *chain, 
     return at;
 }
 
-static int64_t oldest_tip_of(const struct sharechain *chain, const struct link *epoch)
+// Section 8, window of E: the newest link that window_blocks leaves out. NULL if none is present.
+static const struct link *link_beyond_window(const struct sharechain *chain, struct link *epoch)
 {
-    return epoch->tip->height - (int64_t)chain->pool->window_blocks;
+    struct level too_old =
+        level_add(link_tip_level(epoch), -(int64_t)chain->pool->window_blocks - 1);
+    const struct link *beyond = link_last_with_tip_at_most(epoch, too_old);
+    return level_is_below(too_old, link_tip_level(beyond)) ? NULL : beyond;
 }
 
 bool link_window_is_whole(const struct sharechain *chain, struct link *epoch)
@@ -158,9 +167,8 @@ bool link_window_is_whole(const struct sharechain *chain, struct link *epoch)
     struct u256 known = u256_subtract(&epoch->credits_to, &floor->credits_to);
     if (u256_compare(&known, &wanted) >= 0)
         return true;
-    int64_t oldest_tip = oldest_tip_of(chain, epoch);
-    const struct link *beyond = link_last_with_tip_at_most(epoch, oldest_tip - 1);
-    return beyond->tip->height < oldest_tip && beyond->height >= chain->trust.whole_from;
+    const struct link *beyond = link_beyond_window(chain, epoch);
+    return beyond != NULL && beyond->height >= chain->trust.whole_from;
 }
 
 uint32_t link_window_low(const struct sharechain *chain, struct link *epoch)
@@ -169,10 +177,8 @@ uint32_t link_window_low(const struct sharechain *chain, struct link *epoch)
         return epoch->height + 1;
     struct u256 wanted = sharechain_window_wanted(chain, epoch->tip);
     uint32_t low = ancestor_with_credits_after(chain, epoch, &wanted)->height + 1;
-    // Section 8, window of E: the limit by blocks.
-    int64_t oldest_tip = oldest_tip_of(chain, epoch);
-    struct link *beyond = link_last_with_tip_at_most(epoch, oldest_tip - 1);
-    if (beyond->tip->height < oldest_tip && beyond->height + 1 > low)
+    const struct link *beyond = link_beyond_window(chain, epoch);
+    if (beyond != NULL && beyond->height + 1 > low)
         low = beyond->height + 1;
     return low;
 }
@@ -191,7 +197,8 @@ uint32_t link_required_bits(const struct sharechain *chain, const struct link *a
 {
     if (anchor == chain->root && anchor != chain->genesis && chain->below->time == 0)
         return anchor->child_bits; // those of the proven link, whose easing is not known
-    return retarget_ease(chain->pool, anchor->child_bits, prev->height - anchor->tip->height);
+    return retarget_ease(chain->pool, anchor->child_bits, header_level(prev),
+                         link_tip_level(anchor));
 }
 
 struct u256 link_target_of(uint32_t bits)

@@ -116,7 +116,7 @@ static bool mint_plans(struct sharechain *chain, struct link *anchor,
     mint->is_aux_solo = mint->is_detached && mint->has_aux_work;
     if (mint->is_detached)
         return true;
-    const struct plan_slot *plans = window_plans(chain, link_epoch(anchor, prev->height), prev);
+    const struct plan_slot *plans = window_plans(chain, link_epoch(anchor, prev), prev);
     if (plans == NULL)
         return false;
     mint->is_solo = plans->is_solo;
@@ -219,6 +219,11 @@ void mint_release(struct mint *mint)
     payout_plan_release(mint->aux_plan);
     free(mint->body);
     free(mint);
+}
+
+struct level mint_prev_level(const struct mint *mint)
+{
+    return pace_level(mint->pace, mint->height - 1);
 }
 
 bool mint_is_own(const struct mint *mint)
@@ -346,6 +351,7 @@ static void mint_fields(struct codec *codec, struct mint *mint, struct bytes_vie
     codec_u256(codec, "grain_target", &mint->grain_target);
     codec_u8(codec, "grain_shift_max", &mint->grain_shift_max);
     codec_i64(codec, "height", &mint->height);
+    codec_i64(codec, "pace.fast_above", &mint->pace.fast_above);
     codec_u64(codec, "coinbase_value", &mint->coinbase_value);
     codec_u32(codec, "header_time_min", &mint->header_time_min);
     codec_u32(codec, "header_time_max", &mint->header_time_max);
@@ -373,6 +379,10 @@ static bool restore_plans(struct sharechain *chain, struct mint *mint)
 {
     struct link *link = find_link(chain, &mint->info.anchor);
     const struct header_node *prev = header_chain_find(chain->headers, &mint->prev);
+    // A release without fast blocks saves no pace. Its jobs from U on yield no valid share or
+    // block.
+    if (prev != NULL && prev->pace.fast_above != mint->pace.fast_above)
+        return false;
     return mint->is_detached ||
            (link != NULL && prev != NULL && mint_plans(chain, link, prev, mint));
 }

@@ -22,7 +22,7 @@ static struct link *oldest_epoch(struct sharechain *chain)
     if (chain->best->height < chain->root->height + late_links)
         return NULL;
     struct link *anchor = link_ancestor(chain->best, chain->best->height - late_links);
-    return link_epoch(anchor, anchor->tip->height);
+    return link_epoch(anchor, anchor->tip);
 }
 
 // The highest root that leaves what versions 1 and 2 need; 0: none yet. They need
@@ -33,7 +33,7 @@ static struct link *oldest_epoch(struct sharechain *chain)
 //     after a restart could check them.
 static uint32_t highest_root(struct sharechain *chain)
 {
-    struct link *epoch = link_epoch(chain->best, chain->best->tip->height);
+    struct link *epoch = link_epoch(chain->best, chain->best->tip);
     if (epoch->parent == NULL || !link_window_is_whole(chain, epoch))
         return 0;
     uint32_t low = link_window_low(chain, epoch);
@@ -69,20 +69,20 @@ static uint32_t windows_behind(const struct sharechain *chain)
     return at->height;
 }
 
-static int64_t tip_height_at(const void *context, int64_t height)
+static struct level tip_level_at(const void *context, int64_t height)
 {
-    return best_at(context, (uint32_t)height)->tip->height;
+    return link_tip_level(best_at(context, (uint32_t)height));
 }
 
-static int64_t below(const void *context, int64_t height, int64_t tip_height)
+static int64_t below(const void *context, int64_t height, struct level tip_level)
 {
-    return link_last_with_tip_at_most(best_at(context, (uint32_t)height), tip_height)->height;
+    return link_last_with_tip_at_most(best_at(context, (uint32_t)height), tip_level)->height;
 }
 
 // The height up to which links can be pruned.
 static int64_t wanted_root(struct sharechain *chain)
 {
-    const struct link_history history = {chain, chain->root->height, tip_height_at, below};
+    const struct link_history history = {chain, chain->root->height, tip_level_at, below};
     int64_t behind = chain->best->height - (int64_t)KEPT_MARGINS * history_margin(chain->pool);
     int64_t base = history_base(chain->pool, &history, behind);
     if (chain->pool->version >= 3)

@@ -93,9 +93,9 @@ uint32_t retarget_asert_bits(const struct chain_params *params, struct pace pace
     return limited_bits(overflowed ? limit : of_block, &limit);
 }
 
-uint32_t retarget_ease(const struct pool *pool, uint32_t bits, int64_t blocks)
+uint32_t retarget_ease(const struct pool *pool, uint32_t bits, struct level prev, struct level tip)
 {
-    int64_t doublings = blocks - DETACHED_BLOCKS;
+    int64_t doublings = levels_above(prev, tip) - DETACHED_LEVELS;
     if (pool->version < 3 || doublings < 1)
         return bits;
     struct u256 target;

@@ -9,7 +9,7 @@
 #include "sharechain/pool/pool.h"
 
 // A share whose prev is further than this above its anchor's tip is detached (section 5).
-#define DETACHED_BLOCKS 5
+#define DETACHED_LEVELS 5
 
 // The link_bits of a share before easing. Its anchor has these bits and this time; anchor_time is
 // the time of the anchor's own anchor.
@@ -18,9 +18,9 @@ uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t tim
 // The bits of the child of a header with this pace, height and time, on a chain with BITS_ASERT.
 uint32_t retarget_asert_bits(const struct chain_params *params, struct pace pace, int64_t height,
                              uint32_t time);
-// Eases these bits for a share whose prev is `blocks` above its anchor's tip. Changes only those of
-// a detached share in version 3.
-uint32_t retarget_ease(const struct pool *pool, uint32_t bits, int64_t blocks);
+// Eases these bits for a share with these levels of prev and of its anchor's tip. Changes only
+// those of a detached share in version 3.
+uint32_t retarget_ease(const struct pool *pool, uint32_t bits, struct level prev, struct level tip);
 // The intermediate value x of section 4, for the test vectors.
 int64_t retarget_x(const struct pool *pool, uint32_t time, uint32_t anchor_time);
 // Returns false if the shift makes the grain target smaller than the link target.

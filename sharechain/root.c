@@ -95,7 +95,7 @@ void root_set_below(struct sharechain *chain, uint32_t anchor_time)
     const struct link *root = chain->root;
     *chain->below = (struct link){
         .tip = root->tip,
-        .skip_tip_min = root->tip->height,
+        .skip_tip_min = link_tip_level(root),
         .height = root->height - 1,
         .time = anchor_time,
     };
@@ -116,7 +116,7 @@ enum found root_make(struct sharechain *chain, const struct root_spec *spec)
     }
     links_append(chain, link);
     entry_set_scripts(chain, entry, &parts.skeleton.info);
-    link->skip_tip_min = link->tip->height;
+    link->skip_tip_min = link_tip_level(link);
     map_set(chain->entries, &entry->id, entry);
     chain->root = link;
     best_reset(chain);

@@ -54,7 +54,7 @@ void entry_weight(const struct sharechain *chain, const struct entry *entry, str
 // Section 5: detached shares.
 bool is_detached(const struct link *anchor, const struct header_node *prev)
 {
-    return prev->height > anchor->tip->height + DETACHED_BLOCKS;
+    return levels_above(header_level(prev), link_tip_level(anchor)) > DETACHED_LEVELS;
 }
 
 // Coinbases.
@@ -181,7 +181,7 @@ void prefixes_clear(struct sharechain *chain)
 static struct coinbase_context context_of(struct sharechain *chain, struct link *anchor,
                                           const struct header_node *prev)
 {
-    struct coinbase_context context = {.epoch = link_epoch(anchor, prev->height), .prev = prev};
+    struct coinbase_context context = {.epoch = link_epoch(anchor, prev), .prev = prev};
     context.is_solo = true;
     context.is_aux_solo = true;
     if (is_detached(anchor, prev))

@@ -32,7 +32,7 @@ static void genesis_init(struct sharechain *chain)
     chain->genesis = genesis;
     chain->below = memory_new(1, sizeof(*chain->below));
     genesis->tip = header_chain_anchor(chain->headers);
-    genesis->skip_tip_min = genesis->tip->height;
+    genesis->skip_tip_min = link_tip_level(genesis);
     genesis->time = chain->pool->genesis_time;
     genesis->bits = chain->pool->easiest_bits;
     genesis->child_bits = genesis->bits;

@@ -147,6 +147,7 @@ struct link_view {
     bool is_detached;
     struct hash256 tip;
     int64_t tip_height;
+    struct level tip_level;
     struct script payout_script; // empty for link 0
     uint32_t grains_count;       // grains in its body
 };
@@ -171,6 +172,7 @@ struct share_view {
     struct hash256 id;
     struct hash256 anchor;
     uint32_t link_height;
+    struct pace pace; // of its prev
     struct u256 weight;
     bool is_detached;
     bool is_link;
@@ -358,14 +360,15 @@ bool sharechain_is_credited(const struct sharechain *chain, const struct hash256
 
 #define SHARECHAIN_DEEP_FORK 360 // links; deeper forks are reported
 
-// The height of the daemon's best block; -1: there is no daemon.
-void sharechain_set_daemon_height(struct sharechain *chain, int64_t height);
-// c: that height, or that of the best header if the daemon is missing or far behind.
-int64_t sharechain_blocks(const struct sharechain *chain);
+// The header of the daemon's best block, which is not kept; NULL: there is no daemon.
+void sharechain_set_daemon_tip(struct sharechain *chain, const struct header_node *tip);
+// c: the level of that block, or of the best header if the daemon is missing or far behind.
+struct level sharechain_coin_level(const struct sharechain *chain);
+int64_t sharechain_coin_height(const struct sharechain *chain); // of the same block
 // The work by which chains are compared, of a valid link or link 0: recent work at this c in
 // version 3, else cumulative work. Returns false if the cut lies below the links present.
-bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id, int64_t blocks,
-                        struct u256 *work);
+bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id,
+                        struct level level, struct u256 *work);
 // The lowest height of the best chain from which other branches can be checked; above the best link
 // if there is none.
 uint32_t sharechain_checkable_from(const struct sharechain *chain);
@@ -440,7 +443,7 @@ uint32_t sharechain_other_depth(const struct sharechain *chain);
 // Puts the other chain in the place of the own one. Returns false if that has to wait.
 bool sharechain_replace(struct sharechain *chain);
 // True if the disk is nearly full, and the own chain ends before the first link that the other
-// chain has with its credits, by the heights of their tips.
+// chain has with its credits, by the levels of their tips.
 bool sharechain_is_in_the_way(const struct sharechain *chain);
 // Replaces the own chain by an empty one, and keeps the other chain. Returns false if that has to
 // wait.
@@ -524,10 +527,12 @@ enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spe
                                  struct mint **result);
 struct mint *mint_hold(struct mint *mint);
 // Writes a mint as a named record, and makes it again with a share-chain that has the
-// same links. sharechain_mint_restore returns NULL if it lacks the anchor.
+// same links. sharechain_mint_restore returns NULL if it lacks the anchor, or if the mint follows
+// other rules than its prev requires.
 void mint_save(const struct mint *mint, struct codec *codec);
 struct mint *sharechain_mint_restore(struct sharechain *chain, struct codec *codec);
 void mint_release(struct mint *mint);
+struct level mint_prev_level(const struct mint *mint);
 // True if every miner has a coinbase of its own.
 bool mint_is_own(const struct mint *mint);
 // The outputs of a share of this mint. outputs must hold COINBASE_OUTPUTS_MAX entries. payee is

@@ -159,7 +159,8 @@ static bool bits_follow(const struct skeleton_walk *walk, const struct share_inf
     if (walk->unchecked_bits > 0)
         return target_expand(pool->easiest_bits, &easiest) && u256_compare(target, &easiest) <= 0;
     uint32_t bits = retarget_link_bits(pool, walk->link_bits, walk->time, walk->anchor_time);
-    return info->link_bits == retarget_ease(pool, bits, prev->height - walk->tip->height);
+    return info->link_bits ==
+           retarget_ease(pool, bits, header_level(prev), header_level(walk->tip));
 }
 
 // The rules of sections 5 and 6 on the block header. prev is good.

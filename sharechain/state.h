@@ -74,9 +74,9 @@ struct link {
     struct entry *anchored; // shares anchored on this link
     struct link *dead_next; // list used while links are removed (prune.c)
     bool is_dead;
-    bool is_own;          // as in struct new_share
-    float spare_bytes;    // of the side branch that begins with this link (cheap.c)
-    int64_t skip_tip_min; // lowest tip height from this link down to skip, without skip
+    bool is_own;               // as in struct new_share
+    float spare_bytes;         // of the side branch that begins with this link (cheap.c)
+    struct level skip_tip_min; // lowest tip level from this link down to skip, without skip
     const struct header_node *tip;
     struct u256 work; // cumulative
     struct u256
@@ -275,6 +275,7 @@ struct chain_home {
     bool drops_cheap;       // see sharechain_drop_cheap_shares
     bool wants_prune;       // the best link has changed since the last complete pruning
     int64_t daemon_height;  // -1: not known
+    struct level daemon_level;
     uint32_t generation_last;
     uint32_t serial_last;
     // Versions 1 and 2: the other chain continues at this own link, and takes over the skeletons up
@@ -420,13 +421,17 @@ void recent_bodies_enforce(struct sharechain *chain);
 void body_entry_free(struct sharechain *chain, struct body_entry *body);
 
 // links.c
+static inline struct level link_tip_level(const struct link *link)
+{
+    return header_level(link->tip);
+}
 struct link *link_ancestor(struct link *link, uint32_t height);
 bool link_is_ancestor(const struct link *ancestor, struct link *link); // or the same link
 struct link *link_common_ancestor(struct link *a, struct link *b);
-// The last link among `link` and its ancestors with height(tip) <= height; link 0 if there is none.
-struct link *link_last_with_tip_at_most(struct link *link, int64_t height);
-// The epoch (section 8) of a share with this anchor whose prev has this height.
-struct link *link_epoch(struct link *anchor, int64_t prev_height);
+// The last link among `link` and its ancestors with level(tip) <= level; link 0 if there is none.
+struct link *link_last_with_tip_at_most(struct link *link, struct level level);
+// The epoch (section 8) of a share with this anchor and this prev.
+struct link *link_epoch(struct link *anchor, const struct header_node *prev);
 // Height of the oldest link in the window of this epoch; epoch height + 1 if the window is empty
 // (link 0). If the window reaches below the root, that of the oldest link present.
 uint32_t link_window_low(const struct sharechain *chain, struct link *epoch);

@@ -2,7 +2,7 @@
 // sharechain_tidy until sharechain_is_tidy. Each call does what is due of this, in this order:
 //
 //   work                        due after
-//   choose the best link again  a new block: version 3 counts only the work of recent blocks
+//   choose the best link again  a new level: version 3 counts only the work of recent levels
 //   prune old links             a change of the best link
 //   one step of `enum chore`    a change of chains, a load or a proof
 //   free old coin headers       a new best header, or many reads of old ones
@@ -109,7 +109,8 @@ static void do_chore(struct sharechain *chain)
 
 static bool is_choice_due(const struct sharechain *chain)
 {
-    return chain->pool->version >= 3 && chain->home->tidy.blocks != sharechain_blocks(chain);
+    return chain->pool->version >= 3 &&
+           levels_above(sharechain_coin_level(chain), chain->home->tidy.level) != 0;
 }
 
 static bool are_headers_due(const struct sharechain *chain)
@@ -128,7 +129,7 @@ void sharechain_tidy(struct sharechain *chain, int64_t header_height)
 {
     struct tidy *tidy = &chain->home->tidy;
     if (is_choice_due(chain)) {
-        tidy->blocks = sharechain_blocks(chain);
+        tidy->level = sharechain_coin_level(chain);
         best_update(chain, 0);
     }
     if (chain->home->wants_prune)

@@ -10,7 +10,7 @@ struct tidy {
     size_t retired_count, retired_capacity;
     uint64_t *lost; // numbers of stored shares and bodies that belong to no chain
     size_t lost_count, lost_capacity;
-    int64_t blocks;      // sharechain_blocks when the best link was last chosen among all
+    struct level level;  // sharechain_coin_level when the best link was last chosen among all
     int64_t best_header; // its height when old headers were last freed
 };
 

@@ -10,17 +10,21 @@
 
 // Section 7, rule 6: a side branch may begin this many links before the horizon.
 #define SIDE_BRANCH_LINKS 120
+// Section 8: the tip of a share's epoch is at least this far below its prev.
+#define EPOCH_LEVELS 6
 
 // M of section 9: a link credits no grain whose branch left its own more than this many links ago.
 uint32_t history_margin(const struct pool *pool);
+// c - N of section 9: recent work is that of the links after the last one with so low a tip.
+struct level history_cut(const struct pool *pool, struct level coin_level);
 
 // One chain of links, by height.
 struct link_history {
     const void *context;
     int64_t lowest; // the oldest link present
-    int64_t (*tip_height)(const void *context, int64_t height);
+    struct level (*tip_level)(const void *context, int64_t height);
     // below(L, h) of section 9; `lowest` if no link is that low.
-    int64_t (*below)(const void *context, int64_t height, int64_t tip_height);
+    int64_t (*below)(const void *context, int64_t height, struct level tip_level);
 };
 // The height of base(T); -1 if the links present do not reach it.
 int64_t history_base(const struct pool *pool, const struct link_history *history, int64_t height);
@@ -30,6 +34,7 @@ struct trail_link {
     struct hash256 tip;
     struct u256 work; // cumulative
     int64_t tip_height;
+    struct level tip_level;
     uint32_t bits;
     uint32_t time;
 };
@@ -48,11 +53,11 @@ void trail_trim(struct trail *trail, uint32_t height);
 // NULL if the trail has no link of this height.
 const struct trail_link *trail_find(const struct trail *trail, int64_t height);
 // As in struct link_history.
-int64_t trail_below(const struct trail *trail, int64_t height, int64_t tip_height);
+int64_t trail_below(const struct trail *trail, int64_t height, struct level tip_level);
 // The height of the base of the last link; -1 if the trail does not reach it.
 int64_t trail_base(const struct trail *trail, const struct pool *pool);
 // The recent work of the last link. Returns false if the cut lies below the trail: then all its
 // links count, the first one included.
-bool trail_recent_work(const struct trail *trail, int64_t cut, struct u256 *work);
+bool trail_recent_work(const struct trail *trail, struct level cut, struct u256 *work);
 
 #endif

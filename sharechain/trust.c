@@ -63,7 +63,7 @@ static bool is_checkable(const struct sharechain *chain, uint32_t height)
     if (height < (uint64_t)chain->trust.whole_from + chain->pool->horizon)
         return false;
     struct link *late = best_at(chain, height - chain->pool->horizon);
-    return link_window_is_whole(chain, link_epoch(late, late->tip->height));
+    return link_window_is_whole(chain, link_epoch(late, late->tip));
 }
 
 uint32_t sharechain_checkable_from(const struct sharechain *chain)

@@ -16,6 +16,7 @@ static void view_link(const struct sharechain *chain, const struct link *link,
         .work = link->work,
         .tip = link->tip->id,
         .tip_height = link->tip->height,
+        .tip_level = link_tip_level(link),
         .grains_count = link->grains_count,
         .credits_to = link->credits_to,
     };
@@ -112,6 +113,7 @@ static void fill_share_view(const struct sharechain *chain, const struct entry *
         .id = entry->id,
         .anchor = *link_id(chain, entry->anchor),
         .link_height = entry->anchor->height + 1,
+        .pace = entry->prev->pace,
         .is_detached = entry->is_detached,
         .is_link = entry->link != NULL,
         .credited_height = link == NULL ? 0 : link->height,
@@ -193,7 +195,7 @@ bool sharechain_share_window(const struct sharechain *chain, const struct hash25
     const struct entry *entry = map_find(chain->entries, id);
     if (entry == NULL)
         return false;
-    struct link *epoch = link_epoch(entry->anchor, entry->prev->height);
+    struct link *epoch = link_epoch(entry->anchor, entry->prev);
     if (!link_window_is_whole(chain, epoch))
         return false;
     view_window(chain, epoch, view);

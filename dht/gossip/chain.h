@@ -36,7 +36,7 @@ struct chain_tip {
     uint32_t height;
     struct u256 work;
     uint32_t oldest; // height of the oldest link that the node serves; 0: not stated
-    uint32_t blocks; // the height of the coin at which recent work is counted
+    uint32_t level;  // c: the level of the coin at which recent work is counted
     // Of the own tip only.
     struct u256 link_work; // of that link alone
     bool is_damaged;       // the store has lost part of the chain, so an equal one is better
@@ -196,11 +196,11 @@ struct network_chain {
     // them by later ones. NULL: it never does.
     bool (*is_confirmed)(void *context);
 
-    // The recent work of an own tip, counted at another height of the coin. NULL: work is
+    // The recent work of an own tip, counted at another level of the coin. NULL: work is
     // cumulative.
-    void (*work_at)(void *context, const struct chain_tip *tip, uint32_t blocks, struct u256 *work);
+    void (*work_at)(void *context, const struct chain_tip *tip, uint32_t level, struct u256 *work);
     // The same of the last proven link. False if the proof does not reach back far enough to tell.
-    bool (*proof_work)(const struct chain_proof *proof, uint32_t blocks, struct u256 *work);
+    bool (*proof_work)(const struct chain_proof *proof, uint32_t level, struct u256 *work);
 
     // Starts to compute the proof of work of a header that will be added soon. Returns a number for
     // is_ready. NULL: neither is needed.

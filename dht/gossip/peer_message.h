@@ -113,13 +113,13 @@ enum peer_fault {
 
 struct peer_message {
     enum peer_message_type type;
-    uint32_t request;       // of GET_, HAND_OVER and their answers: chosen by the requester
-    uint32_t max;           // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
-    uint32_t version;       // of HELLO, like the next five
-    uint32_t capabilities;  // PEER_CAN_...; other bits are ignored
-    uint16_t port;          // the sender's listening port; 0: none
-    uint32_t time;          // the sender's clock, see above
-    uint32_t switch_height; // of the newest change of rules that the sender knows; 0: none
+    uint32_t request;      // of GET_, HAND_OVER and their answers: chosen by the requester
+    uint32_t max;          // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
+    uint32_t version;      // of HELLO, like the next five
+    uint32_t capabilities; // PEER_CAN_...; other bits are ignored
+    uint16_t port;         // the sender's listening port; 0: none
+    uint32_t time;         // the sender's clock, see above
+    uint32_t switch_level; // of the newest change of rules that the sender knows; 0: none
     struct chain_tip tip;
     enum peer_bye bye;       // of BYE
     struct hash256 from;     // of LINKS

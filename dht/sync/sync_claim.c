@@ -148,7 +148,7 @@ void sync_claim_raise(struct sync *sync)
     const struct chain_tip *tip = &sync->proving.state.tip;
     struct sync_peer *peer = sync_find_peer(sync, sync->proving.peer);
     struct u256 work;
-    sync_proven_work(sync, peer->claim.blocks, &work);
+    sync_proven_work(sync, peer->claim.level, &work);
     if (u256_compare(&peer->claim.work, &work) >= 0)
         return;
     peer->claim.id = tip->id;

@@ -172,7 +172,7 @@ static bool prefers_another_chain(const struct sync *sync, const struct sync_pee
          !peer_set_has(&fetching->without_chain, sync_slot(sync, peer))))
         return false;
     if (sync->chain->proof_work != NULL)
-        sync->chain->proof_work(fetching->proof, peer->claim.blocks, &work);
+        sync->chain->proof_work(fetching->proof, peer->claim.level, &work);
     return u256_compare(&peer->claim.work, &work) > 0;
 }
 

@@ -6,23 +6,23 @@
 // has arrived for SYNC_STALLED_MS, minting resumes while some peer is on the own chain. Otherwise
 // one heavy chain whose bodies are withheld would stop the pool.
 //
-// Recent work depends on the coin height at which it is counted, so both sides of a comparison are
-// always counted at the same height.
+// Recent work depends on the coin level at which it is counted, so both sides of a comparison are
+// always counted at the same level.
 #include "dht/sync/sync_state.h"
 
-struct u256 sync_own_work(const struct sync *sync, uint32_t blocks)
+struct u256 sync_own_work(const struct sync *sync, uint32_t level)
 {
     struct u256 work = sync->own.work;
-    if (sync->chain->work_at != NULL && blocks != sync->own.blocks)
-        sync->chain->work_at(sync->chain->context, &sync->own, blocks, &work);
+    if (sync->chain->work_at != NULL && level != sync->own.level)
+        sync->chain->work_at(sync->chain->context, &sync->own, level, &work);
     return work;
 }
 
-bool sync_proven_work(const struct sync *sync, uint32_t blocks, struct u256 *work)
+bool sync_proven_work(const struct sync *sync, uint32_t level, struct u256 *work)
 {
     *work = sync->proving.state.tip.work;
     return sync->chain->proof_work == NULL ||
-           sync->chain->proof_work(sync->proving.proof, blocks, work);
+           sync->chain->proof_work(sync->proving.proof, level, work);
 }
 
 static bool is_far_ahead(const struct sync *sync, const struct u256 *work, const struct u256 *own)
@@ -38,10 +38,10 @@ void sync_lead_compare_claim(const struct sync *sync, struct sync_peer *peer)
 {
     const struct network_chain *chain = sync->chain;
     const struct chain_tip *claim = &peer->claim;
-    struct u256 own = sync_own_work(sync, claim->blocks);
+    struct u256 own = sync_own_work(sync, claim->level);
     peer->claims_more = chain_is_outdone(&sync->own, &claim->work, &own);
     // A claim of a link that this node has needs no proof. Its recent work can still be higher: if
-    // the peer counts from a low coin height, it includes old links that this node has pruned.
+    // the peer counts from a low coin level, it includes old links that this node has pruned.
     if (peer->claims_more && chain->work_at != NULL && !sync->own.is_damaged &&
         chain->has_link(chain->context, &claim->id))
         peer->claims_more = false;
@@ -53,7 +53,7 @@ void sync_lead_compare_proof(struct sync *sync, struct now now)
     struct proving *proving = &sync->proving;
     struct lead *lead = &sync->lead;
     struct u256 work;
-    sync_proven_work(sync, sync->own.blocks, &work);
+    sync_proven_work(sync, sync->own.level, &work);
     proving->is_better = chain_is_outdone(&sync->own, &work, &sync->own.work);
     if (proving->links > 0 && proving->claim.height >= proving->state.tip.height)
         sync_progress_set(sync, proving->links, proving->claim.height + 1 - proving->first_height,
@@ -65,7 +65,7 @@ void sync_lead_compare_proof(struct sync *sync, struct now now)
         lead->progress_at = now.mono;
     lead->is_proven = true;
     lead->work = work;
-    lead->blocks = sync->own.blocks;
+    lead->level = sync->own.level;
 }
 
 static bool has_majority(struct sync *sync, struct now now)
@@ -110,7 +110,7 @@ void sync_lead_step(struct sync *sync, struct now now)
     struct lead *lead = &sync->lead;
     lead->has_majority = has_majority(sync, now);
     if (lead->is_proven) {
-        struct u256 own = sync_own_work(sync, lead->blocks);
+        struct u256 own = sync_own_work(sync, lead->level);
         lead->is_proven = is_far_ahead(sync, &lead->work, &own);
     }
     bool is_stalled = now.mono.ms - lead->progress_at.ms >= SYNC_STALLED_MS;

@@ -176,12 +176,12 @@ static bool charge_proof(struct sync *sync, struct now now)
            proving->is_better;
 }
 
-// Whether the proof shows the claimed work, counted at the coin height of the claim. *is_known is
+// Whether the proof shows the claimed work, counted at the coin level of the claim. *is_known is
 // false if the proof does not reach back far enough to tell.
 static bool shows_claim(const struct sync *sync, const struct chain_tip *claim, bool *is_known)
 {
     struct u256 work;
-    *is_known = sync_proven_work(sync, claim->blocks, &work);
+    *is_known = sync_proven_work(sync, claim->level, &work);
     return u256_compare(&work, &claim->work) >= 0;
 }
 
@@ -191,7 +191,7 @@ static void finish(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     struct sync_peer *peer = sync_find_peer(sync, proving->peer);
-    struct u256 own = sync_own_work(sync, proving->claim.blocks);
+    struct u256 own = sync_own_work(sync, proving->claim.level);
     bool is_known;
     // The peer may have changed to another chain, and sent a new HELLO since.
     bool is_shown =

@@ -174,7 +174,7 @@ struct supply {
 struct lead {
     bool is_proven;
     struct u256 work;
-    uint32_t blocks;              // the coin height at which the work is counted
+    uint32_t level;               // the coin level at which the work is counted
     struct mono_time progress_at; // when it was first proven, or last got a link
     bool has_majority;            // most voters claim a chain that is far ahead
     bool stops_minting;
@@ -273,10 +273,10 @@ unsigned sync_peer_rank(const struct sync_peer *peer);
 //
 // Sets claims_more and claims_far_more.
 void sync_lead_compare_claim(const struct sync *sync, struct sync_peer *peer);
-// The work of the own chain, and of the proof in progress, counted at this height of the coin. The
+// The work of the own chain, and of the proof in progress, counted at this level of the coin. The
 // second returns false if the proof is too short to tell.
-struct u256 sync_own_work(const struct sync *sync, uint32_t blocks);
-bool sync_proven_work(const struct sync *sync, uint32_t blocks, struct u256 *work);
+struct u256 sync_own_work(const struct sync *sync, uint32_t level);
+bool sync_proven_work(const struct sync *sync, uint32_t level, struct u256 *work);
 // Sets is_better and is_far_ahead of the proof after it has grown, and remembers a lead.
 void sync_lead_compare_proof(struct sync *sync, struct now now);
 void sync_lead_step(struct sync *sync, struct now now);

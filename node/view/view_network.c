@@ -104,7 +104,7 @@ static double own_work(const struct view *view)
     struct u256 work;
     sharechain_tip(view->core->sharechain, &tip);
     if (!sharechain_work_at(view->core->sharechain, &tip.id,
-                            sharechain_blocks(view->core->sharechain), &work))
+                            sharechain_coin_level(view->core->sharechain), &work))
         work = tip.work;
     return u256_to_double(&work);
 }

@@ -76,7 +76,7 @@ static void check_easing(struct easing *easing, struct full_node *node, const st
     if (!sharechain_link(node->chain, &mint->info.anchor, &anchor) ||
         !target_expand(node->pool->easiest_bits, &easiest))
         return;
-    int64_t late = mint->height - 1 - anchor.tip_height - ATTACHED;
+    int64_t late = levels_above(mint_prev_level(mint), anchor.tip_level) - ATTACHED;
     if (late <= 0) {
         easing->anchor = anchor.id;
         easing->target = mint->link_target;

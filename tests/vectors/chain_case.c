@@ -322,7 +322,7 @@ static void check_state(const struct chain_run *run, struct json_value expect)
 static void open_chain(struct chain_run *run)
 {
     run->chain = sharechain_new(run->c->env, &run->pool, run->store, NULL);
-    sharechain_set_daemon_height(run->chain, run->pool.anchor_height);
+    sharechain_set_daemon_tip(run->chain, header_chain_anchor(sharechain_headers(run->chain)));
 }
 
 // After a restart, valid objects must still be valid. Refused and waiting ones are not stored.

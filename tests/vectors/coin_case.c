@@ -60,6 +60,9 @@ static bool read_line(const struct vector_case *c, struct line *line)
         return false;
     if (pool->anchor_height % 2016 != 0)
         vector_malformed(c, "anchor_height", "it begins no period");
+    // The version decides the first median times, and these decide U.
+    if (pool->version < pool->chain->pool_version_min)
+        pool->version = pool->chain->pool_version_min;
     line->anchor_time = header.time;
     header_encode(&header, pool->anchor_header);
     return vector_is_clean(c);

@@ -31,8 +31,8 @@ enum case_outcome vector_retarget_case(const struct vector_case *c)
     pool.version = json_exists(blocks_value) ? 3 : 1;
     vector_known_keys(c, c->expect, "link_bits x");
     vector_check_i64(c, c->expect, "x", retarget_x(&pool, time, anchor_time));
-    vector_check_bits(
-        c, c->expect, "link_bits",
-        retarget_ease(&pool, retarget_link_bits(&pool, bits, time, anchor_time), blocks));
+    vector_check_bits(c, c->expect, "link_bits",
+                      retarget_ease(&pool, retarget_link_bits(&pool, bits, time, anchor_time),
+                                    (struct level){blocks}, (struct level){0}));
     return vector_outcome(c);
 }

@@ -130,9 +130,9 @@ static bool take_skeletons(struct skeleton_walk *walk, struct pow_memory *memory
 static void check_history(const struct vector_case *c, const struct pool *pool,
                           const struct trail *trail)
 {
-    int64_t cut = 0;
+    struct level cut = {0};
     struct u256 work;
-    if (!json_to_i64(json_get(c->inputs, "cut"), &cut))
+    if (!json_to_i64(json_get(c->inputs, "cut"), &cut.number))
         vector_malformed(c, "cut", "no integer");
     (void)trail_recent_work(trail, cut, &work);
     vector_check_u256(c, c->expect, "recent_work", &work);

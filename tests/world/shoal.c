@@ -35,7 +35,7 @@ struct shoal {
     struct world *world;
     struct host *host;
     struct pool pool;
-    uint32_t switch_height;
+    uint32_t switch_level;
     const char *data;
     const char *argv[2];
     const char *settings; // the text of the configuration file
@@ -129,7 +129,7 @@ static struct node *start_node(struct process *process, struct error *error)
                                          .pool = &process->pool,
                                          .loop = process->loop,
                                          .log = process->log,
-                                         .switch_height = process->shoal->switch_height,
+                                         .switch_level = process->shoal->switch_level,
                                          .takeover = takeover_new(),
                                          .replaced = on_replaced,
                                          .context = process};
@@ -263,7 +263,7 @@ void shoal_seed(struct shoal *shoal, struct shoal *seed)
 
 void shoal_set_switch(struct shoal *shoal, uint32_t height)
 {
-    shoal->switch_height = height;
+    shoal->switch_level = height;
 }
 
 void shoal_give_identity(struct shoal *shoal)

@@ -81,7 +81,7 @@ static void follow_daemon(struct chain_port *port)
     enum found found = header_chain_read(sharechain_headers(port->chain), &port->daemon_tip, &tip);
     port->is_daemon_tip_late = found == FOUND_LATER;
     if (found == FOUND_YES)
-        sharechain_set_daemon_height(port->chain, tip->height);
+        sharechain_set_daemon_tip(port->chain, tip);
 }
 
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id)
@@ -89,7 +89,7 @@ void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id
     port->has_no_daemon = id == NULL;
     port->daemon_tip = id == NULL ? (struct hash256){{0}} : *id;
     if (id == NULL)
-        sharechain_set_daemon_height(port->chain, -1);
+        sharechain_set_daemon_tip(port->chain, NULL);
     follow_daemon(port);
 }
 
@@ -113,24 +113,25 @@ void port_tip(void *context, struct chain_tip *tip)
     struct link_view view;
     struct u256 target;
     uint32_t root = sharechain_root_height(port->chain);
+    struct level level = sharechain_coin_level(port->chain);
     sharechain_tip(port->chain, &view);
     *tip = (struct chain_tip){
         .id = view.id,
         .height = view.height,
         .oldest = root > 0 ? root : 1,
-        .blocks = (uint32_t)sharechain_blocks(port->chain),
+        .level = (uint32_t)level.number,
         .is_damaged = sharechain_is_damaged(port->chain),
     };
-    sharechain_work_at(port->chain, &view.id, tip->blocks, &tip->work);
+    sharechain_work_at(port->chain, &view.id, level, &tip->work);
     if (target_expand(view.link_bits, &target))
         tip->link_work = target_work(&target);
 }
 
-static void port_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
+static void port_work_at(void *context, const struct chain_tip *tip, uint32_t level,
                          struct u256 *work)
 {
     const struct chain_port *port = context;
-    sharechain_work_at(port->chain, &tip->id, blocks, work);
+    sharechain_work_at(port->chain, &tip->id, (struct level){level}, work);
 }
 
 static bool port_has_share(void *context, const struct hash256 *id)

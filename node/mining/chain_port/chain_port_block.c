@@ -135,7 +135,8 @@ static const struct header_node *find_recent_parent(const struct chain_port *por
 {
     const struct header_node *parent =
         header_chain_find(sharechain_headers(port->chain), &header->prev);
-    return parent != NULL && parent->height + 1 >= sharechain_blocks(port->chain) ? parent : NULL;
+    return parent != NULL && parent->height + 1 >= sharechain_coin_height(port->chain) ? parent
+                                                                                       : NULL;
 }
 
 // A valid share has the bits that the coin requires.

@@ -231,7 +231,7 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     return CHAIN_FETCH_DONE;
 }
 
-// The own chain is dead if it ended two windows of blocks before the proven one: no node keeps its
+// The own chain is dead if it ended two windows of levels before the proven one: no node keeps its
 // links. No claim enters this. The daemon confirms the blocks, so a live chain never looks dead.
 static void make_room(const struct chain_proof *proof)
 {
@@ -240,14 +240,15 @@ static void make_room(const struct chain_proof *proof)
     if (!sharechain_is_in_the_way(port->chain))
         return;
     sharechain_tip(port->chain, &own);
-    int64_t blocks_behind = proof->walk.tip->height - own.tip_height;
-    if (blocks_behind < 2 * (int64_t)port->pool->window_blocks ||
+    int64_t levels_behind = levels_above(header_level(proof->walk.tip), own.tip_level);
+    if (levels_behind < 2 * (int64_t)port->pool->window_blocks ||
         daemon_agrees(proof) != FOUND_YES || !proof_has_more_work(proof) ||
         !sharechain_drop_own(port->chain))
         return;
     log_event(port->env->log, LOG_WARN, "sharechain",
               "disk is nearly full: deleting the outdated share-chain before its replacement",
-              LOG_U64("height", own.height), LOG_I64("blocks_behind", blocks_behind));
+              LOG_U64("height", own.height),
+              LOG_I64("blocks_behind", proof->walk.tip->height - own.tip_height));
 }
 
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)

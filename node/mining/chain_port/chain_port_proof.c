@@ -196,7 +196,8 @@ static enum found windows_behind(const struct chain_proof *proof, int64_t height
     *behind = 0;
     if (height <= trail->first)
         return FOUND_NO;
-    height = trail_below(trail, height, trail_find(trail, height)->tip_height - 6);
+    height =
+        trail_below(trail, height, level_add(trail_find(trail, height)->tip_level, -EPOCH_LEVELS));
     const struct trail_link *epoch = trail_find(trail, height);
     const struct header_node *tip;
     enum found found = header_chain_recall(sharechain_headers(port->chain), &epoch->tip, &tip);
@@ -356,20 +357,21 @@ bool port_proof_link(const struct chain_proof *proof, uint32_t height, struct ha
     return link != NULL;
 }
 
-bool port_proof_work(const struct chain_proof *proof, uint32_t blocks, struct u256 *work)
+bool port_proof_work(const struct chain_proof *proof, uint32_t level, struct u256 *work)
 {
     const struct chain_port *port = proof->port;
     const struct trail *trail = &proof->trail;
     const struct sharechain *start =
         proof->is_from_other ? sharechain_other(port->chain) : port->chain;
+    const struct level at = {level};
     struct u256 before;
     *work = proof->walk.work;
     if (port->pool->version < 3)
         return true;
-    bool is_covered = trail_recent_work(trail, (int64_t)blocks - port->pool->window_blocks, work);
+    bool is_covered = trail_recent_work(trail, history_cut(port->pool, at), work);
     if (is_covered || start == NULL || !(proof->is_from_own || proof->is_from_other))
         return is_covered;
-    is_covered = sharechain_work_at(start, &proof->from, blocks, &before);
+    is_covered = sharechain_work_at(start, &proof->from, at, &before);
     *work = u256_subtract(&proof->walk.work, &trail->links[0].work);
     *work = u256_add(work, &before);
     return is_covered;
@@ -380,7 +382,7 @@ bool proof_has_more_work(const struct chain_proof *proof)
     struct chain_tip own;
     struct u256 work;
     port_tip(proof->port, &own);
-    port_proof_work(proof, own.blocks, &work);
+    port_proof_work(proof, own.level, &work);
     return chain_is_outdone(&own, &work, &own.work);
 }
 

@@ -148,7 +148,7 @@ enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t
                                         size_t size, struct chain_proof_state *state);
 void port_proof_free(struct chain_proof *proof);
 bool port_proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
-bool port_proof_work(const struct chain_proof *proof, uint32_t blocks, struct u256 *work);
+bool port_proof_work(const struct chain_proof *proof, uint32_t level, struct u256 *work);
 bool port_side_anchor(const struct chain_proof *proof, const struct bytes_view *share,
                       struct hash256 *id);
 bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now);

@@ -187,10 +187,10 @@ static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)
     swarm->events.clock_wrong(swarm->events.context, ahead_ms);
 }
 
-static void on_rules_change(void *context, uint32_t height, struct now now)
+static void on_rules_change(void *context, uint32_t level, struct now now)
 {
     (void)now;
-    swarm_rules_change(context, height);
+    swarm_rules_change(context, (struct level){level});
 }
 
 static void on_address_learned(void *context, const struct endpoint *endpoint, bool is_reachable,
@@ -259,7 +259,7 @@ static void begin(struct swarm *swarm)
         .is_first_node = config->is_first_node,
         .was_synced = swarm_is_continued(swarm),
         .needs_peers = swarm->core->is_built_in,
-        .switch_height = swarm->core->switch_height,
+        .switch_level = swarm_rules_switch(swarm),
         .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,

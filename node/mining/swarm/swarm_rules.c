@@ -8,17 +8,26 @@ static const char advice[] =
     "usual source, and run \"shoal upgrade\" or restart the node. Mining continues, but from that "
     "block on the updated nodes do not credit the work of this version.";
 
-void swarm_rules_change(struct swarm *swarm, uint32_t height)
+uint32_t swarm_rules_switch(const struct swarm *swarm)
 {
-    if (height == 0) {
+    const struct node_core *core = swarm->core;
+    return core->switch_level != 0 ? core->switch_level : core->pool->chain->fast_warning_level;
+}
+
+void swarm_rules_change(struct swarm *swarm, struct level level)
+{
+    if (level.number == 0) {
         swarm->rule_change[0] = '\0';
         log_plain(swarm->core->log, LOG_INFO, "network",
                   "most peers no longer announce that change of the rules");
         return;
     }
+    // Owners compare it with the heights of their daemon. Before U, the result may be too low.
+    struct pace pace = header_chain_best(sharechain_headers(swarm->core->sharechain))->pace;
+    int64_t height = pace_first_height(pace, level);
     snprintf(swarm->rule_change, sizeof(swarm->rule_change),
-             "the rules of the pool change: update before block %" PRIu32, height);
-    log_event(swarm->core->log, LOG_WARN, "network", swarm->rule_change, LOG_U64("height", height),
+             "the rules of the pool change: update before block %" PRId64, height);
+    log_event(swarm->core->log, LOG_WARN, "network", swarm->rule_change, LOG_I64("height", height),
               LOG_TEXT("what_to_do", advice));
 }
 

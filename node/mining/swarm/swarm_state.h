@@ -227,8 +227,9 @@ bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);
 
-// swarm_rules.c: most peers announce a change of rules at this coin height; 0: no longer.
-void swarm_rules_change(struct swarm *swarm, uint32_t height);
+// swarm_rules.c: most peers announce a change of rules at this coin level; 0: no longer.
+void swarm_rules_change(struct swarm *swarm, struct level level);
+uint32_t swarm_rules_switch(const struct swarm *swarm); // `switch` of the own HELLO
 
 // swarm_loans.c.
 // Needs the engine.

@@ -38,13 +38,13 @@ static const struct field share_fields[ALTER_FIELDS] = {
 };
 
 static const struct field elements[] = {
-    FIELD(peer_message, request),       FIELD(peer_message, max),
-    FIELD(peer_message, version),       FIELD(peer_message, capabilities),
-    FIELD(peer_message, port),          FIELD(peer_message, time),
-    FIELD(peer_message, switch_height), FIELD(peer_message, tip.id),
-    FIELD(peer_message, tip.height),    FIELD(peer_message, tip.work),
-    FIELD(peer_message, tip.oldest),    FIELD(peer_message, tip.blocks),
-    FIELD(peer_message, from),          FIELD(peer_message, wanted),
+    FIELD(peer_message, request),      FIELD(peer_message, max),
+    FIELD(peer_message, version),      FIELD(peer_message, capabilities),
+    FIELD(peer_message, port),         FIELD(peer_message, time),
+    FIELD(peer_message, switch_level), FIELD(peer_message, tip.id),
+    FIELD(peer_message, tip.height),   FIELD(peer_message, tip.work),
+    FIELD(peer_message, tip.oldest),   FIELD(peer_message, tip.level),
+    FIELD(peer_message, from),         FIELD(peer_message, wanted),
     FIELD(peer_message, steps),
 };
 #define ELEMENTS_COUNT (sizeof elements / sizeof elements[0])

@@ -36,11 +36,12 @@ static bool begin(struct search_node *node, const struct branch_plan *plan, stru
     if (height < plan->depth || !sharechain_link_at(chain, height - plan->depth, &fork))
         return false;
     const struct header_node *best = header_chain_best(sharechain_headers(chain));
-    bool is_detached = plan->late_links == 0 && best->height > fork.tip_height + DETACHED_BLOCKS;
-    int64_t prev_height = is_detached ? best->height : fork.tip_height;
-    const struct mint_spec spec = {.prev = is_detached ? best->id : fork.tip,
-                                   .coinbase_value =
-                                       chain_subsidy(pool->chain, PACE_USUAL, prev_height + 1),
+    bool is_detached =
+        plan->late_links == 0 && levels_above(header_level(best), fork.tip_level) > DETACHED_LEVELS;
+    const struct header_node *prev =
+        is_detached ? best : header_chain_find(sharechain_headers(chain), &fork.tip);
+    const struct mint_spec spec = {.prev = prev->id,
+                                   .coinbase_value = prev->child_subsidy,
                                    .now = sim_now(search_host(node)).wall,
                                    .is_alone = is_detached};
     if (sharechain_mint(chain, &spec, &branch->mint) != MINT_OK)
@@ -50,8 +51,9 @@ static bool begin(struct search_node *node, const struct branch_plan *plan, stru
     branch->last_time = fork.time;
     branch->links_count = branch->grains_count = 0;
     branch->mint->info.link_height = fork.height + 1;
-    set_bits(pool, branch->mint,
-             retarget_ease(pool, faulty_bits_after(chain, &fork), prev_height - fork.tip_height));
+    set_bits(
+        pool, branch->mint,
+        retarget_ease(pool, faulty_bits_after(chain, &fork), header_level(prev), fork.tip_level));
     faulty_set_body(branch->mint, NULL, 0);
     return true;
 }

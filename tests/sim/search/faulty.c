@@ -93,11 +93,11 @@ static bool claim(const struct fault *fault, struct wire_message *message, struc
     if (claims & CLAIM_OLDEST)
         hello.tip.oldest = false_number(&random, hello.tip.height);
     if (claims & CLAIM_BLOCKS)
-        hello.tip.blocks = false_number(&random, hello.tip.blocks);
+        hello.tip.level = false_number(&random, hello.tip.level);
     if (claims & CLAIM_TIME)
         hello.time = (uint32_t)(hello.time + fault->plan->shift_ms / 1000);
     if (claims & CLAIM_SWITCH)
-        hello.switch_height = false_number(&random, hello.tip.blocks);
+        hello.switch_level = false_number(&random, hello.tip.level);
     rewrite(message, &hello, out);
     return true;
 }
@@ -148,7 +148,7 @@ static uint32_t last_unchecked(const struct search_node *node, const struct sear
         return 0;
     uint32_t height = first.height;
     while (sharechain_link_at(chain, height + 1, &link) &&
-           link.tip_height < first.tip_height + node->full->pool->window_blocks)
+           levels_above(link.tip_level, first.tip_level) < node->full->pool->window_blocks)
         height++;
     return height;
 }

@@ -30,8 +30,8 @@ static void begin(struct rig *rig, uint32_t own)
     *rig = (struct rig){.toynet = network_toynet_new(71)};
     rig->toynet->context = rig;
     rig->node = net_add(rig->toynet);
-    rig->node->chain.tip.blocks = BLOCKS;
-    rig->node->config.switch_height = own;
+    rig->node->chain.tip.level = BLOCKS;
+    rig->node->config.switch_level = own;
     rig->node->config.switch_ahead_max = AHEAD_MAX;
     rig->node->config.events.rules_change = on_rules_change;
     net_start(rig->node);
@@ -42,7 +42,7 @@ static void join(struct rig *rig, size_t count, uint32_t height)
 {
     for (size_t i = 0; i < count; i++) {
         struct net_node *peer = net_add(rig->toynet);
-        peer->config.switch_height = height;
+        peer->config.switch_level = height;
         peer->is_closed_in = true;
         net_start(peer);
     }
@@ -118,7 +118,7 @@ static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **
 
     replace_peers(&rig, 5000);
     assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
-    rig.node->chain.tip.blocks = 5000;
+    rig.node->chain.tip.level = 5000;
     replace_peers(&rig, 0);
     assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
     network_toynet_free(rig.toynet);
@@ -142,9 +142,9 @@ static uint32_t warned_on_return(size_t peers_count, bool can_follow)
             plain_chain_mine(&node->chain, true, nonce);
         if (is_old)
             node->chain.table.add_share = refuse_share;
-        node->chain.tip.blocks = BLOCKS;
+        node->chain.tip.level = BLOCKS;
         node->config.public_ipv4 = node->endpoint;
-        node->config.switch_height = is_old ? 0 : 900;
+        node->config.switch_level = is_old ? 0 : 900;
         node->config.switch_ahead_max = AHEAD_MAX;
         node->config.events.rules_change = on_rules_change;
         node->is_closed_in = is_old;

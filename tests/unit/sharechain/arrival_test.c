@@ -535,7 +535,7 @@ static void empty_trail_has_neither_base_nor_work(void **state)
     trail_trim(&trail, 1);
     assert_int_equal(trail.count, 0);
     assert_int_equal(trail_base(&trail, &pool), -1);
-    assert_false(trail_recent_work(&trail, 0, &work));
+    assert_false(trail_recent_work(&trail, (struct level){0}, &work));
 }
 
 static bool decodes_with(const struct pool *pool, struct share share, struct script payout,

@@ -103,7 +103,8 @@ static void skips_find_what_steps_find(void **state)
             struct link *a = tree.links[below(&tree, LINKS)];
             struct link *b = tree.links[below(&tree, LINKS)];
             int64_t height = b->tip->height - (int64_t)below(&tree, 4);
-            assert_ptr_equal(link_last_with_tip_at_most(a, height), walk_to_tip(a, height));
+            assert_ptr_equal(link_last_with_tip_at_most(a, (struct level){height}),
+                             walk_to_tip(a, height));
             assert_int_equal(link_is_ancestor(b, a), walk_meets(b, a));
             struct link *common = link_common_ancestor(a, b);
             assert_true(walk_meets(common, a) && walk_meets(common, b));

@@ -608,7 +608,7 @@ static void chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole(voi
     pair_grow(&pair, &pair.a, 900);
     struct sharechain *chain = pair.a.chain;
     struct link *anchor = best_at(chain, chain->best->height - 2 * pair.pool.horizon);
-    chain->trust.whole_from = link_epoch(anchor, anchor->tip->height)->height;
+    chain->trust.whole_from = link_epoch(anchor, anchor->tip)->height;
     assert_int_equal(sharechain_prune(chain, 1), 0);
     chain->trust.whole_from = 0;
     assert_int_equal(sharechain_prune(chain, 1), 1);

@@ -158,9 +158,12 @@ static void easing_by_any_number_of_blocks_equals_repeated_doubling(void **state
         for (int64_t blocks = -2; blocks < 300; blocks++) {
             if (blocks > 5)
                 target = u256_bit_length(&target) >= 255 ? easiest : u256_add(&target, &target);
-            assert_int_equal(retarget_ease(&pool, bits, blocks), target_compact(&target));
+            assert_int_equal(retarget_ease(&pool, bits, (struct level){blocks}, (struct level){0}),
+                             target_compact(&target));
         }
-        assert_int_equal(retarget_ease(&pool, bits, (INT64_C(1) << 32) + 5), pool.easiest_bits);
+        assert_int_equal(
+            retarget_ease(&pool, bits, (struct level){(INT64_C(1) << 32) + 5}, (struct level){0}),
+            pool.easiest_bits);
     }
 }
 

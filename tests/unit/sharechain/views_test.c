@@ -206,10 +206,11 @@ static void daemon_that_is_far_behind_does_not_set_the_cut(void **state)
         maker_header(node->chain, best, best->time + 600, i, header);
         assert_int_equal(sharechain_add_header(node->chain, header), VERDICT_VALID);
     }
-    sharechain_set_daemon_height(node->chain, 199);
-    assert_int_equal(sharechain_blocks(node->chain), 199);
-    sharechain_set_daemon_height(node->chain, 1);
-    assert_int_equal(sharechain_blocks(node->chain), 200);
+    const struct header_node *best = header_chain_best(sharechain_headers(node->chain));
+    sharechain_set_daemon_tip(node->chain, best->parent);
+    assert_int_equal(sharechain_coin_height(node->chain), 199);
+    sharechain_set_daemon_tip(node->chain, header_node_ancestor(best, 1));
+    assert_int_equal(sharechain_coin_height(node->chain), 200);
 }
 
 int main(void)

@@ -312,7 +312,7 @@ static struct u256 link_target(const struct rig *rig)
     uint32_t bits = (uint32_t)strtoul(text_at(tip, "link_bits"), NULL, 16);
     bits = retarget_link_bits(pool, bits, (uint32_t)integer_at(tip, "time"), (uint32_t)before);
     int64_t blocks = integer_at(status, "job.height") - 1 - integer_at(tip, "tip_height");
-    return expanded(retarget_ease(pool, bits, blocks));
+    return expanded(retarget_ease(pool, bits, (struct level){blocks}, (struct level){0}));
 }
 
 // Searches a few nonces at a time, because an easy target is met by many of a task.

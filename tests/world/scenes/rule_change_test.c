@@ -6,11 +6,11 @@
 
 #define WARNING "update before block "
 
-static struct shoal *join(const struct scene *scene, const char *name, uint32_t switch_height)
+static struct shoal *join(const struct scene *scene, const char *name, uint32_t switch_level)
 {
     size_t peers = node_peers(scene->node);
     struct shoal *node = scene_add_node(scene, name);
-    shoal_set_switch(node, switch_height);
+    shoal_set_switch(node, switch_level);
     shoal_seed(node, scene->node);
     shoal_start(node);
     world_until(scene->world, node_peers(scene->node) > peers, MINUTE);
@@ -28,19 +28,19 @@ struct voters {
     struct shoal *nodes[3];
 };
 
-static struct voters join_three(const struct scene *scene, uint32_t switch_height)
+static struct voters join_three(const struct scene *scene, uint32_t switch_level)
 {
     struct voters voters;
     for (size_t i = 0; i < 3; i++)
-        voters.nodes[i] = join(scene, world_text(scene->world, "voter%zu", i), switch_height);
+        voters.nodes[i] = join(scene, world_text(scene->world, "voter%zu", i), switch_level);
     return voters;
 }
 
-static void change_release(const struct voters *voters, uint32_t switch_height)
+static void change_release(const struct voters *voters, uint32_t switch_level)
 {
     for (size_t i = 0; i < 3; i++) {
         shoal_stop(voters->nodes[i]);
-        shoal_set_switch(voters->nodes[i], switch_height);
+        shoal_set_switch(voters->nodes[i], switch_level);
         shoal_start(voters->nodes[i]);
     }
 }

@@ -104,10 +104,10 @@ static void hello_says_tip_and_port(void **state)
                                         .capabilities = 0x80000001,
                                         .port = 40123,
                                         .time = 1700000000,
-                                        .switch_height = 7,
+                                        .switch_level = 7,
                                         .tip = {.height = 4000000000,
                                                 .oldest = 8,
-                                                .blocks = 9,
+                                                .level = 9,
                                                 .work = {{1, 2, 3, UINT64_C(1) << 63}}}};
     memcpy(hello.tip.id.bytes, hash_11, 32);
     struct buffer out = encode(&hello);
@@ -139,7 +139,7 @@ static void hello_says_tip_and_port(void **state)
         assert_int_equal(elements[i].via.u64, i);
     msgpack_unpacked_destroy(&unpacked);
     assert_int_equal(again.tip.oldest, 8);
-    assert_int_equal(again.tip.blocks, 9);
+    assert_int_equal(again.tip.level, 9);
     // Earlier versions send none of the last three, or no time either.
     out.data[0] -= 3;
     assert_true(peer_message_decode(PEER_HELLO, out.data, out.size - 3, &again));

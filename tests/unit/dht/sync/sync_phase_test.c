@@ -339,7 +339,7 @@ static void claims_are_compared_at_their_coin_height_and_a_damaged_chain_proves_
     script_claim(script, script->a, 11);
     assert_true(script->a->claims_more);
     assert_false(script->a->claims_far_more);
-    script->a->claim.blocks = SCRIPT_LINK_WORK;
+    script->a->claim.level = SCRIPT_LINK_WORK;
     sync_lead_compare_claim(script->sync, script->a);
     assert_false(script->a->claims_more);
     script->sync->own.is_damaged = true;

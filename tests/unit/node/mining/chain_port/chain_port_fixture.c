@@ -324,8 +324,8 @@ void port_assert_equal(struct port_node *a, struct port_node *b)
     sharechain_tip(b->chain, &tip_b);
     assert_memory_equal(&tip_a.id, &tip_b.id, sizeof(tip_a.id));
     struct u256 work_a, work_b;
-    sharechain_work_at(a->chain, &tip_a.id, tip_a.tip_height, &work_a);
-    sharechain_work_at(b->chain, &tip_a.id, tip_a.tip_height, &work_b);
+    sharechain_work_at(a->chain, &tip_a.id, tip_a.tip_level, &work_a);
+    sharechain_work_at(b->chain, &tip_a.id, tip_a.tip_level, &work_b);
     assert_memory_equal(&work_a, &work_b, sizeof(work_a));
     struct window_view window_a = {0}, window_b = {0};
     assert_int_equal(sharechain_window(a->chain, &tip_a.id, &window_a),

@@ -172,7 +172,7 @@ static void headers_ahead_of_the_clock_do_not_move_the_cut(void **state)
         memcpy(headers[i], mine(&scene, best_of(&scene.peer), CHEAP_S)->bytes, HEADER_SIZE);
     assert_int_equal(give(&scene, headers[0], 200), VERDICT_IGNORED);
     assert_int_equal(best_of(&scene.node)->height, tip->height + 5);
-    assert_int_equal(sharechain_blocks(scene.node.chain), tip->height);
+    assert_int_equal(sharechain_coin_height(scene.node.chain), tip->height);
     // A rival of a known header cannot raise the best one, and a valid share may build on it.
     assert_int_equal(give(&scene, mine(&scene, tip, 30 * 86400)->bytes, 1), VERDICT_VALID);
     scene.clock_s += CHEAP_S;

@@ -322,7 +322,8 @@ static void proof_continues_the_other_chain_as_long_as_that_exists(void **state)
     assert_int_equal(step(proof, &pair.a, LINKS + 1, 0), CHAIN_PROOF_OK);
     assert_int_equal(step(proof, &pair.a, LINKS + 2, 0), CHAIN_PROOF_OK);
     assert_int_equal(proof->skeletons.size, 0);
-    assert_true(port_proof_work(proof, (uint32_t)sharechain_blocks(pair.b.chain), &work));
+    assert_true(
+        port_proof_work(proof, (uint32_t)sharechain_coin_level(pair.b.chain).number, &work));
     const struct link_view last = link_of(&pair.a, LINKS + 2);
     assert_memory_equal(&work, &last.work, sizeof work);
     sharechain_other_discard(pair.b.chain);
@@ -424,7 +425,7 @@ static void lengthen(struct trail *trail, size_t count)
     trail->capacity = count + 2;
     for (; trail->count < count; trail->count++) {
         trail->links[trail->count] = trail->links[0];
-        trail->links[trail->count].tip_height = (int64_t)trail->count;
+        trail->links[trail->count].tip_level.number = (int64_t)trail->count;
     }
 }
 
@@ -456,7 +457,7 @@ static void long_proof_of_version_1_forgets_only_links_far_below_its_start(void 
         assert_int_equal(step(proof, &pair.a, 3, 0), CHAIN_PROOF_OK);
         assert_int_equal(proof_start(proof, &start), FOUND_YES);
         assert_int_equal(proof->trail.first, cases[i].is_trimmed ? start - TRIMMED : 0);
-        assert_int_equal(trail_find(&proof->trail, start)->tip_height, start);
+        assert_int_equal(trail_find(&proof->trail, start)->tip_level.number, start);
         assert_true(
             hash_equal(&trail_find(&proof->trail, cases[i].links + 1)->id, &proof->walk.id));
         close_with(&pair, proof);

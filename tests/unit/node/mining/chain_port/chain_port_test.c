@@ -180,7 +180,7 @@ static void deep_fork_of_a_borrower_needs_the_best_header(void **state)
         const struct header_chain *headers = sharechain_headers(pair.b.chain);
         chain_port_set_daemon_tip(pair.b.port, &header_chain_best(headers)->parent->id);
         chain_port_set_daemon_tip(pair.b.port, NULL);
-        assert_int_equal(sharechain_blocks(pair.b.chain), header_chain_best(headers)->height);
+        assert_int_equal(sharechain_coin_height(pair.b.chain), header_chain_best(headers)->height);
         assert_int_equal(port_sync_run(&pair.sync), block_links > growth.block_links);
         pair_close(&pair);
     }

@@ -471,10 +471,10 @@ static void best_header_replaces_the_daemons_tip_while_the_node_seeks_peers(void
     node_fixture_add_blocks(fixture, 3);
     node->mining.swarm->port = chain_port_new(&node->env, node->sharechain); // the swarm frees it
     bring_template_on(fixture, &best_header(node)->parent->id, NODE_FIXTURE_BITS);
-    assert_int_equal(sharechain_blocks(node->sharechain), best_header(node)->height - 1);
+    assert_int_equal(sharechain_coin_height(node->sharechain), best_header(node)->height - 1);
     sources_template_expired(&node->mining.coins[COIN_OWN].sources, "no answer");
     work_follow_sources(&node->mining.work);
-    assert_int_equal(sharechain_blocks(node->sharechain), best_header(node)->height);
+    assert_int_equal(sharechain_coin_height(node->sharechain), best_header(node)->height);
 }
 
 int main(void)
