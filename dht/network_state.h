@@ -13,10 +13,10 @@
 #ifndef SHOAL_DHT_NETWORK_STATE_H
 #define SHOAL_DHT_NETWORK_STATE_H
 
-#include "dht/gossip/pace.h"
 #include "dht/gossip/peer_message.h"
 #include "dht/gossip/relay_queue.h"
 #include "dht/gossip/serve.h"
+#include "dht/gossip/throttle.h"
 #include "dht/loans/peer_borrower.h"
 #include "dht/loans/peer_lender.h"
 #include "dht/transport/half_open.h"
@@ -139,7 +139,7 @@ struct stream {
     struct token_bucket blocks[COINS_COUNT];
     struct peer_lender_budget loan_budget;
     struct token_bucket empty_blocks;
-    struct pace pace; // of what we send
+    struct throttle throttle; // of what we send
 
     struct stored_request *requests; // owned, oldest first
     size_t requests_count;

@@ -227,7 +227,7 @@ void network_stream_received(struct stream *stream, const void *data, size_t siz
     if (stream->end.reason != NULL)
         return;
     network_count_frames(stream, now);
-    pace_received(&stream->pace, stream->transport, now);
+    throttle_received(&stream->throttle, stream->transport, now);
     uint32_t ms = transport_round_trip_ms(stream->transport);
     if (ms == stream->round_trip_ms || !stream->is_admitted)
         return;
@@ -264,9 +264,9 @@ void network_count_sent(struct network *network, enum peer_message_type type, si
 static bool send_bytes(struct stream *stream, enum transport_lane lane, enum peer_message_type type,
                        struct shared_bytes *bytes)
 {
-    const struct pace_message message = {lane, type, bytes};
+    const struct throttle_message message = {lane, type, bytes};
     network_touch(stream);
-    if (!pace_send(&stream->pace, stream->transport, &message, stream->network->now))
+    if (!throttle_send(&stream->throttle, stream->transport, &message, stream->network->now))
         return false;
     network_count_sent(stream->network, type, bytes->size);
     return true;
@@ -317,13 +317,13 @@ static void write_stream(struct stream *stream, struct now now)
 {
     size_t given = 0;
     if (!transport_has_output(stream->transport))
-        pace_written(&stream->pace, stream->transport, now);
+        throttle_written(&stream->throttle, stream->transport, now);
     while (transport_has_output(stream->transport) && stream->queued < NETWORK_WRITE_QUEUED &&
            given < WRITE_TURN) {
         write_piece(stream, WRITE_PIECE, now);
         given += WRITE_PIECE;
         if (!transport_has_output(stream->transport))
-            pace_written(&stream->pace, stream->transport, now);
+            throttle_written(&stream->throttle, stream->transport, now);
     }
     if (!transport_has_output(stream->transport)) {
         stream->unsent_since = MONO_NEVER;

@@ -14,7 +14,8 @@
 // Also bounds the signature checks that a peer can cause with forged notices.
 static const struct token_limit notices_allowed = {.count = 1, .per_ms = 600000, .burst = 1};
 
-// A notice bypasses the pace, because the greeting may have used up its limit for PEERS messages.
+// A notice bypasses the throttle, because the greeting may have used up its limit for PEERS
+// messages.
 static void send_notice(struct stream *stream, const struct node_record *record)
 {
     uint8_t bytes[RECORD_SIZE_MAX], item[2 + RECORD_SIZE_MAX];

@@ -2,5 +2,5 @@
 # shoal_pow.
 shoal_library(shoal_gossip
   SOURCES gossip.c gossip_announce.c gossip_block.c gossip_rank.c gossip_seen.c gossip_want.c
-    pace.c peer_message.c relay_queue.c serve.c
+    peer_message.c relay_queue.c serve.c throttle.c
   LINKS shoal_transport shoal_pow)

@@ -4,8 +4,8 @@
 // A rate alone is not enough: a connection can stall for a minute and then deliver everything at
 // once. So tokens come back only after the peer is known to have read their messages, which it
 // shows by answering a later ping. Used by network_streams.c only.
-#ifndef SHOAL_DHT_GOSSIP_PACE_H
-#define SHOAL_DHT_GOSSIP_PACE_H
+#ifndef SHOAL_DHT_GOSSIP_THROTTLE_H
+#define SHOAL_DHT_GOSSIP_THROTTLE_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -15,8 +15,8 @@
 #include "node/base/time.h"
 #include "node/base/token_bucket.h"
 
-// A zeroed pace is that of a new connection.
-struct pace {
+// A zeroed throttle is that of a new connection.
+struct throttle {
     uint32_t unread;          // tokens of messages that the peer may not have read
     uint32_t pinged;          // of these, the tokens before the ping in flight
     struct token_bucket read; // tokens of the other messages
@@ -24,18 +24,19 @@ struct pace {
     struct token_bucket blocks[COINS_COUNT];
 };
 
-struct pace_message {
+struct throttle_message {
     enum transport_lane lane;
     enum peer_message_type type;
     struct shared_bytes *bytes;
 };
 
 // Queues a message like transport_send_shared. False also if the peer would not accept it now.
-bool pace_send(struct pace *pace, struct transport *transport, const struct pace_message *message,
-               struct now now);
+bool throttle_send(struct throttle *throttle, struct transport *transport,
+                   const struct throttle_message *message, struct now now);
 // Call when the connection has taken all output of the transport. May queue a ping.
-void pace_written(struct pace *pace, struct transport *transport, struct now now);
+void throttle_written(struct throttle *throttle, struct transport *transport, struct now now);
 // Call after the transport has received data.
-void pace_received(struct pace *pace, const struct transport *transport, struct now now);
+void throttle_received(struct throttle *throttle, const struct transport *transport,
+                       struct now now);
 
 #endif

@@ -1,4 +1,4 @@
-#include "dht/gossip/pace.h"
+#include "dht/gossip/throttle.h"
 
 #define PING_TOKENS 150 // unread tokens that are worth a ping
 
@@ -14,7 +14,7 @@ static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 6000, .b
 // A receiver accepts two PEERS, and one more a minute.
 static const struct token_limit records_allowed = {.count = 1, .per_ms = 90000, .burst = 2};
 
-static unsigned reserve_of(const struct pace_message *message)
+static unsigned reserve_of(const struct throttle_message *message)
 {
     if (message->lane == TRANSPORT_LANE_URGENT)
         return 0;
@@ -24,48 +24,49 @@ static unsigned reserve_of(const struct pace_message *message)
 }
 
 // Takes from the limits that only some types have.
-static bool take_for_type(struct pace *pace, const struct pace_message *message, struct now now)
+static bool take_for_type(struct throttle *throttle, const struct throttle_message *message,
+                          struct now now)
 {
     if (message->type == PEER_PEERS)
-        return token_bucket_take(&pace->records, &records_allowed, 1, now.mono);
+        return token_bucket_take(&throttle->records, &records_allowed, 1, now.mono);
     bool is_block = message->type == PEER_BLOCK || message->type == PEER_AUX_BLOCK;
     if (!is_block || message->bytes->size <= FRAME_PAYLOAD_MAX)
         return true;
-    return token_bucket_take(&pace->blocks[peer_block_coin(message->type)], &blocks_allowed, 1,
+    return token_bucket_take(&throttle->blocks[peer_block_coin(message->type)], &blocks_allowed, 1,
                              now.mono);
 }
 
-bool pace_send(struct pace *pace, struct transport *transport, const struct pace_message *message,
-               struct now now)
+bool throttle_send(struct throttle *throttle, struct transport *transport,
+                   const struct throttle_message *message, struct now now)
 {
     uint32_t tokens = (uint32_t)peer_message_tokens(message->type, message->bytes->size);
-    if (tokens > 0 && token_bucket_left(&pace->read, &allowed, now.mono) <
-                          pace->unread + tokens + reserve_of(message))
+    if (tokens > 0 && token_bucket_left(&throttle->read, &allowed, now.mono) <
+                          throttle->unread + tokens + reserve_of(message))
         return false;
-    if (!take_for_type(pace, message, now) ||
+    if (!take_for_type(throttle, message, now) ||
         !transport_send_shared(transport, message->lane, (uint8_t)message->type, message->bytes))
         return false;
-    pace->unread += tokens;
+    throttle->unread += tokens;
     return true;
 }
 
 // A ping overtakes the messages in the transport's queue, so it proves something only if that queue
 // is empty.
-void pace_written(struct pace *pace, struct transport *transport, struct now now)
+void throttle_written(struct throttle *throttle, struct transport *transport, struct now now)
 {
-    if (pace->unread < PING_TOKENS || pace->pinged > 0 || transport_awaits_pong(transport))
+    if (throttle->unread < PING_TOKENS || throttle->pinged > 0 || transport_awaits_pong(transport))
         return;
-    pace->pinged = pace->unread;
+    throttle->pinged = throttle->unread;
     transport_ping(transport, now);
 }
 
-void pace_received(struct pace *pace, const struct transport *transport, struct now now)
+void throttle_received(struct throttle *throttle, const struct transport *transport, struct now now)
 {
-    if (pace->pinged == 0 || transport_awaits_pong(transport))
+    if (throttle->pinged == 0 || transport_awaits_pong(transport))
         return;
     // The peer may have read all of them just now.
-    (void)token_bucket_fill(&pace->read, &allowed, now.mono);
-    token_bucket_charge(&pace->read, &allowed, pace->pinged);
-    pace->unread -= pace->pinged;
-    pace->pinged = 0;
+    (void)token_bucket_fill(&throttle->read, &allowed, now.mono);
+    token_bucket_charge(&throttle->read, &allowed, throttle->pinged);
+    throttle->unread -= throttle->pinged;
+    throttle->pinged = 0;
 }
