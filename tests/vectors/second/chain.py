@@ -16,10 +16,10 @@ from coin import (
     Header,
     HeaderStore,
     factor_of,
+    period_start,
     plain_bits,
     pow_value,
     required_bits,
-    subsidy,
 )
 from objects import Info, Share, header_of, read_body, read_share, share_root
 from payout import Rules, payout
@@ -40,11 +40,11 @@ def child_bits(pool: Fields, a_bits: int, a_time: int, b_time: int) -> int:
     return compact(min(max(target, 1), expand(pool["easiest_bits"])))
 
 
-def eased(pool: Fields, bits: int, blocks: int) -> int:
-    """link_bits of a share whose prev is this many blocks above the tip of its anchor."""
-    if pool["version"] < 3 or blocks <= 5:
+def eased(pool: Fields, bits: int, levels: int) -> int:
+    """link_bits of a share whose prev is this many levels above the tip of its anchor."""
+    if pool["version"] < 3 or levels <= 5:
         return bits
-    return compact(min(expand(bits) << blocks - 5, expand(pool["easiest_bits"])))
+    return compact(min(expand(bits) << levels - 5, expand(pool["easiest_bits"])))
 
 
 def grain_target(pool: Fields, link_bits: int, grain_shift: int) -> int | None:
@@ -137,7 +137,7 @@ class Link:
 
     def bits_on(self, prev: Header) -> int:
         """link_bits of a share with this anchor and prev."""
-        return eased(self.pool, self.child_bits, prev.height - self.tip.height)
+        return eased(self.pool, self.child_bits, prev.level - self.tip.level)
 
     def ancestors(self) -> Iterator["Link"]:
         """This link and its ancestors, down to link 0."""
@@ -147,22 +147,22 @@ class Link:
             link = link.anchor
 
     def epoch(self, n: int) -> "Link":
-        """The last link, from this one down, with height(tip) <= n - 6; else link 0."""
+        """The last link, from this one down, with level(tip) <= n - 6; else link 0."""
         for link in self.ancestors():
-            if link.tip.height <= n - 6:
+            if link.tip.level <= n - 6:
                 break
         return link
 
     @cached_property
     def window(self) -> Window:
         """The weights per script in both sums, and the number of links in the window."""
-        bits = plain_bits(self.pool["chain"], self.tip)
-        enough = max(1, work(expand(bits)) * self.pool["window_multiple"] // 1000)
+        k, bits = period_start(self.tip).k, plain_bits(self.pool["chain"], self.tip)
+        enough = max(1, k * work(expand(bits)) * self.pool["window_multiple"] // 1000)
         weights: Counter[bytes] = Counter()
         aux_weights: Counter[bytes] = Counter()
         links = 0
         for link in self.ancestors():
-            too_old = link.tip.height + self.pool["window_blocks"] < self.tip.height
+            too_old = link.tip.level + self.pool["window_blocks"] < self.tip.level
             if link.anchor is None or too_old or weights.total() >= enough:
                 break
             weights += link.credits
@@ -172,14 +172,14 @@ class Link:
 
 
 def is_detached(anchor: Link, prev: Header) -> bool:
-    return prev.height > anchor.tip.height + 5
+    return prev.level > anchor.tip.level + 5
 
 
 def window_of(anchor: Link, prev: Header) -> Window:
     """The window that a share with this anchor and prev pays; an empty one if it is detached."""
     if is_detached(anchor, prev):
         return Window(Counter(), Counter(), 0)
-    return anchor.epoch(prev.height).window
+    return anchor.epoch(prev.level).window
 
 
 def check_place(pool: Fields, anchor: Link, prev: Header, info: Info, header: bytes) -> None:
@@ -301,7 +301,7 @@ class World:
     def payout_lists(self, anchor: Link, prev: Header, share: Share) -> tuple[Outputs, Outputs]:
         """The lists of both chains for a share with this anchor and prev."""
         info, salt, window = share.info, self.pool_id + prev.id, window_of(anchor, prev)
-        reward = subsidy(self.pool["chain"], prev.height + 1)
+        reward = prev.child_subsidy(self.pool["chain"])
         rules = Rules(self.pool["outputs"], self.pool["min_payout"], reward)
         own = payout(rules, salt, window.weights, info.payout_script, share.coinbase_value)
         if share.aux_work is None or self.aux_chain is None:
@@ -318,11 +318,11 @@ class World:
         info, header, chain = share.info, share.header, self.pool["chain"]
         anchor, prev = ask_all([(self.anchor, info.anchor), (self.prev, header[4:36])])
         lists = self.payout_lists(anchor, prev, share)
-        if share_root(prev.height + 1, *lists, share) != header[36:68]:
+        if share_root(prev, *lists, share) != header[36:68]:
             raise Altered("coinbase")
         self.here[sha256d(header)] = data
         check_place(self.pool, anchor, prev, info, header)
-        check(subsidy(chain, prev.height + 1) <= share.coinbase_value <= 2**53, "coinbase_value")
+        check(prev.child_subsidy(chain) <= share.coinbase_value <= 2**53, "coinbase_value")
         if share.aux_work and self.aux_chain:
             check(self.aux_chain.reward <= share.aux_work.value <= 2**53, "aux_value")
         target = grain_target(self.pool, info.link_bits, info.grain_shift)
@@ -356,7 +356,7 @@ class World:
         included = {grain.id for grain in grains}
         height = anchor.height + 1
         for grain in grains:
-            info, n = grain.share.info, grain.prev.height
+            info, n = grain.share.info, grain.prev.level
             check(not is_detached(grain.anchor, grain.prev), "rule 1: detached")
             check(height - self.pool["horizon"] <= info.link_height <= height, "rule 2")
             check(grain.id not in ancestors | credited, "rule 3")
@@ -378,7 +378,7 @@ class World:
             fee = grain.weight * self.pool["inclusion_fee_bp"] // 10000
             link.credits[info.payout_script] += fee
             link.credits[theirs.payout_script] += grain.weight - fee
-            if theirs.aux_script and grain.prev.height >= link.tip.height - 5:
+            if theirs.aux_script and grain.prev.level >= link.tip.level - 5:
                 link.aux_credits[info.aux_script] += fee
                 link.aux_credits[theirs.aux_script] += grain.weight - fee
         del link.aux_credits[b""]

@@ -6,6 +6,8 @@ from typing import NamedTuple
 from basics import LIMIT, Fields, compact, expand, number, require, sha256d, work
 
 PERIOD = 2016
+FAST_TIME = 1810382400  # T
+FAST_CHAINS = ("bitcoincash", "bitcoincash-regtest")
 
 
 class Chain(NamedTuple):
@@ -51,9 +53,13 @@ def has_segwit(pool: Fields) -> bool:
     return pool["version"] < 3 or not CHAINS[pool["chain"]].prefix
 
 
-def subsidy(chain: str, height: int) -> int:
-    halvings = height // CHAINS[chain].halving
-    return 50 * 10**8 >> halvings if halvings < 64 else 0
+def level_of(ticks: int) -> int:
+    return (ticks + 599) // 600
+
+
+def subsidy(chain: str, level: int, k: int) -> int:
+    halvings = level // CHAINS[chain].halving
+    return (50 * 10**8 >> halvings) // k if halvings < 64 else 0
 
 
 def pow_value(chain: str, header: bytes) -> int:
@@ -66,6 +72,7 @@ class Header:
     """A good header. The anchor has no parent and no chain work."""
 
     median_from = 0  # of the anchor: headers below this height have the median time 0
+    can_be_fast = False  # of the anchor
 
     def __init__(
         self, identity: bytes, time: int, bits: int, parent: "Header | None", height: int
@@ -74,6 +81,19 @@ class Header:
         self.height = height
         self.anchor: Header = parent.anchor if parent else self
         self.chainwork: int = parent.chainwork + work(expand(bits)) if parent else 0
+        self.k: int = parent.child_k if parent else 1
+        self.ticks: int = parent.ticks + 600 // self.k if parent else 600 * height
+        self.level = level_of(self.ticks)
+        is_due = parent and self.anchor.can_be_fast and self.median_time >= FAST_TIME
+        self.child_k: int = 10 if is_due else self.k
+
+    @property
+    def has_fast_children(self) -> bool:
+        """This header is at U or above."""
+        return self.child_k > 1
+
+    def child_subsidy(self, chain: str) -> int:
+        return subsidy(chain, level_of(self.ticks + 600 // self.child_k), self.child_k)
 
     def ancestor(self, height: int) -> "Header":
         header = self
@@ -92,6 +112,14 @@ class Header:
             times.append(header.time)
             header = header.parent
         return sorted(times)[len(times) // 2]
+
+
+def make_anchor(pool: Fields, identity: bytes, time: int, bits: int) -> Header:
+    anchor = Header(identity, time, bits, None, pool["anchor_height"])
+    anchor.can_be_fast = pool["chain"] in FAST_CHAINS
+    if pool["version"] >= 3 and anchor.height > 0:
+        anchor.median_from = anchor.height + 10
+    return anchor
 
 
 def retarget(chain: str, scaled_bits: int, first_time: int, last_time: int) -> int:
@@ -124,11 +152,11 @@ def factor_of(x: int) -> int:
 
 
 def asert(parent: Header) -> int:
-    n = (parent.time - 1605447844 - 600 * (parent.height - 661646)) * 65536
+    n = (parent.time - 1605447844 - (parent.ticks - 600 * 661646)) * 65536
     x = n // 172800 if n >= 0 else -(-n // 172800)
     product, shift = expand(0x1804DAFE) * factor_of(x), (x >> 16) - 16
     target = product << shift if shift >= 0 else product >> -shift
-    return compact(min(max(target, 1), expand(0x1D00FFFF)))
+    return compact(min(max(target * parent.child_k, 1), expand(0x1D00FFFF)))
 
 
 def required_bits(pool: Fields, parent: Header, time: int) -> int:
@@ -150,11 +178,16 @@ def required_bits(pool: Fields, parent: Header, time: int) -> int:
     return parent.bits
 
 
+def period_start(header: Header) -> Header:
+    """The ancestor at the height p of section 8."""
+    return header.ancestor(header.height // PERIOD * PERIOD)
+
+
 def plain_bits(chain: str, header: Header) -> int:
     """The bits b of section 8, without minimum-difficulty exceptions."""
     if CHAINS[chain].rule == "constant":
         return CHAINS[chain].limit
-    return header.ancestor(header.height // PERIOD * PERIOD).bits
+    return period_start(header).bits
 
 
 class HeaderStore:
@@ -165,9 +198,7 @@ class HeaderStore:
         time, bits = number(raw[68:72]), number(raw[72:76])
         self.pool = pool
         self.raw: dict[bytes, bytes] = {}
-        self.anchor = Header(sha256d(raw), time, bits, None, pool["anchor_height"])
-        if pool["version"] >= 3 and self.anchor.height > 0:
-            self.anchor.median_from = self.anchor.height + 10
+        self.anchor = make_anchor(pool, sha256d(raw), time, bits)
         self.known: dict[bytes, Header | None] = {self.anchor.id: self.anchor}  # None: not good
 
     def add(self, raw: bytes) -> None:

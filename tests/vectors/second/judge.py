@@ -57,7 +57,7 @@ def judge_object(world: World, thing: Fields) -> Fields:
 
 def judge_link(world: World, link: Link) -> Fields:
     share = world.share(link.id)
-    epoch = share.anchor.epoch(share.prev.height)
+    epoch = share.anchor.epoch(share.prev.level)
     described = {
         "id": link.id.hex(),
         "height": link.height,

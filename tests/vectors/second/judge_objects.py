@@ -19,7 +19,16 @@ from basics import (
     work,
 )
 from chain import World, child_bits, eased, grain_target, half_lives
-from coin import CHAINS, Header, HeaderStore, plain_bits, required_bits, retarget, subsidy
+from coin import (
+    CHAINS,
+    Header,
+    HeaderStore,
+    make_anchor,
+    plain_bits,
+    required_bits,
+    retarget,
+    subsidy,
+)
 from objects import (
     AuxWork,
     Info,
@@ -126,12 +135,12 @@ def judge_header(store: HeaderStore, index: int, raw: bytes) -> Fields:
 
 def judge_header_bits(case: Fields) -> Fields:
     if case["kind"] == "subsidy":
-        return {"subsidy": str(subsidy(case["chain"], case["height"]))}
+        return {"subsidy": str(subsidy(case["chain"], case["height"], 1))}
     if case["kind"] == "retarget":
         scaled, times = int(case["scaled_bits"], 16), (case["first_time"], case["last_time"])
         return {"bits": hexbits(retarget(case["chain"], scaled, *times))}
     start, first, bits = case["anchor_time"], case["anchor_height"], int(case["anchor_bits"], 16)
-    last = Header(b"", start, bits, None, first)
+    last = make_anchor(case | {"version": 3}, b"", start, bits)
     line = {first: last}
     for height in range(first + 1, first + case["n"] + 1):
         time = case["times"].get(str(height), start + (height - first) * case["spacing"])

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from basics import Fields, H, Outputs, Reader, expand_own, require, sha256d, u, varbytes, varint
-from coin import AUX_CHAINS, has_segwit
+from coin import AUX_CHAINS, Header, has_segwit
 from pool import pool_id
 
 P2PKH, P2SH = rb"\x76\xa9\x14.{20}\x88\xac", rb"\xa9\x14.{20}\x87"
@@ -173,7 +173,9 @@ def write_transaction(
     return start + varint(len(outputs)) + write_outputs(outputs) + u(4, locktime)
 
 
-def write_coinbase(height: int, payouts: Outputs, share: Share, aux: bytes) -> bytes:
+def write_coinbase(
+    height: int, payouts: Outputs, share: Share, aux: bytes, is_fast: bool = False
+) -> bytes:
     """aux: the 44 bytes of the auxiliary commitment, or nothing."""
     script = push_height(height) + TAG + (varbytes(aux) if aux else b"")
     last = share.extranonce
@@ -182,7 +184,8 @@ def write_coinbase(height: int, payouts: Outputs, share: Share, aux: bytes) -> b
     if share.witness:
         payouts = payouts + [(b"\x6a\x24\xaa\x21\xa9\xed" + share.witness, 0)]
     commitment = b"\x6a\x30SHL1" + info_hash(share.info) + last
-    return write_transaction(2, script, 0xFFFFFFFE, payouts + [(commitment, 0)], height - 1)
+    sequence = 0xFFFFFFFF if is_fast else 0xFFFFFFFE
+    return write_transaction(2, script, sequence, payouts + [(commitment, 0)], height - 1)
 
 
 def merkle_root(txid: bytes, branch: list[bytes]) -> bytes:
@@ -204,12 +207,12 @@ def aux_commitment(aux_header: bytes) -> bytes:
     return AUX_MAGIC + sha256d(aux_header)[::-1] + u(4, 1) + u(4, 0)
 
 
-def share_root(height: int, payouts: Outputs, aux_payouts: Outputs, share: Share) -> bytes:
+def share_root(prev: Header, payouts: Outputs, aux_payouts: Outputs, share: Share) -> bytes:
     """The merkle root for a share's header."""
     aux = share.info.aux
     if share.aux_work:
         aux = aux_commitment(write_aux_header(share.aux_work, aux_payouts))
-    coinbase = write_coinbase(height, payouts, share, aux)
+    coinbase = write_coinbase(prev.height + 1, payouts, share, aux, prev.has_fast_children)
     return merkle_root(sha256d(coinbase), share.merkle_branch)
 
 

@@ -4,7 +4,7 @@ from random import Random
 
 import skeleton
 from basics import Fields, Outputs, compact, sha256d, u
-from coin import AUX_CHAINS
+from coin import AUX_CHAINS, FAST_TIME
 from judge_objects import codec_of, describe_aux_work, hexes, pool_of
 from objects import (
     AUX_MAGIC,
@@ -172,8 +172,21 @@ def make_coinbase(random: Random, version: int) -> Fields:
     return case if version == 1 else {"kind": "parent"} | case
 
 
+def make_fast_header_bits(random: Random) -> Fields:
+    """Headers with unordered times around T, up to two years off their schedule."""
+    height, count = 2016 * random.randint(490, 550), random.randint(15, 60)
+    heights = [str(height + i) for i in range(1, count + 1)]
+    times = [FAST_TIME + 60 * (i - 20 + random.randint(0, 4)) for i in range(count)]
+    anchor = {"anchor_height": height, "anchor_time": FAST_TIME - 10**5, "anchor_bits": "1804dafe"}
+    line = {"anchor_prev_time": 0, "spacing": 600, "n": count, "times": dict(zip(heights, times))}
+    asked = {"ask_times": times[-1:], "expect": {"bits": dict.fromkeys(heights)}}
+    return {"kind": "headers", "chain": "bitcoincash"} | anchor | line | asked
+
+
 def make_header_bits(random: Random, version: int) -> Fields:
     """ASERT after a header that is seconds to decades off its schedule. No version changes it."""
+    if random.random() < 0.3:
+        return make_fast_header_bits(random)
     height = 2016 * random.randint(329, random.choice((600, 2000, 2**20)))
     late = random.choice((1, -1)) * random.getrandbits(random.randint(1, 31))
     time = min(max(1605447844 + 600 * (height - 661646) + late, 0), U32_MAX)

@@ -5,7 +5,7 @@ from typing import Any, TypeVar
 
 from basics import LIMIT, Fields, H, Refused, compact, expand, number, sha256d, u
 from chain import Fault, Link, Valid, World, grain_target
-from coin import AUX_CHAINS, CHAINS, Header, has_segwit, pow_value, required_bits, subsidy
+from coin import AUX_CHAINS, CHAINS, FAST_TIME, Header, has_segwit, pow_value, required_bits
 from judge_objects import hexbits, pool_of
 from objects import (
     AUX_MAGIC,
@@ -78,6 +78,10 @@ class Scene:
         self.objects: list[Fields] = []
         self.shares: list[bytes] = []
         self.pool = any_pool(random, version)
+        self.first_time = 0  # headers after the anchor are later
+        if self.pool["chain"] == "bitcoincash-regtest" and self.chance(0.6):
+            self.first_time = FAST_TIME - random.choice((1, 3, 600, 1500))
+            self.pool["genesis_time"] = FAST_TIME + 86400
         self.world = World(pool_of(self.pool))
         self.headers, self.links = [self.world.headers.anchor], [self.world.tip()]
         self.grains: list[Valid] = []
@@ -115,6 +119,7 @@ class Scene:
         if self.chance(0.5):
             parent = self.recent(self.headers)
         median = parent.median_time or self.random.choice((0, parent.time))
+        median = max(median, self.first_time)
         time = min(median + self.random.choice((1, 1, 2, 600, 1200)), TIME_MAX)
         bits = required_bits(self.world.pool, parent, time)
         above, most = -1, expand(bits)
@@ -227,7 +232,7 @@ class Scene:
 
     def mine(self, anchor: Link, prev: Header, info: Info) -> Share:
         random, pick, pool = self.random, self.random.choice, self.world.pool
-        value = subsidy(pool["chain"], prev.height + 1) + pick((0, 0, 1, 12345, 10**8))
+        value = prev.child_subsidy(pool["chain"]) + pick((0, 0, 1, 12345, 10**8))
         if self.chance(0.02):
             value = pick((value // 2, 2**53, 2**53 + 1, 2**64 - 1))
         branch = any_hashes(random, 0, 0, 1, 16)
@@ -239,7 +244,7 @@ class Scene:
         payers = [anchor if self.chance(0.98) else pick(self.links) for _ in range(2)]
         own = self.world.payout_lists(payers[0], prev, share)[0]
         aux = self.world.payout_lists(payers[1], prev, share)[1]
-        root = share_root(prev.height + 1, own, aux, share)
+        root = share_root(prev, own, aux, share)
         first, last = prev.median_time + 1, info.time + 7200
         time = min(pick([first] * 30 + [first - 1, first + 600, last, last + 1]), TIME_MAX)
         bits = required_bits(pool, prev, time) ^ self.chance(0.01)
@@ -321,7 +326,8 @@ class Scene:
         for _ in range(steps):
             asleep = 6 if self.chance(sleepiness) else max(asleep - 1, 0)
             if asleep or self.chance(0.45):
-                self.make_header()
+                for _ in range(self.headers[-1].child_k):
+                    self.make_header()
             elif self.grains and self.chance(0.06):
                 self.make_copy()
             else:

@@ -141,16 +141,16 @@ def back(link: Link | None, count: int) -> Link | None:
     return link
 
 
-def below(link: Link | None, height: int) -> Link | None:
+def below(link: Link | None, level: int) -> Link | None:
     ancestors = link.ancestors() if link else ()
-    return next((at for at in ancestors if at.tip.height <= height or at.height == 0), None)
+    return next((at for at in ancestors if at.tip.level <= level or at.height == 0), None)
 
 
 def base(last: Link) -> Link | None:
     horizon, blocks = last.pool["horizon"], last.pool["window_blocks"]
     link = back(last, 2 * horizon)
     for depth in (6, blocks + 1, blocks + 1):
-        link = link and below(link, link.tip.height - depth)
+        link = link and below(link, link.tip.level - depth)
     return back(link, horizon + 120)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from basics import Fields, H, Outputs, expand, sha256, sha256d, u
 from chain import Link, World, grain_target
-from coin import pow_value, required_bits
+from coin import has_segwit, pow_value, required_bits
 from judge import judge_chain
 from judge_objects import pool_of
 from objects import (
@@ -84,9 +84,9 @@ class Story:
             header = header[:76] + self.random.randbytes(4)
         return header
 
-    def add_blocks(self, count: int) -> None:
+    def add_blocks(self, count: int, spacing: int = 60) -> None:
         for _ in range(count):
-            parent, time = self.block, self.block.time + 60
+            parent, time = self.block, self.block.time + spacing
             bits, root = required_bits(self.world.pool, parent, time), self.random.randbytes(32)
             raw = u(4, 2**29) + parent.id + root + u(4, time) + u(4, bits) + bytes(4)
             raw = self.grind(raw, -1, expand(bits))
@@ -107,6 +107,7 @@ class Story:
         self.world.add_body(body)
         numbers = anchor.height + 1, anchor.time + self.pace, anchor.bits_on(self.block), shift
         tag, script = random.randbytes(16), b"\0\x14" + sha256(f"{member}".encode())[:20]
+        script = script if has_segwit(self.pool) else aux_script(member)
         texts = tag, script, H("shoal/body", body), b"", aux_script(member)
         prev, time, is_early = random.randbytes(32), random.getrandbits(32), random.random() < 0.5
         aux_work = AuxWork(0x620104, prev, time, 0x1A01FFFF, 5900000, REWARD, [])
@@ -121,7 +122,7 @@ class Story:
     def add(self, note: str, share: Share, is_link: bool = True) -> Share:
         """Mines a draft on the last block and adds it. Returns it with its header."""
         prev, pool = self.block, self.world.pool
-        root, time = share_root(prev.height + 1, *self.lists(share), share), prev.time + 60
+        root, time = share_root(prev, *self.lists(share), share), prev.time + 60
         start = u(4, 2**29) + prev.id + root + u(4, time)
         link = expand(share.info.link_bits)
         grain = grain_target(pool, share.info.link_bits, share.info.grain_shift)
@@ -144,7 +145,7 @@ class Story:
         aux = b""
         if share.aux_work:
             aux = aux_commitment(write_aux_header(share.aux_work, valid.aux_payouts))
-        coinbase = write_coinbase(height, valid.payouts, share, aux)
+        coinbase = write_coinbase(height, valid.payouts, share, aux, valid.prev.has_fast_children)
         made = make_skeleton(share.header, share.merkle_branch, share.info, coinbase)
         return write_skeleton(self.pool, made)
 

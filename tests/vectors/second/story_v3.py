@@ -141,15 +141,20 @@ def any_side_branch(random: Random, version: int) -> Story:
 
 
 def any_proofs(random: Random) -> Iterator[Fields]:
-    """Parts of one chain that begin around its base."""
     story = begin(f"proofs {random.random()}", horizon=2, window_blocks=random.randint(1, 6))
     for i in range(170):
         story.add_blocks(random.choice((0, 0, 1, 1, 2, 7)) if i > 110 else 0)
         story.pace = random.choice((2, 62, 62, 150))
         story.add("link", story.draft(0))
+    return proofs_near_base(random, story)
+
+
+def proofs_near_base(random: Random, story: Story) -> Iterator[Fields]:
+    """Parts of the story's chain, most of which begin around its base."""
     whole, oldest = story.proof(), base(story.link)
     near = oldest.height if oldest else 0
-    for first in sorted({0, 1, *range(max(near - 3, 0), near + 3), random.randrange(170)}):
-        cut = random.randint(-1, story.block.height + 1)
+    anywhere = random.randrange(story.link.height)
+    for first in sorted({0, 1, *range(max(near - 3, 0), near + 3), anywhere}):
+        cut = random.randint(-1, story.block.level + 1)
         inputs = {"skeletons": whole["skeletons"][first:], "cut": cut}
-        yield {"name": f"from link {first + 1}, cut {cut}"} | whole | inputs
+        yield {"name": f"{story.name}: from link {first + 1}, cut {cut}"} | whole | inputs
