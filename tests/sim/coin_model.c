@@ -28,6 +28,25 @@ const uint8_t *coin_model_header(const struct coin_model *coin, size_t count)
     return count == 0 ? coin->anchor : coin->headers[count - 1];
 }
 
+int64_t coin_model_height(const struct coin_model *coin)
+{
+    return COIN_ANCHOR_HEIGHT + (int64_t)coin->count;
+}
+
+struct level coin_model_level(const struct coin_model *coin)
+{
+    return pace_level(coin->pace, coin_model_height(coin));
+}
+
+static uint32_t median_time(const struct coin_model *coin)
+{
+    struct header middle;
+    if (coin->count < 2 * COIN_MEDIAN_DEPTH)
+        return 0;
+    header_decode(coin_model_header(coin, coin->count - COIN_MEDIAN_DEPTH), &middle);
+    return middle.time;
+}
+
 static uint32_t seconds_now(const struct coin_model *coin)
 {
     return (uint32_t)(SIM_START_SECS + coin->sim->now_us / 1000000);
@@ -44,8 +63,8 @@ static struct header next_header(const struct coin_model *coin, struct u256 *tar
     if (next.time <= last.time)
         next.time = last.time + 1;
     if (coin->params.bits_rule == BITS_ASERT)
-        next.bits = retarget_asert_bits(&coin->params, PACE_USUAL,
-                                        COIN_ANCHOR_HEIGHT + (int64_t)coin->count, last.time);
+        next.bits =
+            retarget_asert_bits(&coin->params, coin->pace, coin_model_height(coin), last.time);
     else if ((coin->count + 1) % COIN_PERIOD == 0)
         next.bits = chain_retarget_bits(&coin->params, last.bits, coin->period_time, last.time);
     if (!target_expand(next.bits, target))
@@ -87,6 +106,8 @@ void coin_model_add_block(struct coin_model *coin)
     work_model_solve(coin->headers[coin->count], &target, NULL);
     if (++coin->count % COIN_PERIOD == 0)
         coin->period_time = header.time;
+    coin->pace =
+        chain_pace_at(&coin->params, coin->pace, coin_model_height(coin), median_time(coin));
     coin_model_set_hashrate(coin, coin->hashrate);
     coin->block_found(coin->context);
 }

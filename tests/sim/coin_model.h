@@ -1,6 +1,7 @@
 // The coin's chain of block headers: blocks arrive at random, as the coin's hashrate and target
-// imply. The target changes every 2016 blocks as on Bitcoin, or with each block by ASERT. The chain
-// has no forks, and none of its blocks is a share of the pool.
+// imply. The target changes every 2016 blocks as on Bitcoin, or with each block by ASERT. Blocks
+// become fast after params.fast_time. The chain has no forks, and none of its blocks is a share of
+// the pool.
 #ifndef SHOAL_TESTS_SIM_COIN_MODEL_H
 #define SHOAL_TESTS_SIM_COIN_MODEL_H
 
@@ -9,7 +10,8 @@
 #include "tests/sim/sim.h"
 
 #define COIN_PERIOD        2016
-#define COIN_ANCHOR_HEIGHT (416 * COIN_PERIOD) // 1,344 blocks before a halving
+#define COIN_ANCHOR_HEIGHT (416 * COIN_PERIOD) // 1,344 levels before a halving
+#define COIN_MEDIAN_DEPTH  5 // times always rise, so the median time is that of this ancestor
 
 struct coin_model {
     struct sim *sim;
@@ -19,6 +21,7 @@ struct coin_model {
     uint8_t (*headers)[HEADER_SIZE]; // after the anchor
     size_t count;
     size_t capacity;
+    struct pace pace;
     uint32_t period_time; // of the first block of this period
     int64_t due_us;       // of the next block
     void (*block_found)(void *context);
@@ -34,6 +37,9 @@ void coin_model_set_hashrate(struct coin_model *coin, double hashrate);
 void coin_model_add_block(struct coin_model *coin);
 // The header at the end of the first `count` blocks; the anchor for 0.
 const uint8_t *coin_model_header(const struct coin_model *coin, size_t count);
+// Of the last block.
+int64_t coin_model_height(const struct coin_model *coin);
+struct level coin_model_level(const struct coin_model *coin);
 
 // The target that takes this number of hashes on average, in compact form.
 uint32_t coin_model_bits(double hashes);

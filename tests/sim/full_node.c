@@ -24,7 +24,7 @@ static void *or_abort(void *memory)
 
 void full_net_topic_blocks(const struct full_net *net, struct hash256 blocks[2])
 {
-    int64_t height = COIN_ANCHOR_HEIGHT + (int64_t)net->coin.count - NETWORK_BLOCK_DEPTH;
+    int64_t height = coin_model_height(&net->coin) - NETWORK_BLOCK_DEPTH;
     for (int64_t i = 0; i < 2; i++) {
         int64_t count = (height / TOPIC_BLOCKS - i) * TOPIC_BLOCKS - COIN_ANCHOR_HEIGHT;
         header_id(coin_model_header(&net->coin, count < 0 ? 0 : (size_t)count), &blocks[i]);

@@ -16,7 +16,7 @@ static const char usage[] =
     "           [--crypto model|real] [--json]\n"
     "       sim --scenario NAME --seed FIRST --last-seed LAST\n"
     "       sim --scenario search --seed S [--except FAULT,...]\n"
-    "           [--pool bitcoin|litecoin|bitcoincash]\n"
+    "           [--pool bitcoin|litecoin|bitcoincash | --fast-blocks during|before]\n"
     "       sim --selection | --all [--except NAME,...] [--seed S] [--json]\n"
     "       sim --list\n"
     "\n"
@@ -25,12 +25,14 @@ static const char usage[] =
     "small ones and cheaper histories (about two minutes), and --small does so for one scenario.\n"
     "The same seed gives the same run, with the same trace hash. --log prints the nodes' logs.\n"
     "--last-seed runs a range of seeds, and prints one line for each.\n"
+    "--fast-blocks searches on bitcoincash, whose blocks become fast during or before the run.\n"
     "Encryption is replaced by fast functions without security, unless --crypto real is given.\n";
 
 struct settings {
     const char *scenario;
     const char *except; // names, separated by commas
     const char *pool;   // of the search; NULL: the seed draws it
+    enum plan_fast fast;
     bool is_all;
     bool is_selection;
     bool is_small;
@@ -71,6 +73,7 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
                                .notes = settings->format == REPORT_TEXT ? stdout : NULL,
                                .except = settings->except,
                                .pool = settings->pool,
+                               .fast = settings->fast,
                                .report = &report};
     double start = cpu_seconds();
     scenario->run(&run);
@@ -135,6 +138,7 @@ static const struct option options[] = {
     {"help", no_argument, NULL, 'h'},
     {"except", required_argument, NULL, 'z'},
     {"pool", required_argument, NULL, 'p'},
+    {"fast-blocks", required_argument, NULL, 'f'},
     {NULL, 0, NULL, 0},
 };
 
@@ -149,6 +153,8 @@ static struct settings read_settings(int count, char **arguments)
             settings.except = optarg;
         else if (option == 'p' && plan_has_pool(optarg))
             settings.pool = optarg;
+        else if (option == 'f' && plan_fast_by_name(optarg) != FAST_NEVER)
+            settings.fast = plan_fast_by_name(optarg);
         else if (option == 'n')
             settings.nodes = (size_t)number_or_exit(optarg, "nodes");
         else if (option == 's')

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include "tests/sim/report.h"
+#include "tests/sim/search/plan.h"
 #include "tests/sim/sim.h"
 
 struct scenario_run {
@@ -14,10 +15,11 @@ struct scenario_run {
     bool is_small; // as in --selection: scenarios with a long history make a cheaper one
     bool has_log;
     uint64_t seed;
-    FILE *trace_file;   // or NULL
-    FILE *notes;        // for an account of what happens, or NULL
-    const char *except; // the list of --except, or NULL
-    const char *pool;   // of --pool, or NULL
+    FILE *trace_file;    // or NULL
+    FILE *notes;         // for an account of what happens, or NULL
+    const char *except;  // the list of --except, or NULL
+    const char *pool;    // of --pool, or NULL
+    enum plan_fast fast; // of --fast-blocks
     struct report *report;
 };
 

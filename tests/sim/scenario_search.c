@@ -7,10 +7,10 @@
 #include "node/base/memory.h"
 #include "tests/sim/search/search.h"
 
-#define SELECTION_SEEDS 4             // the first of the kept ones
-#define FURTHER_SEEDS   40            // in --all; the seed of the run chooses them
-#define CASH_POOL       "bitcoincash" // no seed draws it
-#define CASH_SEED       3             // a short run
+#define SELECTION_SEEDS 4  // the first of the kept ones
+#define FURTHER_SEEDS   40 // in --all; the seed of the run chooses them
+#define FAST_SEEDS      10 // the same, with fast blocks
+#define CASH_SEED       3  // a short run
 
 // protocol.md names this run among its limits: a faulty miner makes all links of a surge, and each
 // node stores their bodies. That happens once, so the run has this total instead of a daily rate.
@@ -91,8 +91,8 @@ static void leave_out_faults(struct plan *plan, const char *numbers)
 
 static bool is_admitted_surge(const struct scenario_run *run)
 {
-    return run->seed == SURGE_SEED && run->pool == NULL && run->except != NULL &&
-           strcmp(run->except, SURGE_EXCEPT) == 0;
+    return run->seed == SURGE_SEED && run->pool == NULL && run->fast == FAST_NEVER &&
+           run->except != NULL && strcmp(run->except, SURGE_EXCEPT) == 0;
 }
 
 void scenario_search(const struct scenario_run *run)
@@ -100,7 +100,7 @@ void scenario_search(const struct scenario_run *run)
     struct search *search = memory_new(1, sizeof *search);
     const struct plan *plan = &search->plan;
     search->run = run;
-    plan_draw(&search->plan, run->seed, run->pool);
+    plan_draw(&search->plan, run->seed, run->pool, run->fast);
     leave_out_faults(&search->plan, run->except);
     run->report->nodes = plan->nodes_count;
     if (run->notes != NULL)
@@ -125,11 +125,12 @@ void scenario_search(const struct scenario_run *run)
     free(search);
 }
 
-static bool passes(const struct scenario_run *run, struct seed seed, const char *pool)
+static bool passes(const struct scenario_run *run, struct seed seed, const char *pool,
+                   enum plan_fast fast)
 {
     struct report report = {.scenario = "search", .seed = seed.number};
     const struct scenario_run one = {
-        .seed = seed.number, .except = seed.except, .pool = pool, .report = &report};
+        .seed = seed.number, .except = seed.except, .pool = pool, .fast = fast, .report = &report};
     clock_t start = clock();
     scenario_search(&one);
     report.cpu_seconds = (double)(clock() - start) / CLOCKS_PER_SEC;
@@ -142,13 +143,15 @@ static bool passes(const struct scenario_run *run, struct seed seed, const char 
         fprintf(run->notes, "  it ran with --except %s\n", seed.except);
     if (run->notes != NULL && report_failed(&report) > 0 && pool != NULL)
         fprintf(run->notes, "  it ran with --pool %s\n", pool);
+    if (run->notes != NULL && report_failed(&report) > 0 && fast != FAST_NEVER)
+        fprintf(run->notes, "  it ran with --fast-blocks %s\n", plan_fast_name(fast));
     return report_failed(&report) == 0;
 }
 
 void scenario_search_short(const struct scenario_run *run)
 {
-    size_t failed = !passes(run, kept_seeds[0], NULL);
-    failed += !passes(run, (struct seed){CASH_SEED, NULL}, CASH_POOL);
+    size_t failed = !passes(run, kept_seeds[0], NULL, FAST_NEVER);
+    failed += !passes(run, (struct seed){CASH_SEED, NULL}, NULL, FAST_DURING);
     report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
 }
 
@@ -157,9 +160,12 @@ void scenario_search_seeds(const struct scenario_run *run)
     size_t kept = run->is_small ? SELECTION_SEEDS : sizeof kept_seeds / sizeof kept_seeds[0];
     size_t failed = 0;
     for (size_t i = 1; i < kept; i++) // search-short has the first
-        failed += !passes(run, kept_seeds[i], NULL);
+        failed += !passes(run, kept_seeds[i], NULL, FAST_NEVER);
     for (uint64_t i = 0; i < FURTHER_SEEDS && !run->is_small; i++)
-        failed +=
-            !passes(run, (struct seed){run->seed * 1000 + i, NULL}, i % 4 == 3 ? CASH_POOL : NULL);
+        failed += !passes(run, (struct seed){run->seed * 1000 + i, NULL},
+                          i % 4 == 3 ? PLAN_CASH_POOL : NULL, FAST_NEVER);
+    for (uint64_t i = 0; i < FAST_SEEDS && !run->is_small; i++)
+        failed += !passes(run, (struct seed){run->seed * 1000 + FURTHER_SEEDS + i, NULL}, NULL,
+                          i % 2 == 0 ? FAST_DURING : FAST_BEFORE);
     report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
 }

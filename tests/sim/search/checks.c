@@ -17,8 +17,9 @@
 #define FIRST_S        120                // the nodes have found each other
 #define LAST_S         (PLAN_END_S - 900) // later shares may still wait for a link
 #define AGREEMENT_MS   120000
-// In a longer partition the payout lists differ. The sixth block may be known on one side only.
-#define PARTITION_BLOCKS 5
+// In a longer partition the payout lists differ. The sixth level may be known on one side only.
+#define PARTITION_LEVELS 5
+#define ATTACHED_LEVELS  5
 #define SLOW_JOIN_MS     60000
 #define BANS_NOTED       12
 
@@ -34,11 +35,22 @@ static bool is_measured(const struct search *search)
     return search->now_ms >= 1000 * FIRST_S && search->now_ms < 1000 * LAST_S;
 }
 
+// By the coin's own levels: a node that detaches too early must not excuse its losses.
+static bool is_detached(const struct search_node *node, const struct share_view *share)
+{
+    const struct coin_model *coin = &node->search->net->coin;
+    struct link_view anchor;
+    if (!share->is_detached || !sharechain_link(node->full->chain, &share->anchor, &anchor))
+        return share->is_detached;
+    return levels_above(coin_model_level(coin), pace_level(coin->pace, anchor.tip_height)) >
+           ATTACHED_LEVELS;
+}
+
 // The known limits of docs/protocol.md, section 10.
 static bool is_promised(const struct search_node *node, const struct share_view *share)
 {
-    size_t blocks = node->search->net->coin.count - node->apart_block;
-    return !share->is_detached && !(is_apart(node) && blocks >= PARTITION_BLOCKS);
+    int64_t levels = levels_above(coin_model_level(&node->search->net->coin), node->apart_level);
+    return !is_detached(node, share) && !(is_apart(node) && levels >= PARTITION_LEVELS);
 }
 
 static bool watch_share(void *context, struct full_node *full, const struct new_share *share)
@@ -84,6 +96,7 @@ void checks_begin(struct search *search)
     search->net->watch_share = watch_share;
     search->net->watch_context = search;
     search->net->swarm.banned = watch_ban;
+    search->start_pace = search->net->coin.pace;
     search->start_height = sharechain_tip_height(search->nodes[0].full->chain);
 }
 
@@ -278,6 +291,17 @@ static void report_joins(const struct search *search)
                    (JOIN_FACTOR * usual_ms + JOIN_EXTRA_MS) / 1000);
 }
 
+static void report_fast_blocks(const struct search *search)
+{
+    struct report *report = search->run->report;
+    struct link_view tip;
+    sharechain_tip(search->nodes[0].full->chain, &tip);
+    report_holds(report, "the run begins at the planned pace",
+                 (search->start_pace.fast_above > 0) == (search->plan.fast == FAST_BEFORE));
+    report_holds(report, "the last link is on a fast block",
+                 pace_is_fast(search->net->coin.pace, tip.tip_height));
+}
+
 void checks_report(struct search *search)
 {
     struct report *report = search->run->report;
@@ -293,5 +317,7 @@ void checks_report(struct search *search)
                    each, 0);
     report_joins(search);
     report_pay(search);
+    if (search->plan.fast != FAST_NEVER)
+        report_fast_blocks(search);
     free(search->found);
 }

@@ -1,16 +1,19 @@
 // The pool's history, and the events of honest nodes.
+#include <math.h>
 #include "tests/sim/miner.h"
 #include "tests/sim/search/search.h"
 
 // Weeks of history are affordable only with few links: the pool stays below its easiest target.
-#define QUIET_LINKS_PER_BLOCK 0.9
+#define QUIET_LINKS_PER_LEVEL 0.9
 // Pruning keeps 1,920 links after two windows, and 360 before them (protocol section 9).
 #define FIRST_LINKS      450
 #define LATER_LINKS      2000
 #define DOUBLING_MS      200000 // of the hashrate after that; the target can follow
 #define CONTROL_JOINS_S  120
 #define CONTROL_LEAVES_S (PLAN_CALM_S - 1)
-#define REUNION_S        360 // a node tries a lost part of the network every five minutes
+#define REUNION_S        360  // a node tries a lost part of the network every five minutes
+#define SLOW_UNTIL_S     5400 // slow blocks that are still missing then come one a minute
+#define ANCHOR_AGE_S     (2 * PLAN_DAY_S) // at the change to fast blocks, at least
 #define PAUSED_PARTITION 1000
 
 static void add_nodes(struct search *search)
@@ -38,6 +41,48 @@ static void stop_sleepers(struct search *search)
     }
 }
 
+// The duration of make_history in a plan with fast blocks, rounded up by some minutes.
+static int64_t history_s(const struct search *search)
+{
+    const struct plan *plan = &search->plan;
+    const struct pool *pool = &search->net->pool;
+    int64_t doublings = plan->busy_s > 0 ? (int64_t)ceil(log2(plan->scale)) : 0;
+    int64_t pruned_s = (int64_t)(FIRST_LINKS + LATER_LINKS) * pool->link_spacing;
+    return (plan->is_pruned ? pruned_s : plan->busy_s) +
+           (int64_t)plan->quiet_levels * pool->chain->spacing +
+           (doublings + 1) * DOUBLING_MS / 1000;
+}
+
+// Sets the time of the change, and lets the coin run until the history has to begin.
+static void schedule_fast_blocks(struct search *search)
+{
+    int64_t slow_history_s = history_s(search) - search->plan.fast_age_s;
+    int64_t change_s = slow_history_s > ANCHOR_AGE_S ? slow_history_s : ANCHOR_AGE_S;
+    search->net->coin.params.fast_time = (uint32_t)(SIM_START_SECS + change_s);
+    full_net_skip(search->net, 1000 * (change_s - slow_history_s));
+}
+
+// The change has a fixed time, so a history around it cannot wait for the luck of the coin.
+static void skip_levels(struct search *search, uint32_t levels)
+{
+    if (search->plan.fast == FAST_NEVER)
+        full_net_skip_blocks(search->net, levels);
+    else
+        full_net_skip(search->net, 1000 * (int64_t)levels * search->net->coin.params.spacing);
+}
+
+// The sixth block after the time of the change is the last slow one. A new pool stays without
+// links.
+static void approach_fast_blocks(struct search *search)
+{
+    struct full_net *net = search->net;
+    int64_t change_ms = 1000 * (int64_t)(net->coin.params.fast_time - SIM_START_SECS);
+    if (search->plan.busy_s == 0)
+        miner_set_hashrate(search->nodes[0].full, 0);
+    full_net_skip(net, change_ms - net->swarm.sim->now_us / 1000);
+    full_net_skip_blocks(net, COIN_MEDIAN_DEPTH + 1 - search->plan.slow_blocks);
+}
+
 // Node 0 mines the whole history, with two shares a link.
 static void make_history(struct search *search)
 {
@@ -53,11 +98,11 @@ static void make_history(struct search *search)
     miner_set_hashrate(miner, hashrate);
     if (plan->is_pruned)
         full_net_skip(net, FIRST_LINKS * link_ms);
-    if (plan->quiet_blocks > 0) {
-        miner_set_hashrate(miner, QUIET_LINKS_PER_BLOCK * easiest / net->coin.params.spacing);
-        full_net_skip_blocks(net, plan->quiet_blocks - plan->sleeper_blocks);
+    if (plan->quiet_levels > 0) {
+        miner_set_hashrate(miner, QUIET_LINKS_PER_LEVEL * easiest / net->coin.params.spacing);
+        skip_levels(search, plan->quiet_levels - plan->sleeper_levels);
         stop_sleepers(search);
-        full_net_skip_blocks(net, plan->sleeper_blocks);
+        skip_levels(search, plan->sleeper_levels);
     }
     miner_set_hashrate(miner, hashrate);
     if (plan->is_pruned)
@@ -69,6 +114,8 @@ static void make_history(struct search *search)
     }
     miner_set_hashrate(miner, search->hashrate);
     full_net_skip(net, 1000 * plan->busy_s);
+    if (plan->fast == FAST_DURING)
+        approach_fast_blocks(search);
     net->grain_shift = 0;
 }
 
@@ -102,6 +149,8 @@ static void set_hosts_and_miners(struct search *search, int64_t second)
 
 void honest_begin(struct search *search)
 {
+    if (search->plan.fast != FAST_NEVER)
+        schedule_fast_blocks(search);
     add_nodes(search);
     make_history(search);
     search->level = 1;
@@ -126,7 +175,7 @@ static void start(struct search_node *node)
 static void set_apart(struct search_node *node, const struct plan_event *event)
 {
     if (node->apart_until_s <= event->start_s)
-        node->apart_block = node->search->net->coin.count;
+        node->apart_level = coin_model_level(&node->search->net->coin);
     if (node->apart_until_s < event->end_s + REUNION_S)
         node->apart_until_s = event->end_s + REUNION_S;
 }
@@ -191,6 +240,9 @@ void honest_each_second(struct search *search)
         start(control);
     if (second == CONTROL_LEAVES_S)
         costs_stop(control);
+    if (plan->fast == FAST_DURING && search->net->coin.pace.fast_above == 0 &&
+        second >= SLOW_UNTIL_S && second % 60 == 0)
+        coin_model_add_block(&search->net->coin);
     for (size_t i = 0; i < plan->events_count; i++) {
         if (plan->events[i].start_s == second)
             begin_event(search, &plan->events[i]);

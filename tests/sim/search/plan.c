@@ -63,7 +63,7 @@ struct pool_row {
 
 // A seed draws one of the first two, so that a further row changes no plan.
 static const struct pool_row pools[] = {
-    {"bitcoin", 1e21, 1008, 64}, {"litecoin", 2.5e15, 1152, 128}, {"bitcoincash", 3e18, 1008, 64}};
+    {"bitcoin", 1e21, 1008, 64}, {"litecoin", 2.5e15, 1152, 128}, {PLAN_CASH_POOL, 3e18, 1008, 64}};
 
 static const struct pool_row *find_pool(const char *name)
 {
@@ -77,6 +77,21 @@ static const struct pool_row *find_pool(const char *name)
 bool plan_has_pool(const char *name)
 {
     return find_pool(name) != NULL;
+}
+
+const char *plan_fast_name(enum plan_fast fast)
+{
+    static const char *const names[] = {
+        [FAST_NEVER] = "never", [FAST_DURING] = "during", [FAST_BEFORE] = "before"};
+    return names[fast];
+}
+
+enum plan_fast plan_fast_by_name(const char *name)
+{
+    enum plan_fast fast = FAST_BEFORE;
+    while (fast != FAST_NEVER && strcmp(plan_fast_name(fast), name) != 0)
+        fast--;
+    return fast;
 }
 
 static void draw_pool(struct draw *draw, const char *name)
@@ -97,10 +112,10 @@ static void draw_pool(struct draw *draw, const char *name)
     if (age > 0)
         plan->busy_s = between(draw, 9000, 14400);
     if (age == 2)
-        plan->quiet_blocks = 2 * window_blocks + (uint32_t)between(draw, 30, 300);
+        plan->quiet_levels = 2 * window_blocks + (uint32_t)between(draw, 30, 300);
     plan->is_pruned = age == 2 && chance(draw, 85);
     if (age == 2 && chance(draw, 40))
-        plan->sleeper_blocks = (uint32_t)between(draw, 1, 2 * (int64_t)window_blocks);
+        plan->sleeper_levels = (uint32_t)between(draw, 1, 2 * (int64_t)window_blocks);
     plan->faulty_part = chance(draw, 60) ? 0.25 : spread(draw, 0.03, 0.25);
     plan->faulty_mining = (double)between(draw, 0, 8) / 10;
 }
@@ -133,7 +148,7 @@ static void draw_nodes(struct draw *draw)
     add_nodes(draw, ROLE_MEMBER, draw->members_count);
     add_nodes(draw, ROLE_FAULTY, draw->faulty_count);
     add_nodes(draw, ROLE_NEWCOMER, (size_t)between(draw, 1, 2));
-    add_nodes(draw, ROLE_SLEEPER, plan->sleeper_blocks > 0);
+    add_nodes(draw, ROLE_SLEEPER, plan->sleeper_levels > 0);
     add_nodes(draw, ROLE_CONTROL, 1);
     // The last member is the small miner.
     struct plan_node *small = &plan->nodes[draw->members_count - 1];
@@ -443,13 +458,24 @@ static void draw_faults(struct draw *draw)
     }
 }
 
-void plan_draw(struct plan *plan, uint64_t seed, const char *pool)
+// In an old pool, a change before the run can lie in either window above the base, or below it.
+static void draw_fast_blocks(struct draw *draw)
+{
+    struct plan *plan = draw->plan;
+    if (plan->fast == FAST_DURING)
+        plan->slow_blocks = (unsigned)between(draw, 2, 6);
+    if (plan->fast == FAST_BEFORE)
+        plan->fast_age_s = between(draw, PLAN_DAY_S, 28 * PLAN_DAY_S);
+}
+
+void plan_draw(struct plan *plan, uint64_t seed, const char *pool, enum plan_fast fast)
 {
     struct draw draw = {.plan = plan};
-    *plan = (struct plan){0};
+    *plan = (struct plan){.fast = fast};
     random_init(&draw.random, seed, PLAN_STREAM);
-    draw_pool(&draw, pool);
+    draw_pool(&draw, fast == FAST_NEVER ? pool : PLAN_CASH_POOL);
     draw_nodes(&draw);
     draw_events(&draw);
     draw_faults(&draw);
+    draw_fast_blocks(&draw);
 }

@@ -20,6 +20,8 @@
 #define PLAN_CALM_S     600  // no event and no fault begins earlier
 #define PLAN_END_S      9000 // partitions and pauses end an hour earlier
 #define PLAN_BURST_RATE 400  // shares a second; from this rate on, faulty peers save up first
+#define PLAN_CASH_POOL  "bitcoincash" // no seed draws it
+#define PLAN_DAY_S      86400
 #define PLAN_ANY        (-1)
 #define PLAN_ALL_TYPES  ((2u << (PEER_AUX_BLOCK - PEER_HELLO)) - 1)
 
@@ -132,12 +134,15 @@ struct plan_fault {
     struct branch_plan branch;
 };
 
+// When the coin changes to fast blocks, relative to the run.
+enum plan_fast { FAST_NEVER, FAST_DURING, FAST_BEFORE };
+
 struct plan {
     const char *pool; // the name of a built-in pool
     double coin_hashrate;
     double scale;            // of the honest hashrate; at 1 it just fits the easiest target
-    uint32_t quiet_blocks;   // the history begins with so many blocks of very few links
-    uint32_t sleeper_blocks; // of these, a sleeper misses so many
+    uint32_t quiet_levels;   // the history begins with so many levels of very few links
+    uint32_t sleeper_levels; // of these, a sleeper misses so many
     bool is_pruned;          // enough links before and after them for newcomers to start at a base
     int64_t busy_s;          // then follows this time with the full hashrate
     double faulty_part;      // of all hashrate on each side of a partition
@@ -148,6 +153,9 @@ struct plan {
     size_t events_count;
     struct plan_fault faults[PLAN_FAULTS_MAX];
     size_t faults_count;
+    enum plan_fast fast;
+    unsigned slow_blocks; // FAST_DURING: the run begins with so many
+    int64_t fast_age_s;   // FAST_BEFORE: the time from the change to the run
 };
 
 static inline bool plan_has_peer(const struct plan_fault *fault, size_t node)
@@ -163,8 +171,11 @@ static inline bool plan_is_of_messages(const struct plan_fault *fault)
 
 // Whether plan_draw takes this built-in pool.
 bool plan_has_pool(const char *name);
-// pool: NULL lets the seed draw it.
-void plan_draw(struct plan *plan, uint64_t seed, const char *pool);
+const char *plan_fast_name(enum plan_fast fast);
+// FAST_NEVER for an unknown name.
+enum plan_fast plan_fast_by_name(const char *name);
+// pool: NULL lets the seed draw it. With fast blocks it is always PLAN_CASH_POOL.
+void plan_draw(struct plan *plan, uint64_t seed, const char *pool, enum plan_fast fast);
 void plan_print(const struct plan *plan, FILE *out);
 
 #endif

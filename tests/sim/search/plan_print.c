@@ -125,9 +125,14 @@ void plan_print(const struct plan *plan, FILE *out)
                                         [ROLE_NEWCOMER] = "newcomer",
                                         [ROLE_SLEEPER] = "sleeper",
                                         [ROLE_CONTROL] = "control"};
-    fprintf(out, "pool %s at %.1f times its easiest target, after %u quiet blocks and %.1f h%s\n",
-            plan->pool, plan->scale, plan->quiet_blocks, (double)plan->busy_s / 3600,
+    fprintf(out, "pool %s at %.1f times its easiest target, after %u quiet levels and %.1f h%s\n",
+            plan->pool, plan->scale, plan->quiet_levels, (double)plan->busy_s / 3600,
             plan->is_pruned ? ", pruned" : "");
+    if (plan->fast == FAST_DURING)
+        fprintf(out, "  blocks become fast after %u more\n", plan->slow_blocks);
+    if (plan->fast == FAST_BEFORE)
+        fprintf(out, "  blocks have been fast for %.1f days\n",
+                (double)plan->fast_age_s / PLAN_DAY_S);
     fprintf(out,
             "  faulty peers have %.0f %% of the hashrate, and mine normally with %.0f %% of it\n",
             100 * plan->faulty_part, 100 * plan->faulty_mining);
@@ -137,7 +142,7 @@ void plan_print(const struct plan *plan, FILE *out)
         if (node->part > 0)
             fprintf(out, ", %.1f %% of the honest hashrate", 100 * node->part);
         if (node->role == ROLE_SLEEPER)
-            fprintf(out, ", missed %u quiet blocks", plan->sleeper_blocks);
+            fprintf(out, ", missed %u quiet levels", plan->sleeper_levels);
         fprintf(out, "%s\n", node->is_behind_router ? ", behind a router" : "");
     }
     for (int64_t second = 0; second <= PLAN_END_S; second++) {

@@ -45,14 +45,14 @@ struct search_node {
     size_t index;
     // Honest nodes.
     bool is_paused;
-    bool has_joined;       // at least once
-    int64_t joining_ms;    // since when it is catching up; -1: it is not
-    int64_t join_most_ms;  // the longest time that this took
-    int64_t apart_until_s; // it may be cut off from other honest nodes until then
-    size_t apart_block;    // the number of the coin's blocks when that began
-    int64_t cut_until_s;   // the same, counting only times when it ran apart from node 0
-    uint32_t banned;       // a bit for each honest node that it has banned
-    double due, solo;      // hashes that should have gone to the pool, and those that did not
+    bool has_joined;          // at least once
+    int64_t joining_ms;       // since when it is catching up; -1: it is not
+    int64_t join_most_ms;     // the longest time that this took
+    int64_t apart_until_s;    // it may be cut off from other honest nodes until then
+    struct level apart_level; // of the coin when that began
+    int64_t cut_until_s;      // the same, counting only times when it ran apart from node 0
+    uint32_t banned;          // a bit for each honest node that it has banned
+    double due, solo;         // hashes that should have gone to the pool, and those that did not
     struct costs costs;
     // Faulty nodes.
     double until_share; // the work until its next share on the best chain, in grains
@@ -117,6 +117,7 @@ struct search {
     struct found_share *found;
     size_t found_count, found_capacity;
     uint32_t start_height;
+    struct pace start_pace;
     double honest_bytes; // size of the honest miners' shares in a store
     double honest_us;    // time to receive, check and store them
     size_t honest_bans;
