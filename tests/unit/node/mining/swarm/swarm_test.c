@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "dht/network_state.h"
 #include "node/base/hex.h"
 #include "node/config/config_check.h"
 #include "node/mining/work/jobs.h"
@@ -29,6 +30,7 @@ struct test {
     struct node_fixture fixture;
     struct test_folder data;
     struct error error;
+    struct chain_params coin;
 };
 
 static int set_up(void **state)
@@ -440,6 +442,56 @@ static void node_without_proof_names_the_team_in_every_job(void **state)
         assert_true(job_is_of_team(test));
 }
 
+// The fixture's coin with U = 1 and the switch of bitcoincash.
+static struct swarm *begin_with_fast_blocks(struct test *test)
+{
+    test->coin = *test->fixture.pool.chain;
+    test->coin.fast_time = test->fixture.pool.genesis_time;
+    test->coin.fast_warning_level = chain_params_by_name("bitcoincash")->fast_warning_level;
+    test->fixture.pool.chain = &test->coin;
+    test->fixture.config.is_first_node = true;
+    struct swarm *swarm = open_swarm(test);
+    run_until_begun(test);
+    node_fixture_add_blocks(&test->fixture, 1);
+    return swarm;
+}
+
+// network_switch_test.c shows that only nodes with a lower switch warn.
+static void hello_names_the_switch_of_the_coin(void **state)
+{
+    struct swarm *swarm = begin_with_fast_blocks(*state);
+    assert_int_equal(swarm->network->config.switch_level, 1003500);
+    assert_int_equal(chain_params_by_name("bitcoincash-regtest")->fast_warning_level, 0);
+    swarm_stop(swarm);
+}
+
+static void warning_names_the_first_block_of_the_level(void **state)
+{
+    struct swarm *swarm = begin_with_fast_blocks(*state);
+    swarm_rules_change(swarm, (struct level){502});
+    assert_non_null(strstr(swarm_rules_problem(swarm).text, "update before block 5002"));
+    swarm_stop(swarm);
+}
+
+static int64_t topic_height_after(struct test *test, uint32_t blocks)
+{
+    struct idle_node *node = &test->fixture.node;
+    node_fixture_add_blocks(&test->fixture, blocks);
+    swarm_chain_turn(node->mining.swarm, net_loop_now(node->loop));
+    return header_chain_height_of(sharechain_headers(node->sharechain),
+                                  &node->mining.swarm->topic_block);
+}
+
+static void topic_keys_change_every_144_levels(void **state)
+{
+    struct swarm *swarm = begin_with_fast_blocks(*state);
+    assert_int_equal(topic_height_after(*state, 1480), 0); // the end of level 149
+    assert_int_equal(topic_height_after(*state, 1), 1431);
+    assert_int_equal(topic_height_after(*state, 1439), 1431);
+    assert_int_equal(topic_height_after(*state, 1), 2871);
+    swarm_stop(swarm);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -469,6 +521,10 @@ int main(void)
                                         set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(hello_names_the_switch_of_the_coin, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(warning_names_the_first_block_of_the_level, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(topic_keys_change_every_144_levels, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
