@@ -11,13 +11,13 @@
 set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   documents_report_workers_test miners_worker_pace_test mining_plan_test payments_ledger_scan_test
   server_control_test sharechain_cheap_test sharechain_header_store_test sharechain_late_test
-  sharechain_own_share_test sharechain_proof_test store_damage_test world_access
-  world_borrowing_losses world_borrowing_strangers world_borrowing_trust world_chain_payments
-  world_choice world_daemon_progress world_delivery world_fallback world_gaps world_guests_news
-  world_late world_lending world_lending_bad_lender world_lost_blocks world_metrics world_no_daemon
-  world_openapi world_partition world_pool_change world_public world_rule_change world_search_154
-  world_search_292 world_search_635 world_seeds world_self_check world_settings world_split
-  world_surge world_tcp_join world_upstream_login world_paid_once)
+  sharechain_levels_test sharechain_own_share_test sharechain_proof_test store_damage_test
+  world_access world_borrowing_losses world_borrowing_strangers world_borrowing_trust
+  world_chain_payments world_choice world_daemon_progress world_delivery world_fallback world_gaps
+  world_guests_news world_late world_lending world_lending_bad_lender world_lost_blocks
+  world_metrics world_no_daemon world_openapi world_partition world_pool_change world_public
+  world_rule_change world_search_154 world_search_292 world_search_635 world_seeds world_self_check
+  world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/mining/chain_port/chain_port_state.h"
+#include "sharechain/headers/header_state.h"
 
 #define TIDY_STEPS_MAX 1000
 
@@ -220,8 +221,11 @@ static bool give_header(void *context, const void *key, size_t key_size, const v
 {
     (void)key;
     (void)key_size;
-    assert_true(value_size >= HEADER_SIZE);
-    assert_int_equal(sharechain_add_header(context, value), VERDICT_VALID);
+    struct header_node node;
+    const struct bytes_view record = {value, value_size};
+    assert_int_not_equal(header_store_parse(sharechain_headers(context), record, &node),
+                         HEADER_FORM_NONE);
+    assert_int_equal(sharechain_add_header(context, node.bytes), VERDICT_VALID);
     return true;
 }
 
