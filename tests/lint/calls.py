@@ -34,6 +34,8 @@ def banned_at(path: str) -> set[str]:
         names.update(BANNED_IN_TESTS)
     if not path.startswith(("sharechain/store/", "tests/")):
         names.update(RAW_STORE)
+    if path == "tests/support/shifted_clock.c":  # it defines them
+        names -= {"time", "gettimeofday"}
     return names
 
 

@@ -39,6 +39,8 @@ void simulated_time_start(void)
 // reserved names. NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
+    if (clock == CLOCK_REALTIME) // the system call would miss the shift of at_date
+        return timespec_get(now, TIME_UTC) == TIME_UTC ? 0 : -1;
     // libcurl 8 reads the raw one.
     bool is_monotonic =
         clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_MONOTONIC_RAW;

@@ -5,14 +5,14 @@ import { sanitizerReports, stopAll, stopTested } from './processes.mjs';
 // The limit of a wait for something that normally happens at once. It only ends a failing test.
 export const WAIT_S = 60;
 
-const began = Date.now();
+const began = performance.now();
 let scriptName = '';
 let passed = 0;
 let failed = 0;
 let skipped = 0;
 
 function seconds() {
-    return ((Date.now() - began) / 1000).toFixed(1).padStart(6);
+    return ((performance.now() - began) / 1000).toFixed(1).padStart(6);
 }
 
 export function say(text) {
@@ -46,9 +46,9 @@ export class MissingProgram extends Error {}
 
 // Waits until `condition` returns a truthy value and returns it; throws after secondsMax.
 export async function waitFor(what, secondsMax, condition) {
-    const deadline = Date.now() + secondsMax * 1000;
+    const deadline = performance.now() + secondsMax * 1000;
     let last = '';
-    for (let pauseMs = 5; Date.now() < deadline; pauseMs = Math.min(2 * pauseMs, 100)) {
+    for (let pauseMs = 5; performance.now() < deadline; pauseMs = Math.min(2 * pauseMs, 100)) {
         try {
             const value = await condition();
             if (value)
@@ -64,10 +64,10 @@ export async function waitFor(what, secondsMax, condition) {
 
 // Like waitFor, as a check; returns the value, or null after a failure.
 export async function checkReached(name, secondsMax, condition) {
-    const begin = Date.now();
+    const begin = performance.now();
     try {
         const value = await waitFor(name, secondsMax, condition);
-        check(`${name} (${((Date.now() - begin) / 1000).toFixed(1)} s)`, true);
+        check(`${name} (${((performance.now() - begin) / 1000).toFixed(1)} s)`, true);
         return value;
     } catch (error) {
         check(name, false, error.message);

@@ -1,0 +1,23 @@
+// The wall clock of a script whose result would otherwise depend on the day on which it runs.
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { TOP } from './processes.mjs';
+
+// From this median time on, Bitcoin Cash has fast blocks, also on regtest.
+export const CASH_ACTIVATION_S = 1810382400;
+// Before that, after the start of the built-in pools, and hours from midnight in UTC.
+export const USUAL_DAY_S = Date.parse('2027-01-15T12:00:00Z') / 1000;
+
+const VARIABLES = ['LD_LIBRARY_PATH', 'LD_PRELOAD', 'CLOCK_SHIFT_S'];
+const ownNow = Date.now;
+const ownShift = Number(process.env.CLOCK_SHIFT_S ?? 0); // the whole run may be shifted
+
+/** Sets the clock of Date.now, and of all processes that start from now on. It keeps running.
+ *  @param {number} seconds since 1970 */
+export function setClock(seconds) {
+    const values = execFileSync(join(TOP, 'tests/support/at_date'),
+        [`@${seconds}`, 'printenv', ...VARIABLES], { encoding: 'utf8' }).split('\n');
+    VARIABLES.forEach((name, i) => { process.env[name] = values[i]; });
+    const aheadMs = (Number(process.env.CLOCK_SHIFT_S) - ownShift) * 1000;
+    Date.now = () => ownNow() + aheadMs;
+}
