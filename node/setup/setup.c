@@ -21,6 +21,7 @@
 #include "node/io/start_failure.h"
 #include "node/setup/notice.h"
 #include "node/setup/task.h"
+#include "sharechain/pool/pool_anchor.h"
 
 #define BODY_SIZE_MAX  (2 * LIMIT_POOL_FILE_SIZE + 16384)
 #define REPLY_SIZE_MAX 65536
@@ -372,7 +373,7 @@ static bool check_pool(struct setup *setup)
     struct error error;
     const struct config *config = setup->config;
     if (config->given[config_row_index(config_row_find("pool"))] <= CONFIG_LAYER_SETUP ||
-        pool_value_read(config->pool, &pool, &error))
+        (pool_value_read(config->pool, &pool, &error) && pool_anchor_check(&pool, &error)))
         return true;
     return error_set(&setup->failure, "pool: %s", error.text);
 }

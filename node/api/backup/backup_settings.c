@@ -12,6 +12,7 @@
 #include "node/io/certificate.h"
 #include "node/io/net/tcp.h"
 #include "node/io/pool/pool_value.h"
+#include "sharechain/pool/pool_anchor.h"
 
 #define PORT_TRIES   100
 #define LOCAL_DAEMON "http://127.0.0.1" // the chain decides the port
@@ -54,6 +55,8 @@ static void mark_set(struct config *setup, const char *key)
 static bool check_pool(const struct fitting *fitting, const struct pool *pool, struct error *error)
 {
     struct pool own;
+    if (!pool_anchor_check(pool, error))
+        return false;
     if (!is_locked(fitting, "pool"))
         return true;
     if (!pool_value_read(fitting->machine->config.pool, &own, error))

@@ -12,6 +12,7 @@
 #include "node/io/pool/pool_value.h"
 #include "node/mining/swarm/swarm.h"
 #include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/pool_anchor.h"
 
 // How a node joins its pool.
 static const char *const joining_keys[] = {"seed", "secret", "first-node", "rendezvous"};
@@ -139,8 +140,11 @@ static bool read_pool(struct settings_change *change, struct pool_wish *wish)
         return settings_fail(change, member,
                              "This is not a text of at most 64 KiB. Give only the invitation or "
                              "the pool file.");
-    return strcmp(member, "pool") == 0 ? read_any(change, wish)
-                                       : read_invitation(change, member, wish);
+    struct error error;
+    bool is_read = strcmp(member, "pool") == 0 ? read_any(change, wish)
+                                               : read_invitation(change, member, wish);
+    return is_read &&
+           (pool_anchor_check(&wish->pool, &error) || settings_fail(change, member, error.text));
 }
 
 static bool read_seeds(struct settings_change *change, struct pool_wish *wish)

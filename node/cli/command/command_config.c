@@ -8,6 +8,7 @@
 #include "node/config/config.h"
 #include "node/setup/setup.h"
 #include "node/io/daemon/cookie.h"
+#include "sharechain/pool/pool_anchor.h"
 
 // params: of the daemon; NULL if not known.
 static void warn_of_cookie(const char *key, const char *path, const struct chain_params *params)
@@ -25,7 +26,7 @@ static void warn_of_files(const struct config *config)
     struct pool pool;
     struct error error;
     bool has_pool = pool_value_read(config->pool, &pool, &error);
-    if (!has_pool)
+    if (!has_pool || !pool_anchor_check(&pool, &error))
         fprintf(stderr, "shoal: warning: pool: %s\n", error.text);
     warn_of_cookie("daemon-cookie", config->daemon.cookie, has_pool ? pool.chain : NULL);
     warn_of_cookie("aux-daemon-cookie", config->aux_daemon.cookie,

@@ -19,6 +19,7 @@
 #include "node/setup/notice.h"
 #include "node/setup/setup.h"
 #include "node/mining/upgrade/takeover.h"
+#include "sharechain/pool/pool_anchor.h"
 
 // Open files besides miner connections: daemons, store, log, peers, dashboard, control socket.
 #define FILES_RESERVED 192
@@ -72,7 +73,8 @@ static int read_all(struct program *program)
     struct command_line *line = program->line;
     if (!config_read(line->argc, line->argv, &line->config, &error))
         return fail_early(program, EXIT_MISUSED, &error);
-    if (pool_value_read(line->config.pool, &program->pool, &error))
+    if (pool_value_read(line->config.pool, &program->pool, &error) &&
+        pool_anchor_check(&program->pool, &error))
         return EXIT_OK;
     error_prefix(&error, "pool: ");
     return fail_early(program, EXIT_FAILED, &error);

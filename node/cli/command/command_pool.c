@@ -21,6 +21,7 @@
 #include "node/base/text/text.h"
 #include "node/base/text/text_table.h"
 #include "node/base/text/units.h"
+#include "sharechain/pool/pool_anchor.h"
 
 // Hashrate of one processor core, the default for pools on test chains.
 #define CORE_SHA256D 1e6
@@ -94,6 +95,8 @@ static int show_command(const struct command_line *line)
     hash_to_hex(&pool.id, id);
     printf("\npool_id %s\n", id);
     advise_on_invitation(line->arguments[0]);
+    if (!pool_anchor_check(&pool, &error))
+        advise("Nodes refuse this pool, because %s.", error.text);
     if (pool.version < POOL_VERSION_MAX)
         advise("This pool uses protocol version %u. Version %u needs less memory and disk, and "
                "recovers sooner when a large miner leaves. %s\"shoal pool upgrade %s NEW-FILE\" "
@@ -108,7 +111,7 @@ static int check_command(const struct command_line *line)
     struct pool pool;
     char id[65];
     struct error error;
-    if (!pool_value_read(line->arguments[0], &pool, &error))
+    if (!pool_value_read(line->arguments[0], &pool, &error) || !pool_anchor_check(&pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
     hash_to_hex(&pool.id, id);
     printf("%s\n", id);
@@ -271,7 +274,7 @@ static int write_pool(const char *path, const struct pool *pool)
 {
     char id[65];
     struct error error;
-    if (!pool_file_write(path, pool, &error))
+    if (!pool_anchor_check(pool, &error) || !pool_file_write(path, pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
     hash_to_hex(&pool->id, id);
     if (strcmp(path, "-") != 0)

@@ -8,6 +8,7 @@
 #include "node/base/hex.h"
 #include "node/base/log.h"
 #include "sharechain/headers/header_chain.h"
+#include "sharechain/pool/pool_anchor.h"
 
 // Anchor heights are multiples of this (protocol section 1).
 #define ANCHOR_PERIOD 2016
@@ -248,6 +249,26 @@ static bool try_anchor(struct rpc_client *client, const struct pool *pool, bool 
     return is_tried;
 }
 
+// Lowers *height to the last anchor that is not late. It bisects, because each year of fast blocks
+// adds 260 late ones. Overwrites the pool's anchor.
+static bool skip_late_anchors(struct rpc_client *client, struct pool *pool, int64_t *height)
+{
+    if (pool->chain->fast_time == 0)
+        return true;
+    int64_t low = pool->chain->anchor_height_min / ANCHOR_PERIOD, high = *height / ANCHOR_PERIOD;
+    for (int64_t tried = high; low < high; tried = (low + high + 1) / 2) {
+        pool->anchor_height = (uint32_t)(tried * ANCHOR_PERIOD);
+        if (!get_header(client, pool->anchor_height, pool->anchor_header))
+            return false;
+        if (pool_anchor_is_late(pool))
+            high = tried - 1;
+        else
+            low = tried;
+    }
+    *height = high * ANCHOR_PERIOD;
+    return true;
+}
+
 static bool read_anchor(struct rpc_client *client, struct pool *pool)
 {
     struct pool_daemon_state state = {.height = 0};
@@ -263,6 +284,8 @@ static bool read_anchor(struct rpc_client *client, struct pool *pool)
             (long long)state.height);
     int64_t deep = state.height > ANCHOR_DEPTH ? state.height - ANCHOR_DEPTH : 0;
     int64_t height = deep - deep % ANCHOR_PERIOD;
+    if (!skip_late_anchors(client, pool, &height))
+        return false;
     for (bool fits = false; !fits; height -= ANCHOR_PERIOD) {
         pool->anchor_height = (uint32_t)height;
         if (!get_header(client, height, pool->anchor_header) || !try_anchor(client, pool, &fits))

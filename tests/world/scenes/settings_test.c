@@ -546,6 +546,18 @@ static const char *file_of(struct shoal *node)
     return quoted;
 }
 
+WORLD_TEST(pool_with_a_late_anchor_cannot_be_joined)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct pool pool = *shoal_pool(owner.scene.node);
+    pool.chain = chain_params_by_name("bitcoincash-regtest");
+    pool.anchor_height = 2016;
+    header_encode(&(struct header){.time = pool.chain->fast_time, .bits = pool.chain->bits_limit},
+                  pool.anchor_header);
+    const char *file = file_of(shoal_new(world, "late", &pool));
+    assert_refused(post(&owner, "pool", "{'pool':%s}", file), 400, "anchor is too late");
+}
+
 WORLD_TEST(pool_of_another_coin_needs_its_daemon_and_a_seed)
 {
     struct owner owner = begin(scene_prepare_merged(world));

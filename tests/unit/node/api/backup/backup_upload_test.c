@@ -210,6 +210,13 @@ static void other_and_damaged_files_are_refused(void **state)
     add_flag(fixture, "--pool=bitcoin");
     end_backup(fixture, LOCAL);
     assert_refused(fixture, "sets another pool, bitcoin");
+    struct pool pool;
+    assert_true(pool_built_in_find("bitcoincash", &pool));
+    header_encode(&(struct header){.time = pool.chain->fast_time, .bits = 0x1804dafe},
+                  pool.anchor_header);
+    assert_false(backup_settings_fit(fixture->folder.path, &pool, &fixture->machine, &fixture->note,
+                                     &fixture->error));
+    assert_non_null(strstr(fixture->error.text, "anchor is too late"));
 }
 
 // As "tar cf saved.tar /var/backups/shoal" writes it; that of macOS adds a file for each file.

@@ -300,6 +300,42 @@ static void show_and_check_take_an_invitation_and_do_not_repeat_it(void **state)
     close(ends[0]);
 }
 
+// ANCHOR with the time 2027-05-14 12:00 UTC.
+#define LATE_ANCHOR                                                                                \
+    "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27ac7" \
+    "2c3e67768f617fc81bc3888a51323a9fb8aa4b1e5e4ac0ece66bffff7f2002000000"
+#define LATE                                                                                       \
+    "new", "--chain", "bitcoincash-regtest", "--name", "reef", "--anchor-header", LATE_ANCHOR
+
+static void pool_with_a_late_anchor_is_shown_but_not_made_or_started(void **state)
+{
+    (void)state;
+    static const char reason[] = "block 2016 is not from before 2027-05-14 12:00 UTC";
+    struct test_folder folder = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    struct said said;
+    struct pool pool;
+    struct error error;
+    test_folder_file(&folder, "pool", path);
+    assert_fails(&(struct run){"pool", ARGV(LATE, "--anchor-height", "2016", path)}, EXIT_FAILED,
+                 reason);
+    assert_int_equal(run(&(struct run){"pool", ARGV(LATE, "--anchor-height", "0", path)}, &said),
+                     EXIT_OK);
+    assert_true(pool_file_read(path, &pool, &error));
+    pool.anchor_height = 2016;
+    assert_true(pool_file_write(test_folder_file(&folder, "late", path), &pool, &error));
+    const char *const *node = ARGV("--pool", path, "--data", folder.path, "--daemon",
+                                   "http://127.0.0.1:1", "--upnp", "0", "--rendezvous", "0");
+    const struct run warned[] = {{"pool", ARGV("show", path)}, {"config", node}};
+    for (size_t i = 0; i < 2; i++) {
+        assert_int_equal(run(&warned[i], &said), EXIT_OK);
+        assert_non_null(strstr(said.error, "anchor is too late"));
+    }
+    assert_fails(&(struct run){"pool", ARGV("check", path)}, EXIT_FAILED, reason);
+    assert_fails(&(struct run){"node", node}, EXIT_FAILED, reason);
+    test_folder_remove(&folder);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -313,6 +349,7 @@ int main(void)
         cmocka_unit_test(secret_is_new_each_time_and_taken_by_the_configuration),
         cmocka_unit_test(easiest_bits_fit_a_tenth_of_the_hashrate),
         cmocka_unit_test(pool_on_a_test_chain_fits_one_core),
+        cmocka_unit_test(pool_with_a_late_anchor_is_shown_but_not_made_or_started),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -56,16 +56,22 @@ static void clear(struct daemon_thread *thread)
     net_loop_free(thread->loop);
 }
 
-static bool ask_for(const char *chain, struct daemon_thread *thread, struct pool *pool,
-                    struct error *error)
+static bool ask_on(const struct chain_params *chain, struct daemon_thread *thread,
+                   struct pool *pool, struct error *error)
 {
     char url[64];
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread->daemon));
-    *pool = (struct pool){.chain = chain_params_by_name(chain)};
+    *pool = (struct pool){.chain = chain};
     bool is_found = pool_daemon_anchor(&(struct pool_daemon){.url = url}, pool, error);
     net_wake_send(thread->end);
     pthread_join(thread->thread, NULL);
     return is_found;
+}
+
+static bool ask_for(const char *chain, struct daemon_thread *thread, struct pool *pool,
+                    struct error *error)
+{
+    return ask_on(chain_params_by_name(chain), thread, pool, error);
 }
 
 // The anchor height of a pool created on a chain of this many blocks.
@@ -361,6 +367,34 @@ static void refusal_of_the_settings_is_passed_on_unchanged(void **state)
     assert_string_equal(error.text, cause.text);
 }
 
+// The anchor in a chain of five periods, if blocks become fast so long after the one at `height`.
+static uint32_t anchor_before_fast_blocks(int64_t height, uint32_t after_s)
+{
+    struct daemon_thread thread;
+    struct chain_params chain = *chain_params_by_name("regtest");
+    struct pool pool;
+    struct header header;
+    struct error error = {0};
+    start(&thread, &(struct fake_daemon_settings){0}, 5 * 2016 + 144);
+    header_decode(fake_daemon_header(thread.daemon, height), &header);
+    chain.fast_time = header.time + after_s;
+    if (!ask_on(&chain, &thread, &pool, &error))
+        fail_msg("%s", error.text);
+    assert_memory_equal(pool.anchor_header, fake_daemon_header(thread.daemon, pool.anchor_height),
+                        HEADER_SIZE);
+    clear(&thread);
+    return pool.anchor_height;
+}
+
+static void anchor_is_the_last_one_over_a_day_before_fast_blocks(void **state)
+{
+    (void)state;
+    assert_int_equal(anchor_before_fast_blocks(10080, 86401), 10080);
+    assert_int_equal(anchor_before_fast_blocks(6048, 86401), 6048);
+    assert_int_equal(anchor_before_fast_blocks(6048, 86400), 4032);
+    assert_int_equal(anchor_before_fast_blocks(0, 0), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -376,6 +410,7 @@ int main(void)
         cmocka_unit_test(check_tells_closed_port_wrong_chain_and_usable_daemon_apart),
         cmocka_unit_test(successor_keeps_all_settings_but_those_of_grains),
         cmocka_unit_test(refusal_of_the_settings_is_passed_on_unchanged),
+        cmocka_unit_test(anchor_is_the_last_one_over_a_day_before_fast_blocks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
