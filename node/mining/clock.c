@@ -7,11 +7,31 @@
 #include "node/base/text/units.h"
 
 // Coin daemons refuse a block dated further ahead than this (MAX_FUTURE_BLOCK_TIME of bitcoind).
+// For a fast block, the limit is a tenth of it.
 #define BLOCK_AHEAD_S 7200
 // Tolerance for a clock that is behind: links may be dated this far ahead of it.
 #define SLACK_S 60
 // A verdict ends if no blocks have confirmed it for this long: they may have been dated ahead.
 #define CONFIRMED_MS (3 * 3600 * 1000)
+
+// k of the next block. The median time shows it even while the node lacks the headers.
+static int64_t blocks_per_level(const struct chain_params *chain, int64_t median_time)
+{
+    return chain->fast_time != 0 && median_time >= chain->fast_time ? FAST_BLOCKS_PER_LEVEL : 1;
+}
+
+// How far this median time may be ahead of a correct clock.
+static int64_t median_ahead_max_s(const struct chain_params *chain, int64_t median_time)
+{
+    // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
+    // purpose, and a regtest makes hundreds in a second.
+    if (chain_has_cheap_blocks(chain))
+        return BLOCK_AHEAD_S;
+    // The median of fast blocks is only five minutes old. Miners that roll the time can put it
+    // ahead of all clocks, which would stop each node of the pool.
+    int64_t blocks = blocks_per_level(chain, median_time);
+    return blocks > 1 ? BLOCK_AHEAD_S / blocks + SLACK_S : SLACK_S;
+}
 
 // Smallest possible lag of the clock behind the coin's blocks; 0 if there is none. The evidence of
 // one block stays valid for a while, as the monotonic clock runs. Without that, miners would be
@@ -19,10 +39,9 @@
 static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evidence *evidence,
                                struct now now)
 {
-    // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
-    // purpose, and a regtest makes hundreds in a second.
-    int64_t tolerated_s = chain_has_cheap_blocks(evidence->chain) ? BLOCK_AHEAD_S : SLACK_S;
     int64_t median_time = evidence->median_time;
+    int64_t tolerated_s =
+        median_ahead_max_s(evidence->chain, median_time != 0 ? median_time : clock->median_time);
     if (median_time != 0) {
         // The median time never falls along a chain, so the daemon has left the earlier blocks.
         bool is_void = median_time < clock->median_time || mono_is_due(clock->valid_until, now);
@@ -40,11 +59,12 @@ static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evid
 }
 
 // The coin's network refuses blocks that are dated this far ahead. Peers alone do not prove that a
-// clock is ahead; hours without a block must confirm it.
+// clock is ahead; twelve intervals without a block must confirm it.
 static bool is_far_ahead(const struct clock_evidence *evidence, struct now now)
 {
-    return evidence->ahead_of_peers_s > BLOCK_AHEAD_S && evidence->block_time != 0 &&
-           wall_seconds(now.wall) - evidence->block_time > BLOCK_AHEAD_S;
+    int64_t limit_s = BLOCK_AHEAD_S / blocks_per_level(evidence->chain, evidence->median_time);
+    return evidence->ahead_of_peers_s > limit_s && evidence->block_time != 0 &&
+           wall_seconds(now.wall) - evidence->block_time > limit_s;
 }
 
 // The node waits for its peers, and a clock this wrong would make it ignore their newest links.
@@ -128,8 +148,10 @@ int64_t clock_block_time(const struct node_clock *clock, const struct block_temp
     find_blocks(clock, newest, &evidence);
     if (evidence.block_time != 0 || evidence.median_time == 0)
         return evidence.block_time;
+    const struct chain_params *chain = clock->core->pool->chain;
     // The median of eleven blocks is the time of the sixth newest.
-    return evidence.median_time + 5 * (int64_t)clock->core->pool->chain->spacing;
+    return evidence.median_time +
+           5 * (int64_t)chain->spacing / blocks_per_level(chain, evidence.median_time);
 }
 
 void clock_view(struct node_clock *clock, const struct block_template *newest,

@@ -251,6 +251,52 @@ static void few_peers_give_a_hint_only_to_a_node_that_cannot_join(void **state)
     assert_false(test.view.is_refused);
 }
 
+// Bitcoin Cash, a day after its blocks have become fast.
+static struct test begin_fast(int64_t median_ahead_s)
+{
+    struct test test = begin();
+    test.evidence.chain = chain_params_by_name("bitcoincash");
+    test.mono_s = test.evidence.chain->fast_time + 24 * HOUR - RIGHT;
+    test.evidence.block_time = RIGHT + test.mono_s;
+    test.evidence.median_time = test.evidence.block_time + median_ahead_s;
+    return test;
+}
+
+static void fast_blocks_that_are_dated_ahead_do_not_stop_a_right_clock(void **state)
+{
+    (void)state;
+    struct test test = begin_fast(720);
+    assert_false(judge(&test, 0)->is_refused);
+    assert_true(judge(&test, -61)->is_refused);
+    test.evidence.median_time = 0; // the daemon is away
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+static void clock_that_would_spoil_fast_blocks_ends_work(void **state)
+{
+    (void)state;
+    struct test test = begin_fast(-300);
+    test.evidence.ahead_of_peers_s = 721;
+    assert_false(judge(&test, 0)->is_refused); // the blocks contradict the peers
+    assert_true(judge(&test, 721)->is_refused);
+}
+
+static void time_of_an_unknown_block_is_five_real_intervals_after_the_median(void **state)
+{
+    (void)state;
+    struct node_fixture fixture;
+    node_fixture_open(&fixture);
+    const struct chain_params *own = fixture.pool.chain;
+    fixture.pool.chain = chain_params_by_name("bitcoincash");
+    uint32_t fast_time = fixture.pool.chain->fast_time;
+    struct block_template newest = {.prev = {{7}}, .has_min_time = true, .min_time = fast_time};
+    assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time - 1 + 3000);
+    newest.min_time++;
+    assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time + 300);
+    fixture.pool.chain = own;
+    node_fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -271,6 +317,9 @@ int main(void)
         cmocka_unit_test(lender_cannot_hide_the_headers_that_show_a_wrong_clock),
         cmocka_unit_test(peers_stop_no_solo_work),
         cmocka_unit_test(few_peers_give_a_hint_only_to_a_node_that_cannot_join),
+        cmocka_unit_test(fast_blocks_that_are_dated_ahead_do_not_stop_a_right_clock),
+        cmocka_unit_test(clock_that_would_spoil_fast_blocks_ends_work),
+        cmocka_unit_test(time_of_an_unknown_block_is_five_real_intervals_after_the_median),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
