@@ -18,6 +18,7 @@
 // Real work is at least a sixteenth of the current difficulty, and 2^16 times the coin's minimum.
 #define BELOW_CURRENT_BITS 4
 #define ABOVE_MINIMUM_BITS 16
+#define PLAIN_PERIOD       2016 // see header_chain_plain_bits
 #define NEAR_TARGET_BITS   2
 #define PAID_HEADERS       8     // by one share or link: its prev, and the ancestors of that
 #define ASERT_AHEAD_MAX_S  10800 // an hour more than daemons allow, for wrong clocks
@@ -27,23 +28,50 @@
 static const struct token_limit common_limit = {.count = 1, .per_ms = 60000, .burst = 4096};
 static const struct token_limit paid_limit = {.count = 3, .per_ms = 60000, .burst = 4096};
 
-// True if `bits` need the work of `wanted`, or less by at most `slack` binary digits.
-static bool is_as_hard(uint32_t bits, unsigned slack, uint32_t wanted)
+// A header from a peer, with what follows from its parent.
+struct offered_header {
+    struct header header;
+    int64_t height;
+    struct pace pace;
+};
+
+// The work of `blocks` blocks with these bits.
+struct difficulty {
+    uint32_t bits, blocks;
+};
+
+static struct difficulty of_one(uint32_t bits)
+{
+    return (struct difficulty){bits, 1};
+}
+
+// A fast block has a tenth of the work, so headers are compared by the work of their levels.
+static struct difficulty of_level(uint32_t bits, struct pace pace, int64_t height)
+{
+    return (struct difficulty){bits, pace_blocks_per_level(pace, height)};
+}
+
+// True if `given` needs the work of `wanted`, or less by at most `slack` binary digits.
+static bool is_as_hard(struct difficulty given, unsigned slack, struct difficulty wanted)
 {
     struct u256 target, easiest;
-    if (!target_expand(bits, &target) || !target_expand(wanted, &easiest))
+    if (!target_expand(given.bits, &target) || !target_expand(wanted.bits, &easiest))
         return false;
-    target = u256_shift_right(&target, slack);
+    target = u256_divide_u64(&target, (uint64_t)given.blocks << slack);
+    easiest = u256_divide_u64(&easiest, wanted.blocks);
     return u256_compare(&target, &easiest) <= 0;
 }
 
 // The header is checked later. If it lacks the work of its bits, its sender is banned.
-static bool claims_real_work(const struct chain_port *port, const struct header *header)
+static bool claims_real_work(const struct chain_port *port, const struct offered_header *offered)
 {
     const struct header_chain *known = sharechain_headers(port->chain);
-    uint32_t current = header_chain_plain_bits(known, header_chain_best(known));
-    return is_as_hard(header->bits, BELOW_CURRENT_BITS, current) &&
-           !is_as_hard(port->pool->chain->bits_limit, ABOVE_MINIMUM_BITS, header->bits);
+    const struct header_node *best = header_chain_best(known);
+    struct difficulty claimed = of_level(offered->header.bits, offered->pace, offered->height);
+    struct difficulty current = of_level(header_chain_plain_bits(known, best), best->pace,
+                                         best->height - best->height % PLAIN_PERIOD);
+    return is_as_hard(claimed, BELOW_CURRENT_BITS, current) &&
+           !is_as_hard(of_one(port->pool->chain->bits_limit), ABOVE_MINIMUM_BITS, claimed);
 }
 
 // Such a header must not raise the best one, whatever pays for it: the height of the best header
@@ -59,17 +87,20 @@ static bool is_too_early(const struct header_chain *known, const struct header *
 // The clock alone is no defence: a time that is 78 days after the anchor's is long past. The target
 // alone would let cheap headers become the best one, whose height decides which work is recent.
 // The target of its children counts too, or every share on a late header would be a block.
-static bool is_beyond_asert_limits(const struct chain_port *port, const struct header *header,
-                                   int64_t height, struct now now)
+static bool is_beyond_asert_limits(const struct chain_port *port,
+                                   const struct offered_header *offered, struct now now)
 {
     const struct chain_params *coin = port->pool->chain;
+    const struct header *header = &offered->header;
     if (coin->bits_rule != BITS_ASERT)
         return false;
-    uint32_t anchor_bits = header_chain_anchor(sharechain_headers(port->chain))->bits;
-    uint32_t child_bits = retarget_asert_bits(coin, PACE_USUAL, height, header->time);
+    uint32_t child_bits = retarget_asert_bits(coin, offered->pace, offered->height, header->time);
+    struct difficulty anchor = of_one(header_chain_anchor(sharechain_headers(port->chain))->bits);
+    struct difficulty own = of_level(header->bits, offered->pace, offered->height);
+    struct difficulty child = of_level(child_bits, offered->pace, offered->height + 1);
     return (int64_t)header->time - wall_seconds(now.wall) > ASERT_AHEAD_MAX_S ||
-           !is_as_hard(header->bits, ASERT_EASIER_BITS, anchor_bits) ||
-           !is_as_hard(child_bits, ASERT_EASIER_BITS, anchor_bits);
+           !is_as_hard(own, ASERT_EASIER_BITS, anchor) ||
+           !is_as_hard(child, ASERT_EASIER_BITS, anchor);
 }
 
 // The number of headers at the end of an answer that a waiting share pays for. They must be a
@@ -98,7 +129,8 @@ static bool is_paid_by_proof(struct chain_port *port)
     const struct chain_proof *proof = port->proofs;
     struct link_view own;
     sharechain_tip(port->chain, &own);
-    if (proof == NULL || !is_as_hard(proof->walk.link_bits, NEAR_TARGET_BITS, own.link_bits))
+    if (proof == NULL ||
+        !is_as_hard(of_one(proof->walk.link_bits), NEAR_TARGET_BITS, of_one(own.link_bits)))
         return false;
     if (!hash_equal(&budget->link, &proof->walk.id))
         budget->link_paid = 0;
@@ -106,28 +138,41 @@ static bool is_paid_by_proof(struct chain_port *port)
     return budget->link_paid++ < PAID_HEADERS;
 }
 
-// Decides before the header is hashed, so an invalid one is charged too.
-static bool admit(struct chain_port *port, const uint8_t *bytes, int64_t height, bool is_paid,
-                  struct now now)
+static bool is_within_limits(struct chain_port *port, const struct offered_header *offered,
+                             bool is_paid, struct now now)
 {
     const struct header_chain *known = sharechain_headers(port->chain);
     struct header_budget *budget = &port->header_budget;
-    struct header header;
-    struct hash256 id;
-    header_decode(bytes, &header);
-    header_id(bytes, &id);
-    // The daemon may have given one that is beyond the limits. It must not end the answer.
-    if (is_beyond_asert_limits(port, &header, height, now))
-        return header_chain_has(known, &id);
-    if (is_too_early(known, &header, height, now))
+    if (is_beyond_asert_limits(port, offered, now) ||
+        is_too_early(known, &offered->header, offered->height, now))
         return false;
-    if (hash_equal(&header.prev, &header_chain_best(known)->id) || claims_real_work(port, &header))
-        return true;
-    if (header_chain_has(known, &id))
+    if (hash_equal(&offered->header.prev, &header_chain_best(known)->id) ||
+        claims_real_work(port, offered))
         return true;
     return token_bucket_take(&budget->common, &common_limit, 1, now.mono) ||
            ((is_paid || is_paid_by_proof(port)) &&
             token_bucket_take(&budget->paid, &paid_limit, 1, now.mono));
+}
+
+// VERDICT_VALID: the header may be added. Decides before its proof of work is checked, so an
+// invalid one is charged too.
+static enum verdict admit(struct chain_port *port, const uint8_t *bytes, int64_t height,
+                          bool is_paid, struct now now)
+{
+    struct header_chain *known = sharechain_headers(port->chain);
+    struct offered_header offered = {.height = height};
+    struct hash256 id;
+    header_decode(bytes, &offered.header);
+    header_id(bytes, &id);
+    // The daemon may have given one that is beyond the limits. It must not end the answer. A child
+    // of the best header is always new, which saves a search of the whole index.
+    if (!hash_equal(&offered.header.prev, &header_chain_best(known)->id) &&
+        header_chain_has(known, &id))
+        return VERDICT_VALID;
+    enum found found = header_chain_pace_of(known, &offered.header, &offered.pace);
+    if (found != FOUND_YES)
+        return found == FOUND_LATER ? VERDICT_LATER : VERDICT_UNKNOWN;
+    return is_within_limits(port, &offered, is_paid, now) ? VERDICT_VALID : VERDICT_IGNORED;
 }
 
 // Headers from peers must connect. The few places for unconnected headers are for our own daemons.
@@ -150,9 +195,9 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
         if (parent_height < 0)
             return header_chain_verdict(known, &header.prev);
         const struct header_budget budget = port->header_budget;
-        if (!admit(port, bytes, parent_height + 1, i >= first_paid, now))
-            return VERDICT_IGNORED;
-        verdict = sharechain_add_hashed_header(port->chain, bytes, pow);
+        verdict = admit(port, bytes, parent_height + 1, i >= first_paid, now);
+        if (verdict == VERDICT_VALID)
+            verdict = sharechain_add_hashed_header(port->chain, bytes, pow);
         if (verdict == VERDICT_LATER) {
             port->header_budget = budget; // the next attempt pays
             buffer_reset(&port->late_headers);

@@ -180,15 +180,21 @@ static void headers_ahead_of_the_clock_do_not_move_the_cut(void **state)
     scene_close(&scene);
 }
 
-// The anchor is on the schedule, and 2^10 times harder than the limit.
-static const struct header_node *open_asert(struct scene *scene)
+// The anchor is on the schedule.
+static const struct header_node *open_asert_at(struct scene *scene, uint32_t anchor_bits)
 {
-    scene_open(scene, 0x1f1fff00);
+    scene_open(scene, anchor_bits);
     const struct header_node *anchor = best_of(&scene->peer);
     scene->params.bits_rule = BITS_ASERT;
     scene->params.asert = (struct asert_schedule){
         .bits = anchor->bits, .time = anchor->time, .half_life_s = HALF_LIFE_S};
     return anchor;
+}
+
+// The anchor is 2^10 times harder than the limit.
+static const struct header_node *open_asert(struct scene *scene)
+{
+    return open_asert_at(scene, 0x1f1fff00);
 }
 
 static enum verdict verdict_on(const struct scene *scene, const struct header_node *header)
@@ -485,6 +491,45 @@ static void proof_pays_for_headers_only_with_a_link_near_the_own_target(void **s
     scene_close(&scene);
 }
 
+// The first header after the anchor is U. Its children are exactly 2560 times easier.
+static void asert_limit_is_ten_times_higher_for_fast_headers(void **state)
+{
+    (void)state;
+    struct scene scene;
+    const struct header_node *anchor = open_asert_at(&scene, 0x1f080000);
+    scene.params.fast_time = anchor->time + 1;
+    scene.clock_s += 100 * HALF_LIFE_S;
+    const struct header_node *last_slow = mine(&scene, anchor, 600 + 8 * HALF_LIFE_S);
+    assert_int_equal(last_slow->pace.fast_above, last_slow->height);
+    assert_int_equal(give(&scene, last_slow->bytes, 1), VERDICT_VALID);
+    assert_int_equal(give(&scene, mine(&scene, last_slow, 60)->bytes, 1), VERDICT_VALID);
+    assert_int_equal(give(&scene, mine(&scene, last_slow, 160)->bytes, 1), VERDICT_IGNORED);
+    assert_int_equal(give(&scene, mine(&scene, anchor, 700 + 8 * HALF_LIFE_S)->bytes, 1),
+                     VERDICT_IGNORED);
+    scene_close(&scene);
+}
+
+// The budget decides before the check, so a wrong header shows whether its bits count as real work.
+static void fast_header_has_real_work_with_a_tenth_of_the_difficulty(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct header header;
+    uint8_t bytes[HEADER_SIZE];
+    scene_open(&scene, 0x1c010000);
+    scene.params.fast_time = best_of(&scene.peer)->time + 1;
+    extend(&scene);
+    extend(&scene);
+    flood(&scene);
+    header_decode(best_of(&scene.peer)->bytes, &header);
+    for (uint32_t i = 0; i < 2; i++) {
+        header.bits = 0x1d00a000 + i; // 160 times the anchor's target, and just above
+        header_encode(&header, bytes);
+        assert_int_equal(give(&scene, bytes, 1), i == 0 ? VERDICT_INVALID : VERDICT_IGNORED);
+    }
+    scene_close(&scene);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -502,6 +547,8 @@ int main(void)
         cmocka_unit_test(answer_ends_at_its_first_invalid_header),
         cmocka_unit_test(share_pays_only_for_the_last_eight_ancestors_of_its_header),
         cmocka_unit_test(proof_pays_for_headers_only_with_a_link_near_the_own_target),
+        cmocka_unit_test(asert_limit_is_ten_times_higher_for_fast_headers),
+        cmocka_unit_test(fast_header_has_real_work_with_a_tenth_of_the_difficulty),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
