@@ -28,7 +28,7 @@
 #define CHAIN_CHANGES_MAX   3    // restarts of a proof before the peer's claim is delayed
 #define ANSWERS_OF_PROGRESS 8    // a peer that sent more before a pause gets the shortest delay
 #define SHORT_ANSWERS_MAX   3    // an honest peer sends a short answer only at the end of its chain
-#define HEADER_ROUNDS_MAX   1000 // full answers with headers, in one proof
+#define HEADER_ROUNDS_MAX   1000 // full answers with headers; then other claims go first
 // With cumulative work, a chain is an attack if it has less work than the own one after LINKS_FREE
 // links plus LINKS_FACTOR times the own height.
 #define LINKS_FREE   100000
@@ -465,8 +465,10 @@ static bool may_still_come(struct sync *sync, size_t count)
     struct hash256 ids[CHAIN_LOCATOR_MAX];
     sync->chain->header_locator(sync->chain->context, ids);
     bool has_new_best = !hash_equal(&ids[0], &proving->best_header);
-    if (count == CHAIN_HEADERS_MAX && has_new_best)
-        return ++proving->header_rounds <= HEADER_ROUNDS_MAX;
+    if (count == CHAIN_HEADERS_MAX && has_new_best) {
+        proving->header_rounds++;
+        return true;
+    }
     bool is_first = !proving->has_best_headers;
     proving->has_best_headers = true;
     return is_first;
@@ -492,7 +494,9 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
         follow_rest(sync, now);
     else if (verdict == VERDICT_LATER)
         keep_headers(proving, headers, now);
-    else if (verdict == VERDICT_IGNORED && count > 0) // over a limit of ours, which is no fault
+    // Both are limits of ours, and no fault: three years of fast blocks need that many rounds.
+    else if ((verdict == VERDICT_IGNORED && count > 0) ||
+             proving->header_rounds == HEADER_ROUNDS_MAX)
         sync_prove_pause(sync, now);
     else if (may_still_come(sync, count))
         request_headers(sync, now);

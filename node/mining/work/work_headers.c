@@ -55,12 +55,18 @@ static void use_new_tip(struct node_work *work)
     block_template_release(empty);
 }
 
+static enum found recall_header(struct node_work *work, const struct hash256 *id)
+{
+    const struct header_node *node;
+    return header_chain_recall(sharechain_headers(work->core->sharechain), id, &node);
+}
+
 void work_tip_changed(void *context, const struct hash256 *tip)
 {
     struct node_work *work = context;
     stopwatch_tip_seen(work->stopwatch);
     work->new_tip = *tip;
-    if (work_has_header(work, tip)) {
+    if (recall_header(work, tip) == FOUND_YES) {
         use_new_tip(work);
         return;
     }
@@ -81,11 +87,11 @@ void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
                                          "header"));
 }
 
+// A late read counts as known. Otherwise the search for the last common header would end at an old
+// one that the disk has not returned yet, and years of headers would be fetched again.
 bool work_has_header(void *context, const struct hash256 *id)
 {
-    struct node_work *work = context;
-    const struct header_node *node; // after a late read, the daemon is asked for the header
-    return header_chain_recall(sharechain_headers(work->core->sharechain), id, &node) == FOUND_YES;
+    return recall_header(context, id) != FOUND_NO;
 }
 
 void work_fetch_lost_header(struct node_work *work, struct now now)
@@ -122,6 +128,6 @@ void work_headers_finished(void *context, const struct hash256 *tip, enum header
     bool has_moved_on = result == HEADERS_DONE && !hash_equal(tip, prev);
     // Asking again does not help if the pool's rules refuse the header. The timer retries in a
     // second.
-    if (has_moved_on || work_has_header(work, prev))
+    if (has_moved_on || recall_header(work, prev) == FOUND_YES)
         work_want(work);
 }

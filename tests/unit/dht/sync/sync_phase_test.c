@@ -470,6 +470,21 @@ static void fetch_is_the_rest_and_its_estimate_starts_again_after_a_long_pause(v
     assert_true(stats_of(script).is_behind);
 }
 
+static void years_of_headers_pause_a_proof_without_a_fault(void **state)
+{
+    struct script *script = *state;
+    script->step = CHAIN_PROOF_LACKS_HEADER;
+    begin(script, SCRIPT_HEIGHT);
+    send_links(script, 0, 1);
+    for (unsigned round = 0; round <= 1000; round++) {
+        assert_false(is_delayed(script));
+        script->best_header ^= 1;
+        send_headers(script, CHAIN_HEADERS_MAX);
+    }
+    assert_true(is_delayed(script));
+    assert_int_equal(script->faults, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -495,6 +510,7 @@ int main(void)
         SCRIPTED(only_shares_of_a_chain_that_is_far_ahead_are_not_relayed),
         SCRIPTED(proof_is_a_tenth_of_catching_up),
         SCRIPTED(fetch_is_the_rest_and_its_estimate_starts_again_after_a_long_pause),
+        SCRIPTED(years_of_headers_pause_a_proof_without_a_fault),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
