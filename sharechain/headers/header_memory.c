@@ -3,7 +3,7 @@
 #include "node/base/memory.h"
 #include "sharechain/headers/header_state.h"
 
-#define SWEEP_HEIGHTS 256 // a sweep visits all nodes, so it waits until it can free so many
+#define SWEEP_LEVELS 256 // a sweep visits all nodes, so it waits until it can free so many
 
 int64_t header_recent_height(const struct header_chain *chain)
 {
@@ -164,6 +164,7 @@ void header_chain_keep_from(struct header_chain *chain, int64_t height)
     cache->reads = 0;
     cache->kept = height < recent ? height : recent;
     cache->found_from = cache->kept;
-    if (cache->kept > cache->lowest && cache->kept - cache->lowest >= SWEEP_HEIGHTS)
+    int64_t least = SWEEP_LEVELS * (int64_t)pace_blocks_per_level(chain->best->pace, cache->kept);
+    if (cache->kept > cache->lowest && cache->kept - cache->lowest >= least)
         header_cache_sweep(chain, cache->kept);
 }

@@ -1,5 +1,6 @@
-// What ten years of Litecoin's headers cost a node: receiving them, a restart, and serving them.
-// Times are CPU time; proof of work is left out.
+// What four years of Bitcoin Cash's fast headers cost a node: receiving them, a restart, and
+// serving them. Litecoin has as many in ten years, and keeps fewer in memory. Times are CPU time;
+// proof of work is left out.
 #include <malloc.h>
 #include <stdio.h>
 #include <sys/stat.h>
@@ -10,7 +11,7 @@
 
 #define HEADERS     2104000
 #define BATCH       2000 // of a peer's answer
-#define SPACING_S   150
+#define SPACING_S   60
 #define LOCATOR_IDS 64
 #define PENDING_MAX (8u << 20)
 #define SETTLE_MS   60000
@@ -19,6 +20,7 @@
 
 struct scene {
     char path[PROCESS_PATH_SIZE];
+    struct chain_params coin;
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -124,13 +126,19 @@ static int measure_all(struct bench *bench, const char *folder)
     struct header anchor = {.version = 1, .time = 1700000000, .bits = 0x192f487c};
     snprintf(scene.path, sizeof scene.path, "%s/chain", folder);
     default_pool(&scene.pool);
-    scene.pool.chain = chain_params_by_name("litecoin");
+    scene.coin = *chain_params_by_name("bitcoincash");
+    scene.coin.asert.height = 0;
+    scene.coin.asert.time = anchor.time;
+    scene.coin.fast_time = anchor.time + 1;
+    scene.pool.chain = &scene.coin;
     header_encode(&anchor, scene.pool.anchor_header);
     maker_env_init(&scene.env, &scene.random, 1);
     scene_open(&scene);
+    double begin = process_cpu_ns(getpid());
     row(bench, "receiving 2000 headers, longest", receive_ms(&scene), "ms", TURN_BAR_MS);
     scene_close(&scene);
-    double begin = process_cpu_ns(getpid());
+    row(bench, "receiving and storing all", (process_cpu_ns(getpid()) - begin) / 1e9, "s", 0);
+    begin = process_cpu_ns(getpid());
     scene_open(&scene);
     row(bench, "restart", (process_cpu_ns(getpid()) - begin) / 1e9, "s", 3);
     if (header_chain_best(scene.chain)->height != HEADERS)
