@@ -3,7 +3,8 @@
 // Proof-of-work hashes are stored beside the shares and are not computed again at the start: they
 // were checked before they were written, and scrypt for a hundred thousand headers takes seconds.
 // Everything else is checked again. If a record is lost, the chain ends before it: the records that
-// depend on it are removed, and sync fetches them again.
+// depend on it are removed, and sync fetches them again. Shares that a release without fast blocks
+// has accepted from U on are removed in the same way, but are no damage.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,10 +15,12 @@
 struct chain_load {
     struct sharechain *chain;
     uint64_t generation;
-    size_t shares;    // of this chain and above its root
-    size_t dropped;   // of these
-    size_t invalid;   // of the dropped ones
-    uint64_t *bodies; // record numbers from `first_share` on, in ascending order
+    size_t shares;            // of this chain and above its root
+    size_t dropped;           // of these
+    size_t invalid;           // of the dropped ones
+    size_t outdated;          // dropped for the rules of an earlier release; not part of `dropped`
+    uint32_t outdated_height; // their highest link_height
+    uint64_t *bodies;         // record numbers from `first_share` on, in ascending order
     size_t bodies_count, bodies_capacity;
     size_t bodies_passed; // by the walk over the shares
     uint64_t first_share;
@@ -77,6 +80,17 @@ static void pass_bodies(struct chain_load *load, uint64_t share)
     }
 }
 
+// For a share that is not valid. After the first outdated one, any other may depend on it.
+static bool is_outdated(const struct chain_load *load, const struct share *share)
+{
+    const struct header_chain *headers = load->chain->headers;
+    struct header header;
+    header_decode(share->header, &header);
+    const struct header_node *prev = header_chain_find(headers, &header.prev);
+    return header_chain_has_rechecked(headers) &&
+           (load->outdated > 0 || prev == NULL || pace_is_fast(prev->pace, prev->height + 1));
+}
+
 // Returns false if the chain does not need the record.
 static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *value, size_t size)
 {
@@ -99,6 +113,12 @@ static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *
             .source = SHARECHAIN_OWN,
         };
         verdict = sharechain_add_share(chain, &arrival);
+    }
+    if (verdict != VERDICT_VALID && is_share && is_outdated(load, &share)) {
+        load->outdated++;
+        if (share.info.link_height > load->outdated_height)
+            load->outdated_height = share.info.link_height;
+        return false;
     }
     load->shares++;
     load->dropped += verdict != VERDICT_VALID;
@@ -223,6 +243,20 @@ static void log_lost_shares(const struct chain_load *load)
                                      "peers"));
 }
 
+// The node leaves its branch for that of its peers, and the operator is notified as for any
+// replaced chain.
+static void report_outdated(const struct chain_load *load)
+{
+    struct sharechain *chain = load->chain;
+    if (load->outdated == 0 || chain != chain->home->own)
+        return;
+    log_event(chain->env->log, LOG_WARN, "sharechain",
+              "removed shares that an earlier release accepted after the coin's upgrade",
+              LOG_U64("shares", load->outdated), LOG_U64("height", chain->best->height));
+    if (load->outdated_height > chain->best->height)
+        changes_count(chain, load->outdated_height - chain->best->height, true);
+}
+
 // Returns false if a record cannot be read, or a header that a share needs.
 static bool walk_table(struct chain_load *load, enum record_kind kind, uint64_t first,
                        record_visitor *visitor)
@@ -256,8 +290,10 @@ static bool load_records(struct chain_load *load, bool is_first)
         walk_table(load, RECORD_BODY, first > BODIES_AGAIN ? first - BODIES_AGAIN : 0, load_body) &&
         walk_table(load, RECORD_SHARE, first, load_share);
     chain->is_loading = false;
-    if (is_read)
+    if (is_read) {
         pass_bodies(load, UINT64_MAX);
+        report_outdated(load);
+    }
     free(load->bodies);
     loose_add_credited(chain, 0);
     return is_read;

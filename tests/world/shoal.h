@@ -61,6 +61,7 @@ enum successor_fault {
     SUCCESSOR_GETS_NO_ENGINE,   // the state lacks the record of the Stratum engine
     SUCCESSOR_GETS_NO_TEMPLATE, // for the jobs in the state
     SUCCESSOR_GETS_NO_MINT,     // the same
+    SUCCESSOR_OF_SLOW_RELEASE,  // another tip, and the record of the best header lacks its pace
 };
 void shoal_break_successor(enum successor_fault fault);
 // SIGTERM, without advancing.

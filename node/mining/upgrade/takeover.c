@@ -113,6 +113,12 @@ static bool receive_state(struct takeover *takeover)
     return receive_descriptors(takeover);
 }
 
+// True if the running process has reached fast blocks, and its release lacks their rules.
+static bool follows_old_rules(const struct node_core *core)
+{
+    return header_chain_has_rechecked(sharechain_headers(core->sharechain));
+}
+
 bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, struct error *error)
 {
     struct node_core *core = upgrade->mining->core;
@@ -138,6 +144,8 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, stru
     error_set(error, "the share-chain changed too much meanwhile: try again");
     if (!store_reread(core->store) || !sharechain_load_newer(core->sharechain))
         return false;
+    if (follows_old_rules(core)) // its tip may be invalid here
+        return true;
     struct link_view tip;
     sharechain_tip(core->sharechain, &tip);
     return hash_equal(&tip.id, &takeover->facts.tip) &&
@@ -145,15 +153,16 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, stru
 }
 
 // Restores the workbase behind a work of the Stratum engine. The first one also becomes the current
-// work of the node, unless the old process had no valid template. NULL if it is damaged or the
-// share-chain lacks its anchor.
+// work of the node, unless the old process had no valid template. NULL if it is damaged, the
+// share-chain lacks its anchor, or the coin would refuse its blocks.
 static void *restore_work(void *context, struct codec *codec)
 {
     struct node_upgrade *upgrade = context;
     struct node_workbase *work = memory_new(1, sizeof(*work));
     buffer_init(&work->prefix, 0); // the Stratum engine has restored its own copy
     upgrade_work_fields(codec, upgrade->mining->core->sharechain, work);
-    if (work->mint == NULL || work->block_template == NULL) {
+    if (work->mint == NULL || work->block_template == NULL ||
+        follows_old_rules(upgrade->mining->core)) {
         work_released(NULL, work);
         return NULL;
     }

@@ -18,6 +18,7 @@
 #include "sharechain/sharechain.h"
 #include "tests/world/io/internal.h"
 #include "tests/world/shoal.h"
+#include "sharechain/headers/header_state.h"
 
 #define LOAD_MS SECOND // until the first message of the successor arrives
 
@@ -220,7 +221,7 @@ static void spoil_facts(struct buffer *state)
     struct upgrade_facts facts = {.root = 0};
     struct codec reader = codec_reader(CODEC_NAMED, state->data, state->size);
     upgrade_facts_record(&reader, &facts);
-    facts.tip.bytes[0] ^= upgrade.fault == SUCCESSOR_GETS_OTHER_TIP;
+    facts.tip.bytes[0] ^= upgrade.fault != SUCCESSOR_GETS_OTHER_ROOT;
     facts.root += upgrade.fault == SUCCESSOR_GETS_OTHER_ROOT;
     struct buffer out;
     buffer_init_fixed(&out, state->data, state->size);
@@ -236,7 +237,8 @@ static void hide_records(struct buffer *state, const char *name)
 
 static void spoil(struct buffer *state)
 {
-    if (upgrade.fault == SUCCESSOR_GETS_OTHER_TIP || upgrade.fault == SUCCESSOR_GETS_OTHER_ROOT)
+    if (upgrade.fault == SUCCESSOR_GETS_OTHER_TIP || upgrade.fault == SUCCESSOR_GETS_OTHER_ROOT ||
+        upgrade.fault == SUCCESSOR_OF_SLOW_RELEASE)
         spoil_facts(state);
     if (upgrade.fault == SUCCESSOR_GETS_NO_ENGINE)
         hide_records(state, "stratum");
@@ -268,6 +270,11 @@ bool __wrap_store_reread(struct store *store)
 
 bool __wrap_sharechain_load_newer(struct sharechain *chain)
 {
+    if (upgrade.fault == SUCCESSOR_OF_SLOW_RELEASE) {
+        struct header_node best = *header_chain_best(sharechain_headers(chain));
+        best.pace = PACE_USUAL;
+        header_store_put(sharechain_headers(chain), &best);
+    }
     return upgrade.fault != SUCCESSOR_CANNOT_LOAD_NEWER && __real_sharechain_load_newer(chain);
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)

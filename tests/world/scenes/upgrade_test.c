@@ -251,6 +251,20 @@ WORLD_TEST(job_that_cannot_be_restored_is_replaced)
     assert_continues(&scene);
 }
 
+WORLD_TEST(release_without_fast_blocks_hands_over_its_miners_but_not_its_jobs)
+{
+    world_set_start(world, CASH_ACTIVATION_TIME + 3600);
+    struct scene scene = scene_prepare_cash(world);
+    coin_daemon_activate(scene.daemon);
+    scene_start(&scene);
+    const struct rig_share early = rig_find(scene.rig, SHARE_GRAIN);
+    shoal_break_successor(SUCCESSOR_OF_SLOW_RELEASE);
+    assert_true(shoal_upgrade(scene.node));
+    world_advance(world, SECOND);
+    assert_string_not_equal(rig_send(scene.rig, &early), "accepted");
+    assert_continues(&scene);
+}
+
 WORLD_TEST(switch_waits_for_a_step_of_a_compaction)
 {
     struct scene scene = scene_begin(world);
