@@ -21,6 +21,12 @@ static const struct header_node *find_tip(const struct view *view)
     return tip != NULL ? tip : header_chain_best(headers);
 }
 
+uint32_t view_blocks_per_level(const struct view *view)
+{
+    const struct header_node *tip = find_tip(view);
+    return pace_blocks_per_level(tip->pace, tip->height + 1);
+}
+
 int64_t view_spacing(const struct view *view, enum coin coin)
 {
     int64_t usual = pool_coins_chain(view->pool, coin)->spacing;
@@ -31,7 +37,8 @@ int64_t view_spacing(const struct view *view, enum coin coin)
     if (coin == COIN_AUX || !chain_is_toy(view->pool->chain) || first >= tip->height)
         return usual;
     int64_t passed_s = (int64_t)tip->time - header_node_ancestor(tip, first)->time;
-    int64_t measured = passed_s > 0 ? passed_s / (tip->height - first) : 0;
+    int64_t ticks = pace_ticks(tip->pace, tip->height) - pace_ticks(tip->pace, first);
+    int64_t measured = passed_s > 0 ? passed_s * TICKS_PER_LEVEL / ticks : 0;
     return measured < usual ? measured : usual;
 }
 
@@ -68,23 +75,32 @@ static struct view_maturity by_depth(const struct view *view, enum coin coin, in
 {
     int64_t depth = ledger_tip_height(view->books->ledger, coin) - height + 1;
     int64_t confirmations = depth > 1 ? depth : 1;
-    int64_t missing = ledger_maturity(view->books->ledger, coin) - confirmations;
-    if (missing <= 0)
+    int64_t needed = ledger_maturity(view->books->ledger, coin, height);
+    struct pace pace = ledger_pace(view->books->ledger, coin);
+    int64_t ticks =
+        pace_ticks(pace, height + needed - 1) - pace_ticks(pace, height + confirmations - 1);
+    if (ticks <= 0)
         return mature(confirmations);
     return (struct view_maturity){.state = "in_chain",
                                   .confirmations = confirmations,
-                                  .spendable_in_s = missing * view_spacing(view, coin)};
+                                  .spendable_in_s =
+                                      ticks * view_spacing(view, coin) / TICKS_PER_LEVEL};
 }
 
-struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height)
+struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height,
+                                        uint32_t time)
 {
-    if (coin >= COINS_COUNT)
-        return mature(pool_coins_chain(view->pool, coin)->maturity);
+    if (coin >= COINS_COUNT) {
+        // The node has no headers of an earlier pool's coin, so the time of the block decides.
+        const struct chain_params *chain = pool_coins_chain(view->pool, coin);
+        struct pace pace = chain_pace_at(chain, PACE_USUAL, height, time);
+        return mature((int64_t)chain->maturity * pace_blocks_per_level(pace, height + 1));
+    }
     const struct ledger *ledger = view->books->ledger;
     struct view_maturity maturity = by_depth(view, coin, height);
     // The tip may be too low, but a block is at least as deep as a later one.
     if (!view_is_mature(maturity) && ledger_has_mature_from(ledger, coin, height))
-        return mature(ledger_maturity(ledger, coin));
+        return mature(ledger_maturity(ledger, coin, height));
     return maturity;
 }
 
@@ -142,7 +158,7 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
         return (struct view_maturity){.spendable_in_s = -1, .is_unconfirmed = true};
     struct view_maturity maturity = by_depth(view, block->coin, block->height);
     // The tip of a daemon that has not answered yet, or is catching up, is too low.
-    int64_t needed = ledger_maturity(view->books->ledger, block->coin);
+    int64_t needed = ledger_maturity(view->books->ledger, block->coin, block->height);
     if (block->state == BLOCK_MATURE)
         return maturity.confirmations < needed ? mature(needed) : maturity;
     // A database keeps a mature payment for good, so its depth is not enough: after an outage, the
@@ -151,14 +167,15 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
     return maturity;
 }
 
-// The last link with height(tip) <= height(prev) - 6 (docs/protocol.md, section 8).
+// The last link with level(tip) <= level(prev) - 6 (docs/protocol.md, section 8).
 struct hash256 view_epoch(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
     struct link_view link;
     bool is_found =
         mint != NULL && sharechain_link(view->core->sharechain, &mint->info.anchor, &link);
-    while (is_found && link.height > 0 && link.tip_height > mint->height - 1 - VIEW_EPOCH_BLOCKS) {
+    while (is_found && link.height > 0 &&
+           levels_above(mint_prev_level(mint), link.tip_level) < EPOCH_LEVELS) {
         struct hash256 anchor = link.anchor;
         is_found = sharechain_link(view->core->sharechain, &anchor, &link);
     }

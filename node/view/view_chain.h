@@ -7,10 +7,9 @@
 #include "node/view/view.h"
 #include "sharechain/sharechain.h"
 
-// Blocks until credits count for payouts (docs/protocol.md, section 8).
-#define VIEW_EPOCH_BLOCKS 6
-
-// Time between blocks of a coin in seconds; on chains for development that of the newest ones.
+// k of the block that miners work on: 10 if it is fast, else 1.
+uint32_t view_blocks_per_level(const struct view *view);
+// Duration of a coin's level in seconds; on chains for development that of the newest ones.
 int64_t view_spacing(const struct view *view, enum coin coin);
 // The hashrate of the whole pool in hashes per second, from the credits of the newest links; 0
 // while there are too few.
@@ -29,7 +28,8 @@ struct view_maturity {
 };
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
 // The same for a block of the coin's chain that the ledger no longer has.
-struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height);
+struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height,
+                                        uint32_t time);
 bool view_is_mature(struct view_maturity maturity);
 // The cause of a loss as a sentence about the block; NULL for LOSS_NONE.
 const char *view_loss_sentence(enum block_loss loss);

@@ -9,6 +9,10 @@
 #define YEAR_S  (365.25 * DAY_S)
 #define MONTH_S (YEAR_S / 12)
 
+#define NOT_COUNTED(blocks)                                                                        \
+    "No work of this address counts for the pool's next block. "                                   \
+    "New work counts after about " blocks " blocks of the coin."
+
 // The average number of hashes for the block of a coin; 0 if there is no work for it.
 static double block_work(const struct view *view, enum coin coin)
 {
@@ -66,7 +70,7 @@ double view_aux_part(const struct view *view, const struct script *payout)
 // Time until new work counts for payouts.
 static double counting_s(const struct view *view)
 {
-    return (double)(VIEW_EPOCH_BLOCKS * view_spacing(view, COIN_OWN));
+    return (double)(EPOCH_LEVELS * view_spacing(view, COIN_OWN));
 }
 
 // The hashrate of a small device.
@@ -154,8 +158,8 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
         outlook.explanation = "All miners of this address mine solo: only a block that they find "
                               "pays it, and pays it alone.";
     else if (part <= 0)
-        outlook.explanation = "No work of this address counts for the pool's next block. New work "
-                              "counts after about six blocks of the coin.";
+        outlook.explanation =
+            view_blocks_per_level(view) > 1 ? NOT_COUNTED("sixty") : NOT_COUNTED("six");
     else if (outlook.is_exact)
         outlook.explanation = "Every block of the pool pays exactly this part.";
     else if (is_paid)
@@ -277,8 +281,11 @@ static double address_sats_per_day(const struct view *view, enum coin coin, doub
         return view_sats_per_day(view, coin, hashrate);
     const struct header_chain *headers = sharechain_headers(view->core->sharechain);
     const struct header_node *best = header_chain_best(headers);
-    double work = ledger_block_work(coin == COIN_AUX ? aux_book_bits(view->books->aux_book)
-                                                     : header_chain_plain_bits(headers, best));
+    // The bits of the period may be those of a slow block, which has ten times the subsidy.
+    uint32_t bits = pace_is_fast(best->pace, best->height + 1)
+                        ? header_chain_required_bits(headers, best, best->time)
+                        : header_chain_plain_bits(headers, best);
+    double work = ledger_block_work(coin == COIN_AUX ? aux_book_bits(view->books->aux_book) : bits);
     double value = (double)(coin == COIN_AUX ? aux->nominal_value : best->child_subsidy);
     return work > 0 ? value * hashrate * DAY_S / work : NAN;
 }

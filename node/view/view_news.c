@@ -9,8 +9,8 @@
 #include "node/view/view_state.h"
 #include "node/view/view_work.h"
 
-// Confirmations after which a payment is reported; hardly any block is replaced then.
-#define PAYMENT_DEPTH 6
+// The depth at which a payment is reported; hardly any block is replaced then.
+#define PAYMENT_LEVELS 6
 // A backlog is reported in parts. Each ends with the block that reaches this number of payments.
 #define PAYMENTS_AT_ONCE 4096
 // A daemon that is more than a day behind gives no templates, so its tip is never this far back.
@@ -218,7 +218,14 @@ static bool can_visit_all(struct news_walk *walk, int64_t above, int64_t deep)
 // A mark this far above the tip is no beginning (INT64_MAX), or is of another chain.
 static bool is_far_ahead(const struct view *view, enum coin coin, int64_t mark, int64_t deep)
 {
-    return mark > deep + AHEAD_MAX_S / pool_coins_chain(view->pool, coin)->spacing;
+    int64_t levels = AHEAD_MAX_S / pool_coins_chain(view->pool, coin)->spacing;
+    return mark > ledger_height_above(view->books->ledger, coin, deep, levels);
+}
+
+// The highest block whose payments are reported while the one at next_height is being mined.
+static int64_t deep_height(const struct view *view, enum coin coin, int64_t next_height)
+{
+    return ledger_height_below(view->books->ledger, coin, next_height, PAYMENT_LEVELS);
 }
 
 // Without a beginning, blocks that the ledger does not have yet are history, too.
@@ -227,7 +234,7 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
 {
     // Known payments do not wait for the scan, which may wait for the pool's shares.
     int64_t checked = ledger_checked_height(view->books->ledger, coin);
-    int64_t deep = ledger_tip_height(view->books->ledger, coin) - PAYMENT_DEPTH + 1;
+    int64_t deep = deep_height(view, coin, ledger_tip_height(view->books->ledger, coin) + 1);
     if (!ledger_has_tip(view->books->ledger, coin))
         return -1;
     if (is_far_ahead(view, coin, above, deep))
@@ -294,7 +301,7 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
     struct news_walk walk = {view, coin, reader, .is_unconfirmed = true};
     if (coin == COIN_AUX)
         return walk_aux_claims(walk, above);
-    int64_t deep = borrowed->height - PAYMENT_DEPTH; // the headers prove this height
+    int64_t deep = deep_height(view, coin, borrowed->height); // the headers prove this height
     if (is_far_ahead(view, coin, above, deep))
         return deep > 0 ? deep : 0;
     int64_t mark = walk_payments(&walk, above, deep);

@@ -12,17 +12,17 @@ static struct view_payment describe(const struct view *view, enum coin coin,
                                     const struct script *script, const struct payment *payment,
                                     const struct ledger_block *block)
 {
-    return (struct view_payment){.script = *script,
-                                 .amount_sats = payment->amount_sats,
-                                 .is_aux = coin == COIN_AUX,
-                                 .id = payment->id,
-                                 .txid = payment->txid,
-                                 .height = payment->height,
-                                 .time_s = payment->time,
-                                 .is_solo = block != NULL && block->is_solo,
-                                 .maturity = block != NULL
-                                                 ? view_maturity(view, block)
-                                                 : view_paid_maturity(view, coin, payment->height)};
+    return (struct view_payment){
+        .script = *script,
+        .amount_sats = payment->amount_sats,
+        .is_aux = coin == COIN_AUX,
+        .id = payment->id,
+        .txid = payment->txid,
+        .height = payment->height,
+        .time_s = payment->time,
+        .is_solo = block != NULL && block->is_solo,
+        .maturity = block != NULL ? view_maturity(view, block)
+                                  : view_paid_maturity(view, coin, payment->height, payment->time)};
 }
 
 static struct view_payment payment_of(const struct view *view, const struct ledger_block *block,

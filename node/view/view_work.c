@@ -89,14 +89,15 @@ struct view_next_block view_next_block(const struct view *view, enum coin coin)
 }
 
 // Blocks until credits are paid; -1 while nothing is credited. The first links of a pool may credit
-// nothing: those found after more than five blocks without a link.
+// nothing: those found after more than five levels without a link.
 static int64_t solo_blocks_left(const struct view *view, const struct mint *mint)
 {
     struct hash256 epoch = view_epoch(view);
     struct link_view link = {.height = 0};
     sharechain_link(view->core->sharechain, &epoch, &link);
     while (sharechain_link_at(view->core->sharechain, link.height + 1, &link)) {
-        int64_t left = link.tip_height + VIEW_EPOCH_BLOCKS - (mint->height - 1);
+        struct level counted = level_add(link.tip_level, EPOCH_LEVELS);
+        int64_t left = pace_first_height(mint->pace, counted) - (mint->height - 1);
         if (!u256_is_zero(&link.credits))
             return left > 0 ? left : 0;
     }
@@ -122,11 +123,11 @@ static void explain_detached(const struct view *view, const struct mint *mint, c
                  "This pool is new. It records work from its first large share on%s. " UNSHARED,
                  when);
     else
-        snprintf(
-            out, size,
-            "The pool has recorded no work for more than five %s blocks. It continues with its "
-            "next large share%s. " UNSHARED,
-            chain_title(view->pool->chain), when);
+        snprintf(out, size,
+                 "The pool has recorded no work for more than %s %s blocks. It continues with its "
+                 "next large share%s. " UNSHARED,
+                 view_blocks_per_level(view) > 1 ? "fifty" : "five", chain_title(view->pool->chain),
+                 when);
 }
 
 static void explain_job(const struct view *view, const struct mint *mint, char *out, size_t size)
@@ -141,9 +142,9 @@ static void explain_job(const struct view *view, const struct mint *mint, char *
         explain_detached(view, mint, out, size);
     else if (mint->is_solo && left < 0)
         snprintf(out, size,
-                 "No work is recorded yet. Shared payouts start six %s blocks after the first "
+                 "No work is recorded yet. Shared payouts start %s %s blocks after the first "
                  "record. " UNSHARED,
-                 chain);
+                 view_blocks_per_level(view) > 1 ? "sixty" : "six", chain);
     else if (mint->is_solo)
         snprintf(out, size,
                  "Shared payouts start in about %" PRId64 " %s block%s. " UNSHARED

@@ -2,9 +2,9 @@
 // this can happen soon. Blue: a state that ends by itself. A node without peers gets one calm line.
 import { make, rebuild } from './dom.js';
 import { makeMessage } from './remedies.js';
-import { AUX_MONEY, OWN_MONEY, sentence } from './units.js';
+import { AUX_MONEY, blocksIn, OWN_MONEY, sentence } from './units.js';
 
-const EPOCH_BLOCKS = 6;
+const EPOCH_LEVELS = 6;
 
 /**
  * link: to the place that repairs the problem. steps: of the first payout, how many blocks have been
@@ -244,11 +244,11 @@ export function alarmsOf({ isLost, status, daemons }) {
 }
 
 /**
- * How many of the six blocks since the first link have been found.
- * @param {number} left
+ * How many of the six levels since the first link have passed.
+ * @param {number} left - In blocks.
  */
-function blocksCome(left) {
-    return left < 0 ? 0 : Math.max(0, EPOCH_BLOCKS - left);
+function levelsCome(left) {
+    return left < 0 ? 0 : Math.max(0, EPOCH_LEVELS - Math.ceil(left / blocksIn(1)));
 }
 
 /** @type {Banner} */
@@ -285,7 +285,7 @@ function payoutNotices(job, tip) {
         return [{ tone: 'info', title: tip.height === 0 ? 'New pool' : 'Work is not recorded',
                   text: job.explanation }];
     return job.is_solo ? [{ tone: 'info', title: 'New pool', text: job.explanation,
-                            steps: blocksCome(job.solo_blocks_left ?? 0) }] : [];
+                            steps: levelsCome(job.solo_blocks_left ?? 0) }] : [];
 }
 
 /**
@@ -328,10 +328,11 @@ export function coinNoticesOf(status) {
 
 /** @param {number} come */
 function makeSteps(come) {
-    const steps = Array.from({ length: EPOCH_BLOCKS }, (_, i) =>
+    const steps = Array.from({ length: EPOCH_LEVELS }, (_, i) =>
         make('span', { class: i < come ? 'step is-done' : 'step' }));
     return make('span', { class: 'steps', role: 'img',
-                          'aria-label': `${come} of ${EPOCH_BLOCKS} blocks` }, ...steps);
+                          'aria-label': `${blocksIn(come)} of ${blocksIn(EPOCH_LEVELS)} blocks` },
+                ...steps);
 }
 
 /** @param {Banner} banner */

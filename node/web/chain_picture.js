@@ -21,7 +21,7 @@ const NEXT = 'next'; // the id of the column of the next link
 
 const LEGEND = [
     ['paid', 'paid by the pool’s next block'],
-    ['waiting', 'credited, counts after six blocks of the coin'],
+    ['waiting', 'credited, counts for later blocks'],
     ['next', 'grains for the next link'],
     ['found', 'also a block'],
 ];

@@ -2,11 +2,11 @@
 import { setText } from './dom.js';
 import { fillPager, makePager, pathAt } from './pager.js';
 import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
-         makeCard, makeFacts, makeFigures, makeFold, payeeCell, setTitle,
+         makeCard, makeFacts, makeFigures, makeFold, payeeCell, setLead, setTitle,
          showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, amount, AUX_MONEY, average, bytes, count, counted, difficulty, OWN_MONEY, percent,
-         since } from './units.js';
+import { ago, amount, AUX_MONEY, average, blocksIn, bytes, count, counted, difficulty, OWN_MONEY,
+         percent, since } from './units.js';
 
 /**
  * Both chains are in one document.
@@ -214,6 +214,12 @@ function makeAux(root) {
     };
 }
 
+function maturityWords() {
+    return `A new block is mature after ${count(blocksIn(100))} confirmations: its coins can be ` +
+        'spent. Luck above 100 % means that the block took less work than average. Single blocks ' +
+        'vary widely.';
+}
+
 /** @type {Page} */
 export const blocks = {
     section: '#/blocks',
@@ -226,9 +232,7 @@ export const blocks = {
 
     make(root, context) {
         const figures = makeFigures('Luck', 'of-three');
-        const pool = makeCard('pool-blocks', '', 'A block is mature after 100 ' +
-            'confirmations: its coins can be spent. Luck above 100 % means that the block took ' +
-            'less work than average. Single blocks vary widely.');
+        const pool = makeCard('pool-blocks', '');
         const list = makeFold('blocks', '');
         const next = makeCard('template', 'The block being mined');
         const facts = makeFacts();
@@ -247,6 +251,7 @@ export const blocks = {
                                          poolColumnsOf(OWN_MONEY).concat(luckColumn));
         const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
+            setLead(pool, maturityWords());
             const now = context.now();
             showAux(documents, context);
             showAuxPool(documents, context);

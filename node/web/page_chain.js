@@ -19,7 +19,7 @@ const STEPS = [
     ['Link', 'A still harder share. It includes all grains found since the previous link and ' +
         'credits them to their miners.'],
     ['Block', 'A share hard enough for the coin’s own chain. It pays all miners for the work ' +
-        'credited at least six blocks of the coin earlier.'],
+        'credited at least six blocks of the coin earlier, or sixty if they take one minute.'],
 ];
 
 const DRAWN = 'A block has room for a limited number of payouts. Large miners get their exact ' +

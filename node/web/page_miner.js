@@ -15,8 +15,8 @@ import { setMessage } from './remedies.js';
 import { hasRole } from './roles.js';
 import { subscriptionWords } from './settings_notifications.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, AUX_MONEY, count, counted, explorerLink, OWN_MONEY, percent, roughly, sentence }
-    from './units.js';
+import { ago, AUX_MONEY, count, counted, epochWords, explorerLink, OWN_MONEY, percent, roughly,
+         sentence } from './units.js';
 import { fillWorkers, makeWorkers, removalDeed } from './workers.js';
 
 const ROWS_SHOWN = 6;
@@ -168,7 +168,7 @@ function pendingWords({ pending, window, paid }) {
         return 'No work is recorded for this address yet. A small miner can need hours for its ' +
             `first record.${loose}`;
     return credited === 0 ? loose.trim() : 'Your latest work is recorded, too. New work counts for ' +
-        `payouts after six ${OWN_MONEY.chain()} blocks.${loose}`;
+        `payouts after ${epochWords()}.${loose}`;
 }
 
 /**

@@ -7,7 +7,8 @@ import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, 
 import { makePublicNodes } from './public_nodes.js';
 import { smoothed } from './smoothing.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { AUX_MONEY, average, counted, hashrate, OWN_MONEY, percent, sentence } from './units.js';
+import { AUX_MONEY, average, counted, epochWords, hashrate, OWN_MONEY, percent, sentence }
+    from './units.js';
 
 const PAYEES_SHOWN = 10;
 
@@ -126,7 +127,7 @@ function payoutLead({ next_block: next, upcoming }, status) {
     if (next.is_solo && upcoming.payees.length === 0)
         return sentence(next.explanation);
     return `${sentence(next.explanation)} ${next.is_solo ? 'Work recorded so far:' :
-        `New work counts after six ${OWN_MONEY.chain()} blocks.`}`;
+        `New work counts after ${epochWords()}.`}`;
 }
 
 /**

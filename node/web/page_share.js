@@ -3,7 +3,7 @@ import { make, rebuild } from './dom.js';
 import { blockLink, fateOf, fillFacts, linkLink, makeCard, makeFacts, minerLink, setLead, shareLink,
          showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, AUX_MONEY, count, difficulty, OWN_MONEY } from './units.js';
+import { ago, AUX_MONEY, blocksIn, count, difficulty, epochWords, OWN_MONEY } from './units.js';
 
 const ROWS_SHOWN = 12;
 
@@ -29,7 +29,8 @@ function kindOf({ is_block: isBlock, is_link: isLink }) {
 function creditRow({ credited_by: link, is_detached: isDetached }) {
     if (link === null)
         return { label: 'Credited', tone: 'idle', words: isDetached ? 'no' : 'not yet',
-                 note: isDetached ? 'found while the pool had no new link for over five blocks' :
+                 note: isDetached ?
+                     `found while the pool had no new link for over ${blocksIn(5)} blocks` :
                      'the next link includes it' };
     return { label: 'Credited', tone: 'ok', words: `by link ${count(link.height)}`,
              href: linkLink(link.id) };
@@ -43,7 +44,7 @@ function nextBlockRow(share) {
     return share.counted_in_total > 0 ?
         { label, words: 'no longer pays for this share', note: 'newer work has replaced it' } :
         { label, words: 'does not pay for this share yet',
-          note: `work counts after six ${OWN_MONEY.chain()} blocks` };
+          note: `work counts after ${epochWords()}` };
 }
 
 /** @param {Api['Share']} share @param {number} now @returns {Fact[]} */

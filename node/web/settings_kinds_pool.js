@@ -109,7 +109,7 @@ export const pool = {
              ...loginFields('daemon', 'pool_')],
     question: () => 'Save this pool? If it is another one, the node restarts, and miners reconnect. ' +
         'Recorded payments stay listed, and you can return to the current pool here. New work in ' +
-        'the other pool is paid from its sixth block on.',
+        'the other pool is paid after a delay of up to about an hour.',
     state({ config, settings }, typed, wrong) {
         const isHidden = hasProxy(config);
         const [current, ...others] = settings.pools;

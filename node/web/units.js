@@ -8,6 +8,7 @@ const GROUP = '\u202f';
 // Of the pool's coin and of its auxiliary chain: the unit of amounts, and the name in sentences.
 let [coin, chain] = ['coins', 'coin'];
 let [auxCoin, auxChain] = ['aux coins', 'second coin'];
+let blocksPerLevel = 1;
 /** @type {Api['Status']['prices']} */
 let prices = null;
 
@@ -27,6 +28,20 @@ export function setCoins(pool) {
     [coin, chain] = [pool.coin ?? 'coins', pool.coin_name];
     [auxCoin, auxChain] = [pool.aux_coin ?? 'aux coins', pool.aux_name ?? auxChain];
     explorers.set(OWN_MONEY, pool.explorer).set(AUX_MONEY, pool.aux_explorer);
+    blocksPerLevel = pool.blocks_per_level;
+}
+
+/**
+ * The blocks of the pool's coin in so many levels: ten each once they take a minute, else one.
+ * @param {number} levels
+ */
+export function blocksIn(levels) {
+    return levels * blocksPerLevel;
+}
+
+/** The wait until new work counts for payouts: "six Litecoin blocks". */
+export function epochWords() {
+    return `${blocksPerLevel > 1 ? 'sixty' : 'six'} ${chain} blocks`;
 }
 
 /** @param {Api['Status']['prices']} set */

@@ -29,7 +29,8 @@ static const struct column job_columns[] = {
     COLUMN("is_solo", view_job, is_solo, BOOL,
            "True while a block pays only the miner that finds it."),
     COLUMN("is_detached", view_job, is_detached, BOOL,
-           "True if the pool found no link for five blocks: nothing is credited now."),
+           "True if the pool found no link for five blocks, or fifty of one minute: nothing is "
+           "credited now."),
     COLUMN("is_alone", view_job, is_alone, BOOL,
            "True if miners mine solo, because this node of a built-in pool is not synced with a "
            "peer."),

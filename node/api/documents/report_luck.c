@@ -39,7 +39,13 @@ static double block_work_at(const struct report_sources *sources, const struct l
 {
     struct header_chain *headers = sharechain_headers(sources->sharechain);
     const struct header_node *header = header_chain_find(headers, &link->tip);
-    return header == NULL ? 0 : ledger_block_work(header->usual_bits);
+    if (header == NULL)
+        return 0;
+    bool is_last_slow = pace_is_fast(header->pace, header->height + 1) &&
+                        !pace_is_fast(header->pace, header->height);
+    return ledger_block_work(is_last_slow
+                                 ? header_chain_required_bits(headers, header, header->time)
+                                 : header->usual_bits);
 }
 
 static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
@@ -153,14 +159,36 @@ static int64_t last_block_time(const struct report_sources *sources, bool *is_un
     return 0;
 }
 
+// The part of all work that was done for slow blocks. That of pruned links is divided by time.
+static double slow_work(const struct report_sources *sources, const struct link_view *tip,
+                        double all)
+{
+    const struct ledger *ledger = sources->books->ledger;
+    double older = fmax(all - ledger_fast_work(ledger, tip), 0);
+    struct standings_view counted;
+    struct link_view root;
+    if (!sharechain_link_at(sources->sharechain, sharechain_root_height(sources->sharechain),
+                            &root) ||
+        !pace_is_fast(ledger_pace(ledger, COIN_OWN), root.tip_height + 1))
+        return older;
+    standings_view(sources->books->standings, &counted);
+    double slow_s = fmax((double)sources->pool->chain->fast_time - counted.since_time, 0);
+    double pruned_s = (double)root.time - counted.since_time;
+    return pruned_s > slow_s ? older * slow_s / pruned_s : older;
+}
+
 // The standings keep the sum of all work, which the pruned share-chain lacks.
 static double expected_ever(const struct report_sources *sources)
 {
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
-    struct u256 all = standings_work(sources->books->standings, STANDINGS_ALL);
+    struct u256 sum = standings_work(sources->books->standings, STANDINGS_ALL);
+    double all = u256_to_double(&sum);
+    // A hash had a tenth of today's chance before blocks became fast.
+    if (pace_is_fast(ledger_pace(sources->books->ledger, COIN_OWN), tip.tip_height + 1))
+        all -= slow_work(sources, &tip, all) * (1 - 1.0 / FAST_BLOCKS_PER_LEVEL);
     double work = block_work_at(sources, &tip);
-    return work > 0 ? u256_to_double(&all) / work : 0;
+    return work > 0 ? all / work : 0;
 }
 
 static void put_round(struct sink *sink, const void *parent)

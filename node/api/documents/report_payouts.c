@@ -212,7 +212,8 @@ static const struct column payouts_columns[] = {
           "What the next block pays; null: there is no work yet.",
           .null = UNLESS(view_next_block, has_work)),
     NESTED_BY("upcoming", put_upcoming, window_schema,
-              "Credits up to the newest link, which blocks pay for from the sixth block on."),
+              "Credits up to the newest link, which blocks pay for after six blocks, or sixty of "
+              "one minute."),
     NESTED_BY("aux", put_aux, aux_schema,
               "The same for the auxiliary chain; only in pools that have one.", .omit = IF_UNSET),
 };

@@ -35,7 +35,8 @@ static const struct column kind_columns[] = {
     COLUMN("is_link", share_view, is_link, BOOL,
            "True if the share also extends the share-chain as a link."),
     COLUMN("is_detached", share_view, is_detached, BOOL,
-           "True if it came more than five blocks after its anchor: no credit."),
+           "True if it came more than five blocks after its anchor, or fifty of one minute: no "
+           "credit."),
 };
 static const struct schema kind_schema = SCHEMA(share_view, kind_columns);
 

@@ -19,6 +19,7 @@ struct pool_row {
     const char *name;
     struct hash256 id;
     const char *chain, *algorithm, *coin, *coin_name, *explorer;
+    uint32_t blocks_per_level;
     bool has_aux;
     const char *aux_chain, *aux_coin, *aux_name, *aux_explorer;
 };
@@ -58,6 +59,9 @@ static const struct column pool_columns[] = {
            "URL of a block explorer that has /block/ID and /address/ADDRESS; null on test "
            "networks. The node never contacts it.",
            .null = IF_UNSET),
+    COLUMN("blocks_per_level", pool_row, blocks_per_level, COUNT,
+           "10 once the coin has changed to one-minute blocks, else 1. New work counts after six "
+           "levels, and coins can be spent after 100."),
     COLUMN("aux_chain", pool_row, aux_chain, TEXT,
            "Auxiliary chain, such as dogecoin; only in pools that have one.",
            .omit = UNLESS(pool_row, has_aux)),
@@ -73,8 +77,9 @@ static const struct column pool_columns[] = {
 };
 static const struct schema pool_schema = SCHEMA(pool_row, pool_columns);
 
-static struct pool_row make_pool(const struct pool *pool)
+static struct pool_row make_pool(const struct report_sources *sources)
 {
+    const struct pool *pool = sources->pool;
     const struct aux_chain *aux = pool->aux_chain;
     return (struct pool_row){
         .name = pool->name,
@@ -84,6 +89,7 @@ static struct pool_row make_pool(const struct pool *pool)
         .coin = pool->chain->coin,
         .coin_name = chain_title(pool->chain),
         .explorer = pool->chain->explorer,
+        .blocks_per_level = view_blocks_per_level(sources->view),
         .has_aux = aux != NULL,
         .aux_chain = aux == NULL ? NULL : aux->params.name,
         .aux_coin = aux == NULL ? NULL : aux->params.coin,
@@ -363,7 +369,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .commit = commit_id,
         .role = call->role,
         .node = node,
-        .pool = make_pool(sources->pool),
+        .pool = make_pool(sources),
         .found = {.shares = node.shares_found,
                   .links = node.links_found,
                   .blocks = ledger_count_found(sources->books->ledger, COIN_OWN, false),

@@ -139,12 +139,14 @@ static void answer_network(void *context, const struct api_call *call, struct ht
         return;
     }
     struct u256 hashes = target_work(&target);
+    uint32_t spacing =
+        chain_block_spacing(chain, ledger_pace(sources->books->ledger, COIN_OWN), work->height);
     begin(&writer, call, reply);
     json_write_i64(&writer, "blocks", (int64_t)work->height - 1);
     // Daemons of all coins use Bitcoin's scale.
     json_write_double(&writer, "difficulty",
                       target_to_difficulty(&target, pow_algorithm(POW_SHA256D)));
-    json_write_estimate(&writer, "networkhashps", u256_to_double(&hashes) / chain->spacing);
+    json_write_estimate(&writer, "networkhashps", u256_to_double(&hashes) / spacing);
     json_write_text(&writer, "chain", chain->rpc_chain_names[0]);
     json_end_object(&writer);
 }

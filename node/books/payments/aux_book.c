@@ -6,8 +6,6 @@
 #include "node/books/payments/payments.h"
 #include "node/coin/pow/sha256.h"
 
-// Blocks until credits count for payouts (docs/protocol.md, section 8).
-#define EPOCH_BLOCKS 6
 // The most links that one call reads, so that it does not hold up the event loop.
 #define LINKS_AT_ONCE 4
 // Links whose work is compared with the tips of the own daemon: half an hour.
@@ -203,7 +201,7 @@ static uint32_t first_height(const struct aux_book *book, const struct link_view
 {
     struct link_view epoch = *tip;
     struct window_view window;
-    while (epoch.height > 0 && epoch.tip_height > tip->tip_height - EPOCH_BLOCKS &&
+    while (epoch.height > 0 && levels_above(tip->tip_level, epoch.tip_level) < EPOCH_LEVELS &&
            sharechain_link_at(book->chain, epoch.height - 1, &epoch))
         ;
     uint32_t known_from = sharechain_whole_from(book->chain) + 1;

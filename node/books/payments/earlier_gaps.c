@@ -9,8 +9,6 @@
 
 #define KEY_SIZE       (1 + POOL_KEPT_ID_SIZE + 1)
 #define VALUE_SIZE_MAX (16 + GAPS_MAX * 32)
-// Blocks until work counts for payouts (docs/protocol.md, section 8).
-#define EPOCH_BLOCKS 6
 
 struct gaps_record {
     uint8_t key[KEY_SIZE];
@@ -74,7 +72,7 @@ static bool copy_record(void *context, struct bytes_view key, struct bytes_view 
 
 int64_t earlier_gaps_window_s(const struct pool *pool)
 {
-    return ((int64_t)pool->window_blocks + EPOCH_BLOCKS) * pool->chain->spacing;
+    return ((int64_t)pool->window_blocks + EPOCH_LEVELS) * pool->chain->spacing;
 }
 
 // Reads the gaps of the earlier ledger. If miners worked there, it adds one for the time after the

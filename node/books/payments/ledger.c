@@ -225,7 +225,7 @@ int64_t ledger_last_time(const struct ledger *ledger)
 const struct header_node *ledger_find_header(const struct ledger *ledger,
                                              const struct header_node *best, int64_t height)
 {
-    if (best == NULL || height > best->height || height < best->height - HEADER_CHAIN_RECENT ||
+    if (best == NULL || height > best->height || !ledger_is_recent(best, height) ||
         height < (int64_t)sharechain_pool(ledger->chain)->anchor_height)
         return NULL;
     return header_node_ancestor(best, height);
@@ -551,8 +551,9 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     bool was_paying = block_is_paying(block);
     // The depth counts only if the tip is still that of the question. Otherwise an answer from one
     // branch and the height of another could make the block final.
-    bool is_deep = upkeep->asked == book->serial && answer->id != NULL &&
-                   book->tip.height - block->height + 1 >= ledger_maturity(ledger, block->coin);
+    bool is_deep =
+        upkeep->asked == book->serial && answer->id != NULL &&
+        book->tip.height - block->height + 1 >= ledger_maturity(ledger, block->coin, block->height);
     enum block_state next = next_state(block, answer->id, is_deep);
     upkeep->checked = upkeep->asked;
     upkeep->asked = 0;
@@ -809,13 +810,6 @@ enum header_evidence ledger_header_evidence(const struct ledger *ledger,
 {
     bool is_open = block->state == BLOCK_PENDING && !ledger->books[block->coin].has_tip;
     return is_open ? block->upkeep.headers : HEADERS_UNKNOWN;
-}
-
-int64_t ledger_maturity(const struct ledger *ledger, enum coin coin)
-{
-    const struct pool *pool = sharechain_pool(ledger->chain);
-    const struct aux_chain *aux = pool->aux_chain;
-    return coin == COIN_AUX && aux != NULL ? aux->params.maturity : pool->chain->maturity;
 }
 
 bool ledger_has_mature_from(const struct ledger *ledger, enum coin coin, int64_t height)

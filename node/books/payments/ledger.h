@@ -227,8 +227,16 @@ bool ledger_is_unseen(const struct ledger_block *block);
 enum header_evidence ledger_header_evidence(const struct ledger *ledger,
                                             const struct ledger_block *block);
 
-// Confirmations after which the coins of a block can be spent.
-int64_t ledger_maturity(const struct ledger *ledger, enum coin coin);
+// The pace of the daemon's branch, or else of the best headers.
+struct pace ledger_pace(const struct ledger *ledger, enum coin coin);
+// The nearest height that is at least the time of so many levels above or below this one.
+int64_t ledger_height_above(const struct ledger *ledger, enum coin coin, int64_t height,
+                            int64_t levels);
+int64_t ledger_height_below(const struct ledger *ledger, enum coin coin, int64_t height,
+                            int64_t levels);
+// Confirmations after which the coins of the block at this height can be spent. The number grows
+// if blocks become fast before that.
+int64_t ledger_maturity(const struct ledger *ledger, enum coin coin, int64_t height);
 // True if a block at this height or above is mature.
 bool ledger_has_mature_from(const struct ledger *ledger, enum coin coin, int64_t height);
 // True while a daemon of the coin works.
@@ -258,5 +266,7 @@ const struct earlier_book *ledger_earlier(const struct ledger *ledger);
 
 // The average number of hashes for a block with these bits; 0 if they are invalid.
 double ledger_block_work(uint32_t bits);
+// The work that the best share-chain has credited for fast blocks, from its root up to this link.
+double ledger_fast_work(const struct ledger *ledger, const struct link_view *until);
 
 #endif

@@ -138,6 +138,7 @@ struct ledger_block {
     uint32_t bits;        // with COIN_AUX, only the share vouches for them
     double work_expected; // hashes needed on average for such a block
     // With COIN_OWN: credited by the pool since its previous block; not above 0: unknown.
+    // For a fast block, work on slow blocks counts a tenth, as its chance was.
     double work_done;
 
     struct block_find find;

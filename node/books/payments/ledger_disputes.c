@@ -62,7 +62,7 @@ static uint32_t fork_time(const struct ledger *ledger, const struct coin_book *b
     const struct header_node *best = find_best(ledger, book->coin);
     const struct header_node *header =
         best == NULL ? NULL : header_chain_find(sharechain_headers(ledger->chain), &book->tip.id);
-    while (header != NULL && header->height >= best->height - HEADER_CHAIN_RECENT &&
+    while (header != NULL && ledger_is_recent(best, header->height) &&
            ledger_find_header(ledger, best, header->height) != header)
         header = header->parent;
     return header == NULL || header->height == book->tip.height ? 0 : header->time;

@@ -42,7 +42,7 @@
 // A reorganisation gains one height. A daemon that gains this many at once was cut off.
 #define LEAP_HEIGHTS 3
 // Headers that lead by this much overrule the last answer of a daemon that no longer works.
-#define LEAD_HEIGHTS 2
+#define LEAD_LEVELS 2
 // Daemons and lenders report the result of a find within this time, unless they are away.
 #define RESULT_MS 120000
 // By then every submission has ended. A find without a fate was interrupted by a restart.
@@ -171,7 +171,8 @@ static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger
         pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
     return block_is_paying(block) && pass->best != NULL &&
            ledger_find_header(pass->ledger, pass->best, block->height) != NULL &&
-           pass->best->height >= height + LEAD_HEIGHTS;
+           pass->best->height >=
+               ledger_height_above(pass->ledger, block->coin, height, LEAD_LEVELS);
 }
 
 static enum block_place place_of(const struct loss_pass *pass, const struct ledger_block *block)

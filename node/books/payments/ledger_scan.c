@@ -13,8 +13,9 @@
 //
 // The scan keeps a *mark*, four bytes of the id, for each of its last 256 blocks. If the next block
 // does not build on the marked one, a reorganisation has replaced that, and the scan steps back.
-// It cannot notice replaced blocks below its marks. If the tip is more than 256 blocks below the
-// scan, or below the place that it has just jumped to, it returns to 256 blocks below that tip.
+// If that uses up the marks of fast blocks, it reads all of the last 256 levels again. It cannot
+// notice replaced blocks below those. If the tip is more than 256 levels below the scan, or below
+// the place that it has just jumped to, it returns to 256 levels below that tip.
 #include <string.h>
 #include "node/books/payments/ledger_state.h"
 
@@ -30,6 +31,14 @@ static int64_t spacing_s(const struct ledger *ledger, enum coin coin)
 {
     const struct pool *pool = sharechain_pool(ledger->chain);
     return coin == COIN_AUX ? pool->aux_chain->params.spacing : pool->chain->spacing;
+}
+
+// The height of the block that came about so long before the daemon's tip.
+static int64_t height_before_tip(const struct ledger *ledger, const struct coin_book *book,
+                                 int64_t seconds)
+{
+    return ledger_height_below(ledger, book->coin, book->tip.height,
+                               seconds / spacing_s(ledger, book->coin));
 }
 
 int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin)
@@ -60,15 +69,14 @@ static bool pass(struct ledger *ledger, struct coin_book *book, int64_t height,
     return begins_gap;
 }
 
-// The scan has followed a daemon of another chain, or one that reported a wrong height. It would
-// read nothing until the real chain is as long, so it returns below the tip. Reading a block twice
-// changes nothing, in case the present daemon is the one that is wrong.
-static void return_to_tip(struct ledger *ledger, struct coin_book *book)
+// Makes the scan read the SCAN_LEVELS below this height again, and all above. ledger_scan_plan must
+// follow.
+static void return_below(struct ledger *ledger, struct coin_book *book, int64_t top)
 {
     struct scan *scan = &book->scan;
     struct unread *unread = &book->unread;
     int64_t lowest = ledger_lowest_height(ledger, book->coin),
-            height = book->tip.height - SCAN_MARKS;
+            height = ledger_height_below(ledger, book->coin, top, SCAN_LEVELS);
     bool is_first = false;
     scan->height = height > lowest ? height : lowest;
     memset(scan->marks, 0, sizeof(scan->marks));
@@ -112,28 +120,30 @@ static int64_t first_back_s(const struct ledger *ledger, const struct scan *scan
 
 void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
 {
-    int64_t spacing = spacing_s(ledger, book->coin),
-            lowest = ledger_lowest_height(ledger, book->coin);
+    int64_t lowest = ledger_lowest_height(ledger, book->coin);
+    int64_t highest = ledger_height_above(ledger, book->coin, book->tip.height, SCAN_LEVELS);
     // A first tip that proves far too high is replaced, or all new blocks would count as older than
     // this start.
-    if (book->serial == 1 || book->start_height > book->tip.height + SCAN_MARKS)
+    if (book->serial == 1 || book->start_height > highest)
         book->start_height = book->tip.height;
+    // A scan that is as far ahead has followed a daemon of another chain, or one that reported a
+    // wrong height. It would read nothing until the real chain is as long, so it returns below the
+    // tip. Reading a block twice changes nothing, in case the present daemon is the wrong one.
     // A smaller step back needs no action: the marks reveal replaced blocks when the chain has
     // grown again. But a jump that no block has confirmed would stay a gap until then.
     const struct unread *unread = &book->unread;
     bool has_passed_tip =
         unread_has_open_outage(unread) && unread->items[unread->count - 1].high > book->tip.height;
-    if ((has_passed_tip || book->scan.height > book->tip.height + SCAN_MARKS) &&
-        book->scan.height > lowest)
-        return_to_tip(ledger, book);
+    if ((has_passed_tip || book->scan.height > highest) && book->scan.height > lowest)
+        return_below(ledger, book, book->tip.height);
     if (book->scan.height < 0) {
-        int64_t height = book->tip.height - first_back_s(ledger, &book->scan) / spacing;
+        int64_t height = height_before_tip(ledger, book, first_back_s(ledger, &book->scan));
         book->scan.height = height > lowest ? height : lowest;
         book->scan.has_skipped = height > lowest;
         book->scan.cause = GAP_JOINED_LATER;
     }
-    if (book->tip.height - book->scan.height > BEHIND_MAX_S / spacing)
-        pass(ledger, book, book->tip.height - NEWEST_S / spacing, GAP_NO_DAEMON);
+    if (book->scan.height < height_before_tip(ledger, book, BEHIND_MAX_S))
+        pass(ledger, book, height_before_tip(ledger, book, NEWEST_S), GAP_NO_DAEMON);
 }
 
 // Adds an unread range of which only the times are known. until_s: 0 if it has no end yet.
@@ -200,17 +210,34 @@ static uint32_t mark_of_block(struct bytes_view block)
     return mark_of(&id);
 }
 
+// The marks are saved after each block, so fast blocks get no more of them than slow ones. They
+// still cover the 100 fast blocks that a daemon replaces without its operator.
+static void step_back(struct ledger *ledger, struct coin_book *book)
+{
+    struct scan *scan = &book->scan;
+    scan->marks[scan->height-- % SCAN_MARKS] = 0;
+    for (size_t i = 0; i < SCAN_MARKS; i++) {
+        if (scan->marks[i] != 0)
+            return;
+    }
+    int64_t top = scan->height + SCAN_MARKS;
+    if (!pace_is_fast(ledger_pace(ledger, book->coin), top))
+        return;
+    scan->until_s -= SCAN_LEVELS * spacing_s(ledger, book->coin);
+    return_below(ledger, book, top);
+    ledger_scan_plan(ledger, book);
+}
+
 static void read_next(struct ledger *ledger, struct coin_book *book, struct bytes_view block)
 {
     struct scan *scan = &book->scan;
     struct header header;
     struct hash256 id;
     header_decode(block.data, &header);
-    uint32_t *last = &scan->marks[scan->height % SCAN_MARKS];
+    uint32_t last = scan->marks[scan->height % SCAN_MARKS];
     // If a reorganisation has replaced the previous block, the scan reads that height again.
-    if (*last != 0 && *last != mark_of(&header.prev)) {
-        *last = 0;
-        scan->height--;
+    if (last != 0 && last != mark_of(&header.prev)) {
+        step_back(ledger, book);
         return;
     }
     if (!ledger_recognise(ledger, book, scan->height + 1, block))
@@ -257,8 +284,9 @@ static void end_if_read(struct ledger *ledger, struct coin_book *book, struct un
     if (is_empty && range->mark != 0 && range->mark != mark_of(&header->prev) &&
         range->low > lowest) {
         // A reorganisation has replaced blocks below the range since they were read.
-        range->low = range->low - SCAN_MARKS > lowest ? range->low - SCAN_MARKS : lowest;
-        range->since_s -= SCAN_MARKS * spacing_s(ledger, book->coin);
+        int64_t low = ledger_height_below(ledger, book->coin, range->low, SCAN_LEVELS);
+        range->low = low > lowest ? low : lowest;
+        range->since_s -= SCAN_LEVELS * spacing_s(ledger, book->coin);
         range->mark = 0;
         return;
     }

@@ -1,6 +1,7 @@
 // Finds the pool's blocks in the share-chain, in the same way for both coins: every valid share
 // that meets the target of a block counts, whether a link credits it or not. The walk is not saved.
 // It begins at the root after each start, and skips the blocks that the ledger already has.
+#include <math.h>
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
@@ -28,36 +29,65 @@ static MUST_USE enum found find_on_best_headers(const struct ledger *ledger,
                                      &block->id);
 }
 
-// What the pool had been credited before this share. False if the share is not present.
-static bool credits_before(const struct ledger *ledger, const struct hash256 *share,
-                           struct u256 *credits)
+double ledger_fast_work(const struct ledger *ledger, const struct link_view *until)
 {
-    struct share_view view;
-    struct link_view anchor;
-    if (!sharechain_share(ledger->chain, share, &view) ||
-        !sharechain_link(ledger->chain, &view.anchor, &anchor))
-        return false;
-    *credits = anchor.credits_to;
-    return true;
+    struct pace pace = ledger_pace(ledger, COIN_OWN);
+    uint32_t slow = sharechain_root_height(ledger->chain), fast = until->height;
+    struct link_view link;
+    if (!pace_is_fast(pace, until->tip_height + 1))
+        return 0;
+    while (slow + 1 < fast) {
+        uint32_t middle = slow + (fast - slow) / 2;
+        if (sharechain_link_at(ledger->chain, middle, &link) &&
+            !pace_is_fast(pace, link.tip_height + 1))
+            slow = middle;
+        else
+            fast = middle;
+    }
+    if (!sharechain_link_at(ledger->chain, slow, &link) ||
+        u256_compare(&link.credits_to, &until->credits_to) > 0)
+        return 0;
+    struct u256 work = u256_subtract(&until->credits_to, &link.credits_to);
+    return u256_to_double(&work);
 }
 
-// The work credited by the pool since its previous block; below 0 if unknown.
-static double work_since_last(const struct ledger *ledger, const struct ledger_block *block)
+// False if the share is not present.
+static bool find_anchor(const struct ledger *ledger, const struct hash256 *share,
+                        struct link_view *anchor)
+{
+    struct share_view view;
+    return sharechain_share(ledger->chain, share, &view) &&
+           sharechain_link(ledger->chain, &view.anchor, anchor);
+}
+
+// The work credited from the pool's last block below this height up to a link; below 0 if unknown.
+static double work_since_last(const struct ledger *ledger, int64_t height,
+                              const struct link_view *until)
 {
     const struct coin_book *book = &ledger->books[COIN_OWN];
-    struct u256 until, since;
-    if (!credits_before(ledger, &block->id, &until))
-        return -1;
-    for (size_t i = coin_book_index(book, block->height); i > 0; i--) {
+    struct link_view since;
+    for (size_t i = coin_book_index(book, height); i > 0; i--) {
         const struct ledger_block *last = book->blocks.items[i - 1];
         if (!last->upkeep.is_stored || last->is_solo || last->state == BLOCK_ORPHANED)
             continue;
-        if (!credits_before(ledger, &last->id, &since) || u256_compare(&since, &until) > 0)
+        if (!find_anchor(ledger, &last->id, &since) ||
+            u256_compare(&since.credits_to, &until->credits_to) > 0)
             return -1;
-        until = u256_subtract(&until, &since);
-        return u256_to_double(&until);
+        struct u256 work = u256_subtract(&until->credits_to, &since.credits_to);
+        return u256_to_double(&work);
     }
-    return sharechain_root_height(ledger->chain) == 0 ? u256_to_double(&until) : -1;
+    return sharechain_root_height(ledger->chain) == 0 ? u256_to_double(&until->credits_to) : -1;
+}
+
+static double find_work_done(const struct ledger *ledger, const struct ledger_block *block,
+                             struct pace pace)
+{
+    struct link_view anchor;
+    if (!find_anchor(ledger, &block->id, &anchor))
+        return -1;
+    double all = work_since_last(ledger, block->height, &anchor);
+    double fast = fmin(all, ledger_fast_work(ledger, &anchor));
+    return fast + (all - fast) / pace_blocks_per_level(pace, block->height);
 }
 
 // Fills in what the share says of its block. False if the header of the previous block is missing,
@@ -89,7 +119,7 @@ static bool describe(const struct ledger *ledger, const struct share *share,
     block->time = header.time;
     block->bits = header.bits;
     block->work_expected = ledger_block_work(header.bits);
-    block->work_done = work_since_last(ledger, block);
+    block->work_done = find_work_done(ledger, block, prev->pace);
     return true;
 }
 
@@ -143,8 +173,12 @@ static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *
         share->has_aux_work ? find_commitment(ledger, share, &block->share, commitment) : FOUND_YES;
     if (found != FOUND_YES)
         return found;
+    struct share_view view;
+    if (!sharechain_share(ledger->chain, &block->share, &view))
+        return FOUND_NO;
     const uint8_t *own_aux = share->info.has_aux ? share->info.aux : NULL;
     const struct coinbase_spec spec = {.height = block->height,
+                                       .is_final = pace_is_fast(view.pace, block->height),
                                        .aux = share->has_aux_work ? commitment : own_aux,
                                        .outputs = block->outputs,
                                        .outputs_count = block->outputs_count,
@@ -302,8 +336,8 @@ void ledger_follow_headers(struct ledger *ledger)
     for (size_t i = book->blocks.count; i > 0; i--) {
         struct ledger_block *block = book->blocks.items[i - 1];
         // Old headers are only on the disk, and no reorganisation reaches them.
-        bool is_decided = block->upkeep.headers != HEADERS_UNKNOWN &&
-                          block->height < best->height - HEADER_CHAIN_RECENT;
+        bool is_decided =
+            block->upkeep.headers != HEADERS_UNKNOWN && !ledger_is_recent(best, block->height);
         if (block->state == BLOCK_PENDING && !is_decided && !compare_with_headers(ledger, block))
             return;
     }

@@ -9,7 +9,8 @@
 #include "node/books/payments/tip_trail.h"
 #include "node/books/payments/unread.h"
 
-#define SCAN_MARKS     256 // the deepest reorganisation after which blocks are read again
+#define SCAN_LEVELS    256 // the deepest reorganisation after which blocks are read again
+#define SCAN_MARKS     256
 #define CANDIDATES_MAX 32
 #define SUSPECTS_MAX   256
 #define REPORTS_MAX    32
@@ -162,6 +163,10 @@ const struct header_node *ledger_find_header(const struct ledger *ledger,
                                              const struct header_node *best, int64_t height);
 // Keeps the number of blocks within its limits, one block at a time. True if there is more to do.
 bool ledger_trim(struct ledger *ledger, struct coin_book *book);
+
+// ledger_depths.c
+// True unless the header at this height is so far below the best one that it may be only on disk.
+bool ledger_is_recent(const struct header_node *best, int64_t height);
 
 // ledger_disputes.c
 bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block);

@@ -151,7 +151,8 @@ const struct command command_table[] = {
      .description =
          "Without ADDRESS: the outputs of the block being mined, the credits that they are "
          "based on, and credits that count from a later block on. New work is paid from the "
-         "sixth block on.\n\nWith ADDRESS: what blocks have paid to its miner in each coin, by "
+         "sixth block on, or after an hour if blocks take one minute.\n\n"
+         "With ADDRESS: what blocks have paid to its miner in each coin, by "
          "month. With --csv, each payment with date, block and amount; without ADDRESS those of "
          "all miners that have ever mined at this node.\n\n"
          "  shoal payouts --csv --from 2026 --to 2026 > payments.csv\n"

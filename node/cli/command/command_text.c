@@ -55,7 +55,8 @@ int command_print_answer(const struct command_line *line, const struct command_a
                            console_has_colours(),
                            coins == NULL ? NULL : coins->own,
                            coins == NULL ? NULL : coins->aux,
-                           coins == NULL ? NULL : coins->aux_name};
+                           coins == NULL ? NULL : coins->aux_name,
+                           coins != NULL && coins->has_fast_blocks};
     buffer_init(&text, ANSWER_TEXT_MAX);
     if (command_line_has(line, "json") || !show_document(answer->name, answer->document, &out)) {
         write_bytes(&text, answer->text->data, answer->text->size);

@@ -15,6 +15,7 @@ struct show_coins show_coins(struct json_value status)
         snprintf(coins.aux, SHOW_COIN_SIZE, "aux coins");
     const struct aux_chain *aux = aux_chain_by_name(show_get_text(pool, "aux_chain").value);
     coins.aux_name = aux == NULL ? "second coin" : chain_title(&aux->params);
+    coins.has_fast_blocks = show_get_number(pool, "blocks_per_level") > 1;
     return coins;
 }
 
@@ -58,6 +59,7 @@ bool show_document(const char *name, struct json_value document, struct show_out
             with_coins.coin = coins.own;
             with_coins.aux_coin = coins.aux;
             with_coins.aux_name = coins.aux_name;
+            with_coins.has_fast_blocks = coins.has_fast_blocks;
         }
         shows[i].show(document, &with_coins);
         if (shows[i].skipped != NULL)

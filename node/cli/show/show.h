@@ -13,12 +13,14 @@ struct show_out {
     const char *coin;     // unit of amounts; NULL: use show_coins on the document
     const char *aux_coin; // the same of the auxiliary chain
     const char *aux_name; // its name for people: "Dogecoin"
+    bool has_fast_blocks;
 };
 
 #define SHOW_COIN_SIZE 16
 struct show_coins {
     char own[SHOW_COIN_SIZE], aux[SHOW_COIN_SIZE];
     const char *aux_name;
+    bool has_fast_blocks;
 };
 // The units of amounts from the document "status"; "coins" and "aux coins" if it names none.
 struct show_coins show_coins(struct json_value status);

@@ -59,9 +59,10 @@ static void show_owed(struct json_value document, struct show_out *out)
     if (show_get_double(window, "part") > 0 || later > 0)
         show_line(out, "work",
                   "%s of all work that this block pays for; %s of your recent work counts within "
-                  "about six blocks of the coin",
+                  "about %s blocks of the coin",
                   show_get_part(window, "part").value,
-                  show_part(credited > 0 ? later / credited : 0).value);
+                  show_part(credited > 0 ? later / credited : 0).value,
+                  out->has_fast_blocks ? "sixty" : "six");
 }
 
 static void show_solo(struct json_value solo, struct show_out *out)

@@ -200,7 +200,10 @@ static void show_payouts_of(struct json_value document, struct show_out *out)
     } else {
         write_text(out->text, "No work yet; \"shoal status\" shows the reason.\n");
     }
-    show_window(json_get(document, "upcoming"), "Work paid in about six blocks", out);
+    show_window(json_get(document, "upcoming"),
+                out->has_fast_blocks ? "Work paid in about sixty blocks"
+                                     : "Work paid in about six blocks",
+                out);
 }
 
 void show_payouts(struct json_value document, struct show_out *out)

@@ -244,8 +244,8 @@ static void add_rates(struct drawing *drawing)
 static void add_overview(struct drawing *drawing)
 {
     struct buffer text;
-    struct show_out out = {&text, drawing->top->columns, drawing->top->has_colours, NULL, NULL,
-                           NULL};
+    struct show_out out = {
+        .text = &text, .width = drawing->top->columns, .has_colours = drawing->top->has_colours};
     buffer_init(&text, FRAME_MAX);
     add_rates(drawing);
     if (json_is_object(root_of(drawing->top, STATUS)))

@@ -29,7 +29,8 @@ bool watch_tip(const struct backend *backend, struct watch_tip *tip)
     const struct block_template *current = watch_template(backend);
     if (current == NULL)
         return false;
-    *tip = (struct watch_tip){current->prev, current->height - 1};
+    *tip = (struct watch_tip){current->prev, current->height - 1,
+                              current->min_time > 0 ? current->min_time - 1 : 0};
     return true;
 }
 

@@ -12,6 +12,7 @@
 struct watch_tip {
     struct hash256 id;
     int64_t height;
+    uint32_t median_time; // later than that if the daemon does not report it
 };
 
 // Which block has this height in the best chain? With `is_by_id`: does the daemon have this block,

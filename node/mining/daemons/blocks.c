@@ -215,7 +215,7 @@ static void on_checked(void *context, struct ledger_block *block, enum block_sta
         set_fate(blocks, block, BLOCK_KNOWN, "");
     // The bytes are of no more use once the block is too deep for a reorganisation.
     if (ledger_tip_height(ledger, blocks->coin) - block->height + 1 >=
-            ledger_maturity(ledger, blocks->coin) &&
+            ledger_maturity(ledger, blocks->coin, block->height) &&
         !is_above_chain && block->state != BLOCK_IN_CHAIN)
         ledger_drop_bytes(ledger, block);
     if (block->state != before)

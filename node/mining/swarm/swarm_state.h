@@ -20,7 +20,8 @@
 #define SWARM_OWN_MAX 64
 
 #define SWARM_ALONE_ADVICE                                                                         \
-    "Mining continues: shares are credited if the node reconnects within six blocks."
+    "Mining continues: shares are credited if the node reconnects within six blocks (an hour on "  \
+    "SHA-256 coins)."
 #define SWARM_COPY_ADVICE                                                                          \
     "Stop one of the two, delete identity.key in its data directory, and start it again. All "     \
     "credits stay valid."

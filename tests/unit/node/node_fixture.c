@@ -78,6 +78,18 @@ int node_fixture_set_up_merged(void **state)
     return 0;
 }
 
+int node_fixture_set_up_fast(void **state)
+{
+    struct node_fixture *fixture = *state = calloc(1, sizeof(*fixture));
+    maker_pool(&fixture->pool, 30, 16);
+    fixture->chain = *fixture->pool.chain;
+    fixture->chain.spacing = 600;
+    fixture->chain.fast_time = fixture->pool.genesis_time + 600 * (NODE_FIXTURE_LAST_SLOW - 5);
+    fixture->pool.chain = &fixture->chain;
+    open_node(fixture);
+    return 0;
+}
+
 int node_fixture_tear_down(void **state)
 {
     node_fixture_close(*state);
@@ -172,7 +184,8 @@ void node_fixture_grow(struct node_fixture *fixture, uint32_t links, uint32_t li
 struct hash256 node_fixture_find_block(struct node_fixture *fixture)
 {
     struct idle_node *node = &fixture->node;
-    int64_t height = header_chain_best(sharechain_headers(node->sharechain))->height + 1;
+    const struct header_node *prev = header_chain_best(sharechain_headers(node->sharechain));
+    int64_t height = prev->height + 1;
     enum verdict verdict = VERDICT_INVALID;
     struct made_share made = {0};
     while (verdict != VERDICT_VALID) { // every other hash meets the bits of this devchain
@@ -186,7 +199,7 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
         .id = made.id,
         .share = made.id,
         .height = height,
-        .value_sats = chain_subsidy(fixture->pool.chain, PACE_USUAL, height),
+        .value_sats = chain_subsidy(fixture->pool.chain, prev->pace, height),
         .payout_script = maker_script(1),
         .is_link = true,
         .find.found_at = fixture->clock_s,
@@ -226,7 +239,7 @@ void node_fixture_follow(struct node_fixture *fixture)
     const struct header_node *best =
         header_chain_best(sharechain_headers(fixture->node.sharechain));
     node_fixture_read_shares(fixture);
-    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){best->id, best->height});
+    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = best->id, .height = best->height});
     for (int64_t height; ledger_scan_height(ledger, COIN_OWN, &height);)
         ledger_scan_block(ledger, COIN_OWN, header_node_ancestor(best, height)->bytes, HEADER_SIZE);
     while (answer_by_headers(&fixture->node)) {

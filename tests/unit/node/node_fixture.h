@@ -10,6 +10,7 @@
 struct node_fixture {
     struct config config;
     struct pool pool;
+    struct chain_params chain;  // of a pool whose blocks become fast
     struct aux_chain aux_chain; // of a merged pool
     struct maker_random random;
     struct idle_node node;
@@ -28,6 +29,9 @@ void node_fixture_close(struct node_fixture *fixture);
 // The same for each test of a group: *state is the fixture.
 int node_fixture_set_up(void **state);
 int node_fixture_set_up_merged(void **state);
+// With node_fixture_add_blocks alone, the blocks above NODE_FIXTURE_LAST_SLOW are fast.
+#define NODE_FIXTURE_LAST_SLOW 120
+int node_fixture_set_up_fast(void **state);
 int node_fixture_tear_down(void **state);
 // One block every `links_per_block` links; each link includes two grains, of scripts 1..3 in turn;
 // the first is of team "reef", the last of "atoll".

@@ -111,7 +111,7 @@ static void maturity_follows_from_the_tip_of_the_daemon(void **state)
 {
     struct node_fixture *fixture = *state;
     ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct watch_tip){.height = 1000});
-    assert_string_equal(view_paid_maturity(fixture->node.view, COIN_OWN, 1).state, "mature");
+    assert_string_equal(view_paid_maturity(fixture->node.view, COIN_OWN, 1, 0).state, "mature");
     assert_int_equal(maturity_of(fixture, (struct ledger_block){.height = 1, .state = BLOCK_MATURE})
                          .confirmations,
                      1000);
@@ -157,7 +157,7 @@ static void payment_of_either_source_is_mature_from_when_the_daemon_names_its_bl
     node_fixture_place(fixture, block, 1);
     assert_both_sources_have(fixture, block, "in_chain");
     ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = {{2}}, .height = 1000});
-    assert_true(view_is_mature(view_paid_maturity(fixture->node.view, COIN_OWN, facts.height)));
+    assert_true(view_is_mature(view_paid_maturity(fixture->node.view, COIN_OWN, facts.height, 0)));
     assert_both_sources_have(fixture, block, "in_chain");
     node_fixture_place(fixture, block, 1000);
     assert_both_sources_have(fixture, block, "mature");

@@ -191,6 +191,23 @@ static void network_has_the_numbers_of_the_daemon(void **state)
     clear(&answer);
 }
 
+static void network_hashrate_follows_fast_blocks(void **state)
+{
+    struct node_fixture *fixture = *state;
+    double hashrates[2];
+    node_fixture_add_blocks(fixture, NODE_FIXTURE_LAST_SLOW);
+    for (int i = 0; i < 2; i++) {
+        struct block_template work = {.height = NODE_FIXTURE_LAST_SLOW + i, .bits = 0x17034219};
+        struct answer answer;
+        fixture->node.mining.work.block_template = &work;
+        get(fixture, "network", &answer);
+        fixture->node.mining.work.block_template = NULL;
+        assert_true(json_to_double(json_get(answer.root, "networkhashps"), &hashrates[i]));
+        clear(&answer);
+    }
+    assert_float_equal((float)(hashrates[1] / hashrates[0]), 10, 0.01f);
+}
+
 #define TEST(name)                                                                                 \
     cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
 
@@ -202,6 +219,8 @@ int main(void)
         TEST(pool_lists_its_blocks),
         TEST(pool_lists_only_the_newest_of_many_unconfirmed_blocks),
         TEST(network_has_the_numbers_of_the_daemon),
+        cmocka_unit_test_setup_teardown(network_hashrate_follows_fast_blocks,
+                                        node_fixture_set_up_fast, node_fixture_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

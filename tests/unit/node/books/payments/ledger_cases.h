@@ -78,7 +78,8 @@ static inline void ask(struct test *test, enum coin coin, int64_t height)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];
     test->questions = 0;
-    ledger_set_tip(test->ledger, coin, &(struct watch_tip){id_at(test, height), height});
+    ledger_set_tip(test->ledger, coin,
+                   &(struct watch_tip){.id = id_at(test, height), .height = height});
     for (size_t count = 1; count > 0; test->questions += count) {
         assert_in_range(test->questions, 0, 100000); // endless questions must not hang the test
         count = ledger_questions(test->ledger, coin, questions, WATCH_QUESTIONS_MAX);
@@ -208,7 +209,8 @@ static inline void complete_mature_block_late(struct test *test)
 static inline size_t answer_some(struct test *test, int64_t tip, size_t count)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, tip), tip});
+    ledger_set_tip(test->ledger, COIN_AUX,
+                   &(struct watch_tip){.id = id_at(test, tip), .height = tip});
     count = ledger_questions(test->ledger, COIN_AUX, questions, count);
     for (size_t i = 0; i < count; i++) {
         const struct hash256 id = id_at(test, questions[i].height);

@@ -17,7 +17,7 @@ static void many_blocks_cost_no_more_memory_or_questions(void **state)
     assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_AUX_MAX);
     assert_int_equal(test->questions, LEDGER_AUX_MAX); // each block once after a start
     answer_at(test, count + 1);
-    assert_int_equal(test->questions, ledger_maturity(test->ledger, COIN_AUX));
+    assert_int_equal(test->questions, ledger_maturity(test->ledger, COIN_AUX, 1));
     answer_at(test, 2 * count);
     answer_at(test, 2 * count + 1);
     assert_int_equal(test->questions, 1);

@@ -19,7 +19,8 @@ static void slow_disk_neither_changes_nor_loses_a_payment(void **state)
     hanging_store_hang(&hanging, test->node.store);
     add(test, 1, id_at(test, 1));
     add(test, 2, id_at(test, 2));
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, 1000), 1000});
+    ledger_set_tip(test->ledger, COIN_AUX,
+                   &(struct watch_tip){.id = id_at(test, 1000), .height = 1000});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX), 2);
     for (size_t i = 0; i < 2; i++) {
         struct hash256 id = id_at(test, questions[i].height);

@@ -460,7 +460,7 @@ static void damaged_gap_is_replaced_and_that_of_an_unknown_coin_is_left_behind(v
     merge(&test->plain, &test->used);
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 1);
     assert_int_equal(gaps_of(&test->used, COIN_AUX, 0).count, 0);
-    assert_int_equal(ledger_maturity(test->plain.ledger, COIN_AUX),
+    assert_int_equal(ledger_maturity(test->plain.ledger, COIN_AUX, 1),
                      test->plain.pool.chain->maturity);
 }
 

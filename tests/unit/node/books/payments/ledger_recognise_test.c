@@ -45,7 +45,7 @@ static void restart(struct test *test)
 {
     ledger_free(test->ledger);
     test->ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, test->link_s);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){{{1}}, TIP});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = {{1}}, .height = TIP});
     follow(test);
 }
 

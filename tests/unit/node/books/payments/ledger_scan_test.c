@@ -94,7 +94,8 @@ static void make_chain(struct test *test)
 
 static void set_tip(struct test *test, int64_t height)
 {
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){test->ids[height], height});
+    ledger_set_tip(test->ledger, COIN_AUX,
+                   &(struct watch_tip){.id = test->ids[height], .height = height});
     while (ledger_follow(test->ledger)) {
     }
 }
@@ -639,12 +640,12 @@ static void daemon_below_the_beginning_of_the_pool_is_not_scanned(void **state)
     restart(test, 1);
     assert_int_equal(supply(test), 1);
     uint64_t written = store_durable(test->node.store);
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){{{1}}, 1});
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){{{2}}, 2});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{1}}, .height = 1});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{2}}, .height = 2});
     assert_false(ledger_scan_height(test->ledger, COIN_OWN, &height));
     assert_true(height == 20161 && store_durable(test->node.store) == written);
     test->ledger->books[COIN_OWN].scan.height = 21000;
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){{{3}}, 1000});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{3}}, .height = 1000});
     assert_false(ledger_scan_height(test->ledger, COIN_OWN, &height));
     assert_int_equal(height, 20161);
 }

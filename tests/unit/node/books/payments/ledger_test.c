@@ -28,10 +28,11 @@ static void answer_about_an_earlier_tip_is_asked_again(void **state)
     struct watch_question question;
     const struct hash256 id = id_at(test, 5);
     add(test, 5, id);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id, 5});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = id, .height = 5});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
     test->branch = 1;
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, 1000), 1000});
+    ledger_set_tip(test->ledger, COIN_AUX,
+                   &(struct watch_tip){.id = id_at(test, 1000), .height = 1000});
     ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){&question, &id, NULL, NULL});
     assert_int_equal(ledger_find(test->ledger, COIN_AUX, &id)->state, BLOCK_IN_CHAIN);
     answer_at(test, 1000);
@@ -81,7 +82,7 @@ static void answer_does_not_judge_a_block_that_came_after_the_question(void **st
     struct watch_question question;
     const struct hash256 id = id_at(test, 5);
     add(test, 5, id);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id, 5});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = id, .height = 5});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
     test->branch = 1;
     const struct ledger_block *later = add_three_outputs(test, 5);
@@ -172,7 +173,8 @@ static void only_a_new_tip_or_a_new_daemon_brings_new_questions(void **state)
 static void answer_without_a_block(struct test *test, int64_t tip)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, tip), tip});
+    ledger_set_tip(test->ledger, COIN_AUX,
+                   &(struct watch_tip){.id = id_at(test, tip), .height = tip});
     size_t count = ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX);
     assert_true(count > 0);
     for (size_t i = 0; i < count; i++)
@@ -375,7 +377,7 @@ static void answer_judges_only_its_height_and_reports_only_finds(void **state)
     struct watch_question questions[2];
     size_t checks = 0;
     const struct ledger_block *low = add_three_outputs(test, 1), *high = add_find(test, 2);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){high->id, 2});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = high->id, .height = 2});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, 2), 2);
     ledger_receive(test->ledger, COIN_AUX,
                    &(struct ledger_answer){&questions[1], &low->id, count_check, &checks});
@@ -394,8 +396,8 @@ static void each_coin_has_its_own_maturity(void **state)
     test->pool.aux_chain = &slow;
     port_node_open(&test->node, &test->pool, 1);
     reopen(test);
-    assert_int_equal(ledger_maturity(test->ledger, COIN_AUX), 240);
-    assert_int_equal(ledger_maturity(test->ledger, COIN_OWN), test->pool.chain->maturity);
+    assert_int_equal(ledger_maturity(test->ledger, COIN_AUX, 1), 240);
+    assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1), test->pool.chain->maturity);
 }
 
 int main(void)

@@ -25,7 +25,7 @@ static bool show(const char *name, const char *document, size_t width, bool has_
     buffer_init(&text, sizeof(shown->text) - 1);
     struct json *json = json_parse(document, strlen(document), 1000);
     assert_non_null(json);
-    struct show_out out = {&text, width, has_colours, NULL, NULL, NULL};
+    struct show_out out = {&text, width, has_colours, NULL, NULL, NULL, false};
     bool is_known = show_document(name, json_root(json), &out);
     assert_false(text.failed);
     if (text.size > 0)
@@ -116,6 +116,8 @@ static void figures_have_their_units(void **state)
     assert_shows("address", "{\"window\":{\"part\":0.25}}", "work         25.0 % of all work");
     assert_shows("address", "{\"window\":{\"weight\":\"300\"},\"pending\":{\"credited\":\"100\"}}",
                  "25.0 % of your recent work counts within about six blocks");
+    assert_shows("address", "{\"pool\":{\"blocks_per_level\":10},\"window\":{\"part\":0.25}}",
+                 "within about sixty blocks");
     assert_shows("address", "{\"window\":{\"part\":1.234e-8}}",
                  "work         under 0.001 % of all work");
     assert_shows("template", "{\"template\":{\"value_sats\":\"312500000\",\"fees_sats\":\"7\"}}",
@@ -434,7 +436,7 @@ static void amounts_are_in_the_coin_of_the_pool(void **state)
     struct json *json = json_parse(payouts, strlen(payouts), 1000);
     struct buffer text;
     buffer_init_fixed(&text, (uint8_t *)shown.text, sizeof(shown.text));
-    struct show_out out = {&text, 80, false, "LTC", "DOGE", "Dogecoin"};
+    struct show_out out = {&text, 80, false, "LTC", "DOGE", "Dogecoin", false};
     assert_true(show_document("payouts", json_root(json), &out));
     write_u8(&text, '\0');
     assert_non_null(strstr(shown.text, "7, 3.12500000 LTC: all."));

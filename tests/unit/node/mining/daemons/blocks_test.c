@@ -71,8 +71,9 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
     for (int i = 0; i < 2; i++) {
         struct ledger *ledger = fixture->node.books.ledger;
         struct watch_question question;
-        ledger_set_tip(ledger, COIN_OWN,
-                       &(struct watch_tip){{{(uint8_t)(1 + i)}}, block->height - 1});
+        ledger_set_tip(
+            ledger, COIN_OWN,
+            &(struct watch_tip){.id = {{(uint8_t)(1 + i)}}, .height = block->height - 1});
         assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
         chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
         assert_int_equal(block->state, BLOCK_IN_CHAIN);
@@ -86,7 +87,7 @@ static void block_is_not_submitted_again_during_its_first_submission(void **stat
     struct ledger *ledger = fixture->node.books.ledger;
     const struct ledger_block *block = keep_block(fixture);
     struct watch_question question;
-    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){{{1}}, block->height - 1});
+    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = {{1}}, .height = block->height - 1});
     assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
     chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
     assert_int_equal(submissions(fixture), 0);
@@ -279,7 +280,8 @@ static void place_above_chain(struct node_fixture *fixture, const struct ledger_
     struct ledger *ledger = fixture->node.books.ledger;
     struct watch_question questions[WATCH_QUESTIONS_MAX];
     ledger_set_tip(ledger, COIN_OWN, NULL);
-    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){{{1}}, block->height + 200});
+    ledger_set_tip(ledger, COIN_OWN,
+                   &(struct watch_tip){.id = {{1}}, .height = block->height + 200});
     ledger_questions(ledger, COIN_OWN, questions, WATCH_QUESTIONS_MAX);
     chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader,
                           &(struct watch_question){.height = block->height}, NULL);

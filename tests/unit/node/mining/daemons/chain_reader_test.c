@@ -68,7 +68,7 @@ static struct hash256 id_at(int64_t height)
 
 bool watch_tip(const struct backend *backend, struct watch_tip *tip)
 {
-    *tip = (struct watch_tip){id_at(backend->tip), backend->tip};
+    *tip = (struct watch_tip){.id = id_at(backend->tip), .height = backend->tip};
     return backend->tip > 0;
 }
 
