@@ -148,6 +148,10 @@ static void adopt_job(struct channel *channel, struct job *job, double ceiling)
     if (before != NULL && job_is_alike(job, before) && job->time <= before->time &&
         before->time < job->commitment.time_max)
         job->time = before->time + 1;
+    // If the median time is far ahead, a fast block must have exactly the least time.
+    int64_t fast_max = job_fast_time_max(job->work->min_time, stratum->now.wall);
+    if (job->commitment.is_fast && job->time > fast_max)
+        job->time = (uint32_t)fast_max;
     assign_limit_templates(channel);
     if (channel->jobs_count == LIMIT_SESSION_JOBS)
         engine_release_job(stratum, channel->jobs[--channel->jobs_count]);

@@ -8,6 +8,9 @@
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
+// The coin allows 720 s. The rest is for the differences between clocks.
+#define FAST_TIME_AHEAD_S 600
+
 #define TAIL_SIZE_MAX (64 + MERKLE_BRANCH_MAX * 67 + 32)
 
 // `",[branches],"version","nbits","`
@@ -47,6 +50,12 @@ static void fill_coinbase(struct whole_work *whole, const struct stratum_work *s
     sha256_init(&received->hashed);
     sha256_update(&received->hashed, prefix, source->prefix_size);
     work->received = received;
+}
+
+int64_t job_fast_time_max(uint32_t allowed, struct wall_time now)
+{
+    int64_t by_clock = wall_seconds(now) + FAST_TIME_AHEAD_S;
+    return by_clock > allowed ? by_clock : allowed;
 }
 
 static struct workbase workbase_of(const struct stratum_work *source)

@@ -167,4 +167,7 @@ struct job_solution {
 void job_header(const struct job *job, const struct job_solution *solution,
                 uint8_t header[HEADER_SIZE]);
 
+// The latest time of a fast block at this clock. `allowed` is valid however far ahead it is.
+int64_t job_fast_time_max(uint32_t allowed, struct wall_time now);
+
 #endif

@@ -284,6 +284,7 @@ static void commitment_fields(struct codec *codec, struct stratum_commitment *co
     codec_u32(codec, "commitment.time_max", &commitment->time_max);
     codec_u64(codec, "commitment.tag", &commitment->tag);
     codec_bool(codec, "commitment.is_solo", &commitment->is_solo);
+    codec_bool(codec, "commitment.is_fast", &commitment->is_fast);
 }
 
 void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *parts)

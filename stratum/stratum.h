@@ -43,7 +43,7 @@ enum stratum_verdict {
     STRATUM_MALFORMED,       // 20: too few parameters, no hex, a wrong length
     STRATUM_JOB_UNKNOWN,     // 21
     STRATUM_STALE,           // 21: the job is of an earlier block
-    STRATUM_TIME_INVALID,    // 20: ntime outside min_time .. now + 7200 s
+    STRATUM_TIME_INVALID,    // 20: ntime outside min_time .. now + 7200 s (fast blocks: 600 s)
     STRATUM_VERSION_INVALID, // 20: version bits outside the negotiated mask
     STRATUM_DUPLICATE,       // 22
     STRATUM_BUSY,            // 20: too many shares of one job
@@ -170,6 +170,7 @@ struct stratum_commitment {
     // fewer shares than there are grains. It matters only while the job is made, and is not saved.
     uint8_t surge_shift;
     bool is_solo;      // grain and link target are then 0, out of reach
+    bool is_fast;      // of a fast block, whose time may lead the clock only by minutes
     uint32_t time_max; // latest header time (share_info.time + 7200)
     uint64_t tag;      // any value of the owner's, for example to find the share_info again
 };

@@ -131,6 +131,8 @@ static bool is_time_valid(const struct stratum *stratum, const struct job *job, 
     int64_t now = wall_seconds(stratum->now.wall);
     // The job's time can come from the daemon's clock, which may be ahead of this one.
     int64_t latest = (now > job->time ? now : job->time) + TIME_AHEAD_MAX;
+    if (job->commitment.is_fast)
+        latest = job_fast_time_max(job->time, stratum->now.wall);
     return time >= job->work->min_time && time <= latest && time <= job->commitment.time_max;
 }
 

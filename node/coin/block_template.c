@@ -67,6 +67,7 @@ static enum template_result keep_marked(struct template_parse *parse, const bool
 {
     struct block_template *made = parse->made;
     struct template_txs *txs = &made->memory->txs;
+    assert(parse->params->fast_time == 0); // those chains have sorted transactions
     uint64_t subsidy = chain_subsidy(parse->params, PACE_USUAL, made->height);
     made->txs = txs->txs;
     for (size_t i = 0; i < txs->count; i++) {
@@ -117,6 +118,17 @@ static uint64_t frame_size(const struct coinbase_needs *needs, uint64_t txs_coun
     return HEADER_SIZE + varint_size(txs_count + 1) + needs->weight / WITNESS_SCALE;
 }
 
+// The subsidy by the daemon's own rules, which may not be the pool's. A value below the usual
+// subsidy shows a fast block. The latest possible activation gives the least subsidy of those.
+static uint64_t presume_subsidy(const struct template_parse *parse)
+{
+    int64_t height = parse->made->height;
+    uint64_t usual = chain_subsidy(parse->params, PACE_USUAL, height);
+    if (parse->made->coinbase_value >= usual)
+        return usual;
+    return chain_subsidy(parse->params, (struct pace){.fast_above = height - 1}, height);
+}
+
 // The template does not say which of its sorted transactions spend from which, so none can be
 // dropped alone.
 static enum template_result keep_all_or_none(struct template_parse *parse,
@@ -134,8 +146,10 @@ static enum template_result keep_all_or_none(struct template_parse *parse,
     if (is_sifted || count > LIMIT_TEMPLATE_TXS ||
         frame_size(needs, count) + template_txs_size(list) > size_max) {
         made->txs_dropped = (size_t)count;
-        made->coinbase_value = chain_subsidy(parse->params, PACE_USUAL, made->height);
-        return TEMPLATE_OK;
+        made->oversized_value = made->coinbase_value;
+        made->coinbase_value = presume_subsidy(parse);
+        parse->field = "coinbasevalue";
+        return made->coinbase_value > made->oversized_value ? TEMPLATE_COINBASE_LOW : TEMPLATE_OK;
     }
     enum template_result result = read_txs(parse);
     made->txs = made->memory->txs.txs;
@@ -233,7 +247,19 @@ enum template_result block_template_parse(const struct chain_params *params,
     return TEMPLATE_OK;
 }
 
-struct block_template *block_template_new_empty(const struct chain_params *params,
+uint64_t block_template_offered_value(const struct block_template *block_template)
+{
+    return block_template->oversized_value > 0 ? block_template->oversized_value
+                                               : block_template->coinbase_value;
+}
+
+void block_template_set_subsidy(struct block_template *block_template, uint64_t subsidy)
+{
+    if (block_template->oversized_value > 0)
+        block_template->coinbase_value = subsidy;
+}
+
+struct block_template *block_template_new_empty(const struct chain_params *params, struct pace pace,
                                                 const struct header *header, int64_t height,
                                                 uint32_t min_time)
 {
@@ -247,7 +273,7 @@ struct block_template *block_template_new_empty(const struct chain_params *param
     made->time = header->time;
     made->min_time = min_time;
     made->has_min_time = true;
-    made->coinbase_value = chain_subsidy(params, PACE_USUAL, height);
+    made->coinbase_value = chain_subsidy(params, pace, height);
     made->is_provisional = true;
     return made;
 }

@@ -41,6 +41,8 @@ struct block_template {
     char longpoll_id[256]; // empty if the daemon sends none or a longer one
     const uint8_t *mweb;   // Litecoin's extension block; NULL if none
     size_t mweb_size;
+    // If sorted transactions were dropped: the daemon's value with their fees; else 0. Not saved.
+    uint64_t oversized_value;
     bool is_provisional; // made by this node, until that of the daemon arrives
     // Node id of the peer that lent it; else zero. A borrowed template has no `txs` and no `mweb`.
     struct hash256 lender;
@@ -77,6 +79,9 @@ struct coinbase_needs {
 // Sorted transactions (has_sorted_txs) are all kept, or all dropped if the block would exceed the
 // template's sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE or LIMIT_TEMPLATE_TXS. It then pays the subsidy.
 //
+// On a chain with fast blocks, only the header of prev tells the subsidy. The caller compares the
+// value with it, and calls block_template_set_subsidy.
+//
 // Merkle branch and witness commitment are computed for the kept transactions. If none was dropped,
 // default_witness_commitment must be equal. has_witness is set if the segwit rule is active and the
 // daemon sent a commitment, or if any transaction has a witness. On a chain without segwit it is
@@ -88,10 +93,15 @@ enum template_result block_template_parse(const struct chain_params *params,
                                           const struct coinbase_needs *needs,
                                           struct block_template **block_template,
                                           const char **field);
+// The value that the daemon has offered, also if its sorted transactions were dropped.
+uint64_t block_template_offered_value(const struct block_template *block_template);
+// Replaces the presumed subsidy of a template whose sorted transactions were dropped. This is the
+// only change to a parsed template, and precedes its use for the pool.
+void block_template_set_subsidy(struct block_template *block_template, uint64_t subsidy);
 // Makes a provisional template without transactions, worth the subsidy. header: that of the block,
 // without merkle root and nonce. It has no witness commitment, which BIP 141 leaves optional here.
 // NULL if blocks of this chain need more than a coinbase (MWEB).
-struct block_template *block_template_new_empty(const struct chain_params *params,
+struct block_template *block_template_new_empty(const struct chain_params *params, struct pace pace,
                                                 const struct header *header, int64_t height,
                                                 uint32_t min_time);
 #define TEMPLATE_RULE_SIZE 32

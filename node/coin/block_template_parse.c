@@ -158,7 +158,8 @@ static enum template_result read_value(struct template_parse *parse)
     if (!json_to_u64(get(parse, "coinbasevalue"), &made->coinbase_value) ||
         made->coinbase_value > COINBASE_VALUE_MAX)
         return TEMPLATE_MALFORMED;
-    if (made->coinbase_value < chain_subsidy(parse->params, PACE_USUAL, made->height))
+    if (parse->params->fast_time == 0 &&
+        made->coinbase_value < chain_subsidy(parse->params, PACE_USUAL, made->height))
         return TEMPLATE_COINBASE_LOW;
     return TEMPLATE_OK;
 }

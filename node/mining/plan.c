@@ -15,7 +15,8 @@
 //   LATE, NONE, EXPIRED   other         none    yes          no
 //
 // So a trailing daemon neither begins a loan nor ends one. A working daemon that refuses the node's
-// blocks begins none either: that fault may lie in the node's own coinbases.
+// blocks begins none either: that fault may lie in the node's own coinbases. While the daemon
+// disagrees about the coin's upgrade, the node neither borrows nor lends, and needs no sync.
 //
 // 2. The node's own jobs, and where miners work.
 //
@@ -28,6 +29,7 @@
 //   no source                               none          leave
 //   too much data waits for the disk        none          leave
 //   the template gives no jobs              none          leave
+//   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
 //   the source is a daemon that is behind   pool or solo  prefer a fall-back pool
 //   not synced, without a split             solo          prefer a fall-back pool
 //   not synced, with a split                solo          stay
@@ -56,6 +58,8 @@ static const struct {
     [REASON_NO_LENDER] = {"no_lender", "no working coin daemon, and no peer lends a template"},
     [REASON_DISK] = {"disk", "the disk is full"},
     [REASON_NO_JOBS] = {"no_jobs", NULL},
+    [REASON_DISAGREES] = {"daemon_disagrees",
+                          "the daemon and this release disagree about the upgrade: update both"},
     [REASON_BEHIND] = {"daemon_behind", "the coin daemon does not get new blocks"},
     [REASON_ALONE] = {"alone", NULL},
     [REASON_NO_AUX] = {"no_aux_work", "the daemon for merged mining provides no work"},
@@ -109,6 +113,14 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
                               .may_lend = is_content && !facts->is_refused && !facts->is_dubious};
 }
 
+static struct coin_plan choose_without_peers(struct coin_facts facts)
+{
+    facts.peers = PEERS_OFFER_FORBIDDEN;
+    struct coin_plan plan = choose_coin(&facts);
+    plan.may_lend = false;
+    return plan;
+}
+
 static bool is_awaited(const struct coin_facts *facts)
 {
     return facts->daemon == DAEMON_OFFER_STARTING || facts->daemon == DAEMON_OFFER_LATE;
@@ -136,7 +148,9 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_CLOCK;
     if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
         return REASON_REFUSED;
-    if (facts->not_synced != NULL && !(facts->is_built_in && plan->allows_solo))
+    bool may_be_alone =
+        facts->coins[COIN_OWN].disagrees || (facts->is_built_in && plan->allows_solo);
+    if (facts->not_synced != NULL && !may_be_alone)
         return REASON_NOT_SYNCED;
     if (!own->is_mined && own->seeks_peers)
         return REASON_NO_LENDER;
@@ -167,6 +181,11 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     plan->is_lasting = plan->reason == REASON_REFUSED || facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
+    if (facts->coins[COIN_OWN].disagrees) {
+        plan->jobs = WORK_JOBS_SOLO;
+        plan->reason = REASON_DISAGREES; // not lasting at once: another daemon may take over
+        return prefer_pool(facts);
+    }
     plan->jobs = facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
     if (plan_is_behind(facts, plan, COIN_OWN)) {
         plan->reason = REASON_BEHIND;
@@ -214,7 +233,8 @@ struct work_plan plan_choose(const struct work_facts *facts)
 {
     struct work_plan plan = {.jobs = WORK_JOBS_NONE};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        plan.coins[coin] = choose_coin(&facts->coins[coin]);
+        plan.coins[coin] = facts->coins[coin].disagrees ? choose_without_peers(facts->coins[coin])
+                                                        : choose_coin(&facts->coins[coin]);
     plan.supply[STRATUM_ONE_COIN] = plan.supply[STRATUM_BOTH_COINS] = choose_jobs(facts, &plan);
     choose_for_both_coins(facts, &plan);
     plan.text = plan_reason_text(plan.reason, facts);
@@ -224,6 +244,7 @@ struct work_plan plan_choose(const struct work_facts *facts)
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
 {
     return a->jobs == b->jobs && a->allows_solo == b->allows_solo &&
+           (a->reason == REASON_DISAGREES) == (b->reason == REASON_DISAGREES) &&
            a->is_lasting == b->is_lasting &&
            a->coins[COIN_AUX].is_mined == b->coins[COIN_AUX].is_mined &&
            a->supply[STRATUM_ONE_COIN] == b->supply[STRATUM_ONE_COIN] &&

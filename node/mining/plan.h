@@ -41,6 +41,7 @@ struct coin_facts {
     enum peers_offer peers;
     bool is_dubious; // the daemon may have left the coin's chain, but no better work is known
     bool is_refused; // the daemon refuses the node's blocks (self_check.h)
+    bool disagrees;  // the daemon has other rules for fast blocks than the pool (agreement.h)
 };
 
 struct work_facts {
@@ -82,6 +83,7 @@ enum work_reason {
     REASON_NO_LENDER,
     REASON_DISK,
     REASON_NO_JOBS,
+    REASON_DISAGREES,
     REASON_BEHIND,
     REASON_ALONE,
     REASON_NO_AUX,

@@ -237,6 +237,8 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_V2_FILES] = "The files for Stratum V2 are usable again",
         [PROBLEM_AUTHORITY_KEY] = "The node has no unused authority key",
         [PROBLEM_RULE_CHANGE] = "This node has the same rules as its peers",
+        [PROBLEM_DAEMON_DISAGREES] = "The node no longer uses a daemon with other rules",
+        [PROBLEM_COIN_UPGRADE] = "The warning about the coin's upgrade has ended",
         [PROBLEM_DAEMON_VERSION] = "The coin daemons are recent enough",
         [PROBLEM_TEMPLATE_SIZE] = "Block templates fit again",
         [PROBLEM_DAEMON_WARNING] = "The coin daemons report no warning",

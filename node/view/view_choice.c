@@ -74,6 +74,8 @@ bool view_choice_is_still(const struct view *view)
 const char *view_choice_waste(const struct view *view)
 {
     const struct node_work *work = &view->mining->work;
+    if (work->plan.reason == REASON_DISAGREES && !view_choice_is_in_reserve(view, COIN_OWN))
+        return work->plan.text;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT && work->plan.jobs != WORK_JOBS_NONE;
          coin++) {
         if (plan_is_behind(&work->facts, &work->plan, coin) &&

@@ -35,6 +35,8 @@ static const struct {
     [PROBLEM_V2_FILES] = {.code = "certificate_files"},
     [PROBLEM_AUTHORITY_KEY] = {.code = "authority_key"},
     [PROBLEM_RULE_CHANGE] = {.code = "rule_change"},
+    [PROBLEM_DAEMON_DISAGREES] = {.code = "daemon_disagrees"},
+    [PROBLEM_COIN_UPGRADE] = {.code = "coin_upgrade"},
     [PROBLEM_DAEMON_VERSION] = {.code = "daemon_version"},
     [PROBLEM_TEMPLATE_SIZE] = {.code = "template_size"},
     [PROBLEM_DAEMON_WARNING] = {.code = "daemon_warning"},

@@ -35,6 +35,8 @@ enum problem_kind {
     PROBLEM_V2_FILES,       // the last reload has refused the keys of Stratum V2
     PROBLEM_AUTHORITY_KEY,  // it is on the node, although a certificate replaces it
     PROBLEM_RULE_CHANGE,
+    PROBLEM_DAEMON_DISAGREES, // about the coin's upgrade, so the node has no work for the pool
+    PROBLEM_COIN_UPGRADE,     // a sign that the coin changes its rules otherwise than the pool
     PROBLEM_DAEMON_VERSION,
     PROBLEM_TEMPLATE_SIZE,  // blocks are empty
     PROBLEM_DAEMON_WARNING, // any other that a daemon reports

@@ -398,10 +398,12 @@ static void find_partial_split(struct problem_search *search)
 }
 
 // A node that is alone keeps its solo jobs in reserve while a fall-back pool serves the miners.
+// A disagreement with the daemon has its own words.
 static bool is_mining_solo(const struct view *view)
 {
     char host[VIEW_HOST_SIZE];
-    return work_is_alone(&view->mining->work) && !view_upstream_host(view, host);
+    return work_is_alone(&view->mining->work) && !work_disagrees(&view->mining->work) &&
+           !view_upstream_host(view, host);
 }
 
 static void find_solo(struct problem_search *search)
@@ -516,7 +518,7 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
-    if (problem_is_loan_undecided(view, kind, coin))
+    if (problem_is_loan_undecided(view, kind, coin) || problem_is_activation_undecided(view, kind))
         return true;
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
@@ -612,6 +614,7 @@ static void find_all(struct problem_search *search)
     find_disk(search);
     find_clock_and_daemons(search, &clock, &daemons);
     for_each_coin(search, find_refused_work);
+    problem_find_disagreement(search);
     for_each_coin(search, find_daemon_behind);
     find_daemon_fork(search);
     find_daemon_still(search);
@@ -638,6 +641,7 @@ static void find_all(struct problem_search *search)
     find_verdicts_beside_work(search);
     find_v2_keys(search);
     find_rule_change(search);
+    problem_find_coin_upgrade(search, &daemons);
     find_daemon_warnings(search);
     problem_find_limits(search);
     problem_find_lost_proxy(search);

@@ -38,4 +38,9 @@ void problem_find_limits(struct problem_search *search);
 void problem_find_unused_proxy(struct problem_search *search);
 void problem_find_lost_proxy(struct problem_search *search);
 
+// view_problems_activation.c
+void problem_find_disagreement(struct problem_search *search);
+void problem_find_coin_upgrade(struct problem_search *search, const struct backend_view *daemons);
+bool problem_is_activation_undecided(const struct view *view, enum problem_kind kind);
+
 #endif

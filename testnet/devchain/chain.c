@@ -508,6 +508,11 @@ uint64_t chain_reward(const struct chain *chain, const struct block_entry *paren
     return chain_child_part(parent, halvings < 64 ? FIRST_REWARD >> halvings : 0);
 }
 
+void chain_set_bits(struct chain *chain, uint32_t bits)
+{
+    chain->options.bits = bits;
+}
+
 uint32_t chain_bits(const struct chain *chain)
 {
     return chain->options.bits;

@@ -85,6 +85,8 @@ bool chain_is_aux(const struct chain *chain);
 // What the coinbase of a child of this block can pay in addition to the fees, in satoshi.
 uint64_t chain_reward(const struct chain *chain, const struct block_entry *parent);
 enum bip54_state chain_bip54(const struct chain *chain);
+// Requires these bits of all further blocks, as another rule for the target would.
+void chain_set_bits(struct chain *chain, uint32_t bits);
 uint32_t chain_bits(const struct chain *chain);
 const struct coins *chain_coins(const struct chain *chain);
 const struct block_entry *chain_tip(const struct chain *chain);

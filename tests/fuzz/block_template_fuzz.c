@@ -37,7 +37,8 @@ static void check_template(const struct chain_params *params, struct json_value 
         abort();
     if (made == NULL)
         return;
-    if (made->coinbase_value < chain_subsidy(params, PACE_USUAL, made->height) ||
+    if ((params->fast_time == 0 &&
+         made->coinbase_value < chain_subsidy(params, PACE_USUAL, made->height)) ||
         made->min_time > made->time)
         abort();
     check_block(made);

@@ -87,7 +87,7 @@ static bool replaces(const struct coin_daemon *daemon, const struct coin_daemon 
     // other one is slow too, or passes its probes but gives no templates.
     if (rank == RANK_SLOW && sought == RANK_SLOW)
         return false;
-    bool is_needed = rank > sought && !(rank == RANK_SLOW && daemon->is_template_fault);
+    bool is_needed = rank > sought && !(rank <= RANK_DISAGREES && daemon->is_template_fault);
     return is_needed || coin_daemon_is_trusted(daemon, now);
 }
 

@@ -143,6 +143,14 @@ void backend_submit_again(struct backend *backend, const struct hash256 *hash, c
 // Delivers all headers up to `tip` for which has_header is false. One fetch at a time: a new call
 // replaces an unfinished one.
 void backend_fetch_headers(struct backend *backend, const struct hash256 *tip);
+// Ends the fetch without headers_finished; also from inside headers_arrived.
+void backend_cancel_headers(struct backend *backend);
+// The owner's verdict on a template: whether its daemon has other rules for fast blocks than the
+// pool. Other daemons are then preferred. Ignored unless the template is the current one.
+void backend_set_disagreement(struct backend *backend, const struct block_template *block_template,
+                              bool disagrees);
+// True if the daemon in use reports another time for fast blocks than the pool has.
+bool backend_has_other_activation(const struct backend *backend);
 // The owner's provisional template on the tip reported last: a template of an older tip does not
 // replace it.
 void backend_use_provisional(struct backend *backend, struct block_template *block_template);
@@ -206,7 +214,8 @@ struct backend_view {
     int64_t confirmed_ms_ago;                // since its tip was confirmed; -1: never
     size_t submissions_count;                // pairs of block and daemon without a result
     int64_t headers_fetched, headers_wanted; // while a long gap is closed; else 0
-    struct error oversized; // templates are too large, and the remedy; empty if they fit
+    struct error oversized;  // templates are too large, and the remedy; empty if they fit
+    struct error activation; // a daemon differs from the pool about fast blocks; else empty
     struct daemon_view daemons[LIMIT_DAEMONS]; // those from daemons_count on are not written
 };
 // The member is_failing of the view alone.

@@ -351,6 +351,14 @@ void headers_interrupt(struct backend *backend)
     backend->headers.retry_at = MONO_NEVER;
 }
 
+void backend_cancel_headers(struct backend *backend)
+{
+    headers_interrupt(backend);
+    backend->headers.is_wanted = false;
+    backend->headers.first = -1;
+    backend_wake(backend); // a template may wait for the header
+}
+
 void backend_fetch_headers(struct backend *backend, const struct hash256 *tip)
 {
     struct headers_state *headers = &backend->headers;

@@ -21,6 +21,7 @@
 // A READY daemon can have marks, which lower its rank and cancel no call:
 //   slow     a template, or a small call beside one, has taken request_timeout_ms. Daemons answer
 //            nothing else while they create a template. A fast template or SLOW_FOR_MS ends it.
+//   disagrees  its last template has other rules than the pool (activation.c)
 //   behind   another daemon has had a better tip for behind_after_ms
 //   initial download, which is normal on a test chain
 //
@@ -90,6 +91,7 @@ void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const
     if (!is_template_fault) { // it may restart with another configuration
         daemon->version_at.ms = 0;
         daemon->is_checked = false;
+        daemon->activation.template_height = 0;
     }
     daemon->is_behind = false;
     daemon->behind_since = MONO_NEVER;
@@ -345,6 +347,8 @@ enum daemon_rank coin_daemon_rank(const struct coin_daemon *daemon)
         return RANK_FAILED;
     if (daemon->is_syncing || daemon->is_behind)
         return RANK_BEHIND;
+    if (activation_disagrees(daemon))
+        return RANK_DISAGREES;
     return coin_daemon_is_slow(daemon) ? RANK_SLOW : RANK_GOOD;
 }
 

@@ -45,8 +45,15 @@ struct daemon_branches {
     struct mono_time again_at, valid_until;
 };
 
-// The best comes first.
-enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_BEHIND, RANK_FAILED };
+// How a daemon differs from the pool about fast blocks (activation.c). Each is 0 if it does not.
+struct daemon_activation {
+    int64_t time;            // of its coming upgrade
+    int64_t spacing_s;       // of its next block
+    int64_t template_height; // of its last template, which has other rules
+};
+
+// The best comes first. A daemon that is behind one with other rules has left the coin's miners.
+enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_DISAGREES, RANK_BEHIND, RANK_FAILED };
 
 struct coin_daemon {
     struct backend *backend;
@@ -75,6 +82,7 @@ struct coin_daemon {
     struct mono_time proposal_until;
     struct daemon_lag lag;
     struct daemon_branches branches;
+    struct daemon_activation activation;
     int64_t height;
     int64_t headers_height; // 0 if it does not report it
     struct hash256 tip;
@@ -274,6 +282,12 @@ void notice_read(struct coin_daemon *daemon, struct json_value warnings);
 // Each is empty unless the daemon reports a warning of its kind.
 void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warning);
 void notice_describe(const struct coin_daemon *daemon, struct error *notice); // any other
+
+// activation.c
+void activation_read(struct coin_daemon *daemon, struct json_value info); // of getblockchaininfo
+bool activation_disagrees(const struct coin_daemon *daemon);              // by its last template
+// Empty unless the daemon differs from the pool.
+void activation_describe(const struct coin_daemon *daemon, struct error *warning);
 
 // templates.c
 void templates_want_on(struct backend *backend, const struct hash256 *tip);

@@ -177,6 +177,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         return;
     }
     notice_read(daemon, json_get(reply->result, "warnings"));
+    activation_read(daemon, reply->result);
     if (was_syncing && !daemon->is_syncing)
         submit_hurry(daemon->backend, daemon);
     check_coin(daemon);

@@ -200,6 +200,9 @@ static bool is_step_back(struct backend *backend, const struct block_template *f
     if (templates->current == NULL || templates->is_doubted ||
         fresh->height >= templates->current->height)
         return false;
+    if (templates->daemon != NO_DAEMON &&
+        activation_disagrees(&backend->daemons[templates->daemon]))
+        return false; // heights under other rules cannot be compared
     return templates->daemon != backend->active ||
            (templates->current->is_provisional &&
             hash_equal(&backend_active(backend)->tip, &templates->current->prev));

@@ -106,6 +106,8 @@ void backend_get_view(struct backend *backend, struct backend_view *view)
     memset(view->daemons, 0, view->daemons_count * sizeof(view->daemons[0]));
     for (size_t i = 0; i < view->daemons_count; i++) {
         view_daemon(&backend->daemons[i], now, &view->daemons[i]);
+        if (!error_is_set(&view->activation))
+            activation_describe(&backend->daemons[i], &view->activation);
         view->ready_count += view->daemons[i].state == DAEMON_READY ? 1 : 0;
         view->is_checking = view->is_checking || view->daemons[i].state == DAEMON_CHECKING;
     }

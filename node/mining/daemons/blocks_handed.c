@@ -11,7 +11,7 @@
 #define AGAIN_MS    60000
 // Borrowers blame a lender whose templates ignore their block for twice as long.
 #define ANSWER_MS 5000
-// With this many blocks on top, the coin's network has the block, or will never take it.
+// With this many levels on top, the coin's network has the block, or will never take it.
 #define BURIED_DEPTH 3
 
 enum handed_part { PART_FACTS, PART_BYTES };
@@ -178,12 +178,22 @@ static bool offer_again(const struct blocks_handed *handed, struct kept_block *b
     return is_whole || kept == FOUND_LATER;
 }
 
+static int64_t depth_of(const struct blocks_handed *handed, int64_t height, int64_t tip_height)
+{
+    const struct node_daemons *daemons = handed->daemons;
+    if (daemons->coin == COIN_AUX)
+        return tip_height - height;
+    struct pace pace = header_chain_best(sharechain_headers(daemons->core->sharechain))->pace;
+    return levels_above(pace_level(pace, tip_height), pace_level(pace, height));
+}
+
 void blocks_handed_follow(struct blocks_handed *handed, int64_t tip_height, struct now now)
 {
     load(handed);
     for (size_t i = handed->count; i > 0; i--) {
         struct kept_block *block = &handed->items[i - 1];
-        bool is_buried = block->is_answered && tip_height - BURIED_DEPTH >= block->height;
+        bool is_buried =
+            block->is_answered && depth_of(handed, block->height, tip_height) >= BURIED_DEPTH;
         bool is_missing = !block->is_answered || (block->is_taken && tip_height < block->height);
         if (is_buried ||
             (is_missing && mono_is_due(block->offer_at, now) && !offer_again(handed, block)))

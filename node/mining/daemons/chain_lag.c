@@ -1,12 +1,12 @@
 #include "node/mining/daemons/chain_lag.h"
 #include "node/books/payments/ledger.h"
 
-// Two blocks in quick succession are normal. A daemon that lacks them for this long has lost its
+// Two levels in quick succession are normal. A daemon that lacks them for this long has lost its
 // peers, or follows other rules.
-#define LEAD_BLOCKS 2
+#define LEAD_LEVELS 2
 #define LEAD_MS     INT64_C(600000)
 // Miners that skip validation soon leave an invalid branch. This lead is that of the whole network.
-#define FORK_BLOCKS 6
+#define FORK_LEVELS 6
 // With a block every ten minutes, such a pause happens by chance once in 1200 years.
 #define STILL_MS INT64_C(10800000)
 // With a block a minute, such a pause happens by chance once in 900 years.
@@ -56,12 +56,17 @@ static int64_t header_age_ms(const struct header_node *header, struct now now)
     return age_ms > 0 ? age_ms : 0;
 }
 
+static bool is_far_above(const struct header_node *header, int64_t height)
+{
+    return levels_above(header_level(header), pace_level(header->pace, height)) >= LEAD_LEVELS;
+}
+
 // After a start of the node or the daemon, the lead may be old already. The time of the header that
 // completed it then stands for its arrival.
 static int64_t lead_at_start_ms(const struct header_node *best, int64_t height, struct now now)
 {
     const struct header_node *first = best;
-    while (first->height > height + LEAD_BLOCKS && first->parent != NULL)
+    while (first->parent != NULL && is_far_above(first->parent, height))
         first = first->parent;
     return header_age_ms(first, now);
 }
@@ -86,13 +91,13 @@ static enum lag_state judge_own(struct chain_lag *lag, const struct lag_evidence
     bool was_on_fork = lag->is_on_fork;
     lag->is_on_fork = false;
     // A tip that has left memory is weeks old.
-    bool is_led = best->height >= lag->height + LEAD_BLOCKS &&
-                  (tip == NULL || header_node_leads(best, tip, LEAD_BLOCKS));
+    bool is_led = is_far_above(best, lag->height) &&
+                  (tip == NULL || header_node_leads(best, tip, LEAD_LEVELS));
     if (!is_led || hash_equal(&best->id, &lag->dead_end))
         return LAG_NONE;
     const struct refused_branches *refused = backend_refused_branches(evidence->backend);
     if (refused != NULL ? is_refused(headers, refused) : was_on_fork) {
-        lag->is_on_fork = tip == NULL || header_node_leads(best, tip, FORK_BLOCKS);
+        lag->is_on_fork = tip == NULL || header_node_leads(best, tip, FORK_LEVELS);
         return LAG_NONE;
     }
     if (lag->state == LAG_UNKNOWN)
@@ -121,7 +126,7 @@ static enum lag_state judge_aux(struct chain_lag *lag, const struct lag_evidence
         lag->pool_height = 0;
         return LAG_NONE;
     }
-    if (is_test_chain(evidence) && lag->pool_height < lag->height + LEAD_BLOCKS)
+    if (is_test_chain(evidence) && lag->pool_height < lag->height + LEAD_LEVELS)
         return lag->state == LAG_UNKNOWN ? LAG_UNKNOWN : LAG_NONE;
     return now.mono.ms - lag->since.ms >= AUX_STILL_MS ? LAG_BEHIND : lag->state;
 }
@@ -150,7 +155,7 @@ void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence,
 bool chain_lag_is_cut_off(const struct chain_lag *lag, enum coin coin, struct now now)
 {
     bool is_led_by_shares = coin == COIN_AUX && !hash_is_zero(&lag->tip) &&
-                            lag->pool_height >= lag->height + LEAD_BLOCKS &&
+                            lag->pool_height >= lag->height + LEAD_LEVELS &&
                             now.mono.ms - lag->since.ms >= AUX_LEAD_MS;
     return lag->state == LAG_BEHIND || lag->is_still || is_led_by_shares;
 }

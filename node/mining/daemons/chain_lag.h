@@ -4,7 +4,7 @@
 //
 //   state      the pool's own coin                       the auxiliary chain, which has no headers
 //   UNKNOWN    no template on a known header yet         no new tip since a start
-//   NONE       the headers lead by less than two blocks' the last new tip is recent
+//   NONE       the headers lead by less than two levels' the last new tip is recent
 //              work, or the daemon refuses their branch
 //   SUSPECTED  they lead by that work
 //   BEHIND     they have led for ten minutes             no new tip for 20 minutes

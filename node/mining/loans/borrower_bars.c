@@ -8,7 +8,7 @@
 
 #define VERSION      1
 #define AUX_BAR_MS   (7 * INT64_C(86400000))
-#define BURIED_DEPTH 6 // with this many headers above its height, a block no longer turns up
+#define BURIED_DEPTH 6 // with this many levels above its height, a block no longer turns up
 
 static void bar_fields(struct codec *codec, struct lasting_bar *bar)
 {
@@ -82,7 +82,7 @@ static bool is_in_headers(const struct borrower_bars *bars, const struct lasting
 {
     const struct header_chain *headers = sharechain_headers(bars->blocks->core->sharechain);
     const struct header_node *best = header_chain_best(headers);
-    if (best->height < bar->height + BURIED_DEPTH)
+    if (levels_above(header_level(best), pace_level(best->pace, bar->height)) < BURIED_DEPTH)
         swarm_poll_headers(bars->swarm, now); // without a loan, the node may get no others
     return best->height > bar->height && header_chain_has(headers, &bar->block) &&
            header_chain_is_on_branch(headers, best, bar->height, &bar->block) == FOUND_YES;

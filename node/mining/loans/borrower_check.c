@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include "node/coin/pow/target.h"
 
-// Shares on a prev that lacks the work of this many blocks may earn no credit. Up to here, the
+// Shares on a prev that lacks the work of this many levels may earn no credit. Up to here, the
 // best header may be that of a withheld or invalid block.
-#define BEHIND_BLOCKS_MAX 3
+#define BEHIND_LEVELS_MAX 3
 #define VERSION_MIN       4    // BIP 65
 #define AUX_TIME_OFF_S    7200 // daemons refuse later blocks
 // Dogecoin's difficulty is about 0.4 times Litecoin's. With far easier bits, miners would get a
@@ -28,7 +28,7 @@ bool borrower_check_is_old(const struct sharechain *chain, const struct hash256 
     const struct header_node *node = header_chain_find(headers, prev);
     if (node == NULL)
         return header_chain_has(headers, prev); // it has left memory
-    return header_node_leads(header_chain_best(headers), node, BEHIND_BLOCKS_MAX);
+    return header_node_leads(header_chain_best(headers), node, BEHIND_LEVELS_MAX);
 }
 
 static struct loan_check check_own(const struct borrower_evidence *evidence,

@@ -74,8 +74,8 @@ struct block_template *borrower_empty_template(const struct sharechain *chain,
                             .prev = prev->id,
                             .time = clock > min_time ? (uint32_t)clock : min_time};
     header.bits = header_chain_required_bits(headers, prev, header.time);
-    struct block_template *made = block_template_new_empty(sharechain_pool(chain)->chain, &header,
-                                                           prev->height + 1, min_time);
+    struct block_template *made = block_template_new_empty(
+        sharechain_pool(chain)->chain, prev->pace, &header, prev->height + 1, min_time);
     block_template_mark_empty_block(made);
     return made;
 }

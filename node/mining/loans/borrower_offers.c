@@ -69,7 +69,8 @@ static bool judge(struct borrower_offers *offers, struct empty_offer *offer,
     const struct header_chain *headers = sharechain_headers(offers->blocks->core->sharechain);
     const struct header_node *best = header_chain_best(headers);
     bool is_reached = best->height >= offer->height;
-    bool is_buried = best->height >= offer->height + OFFERS_DEPTH;
+    bool is_buried =
+        levels_above(header_level(best), pace_level(best->pace, offer->height)) >= OFFERS_DEPTH;
     enum found followed =
         is_reached ? header_chain_is_on_branch(headers, best, offer->height, &offer->id) : FOUND_NO;
     if (followed == FOUND_LATER || (followed == FOUND_NO && offer->state == OFFER_OPEN &&

@@ -6,7 +6,7 @@
 //   OPEN, MISSING -> FOLLOWED   the best headers have the block
 //   OPEN -> MISSING             they lack it after a minute
 //   FOLLOWED -> MISSING         they have left it
-//   any -> (end)                they are OFFERS_DEPTH blocks above it
+//   any -> (end)                they are OFFERS_DEPTH levels above it
 //
 // A followed block is still offered, because a faulty peer can follow it and withhold it.
 #ifndef SHOAL_NODE_MINING_LOANS_BORROWER_OFFERS_H

@@ -5,6 +5,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
+#include "sharechain/trail.h"
 
 // The aim for an address: one grain in this many links, ten minutes at the default spacing.
 #define LINKS_PER_GRAIN 20.0
@@ -14,8 +15,6 @@
 #define GRAINS_PER_LINK_MAX 15.0
 // A new address shows its size in these links long before it does in the window.
 #define RECENT_LINKS 120
-// Blocks until credits count for payouts (docs/protocol.md, section 8).
-#define EPOCH_BLOCKS 6
 
 struct address_part {
     double of_window, of_recent;
@@ -55,7 +54,8 @@ static void read_window(struct address_parts *parts, struct sharechain *chain,
                         const struct mint *mint, struct link_view epoch)
 {
     struct window_view window;
-    while (epoch.height > 0 && epoch.tip_height > mint->height - 1 - EPOCH_BLOCKS) {
+    while (epoch.height > 0 &&
+           levels_above(mint_prev_level(mint), epoch.tip_level) < EPOCH_LEVELS) {
         const struct hash256 anchor = epoch.anchor;
         if (!sharechain_link(chain, &anchor, &epoch))
             return;

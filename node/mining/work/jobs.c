@@ -56,8 +56,11 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     work->has_denied_solo |= is_denied;
     if (is_denied && request->needs_solo)
         return false;
+    // A daemon with other rules may have fast blocks before the pool.
+    bool is_fast = pace_is_fast(mint->pace, mint->height) || work_disagrees(work);
     if ((request->is_solo && !is_denied) || mint->is_alone) {
-        solo_commitment(base, &paid, commitment, own_prefix);
+        solo_commitment(work->core->pool->chain, base, &paid, commitment, own_prefix);
+        commitment->is_fast = is_fast;
         return !own_prefix->failed;
     }
     // Shares with a team tag do not identify the node, so some jobs carry the node tag as proof.
@@ -71,6 +74,7 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
                                               net_loop_now(work->core->loop).mono);
     commitment->link_target = mint->link_target;
     commitment->time_max = mint->header_time_max;
+    commitment->is_fast = is_fast;
     if (mint->is_solo)
         mint_write_prefix(mint, &paid, own_prefix);
     else if (mint->is_aux_solo)

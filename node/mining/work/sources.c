@@ -65,7 +65,9 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
     sources->is_doubted |= daemons_fail(daemons);
     const struct lag_evidence evidence = {daemons->core, sources->books->ledger, daemons->backend,
                                           daemons->coin, sources->own};
-    if (!sources->is_doubted)
+    if (sources->agreement.state == AGREEMENT_DIFFERS)
+        daemons->lag = (struct chain_lag){0}; // the pool's headers are no measure of its chain
+    else if (!sources->is_doubted)
         chain_lag_judge(&daemons->lag, &evidence, now);
     if (daemons->lag.state == LAG_BEHIND)
         return DAEMON_OFFER_BEHIND;
@@ -91,11 +93,15 @@ static enum peers_offer look_at_peers(const struct coin_sources *sources, struct
 struct coin_facts sources_look(struct coin_sources *sources, struct now now)
 {
     const struct chain_lag *lag = &sources->daemons->lag;
+    if (sources->own != NULL && sources->daemons->coin == COIN_OWN)
+        agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
+                        sources->own);
     enum daemon_offer daemon = look_at_daemons(sources, now);
     return (struct coin_facts){.daemon = daemon,
                                .peers = look_at_peers(sources, now),
                                .is_dubious = lag->is_on_fork || lag->is_still,
-                               .is_refused = sources->is_refused};
+                               .is_refused = sources->is_refused,
+                               .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
 }
 
 struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,

@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_MINING_WORK_SOURCES_H
 #define SHOAL_NODE_MINING_WORK_SOURCES_H
 
+#include "node/mining/daemons/agreement.h"
 #include "node/mining/daemons/daemons.h"
 #include "node/mining/plan.h"
 
@@ -20,6 +21,7 @@ struct coin_sources {
     bool is_doubted;            // all daemons have failed since `own` came
     struct error expiry;        // why `own` has expired; empty if it has not
     bool is_refused;            // the self-check has stopped the work on the daemons' templates
+    struct agreement agreement;
     bool seeks_peers;
     struct mono_time starting_until; // the daemons have until then for their first template
     struct mono_time untried_until;  // the peers have until then for theirs, while they are sought

@@ -8,6 +8,7 @@
 #include "node/mining/work/coin_mining.h"
 #include "node/base/log_limit.h"
 #include "node/mining/work/merged.h"
+#include "node/mining/work/solo.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
@@ -28,6 +29,11 @@
 bool work_is_alone(const struct node_work *work)
 {
     return work->mint != NULL && work->mint->is_alone && !hash_is_zero(&work->prev);
+}
+
+bool work_disagrees(const struct node_work *work)
+{
+    return work->facts.coins[COIN_OWN].disagrees;
 }
 
 // Solo work ends without an event when a sync has come close enough, so the timer polls.
@@ -190,6 +196,17 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work->facts.no_jobs = reason;
 }
 
+// Jobs by the daemon's rules need no header. It is fetched all the same, because only a good one
+// can end the disagreement.
+static bool needs_header(const struct node_work *work, enum mint_result result)
+{
+    const struct hash256 *prev = &work->block_template->prev;
+    if (!work_disagrees(work))
+        return result == MINT_PREV_UNKNOWN;
+    return header_chain_find(sharechain_headers(work->core->sharechain), prev) == NULL &&
+           !hash_equal(prev, &work->coins[COIN_OWN].sources.agreement.refused_tip);
+}
+
 static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_aux)
 {
     const struct block_template *block_template = work->block_template;
@@ -206,9 +223,12 @@ static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_
         spec.aux_work = &aux_work;
     memcpy(spec.node_tag, swarm_node_tag(work->swarm), sizeof(spec.node_tag));
     struct mint *mint = NULL;
-    enum mint_result result = sharechain_mint(work->core->sharechain, &spec, &mint);
+    enum mint_result result =
+        work_disagrees(work)
+            ? solo_mint_by_template(work->core->sharechain, spec, block_template, &mint)
+            : sharechain_mint(work->core->sharechain, &spec, &mint);
     log_mint_failure(work, result);
-    if (result == MINT_PREV_UNKNOWN && !work->is_fetching_headers)
+    if (needs_header(work, result) && !work->is_fetching_headers)
         work_fetch_headers(work, &block_template->prev);
     if (result != MINT_OK)
         stop_if_stale(work, mint_result_text(result));
@@ -294,7 +314,7 @@ static void serve(struct node_work *work, struct node_workbase *base)
     struct block_template *block_template = work->block_template;
     struct u256 network_target;
     bool is_good = target_expand(block_template->bits, &network_target);
-    assert(is_good); // header_chain has verified these bits
+    assert(is_good); // the bits of every template are a valid target
     // Compared with the last work served, also before a pause: shares on it are still valid.
     bool is_new_block = work->mint == NULL || !hash_equal(&work->mint->prev, &block_template->prev);
     struct stratum_work stratum_work = {
@@ -307,13 +327,15 @@ static void serve(struct node_work *work, struct node_workbase *base)
         .branch = block_template->branch,
         .network_target = network_target,
         .has_toy_blocks = chain_is_toy(work->core->pool->chain),
-        .is_clean = is_new_block,
+        // The daemon would refuse the blocks of jobs with the other rules.
+        .is_clean = is_new_block || work->has_daemon_rules != work_disagrees(work),
         .prefix = base->prefix.data,
         .prefix_size = base->prefix.size,
         .new_template_size = work->is_template_new ? block_template_memory_size(block_template) : 0,
         .owner = base,
     };
     work->is_template_new = false;
+    work->has_daemon_rules = work_disagrees(work);
     merged_serve(work->merged, base->aux_template, &stratum_work);
     stratum_work.is_urgent |= work->is_loan_broken;
     work->is_loan_broken = false;
@@ -394,7 +416,11 @@ static void log_plan(struct node_work *work)
                       ? "miners mine solo until the node has synced with a peer"
                       : "own work is solo until the node has synced with a peer",
                   LOG_TEXT("reason", plan->text));
-    if (logged->jobs == WORK_JOBS_SOLO && plan->jobs == WORK_JOBS_POOL)
+    if (plan->reason == REASON_DISAGREES && is_news)
+        log_event(log, LOG_ERROR, "work", "no work for the pool", LOG_TEXT("reason", plan->text));
+    if (logged->reason == REASON_DISAGREES && !work_disagrees(work))
+        log_plain(log, LOG_INFO, "work", "the daemon in use has the pool's rules again");
+    else if (logged->jobs == WORK_JOBS_SOLO && plan->jobs == WORK_JOBS_POOL)
         log_plain(log, LOG_INFO, "work", "synced with a peer, miners work for the pool");
     work->logged = *plan;
 }
@@ -421,6 +447,6 @@ void work_make(struct node_work *work)
     serve(work, base);
     work->renew_at =
         mono_after(now.mono, surge_job_ms(&work->surge, work->mint, now, WORK_AGE_MAX_MS));
-    if (work->plan.jobs == WORK_JOBS_POOL)
+    if (work->plan.jobs == WORK_JOBS_POOL || work_disagrees(work))
         net_timer_start(work->timer, work->renew_at);
 }

@@ -67,6 +67,8 @@ struct node_work {
     struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;
     bool is_fetching_headers;
+    struct hash256 fetched_tip; // of the last fetch
+    bool has_daemon_rules;      // the newest work is that of a daemon which disagrees with the pool
     // Since when the template is newer than the work served; or MONO_NEVER
     struct mono_time stale_since;
     // Counted while a share of this node is wanted as proof of work
@@ -84,8 +86,10 @@ void work_close(struct node_work *work);
 void work_want(struct node_work *work);
 // True while the work is an empty block, and the daemon's template is being parsed.
 bool work_is_almost_replaced(const struct node_work *work);
-// True while all miners get solo jobs, because this node of a built-in pool may not mint.
+// True while all miners get solo jobs, because this node may not mint.
 bool work_is_alone(const struct node_work *work);
+// True while the daemon and the pool disagree about the coin's upgrade.
+bool work_disagrees(const struct node_work *work);
 // Called after a found block: the next work waits for the daemon's template on it.
 void work_leave_to_next_block(struct node_work *work);
 // The daemons were replaced: pending requests to the old ones get no answer.

@@ -11,12 +11,14 @@
 void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
 {
     work->is_fetching_headers = true;
+    work->fetched_tip = *tip;
     backend_fetch_headers(work->coins[COIN_OWN].daemons.backend, tip);
 }
 
 void work_daemons_changed(struct node_work *work)
 {
     work->is_fetching_headers = false;
+    work->coins[COIN_OWN].sources.agreement.state = AGREEMENT_UNKNOWN;
     work_want(work);
 }
 
@@ -33,7 +35,17 @@ static struct block_template *make_empty(const struct node_work *work,
         .time = clock > min_time ? (uint32_t)clock : min_time,
     };
     header.bits = header_chain_required_bits(headers, tip, header.time);
-    return block_template_new_empty(work->core->pool->chain, &header, tip->height + 1, min_time);
+    return block_template_new_empty(work->core->pool->chain, tip->pace, &header, tip->height + 1,
+                                    min_time);
+}
+
+// Only a template shows whether the daemon changes to fast blocks together with the pool.
+static bool are_rules_in_doubt(const struct coin_sources *sources, const struct header_node *tip)
+{
+    return sources->agreement.state == AGREEMENT_DIFFERS ||
+           pace_is_fast(tip->pace, sources->own->height) !=
+               pace_is_fast(tip->pace, tip->height + 1) ||
+           backend_has_other_activation(sources->daemons->backend);
 }
 
 static void use_new_tip(struct node_work *work)
@@ -43,7 +55,7 @@ static void use_new_tip(struct node_work *work)
     memset(&work->new_tip, 0, sizeof(work->new_tip));
     struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     if (tip == NULL || sources->own == NULL || tip->height < sources->own->height ||
-        sources->seeks_peers)
+        sources->seeks_peers || are_rules_in_doubt(sources, tip))
         return;
     struct block_template *empty = make_empty(work, tip);
     if (empty == NULL)
@@ -73,11 +85,23 @@ void work_tip_changed(void *context, const struct hash256 *tip)
     work_fetch_headers(work, tip);
 }
 
+// A daemon with other rules may run for months, and each of its tips causes a fetch. The headers
+// above a refused one are of no use.
+static void refuse_tip(struct node_work *work)
+{
+    struct coin_mining *own = &work->coins[COIN_OWN];
+    own->sources.agreement.refused_tip = work->fetched_tip;
+    work->is_fetching_headers = false;
+    backend_cancel_headers(own->daemons.backend);
+}
+
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 {
     struct node_work *work = context;
     enum verdict verdict = sharechain_add_daemon_headers(work->core->sharechain, headers, count);
-    if (verdict == VERDICT_INVALID &&
+    if (verdict == VERDICT_INVALID && work->core->pool->chain->fast_time != 0)
+        refuse_tip(work);
+    if (verdict == VERDICT_INVALID && !work_disagrees(work) &&
         log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
         log_event(work->core->log, LOG_ERROR, "work",
                   "coin daemon is on a chain that violates the pool's rules",

@@ -321,6 +321,11 @@ void coin_daemon_set_activation(struct coin_daemon *daemon, uint32_t time)
     relay_both_ways(daemon);
 }
 
+void coin_daemon_set_bits(struct coin_daemon *daemon, uint32_t bits)
+{
+    chain_set_bits(daemon->core->chain, bits);
+}
+
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon)
 {
     const struct block_entry *last_slow = chain_tip(daemon->core->chain)->last_slow;

@@ -56,6 +56,8 @@ struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *na
 // With 0 it plays a release without fast blocks and their RPC fields. It checks its best chain
 // again, and keeps the blocks up to the first invalid one. Its connections stay open.
 void coin_daemon_set_activation(struct coin_daemon *daemon, uint32_t time);
+// Its further blocks have these bits, until the next coin_daemon_set_activation drops them.
+void coin_daemon_set_bits(struct coin_daemon *daemon, uint32_t bits);
 // U: the height of the last slow block of its best chain; 0 before the activation.
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
 // The member "version" of its getnetworkinfo.

@@ -280,11 +280,11 @@ static void empty_template_is_a_coinbase_worth_the_subsidy(void **state)
     buffer_init_fixed(&out, bytes, sizeof bytes);
     const struct chain_params *bitcoin = chain_params_by_name("bitcoin");
     struct block_template *last =
-        block_template_new_empty(bitcoin, &header, 1049999, header.time - 100);
+        block_template_new_empty(bitcoin, PACE_USUAL, &header, 1049999, header.time - 100);
     assert_int_equal(last->coinbase_value, 312500000);
     block_template_release(last);
     struct block_template *made =
-        block_template_new_empty(bitcoin, &header, 1050000, header.time - 100);
+        block_template_new_empty(bitcoin, PACE_USUAL, &header, 1050000, header.time - 100);
     assert_int_equal(made->coinbase_value, 156250000);
     assert_hash_equal(&made->prev, &header.prev);
     assert_int_equal(made->bits, header.bits);
@@ -303,9 +303,10 @@ static void chain_with_mweb_has_no_empty_template(void **state)
 {
     (void)state;
     const struct header header = {.version = 0x20000000, .bits = 0x1e0fffff};
-    assert_null(block_template_new_empty(chain_params_by_name("litecoin"), &header, 3000000, 0));
-    assert_null(
-        block_template_new_empty(chain_params_by_name("litecoin-regtest"), &header, 3000, 0));
+    assert_null(block_template_new_empty(chain_params_by_name("litecoin"), PACE_USUAL, &header,
+                                         3000000, 0));
+    assert_null(block_template_new_empty(chain_params_by_name("litecoin-regtest"), PACE_USUAL,
+                                         &header, 3000, 0));
 }
 
 static void template_lives_until_its_last_reference_is_released(void **state)

@@ -103,7 +103,8 @@ static void codes_of_problems_stay(void **state)
                         "aux_block_rejected block_lost aux_block_lost "
                         "daemon_refuses aux_daemon_refuses share_refused "
                         "aux_share_refused certificate certificate_files authority_key "
-                        "rule_change daemon_version template_size daemon_warning "
+                        "rule_change daemon_disagrees coin_upgrade "
+                        "daemon_version template_size daemon_warning "
                         "miners_refused workers untrusted_lender aux_untrusted_lender "
                         "lender_lost borrowing aux_borrowing notify ");
     buffer_clear(&codes);

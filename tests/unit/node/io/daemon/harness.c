@@ -80,7 +80,7 @@ static void use_provisional(struct harness *harness)
     struct header header = {.version = 4, .prev = harness->tip, .bits = 0x207fffff};
     int64_t height = fake_daemon_height(harness->daemons[0]) + 1;
     struct block_template *made =
-        block_template_new_empty(harness->config.params, &header, height, 0);
+        block_template_new_empty(harness->config.params, PACE_USUAL, &header, height, 0);
     backend_use_provisional(harness->backend, made);
     block_template_release(made);
     harness->provisional_count++;

@@ -1,0 +1,116 @@
+// Compares a daemon's change to fast blocks with that of the pool. What getblockchaininfo reports
+// only warns, and a missing member means nothing. The owner's verdict on a template also lowers the
+// daemon's rank.
+#include "node/base/text/calendar.h"
+#include "node/io/daemon/internal.h"
+
+bool activation_disagrees(const struct coin_daemon *daemon)
+{
+    return daemon->activation.template_height > 0;
+}
+
+void activation_describe(const struct coin_daemon *daemon, struct error *warning)
+{
+    const struct chain_params *params = daemon->backend->config.params;
+    const struct daemon_activation *its = &daemon->activation;
+    char when[CALENDAR_TEXT_SIZE];
+    error_clear(warning);
+    if (its->time == 0 && its->spacing_s == 0 && !activation_disagrees(daemon))
+        return;
+    error_set(warning, "%s at %s ", params->daemon_name, daemon->client.shown);
+    calendar_write_time(its->time, 0, when);
+    if (its->spacing_s != 0)
+        error_append(warning, "expects a block every %lld s", (long long)its->spacing_s);
+    else if (its->time != 0)
+        error_append(warning, "announces an upgrade for %s UTC", when);
+    else
+        error_append(warning, "has other rules for block %lld", (long long)its->template_height);
+    calendar_write_time(params->fast_time, 0, when);
+    error_append(warning,
+                 ", but this release of shoal has one-minute blocks from %s UTC: update both",
+                 when);
+}
+
+// "upgrade_status" describes the last upgrade that the daemon's release knows. That is a later one
+// in a future release, so it counts only while the coin has not reached the pool's time.
+static int64_t read_other_time(const struct coin_daemon *daemon, struct json_value status)
+{
+    bool is_activated = false;
+    int64_t time = 0;
+    json_to_bool(json_get(status, "mempool_activated"), &is_activated);
+    json_to_i64(json_get(status, "mempool_activation_mtp"), &time);
+    if (is_activated || daemon->is_syncing || time <= 0 ||
+        time == daemon->backend->config.params->fast_time)
+        return 0;
+    return time < UINT32_MAX ? time : UINT32_MAX;
+}
+
+// A daemon that is not in use sends no template, and its restart may go unnoticed. It has the
+// pool's rules again if it has followed a daemon with those rules beyond the disputed block.
+static bool has_rejoined(const struct coin_daemon *daemon)
+{
+    const struct templates_state *templates = &daemon->backend->templates;
+    return templates->current != NULL && templates->daemon != NO_DAEMON &&
+           !activation_disagrees(&daemon->backend->daemons[templates->daemon]) &&
+           daemon->height >= daemon->activation.template_height &&
+           hash_equal(&daemon->tip, &templates->current->prev);
+}
+
+static void log_difference(const struct coin_daemon *daemon)
+{
+    struct error warning;
+    activation_describe(daemon, &warning);
+    log_event(daemon->backend->env->log, LOG_WARN, "backend",
+              "coin daemon expects another upgrade of the coin",
+              LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning.text));
+}
+
+void activation_read(struct coin_daemon *daemon, struct json_value info)
+{
+    const struct chain_params *params = daemon->backend->config.params;
+    struct daemon_activation *its = &daemon->activation;
+    int64_t median_time = 0, spacing_s = 0;
+    if (params->fast_time == 0)
+        return;
+    if (has_rejoined(daemon))
+        its->template_height = 0;
+    // Median times never fall, so that of the tip tells the pace, also of headers that the pool
+    // lacks.
+    if (json_to_i64(json_get(info, "mediantime"), &median_time) && daemon->height > 0)
+        json_to_i64(json_get(info, "next_target_time"), &spacing_s);
+    bool is_fast = median_time >= params->fast_time;
+    if (spacing_s == params->spacing / (is_fast ? FAST_BLOCKS_PER_LEVEL : 1))
+        spacing_s = 0;
+    int64_t time = is_fast ? 0 : read_other_time(daemon, json_get(info, "upgrade_status"));
+    if (time == its->time && spacing_s == its->spacing_s)
+        return;
+    its->time = time;
+    its->spacing_s = spacing_s;
+    if (time != 0 || spacing_s != 0)
+        log_difference(daemon);
+    else
+        its->template_height = 0; // it was updated
+}
+
+void backend_set_disagreement(struct backend *backend, const struct block_template *block_template,
+                              bool disagrees)
+{
+    if (block_template != backend->templates.current ||
+        backend->templates.daemon != backend->active || backend->active == NO_DAEMON)
+        return;
+    struct coin_daemon *daemon = backend_active(backend);
+    bool is_news = disagrees != activation_disagrees(daemon);
+    daemon->activation.template_height = disagrees ? block_template->height : 0;
+    if (is_news)
+        backend_wake(backend);
+    if (is_news && disagrees)
+        log_difference(daemon);
+}
+
+bool backend_has_other_activation(const struct backend *backend)
+{
+    if (backend->active == NO_DAEMON)
+        return false;
+    const struct daemon_activation *its = &backend->daemons[backend->active].activation;
+    return its->time != 0 || its->spacing_s != 0;
+}

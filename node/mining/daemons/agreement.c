@@ -1,0 +1,36 @@
+#include "node/mining/daemons/agreement.h"
+
+// The least time of a template follows the median time of its prev.
+static bool is_fast_for_either(const struct chain_params *chain,
+                               const struct block_template *newest)
+{
+    return newest->min_time > chain->fast_time ||
+           block_template_offered_value(newest) < chain_subsidy(chain, PACE_USUAL, newest->height);
+}
+
+// A larger value is no difference, because it cannot be told from fees.
+static bool follows(const struct header_chain *headers, const struct header_node *prev,
+                    const struct block_template *newest)
+{
+    return newest->bits == header_chain_required_bits(headers, prev, newest->time) &&
+           block_template_offered_value(newest) >= prev->child_subsidy;
+}
+
+void agreement_judge(struct agreement *agreement, const struct node_core *core,
+                     struct backend *backend, struct block_template *newest)
+{
+    const struct chain_params *chain = core->pool->chain;
+    if (chain->fast_time == 0 || newest->is_provisional)
+        return;
+    const struct header_chain *headers = sharechain_headers(core->sharechain);
+    const struct header_node *prev = header_chain_find(headers, &newest->prev);
+    if (prev == NULL && !hash_equal(&newest->prev, &agreement->refused_tip))
+        return;
+    bool is_same = prev != NULL && follows(headers, prev, newest);
+    if (is_same)
+        block_template_set_subsidy(newest, prev->child_subsidy);
+    bool differs = !is_same && is_fast_for_either(chain, newest);
+    agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
+    if (backend != NULL)
+        backend_set_disagreement(backend, newest, differs);
+}

@@ -1,0 +1,30 @@
+// Judges whether a daemon has the pool's rules for fast blocks (docs/choice-of-work.md). The pool
+// changes at a fixed time, and the coin may change earlier, later, never, or in another way.
+//
+//   prev of the daemon's template    verdict
+//   is a good header                 by the template's bits and value
+//   has headers that were refused    DIFFERS
+//   is still being fetched           the last one stands, also while no daemon works
+//
+// A daemon differs only if it or the pool has reached fast blocks. Before that, other bits show
+// another chain, on which the node makes no jobs at all.
+#ifndef SHOAL_NODE_MINING_DAEMONS_AGREEMENT_H
+#define SHOAL_NODE_MINING_DAEMONS_AGREEMENT_H
+
+#include "node/io/daemon/backend.h"
+#include "node/mining/core.h"
+
+enum agreement_state { AGREEMENT_UNKNOWN, AGREEMENT_SAME, AGREEMENT_DIFFERS };
+
+// It begins as zeros.
+struct agreement {
+    enum agreement_state state;
+    struct hash256 refused_tip; // the last tip of a daemon with a header that the pool refuses
+};
+
+// Call it with the daemons' newest template of the pool's own coin, before each use of it. It also
+// gives an oversized template its subsidy.
+void agreement_judge(struct agreement *agreement, const struct node_core *core,
+                     struct backend *backend, struct block_template *newest);
+
+#endif

@@ -1,0 +1,64 @@
+// The problems of a coin that changes to fast blocks otherwise than the pool.
+#include "node/view/view_problems_search.h"
+#include "node/view/view_upstream.h"
+
+void problem_find_disagreement(struct problem_search *search)
+{
+    const struct node_work *work = &search->mining->work;
+    char host[VIEW_HOST_SIZE];
+    if (!work_disagrees(work))
+        return;
+    problem_begin_sentence(&search->text, plan_reason_text(REASON_DISAGREES, &work->facts));
+    write_text(&search->advice,
+               "The node has no work for the pool until then, and keeps all its data.");
+    bool names_upstream = view_upstream_host(search->view, host);
+    if (names_upstream)
+        write_format(&search->advice, " Miners work for %s.", host);
+    else if (work_is_alone(work))
+        write_text(&search->advice, " Miners mine solo by the daemon's rules. If the daemon is the "
+                                    "outdated one, a block that they find is lost.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_DISAGREES,
+                                              .is_error = true,
+                                              .names_upstream = names_upstream});
+}
+
+// This is all that a node without a daemon sees of a postponed upgrade.
+static bool lacks_fast_templates(const struct problem_search *search)
+{
+    const struct node_core *core = search->view->core;
+    const struct node_work *work = &search->mining->work;
+    const struct header_node *best = header_chain_best(sharechain_headers(core->sharechain));
+    uint32_t due = core->pool->chain->fast_time;
+    return due != 0 && wall_seconds(net_loop_now(core->loop).wall) >= due &&
+           !pace_is_fast(best->pace, best->height) && work->plan.reason == REASON_NO_LENDER &&
+           work->facts.coins[COIN_OWN].peers == PEERS_OFFER_NONE && work->facts.not_synced == NULL;
+}
+
+void problem_find_coin_upgrade(struct problem_search *search, const struct backend_view *daemons)
+{
+    if (work_disagrees(&search->mining->work))
+        return;
+    struct view_problem problem = {.kind = PROBLEM_COIN_UPGRADE};
+    if (error_is_set(&daemons->activation)) {
+        problem.text = "A coin daemon expects another upgrade of the coin than this release.";
+        problem.advice = daemons->activation.text;
+    } else if (lacks_fast_templates(search)) {
+        problem.text = "One-minute blocks are due, but no peer has a template for them.";
+        problem.advice = "The coin's upgrade may have been postponed or changed. Update shoal.";
+    } else {
+        return;
+    }
+    problem_add_worded(search, problem);
+}
+
+// The warning must not count as solved when the disagreement takes its place.
+bool problem_is_activation_undecided(const struct view *view, enum problem_kind kind)
+{
+    const struct coin_mining *own = &view->mining->coins[COIN_OWN];
+    if (kind != PROBLEM_DAEMON_DISAGREES && kind != PROBLEM_COIN_UPGRADE)
+        return false;
+    return work_disagrees(&view->mining->work) ||
+           (view->pool->chain->fast_time != 0 &&
+            own->sources.agreement.state == AGREEMENT_UNKNOWN &&
+            view->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_PEERS);
+}
