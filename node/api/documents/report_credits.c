@@ -83,6 +83,7 @@ struct credited_link {
     struct u256 weight;
     struct column_bytes script;
     uint32_t tip_bits;     // b in docs/protocol.md, section 8; 0 without the header
+    struct pace pace;      // of the tip
     size_t *credits_count; // of the page
 };
 
@@ -111,6 +112,8 @@ static const struct column link_columns[] = {
     COLUMN("tip", credited_link, view.tip, BLOCK_ID, "The coin block that the link builds on."),
     COLUMN("tip_height", credited_link, view.tip_height, INTEGER, NULL),
     COLUMN("tip_bits", credited_link, tip_bits, BITS, NULL, .omit = IF_ZERO),
+    COLUMN("fast_above", credited_link, pace.fast_above, COUNT,
+           "U of the tip's branch, from which its level follows; absent below U.", .omit = IF_ZERO),
     COLUMN("link_bits", credited_link, view.link_bits, BITS, NULL),
     COLUMN("work", credited_link, view.work, DECIMAL, "Of the chain up to this link."),
     COLUMN("weight", credited_link, weight, DECIMAL, "Of the link's own share."),
@@ -142,6 +145,7 @@ static void put_links(struct sink *sink, const void *parent)
          height++) {
         const struct header_node *tip = header_chain_find(headers, &row.view.tip);
         row.tip_bits = tip != NULL ? header_chain_plain_bits(headers, tip) : 0;
+        row.pace = tip != NULL ? tip->pace : PACE_USUAL;
         row.weight = sharechain_link_weight(sources->sharechain, &row.view.id);
         row.script =
             (struct column_bytes){row.view.payout_script.bytes, row.view.payout_script.size};

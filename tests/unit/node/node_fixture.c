@@ -86,6 +86,7 @@ int node_fixture_set_up_fast(void **state)
     fixture->chain.spacing = 600;
     fixture->chain.fast_time = fixture->pool.genesis_time + 600 * (NODE_FIXTURE_LAST_SLOW - 5);
     fixture->pool.chain = &fixture->chain;
+    fixture->pool.window_blocks = 20; // so that pruning begins early
     open_node(fixture);
     return 0;
 }

@@ -311,6 +311,39 @@ static void effort_of_a_pool_without_a_block_does_not_jump(void **state)
     assert_true(fabs(expected_in_round(fixture) / before - (slow + 10 * fast) / slow) < 0.1);
 }
 
+static void effort_keeps_its_size_when_the_slow_links_are_pruned(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct sharechain *chain = fixture->node.sharechain;
+    struct link_view root = {.tip_height = 0};
+    double slow = 0, all = 0;
+    use_asert(fixture);
+    for (int64_t level = 1; root.tip_height <= U; level++) {
+        assert_true(level < 5000);
+        for (int i = 0; i < (level > U ? 10 : 1); i++) {
+            fixture->clock_s -= level > U ? 540 : 0;
+            node_fixture_add_blocks(fixture, 1);
+        }
+        all = add_links(fixture, 1);
+        slow = level < U ? all : slow;
+        standings_follow(fixture->node.books.standings, false);
+        sharechain_prune(chain, 1000);
+        assert_true(sharechain_link_at(chain, sharechain_root_height(chain), &root));
+    }
+    assert_true(fabs(expected_in_round(fixture) - (slow / 256 + (all - slow) / 25)) < 0.5);
+}
+
+static void credits_tell_where_blocks_become_fast(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct answer answer;
+    reach(fixture, U + 1);
+    add_links(fixture, 1);
+    ask(&fixture->node, &answer, "{\"command\":\"credits\"}");
+    assert_int_equal(get_u64(json_first(json_get(answer.root, "links")), "fast_above"), U);
+    answer_clear(&answer);
+}
+
 #define TEST(name)                                                                                 \
     cmocka_unit_test_setup_teardown(name, node_fixture_set_up_fast, node_fixture_tear_down)
 
@@ -330,6 +363,8 @@ int main(void)
         TEST(work_on_slow_blocks_counts_a_tenth_for_the_luck_of_a_fast_one),
         TEST(income_of_a_node_without_work_uses_the_bits_of_fast_blocks),
         TEST(effort_of_a_pool_without_a_block_does_not_jump),
+        TEST(effort_keeps_its_size_when_the_slow_links_are_pruned),
+        TEST(credits_tell_where_blocks_become_fast),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
