@@ -262,7 +262,8 @@ WORLD_TEST(release_without_fast_blocks_hands_over_its_miners_but_not_its_jobs)
     assert_true(shoal_upgrade(scene.node));
     world_advance(world, SECOND);
     assert_string_not_equal(rig_send(scene.rig, &early), "accepted");
-    assert_continues(&scene);
+    assert_true(rig_is_connected(scene.rig));
+    assert_true(node_credits(scene.node, rig_submit(scene.rig, SHARE_BLOCK)));
 }
 
 WORLD_TEST(switch_waits_for_a_step_of_a_compaction)
