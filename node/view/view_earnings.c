@@ -129,8 +129,12 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
     double value = (double)mint->coinbase_value;
     struct view_outlook outlook = {.expected_sats = (uint64_t)(part * value)};
     if (mint->is_alone) {
-        outlook.explanation = "Miners mine solo until this node has synced with a peer: a block "
-                              "pays only the miner that finds it.";
+        outlook.explanation =
+            work_disagrees(&view->mining->work)
+                ? "Miners mine solo until the daemon and this release agree: a block "
+                  "pays only the miner that finds it."
+                : "Miners mine solo until this node has synced with a peer: a block "
+                  "pays only the miner that finds it.";
         return outlook;
     }
     if (mint->is_solo) {

@@ -84,7 +84,10 @@ struct view_next_block view_next_block(const struct view *view, enum coin coin)
         .outputs_count = count_outputs(mint, coin),
         .mint = mint,
     };
-    block.explanation = explain_branch(&block, is_own ? mint->plan : mint->aux_plan);
+    block.explanation =
+        work_disagrees(&view->mining->work)
+            ? "while the daemon has other rules, a block pays only the miner that finds it"
+            : explain_branch(&block, is_own ? mint->plan : mint->aux_plan);
     return block;
 }
 
@@ -136,8 +139,10 @@ static void explain_job(const struct view *view, const struct mint *mint, char *
     int64_t left = mint->is_solo && !mint->is_detached ? solo_blocks_left(view, mint) : 0;
     if (mint->is_alone)
         snprintf(out, size,
-                 "Miners mine solo until this node has synced with a peer. A block pays only the "
-                 "miner that finds it, and the pool does not record this work.");
+                 "Miners mine solo until %s. A block pays only the miner that finds it, and the "
+                 "pool does not record this work.",
+                 work_disagrees(&view->mining->work) ? "the daemon and this release agree"
+                                                     : "this node has synced with a peer");
     else if (mint->is_detached)
         explain_detached(view, mint, out, size);
     else if (mint->is_solo && left < 0)

@@ -20,6 +20,8 @@ const REPAIRS = {
     aux_daemon: { words: 'Change the daemon', href: '#/settings/aux-daemon' },
     daemon_behind: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
     aux_daemon_behind: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
+    daemon_disagrees: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
+    coin_upgrade: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
     no_lender: { words: 'Show the peers', href: '#/peers' },
     aux_no_lender: { words: 'Show the peers', href: '#/peers' },
     proxy: { words: 'Change the proxy', href: '#/settings/proxy' },
@@ -176,7 +178,7 @@ function pauseAlarm(status) {
 export function isAlone({ banner, job, network, proxy, stratum, upstream }) {
     return proxy?.is_up !== false && network?.peers === 0 && job !== null &&
         (job.is_alone || network.is_first) && !stratum.is_paused && !upstream?.is_away &&
-        !banner?.is_about_seeds;
+        !banner?.is_about_seeds && banner?.code !== 'daemon_disagrees';
 }
 
 /** @param {Api['Status']} status @returns {boolean} Whether the node's own banner is about that. */

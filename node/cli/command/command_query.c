@@ -182,7 +182,11 @@ static bool fails_check(struct json_value status)
                      (is_aux_failing && !json_text_equals(aux_state, "active"));
     bool is_aux_stale = false;
     json_to_bool(json_get(json_get(json_get(status, "job"), "aux"), "is_stale"), &is_aux_stale);
-    return is_paused || is_stale || is_aux_stale || lacks_aux || has_block_error(status);
+    bool has_other_rules =
+        json_is_object(json_get(status, "job")) &&
+        json_text_equals(json_get(json_get(status, "choice"), "code"), "daemon_disagrees");
+    return is_paused || has_other_rules || is_stale || is_aux_stale || lacks_aux ||
+           has_block_error(status);
 }
 
 // A negative answer: an unknown block, or with --check a node that fails the check.
