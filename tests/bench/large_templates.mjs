@@ -7,6 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { reversed, sha256d } from '../e2e/lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, script, waitFor } from '../e2e/lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from '../e2e/lib/clock.mjs';
 import { DaemonRelay } from '../e2e/lib/daemon_relay.mjs';
 import { Devchain } from '../e2e/lib/daemons.mjs';
 import { freePort } from '../e2e/lib/processes.mjs';
@@ -107,6 +108,7 @@ async function measure(daemon, pool, { mb, txSize, fits, hasLongpoll = false }) 
 }
 
 await script('large_templates', async () => {
+    setClock(USUAL_DAY_S); // before the fast blocks, which are smaller
     const daemon = await Devchain.make('coin', ['--cash', '--transactions', '0']);
     await daemon.start();
     const pool = await steadyPool('pool', daemon, { 'easiest-bits': '200fffff' });

@@ -1,3 +1,5 @@
 # Whole programs, real files, real time.
 include(store.cmake)
 include(bad_peer.cmake)
+# tests/support/at_date builds its own copy. This one gets the project's warnings and clang-tidy.
+add_library(shifted_clock OBJECT ../support/shifted_clock.c)

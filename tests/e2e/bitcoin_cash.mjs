@@ -11,6 +11,7 @@ import { readBlock } from './lib/block.mjs';
 import { reversed } from './lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, say, script, skip, waitFor }
     from './lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { BitcoinCashd, Devchain } from './lib/daemons.mjs';
 import { OpenCoins, TX_SIZE } from './lib/open_coins.mjs';
@@ -282,6 +283,7 @@ async function mineOn(daemon) {
 }
 
 await script('bitcoin_cash', async () => {
+    setClock(USUAL_DAY_S); // before the fast blocks, which slow/cash_activation covers
     await part('devchain', async () =>
         mineOn(await Devchain.make('devchain', ['--cash', '--transactions', '0'])));
     const program = process.env.SHOAL_BITCOINCASHD;

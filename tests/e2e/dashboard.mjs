@@ -11,6 +11,7 @@ import { judgeClosed, judgeSettings } from './dashboard/settings.mjs';
 import { judgeBeginning, judgeVisitor } from './dashboard/visitor.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { part, script } from './lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
 
 // Each part continues with the state that the earlier ones have left. A new page is expensive, so
@@ -61,6 +62,7 @@ async function operate(browser) {
     await judgeGroups(browser, scene, OPERATING);
 }
 
+setClock(USUAL_DAY_S); // statements begin with the month, and tax files with the year
 // The three pools run at once: each works while the others wait for their nodes.
 await script('dashboard', () => withBrowser((browser) => Promise.all([
     part('visitors', () => visit(browser)), part('operators', () => operate(browser)),

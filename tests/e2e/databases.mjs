@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Postgres, Redis } from './lib/databases.mjs';
 import { MergedScene } from './lib/devchain_scene.mjs';
 import { BIN, Process, TOP, folder, quoted, runCommand } from './lib/processes.mjs';
@@ -208,6 +209,7 @@ async function judgeStream(site) {
 }
 
 await script('databases', async () => {
+    setClock(USUAL_DAY_S); // work is listed by day
     checkEqual('this script knows all commands of the page', untested.length, 0);
     const site = new Site();
     await site.start();

@@ -5,6 +5,7 @@
 // Core and on Bitcoin Cash Node.
 import { addressOf } from './lib/addresses.mjs';
 import { WAIT_S, checkEqual, checkReached, part, script, skip, waitFor } from './lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Bcoin, BitcoinCashd, Bitcoind } from './lib/daemons.mjs';
 import { ownBlocksAbove } from './lib/merged.mjs';
@@ -63,6 +64,7 @@ async function mineOn(name, daemon) {
 }
 
 await script('empty_blocks', async () => {
+    setClock(USUAL_DAY_S); // before the fast blocks of Bitcoin Cash
     const { SHOAL_BITCOIND: core, SHOAL_BITCOINCASHD: cash } = process.env;
     await part('bcoin', async () => mineOn('bcoin', await Bcoin.make('bcoin')));
     if (core === undefined)

@@ -8,13 +8,14 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
 sys.dont_write_bytecode = True
 
 from run_steps import Run, choose, end_group, installations, read_arguments
 from step_results import count_again, count_ctest
-from steps import STEPS, Step
+from steps import ROOT, STEPS, Step
 
 
 def shell(name: str, script: str, *needs: str) -> Step:
@@ -104,6 +105,49 @@ class Counts(unittest.TestCase):
         self.assertEqual(self.totals(self.ctest("a", tests)), (1, 2))
         self.assertIn("1 skipped", self.output.getvalue())
         self.assertIn("skipped: skips: needs root", self.output.getvalue())
+
+
+AT_DATE = str(ROOT / "tests/support/at_date")
+# Prints how long each function waits for a deadline in 50 ms. All zeros is a default object.
+TIMED_WAITS = """
+mutex, plain, monotonic, semaphore, options = ((ctypes.c_long * 16)() for _ in range(5))
+c.pthread_condattr_setclock(options, time.CLOCK_MONOTONIC)
+c.pthread_cond_init(monotonic, options)
+c.pthread_mutex_lock(mutex)
+for clock, wait, *objects in ((time.time_ns, c.pthread_mutex_timedlock, mutex),
+                              (time.time_ns, c.sem_timedwait, semaphore),
+                              (time.time_ns, c.pthread_cond_timedwait, plain, mutex),
+                              (time.monotonic_ns, c.pthread_cond_timedwait, monotonic, mutex)):
+    start = time.monotonic()
+    wait(*objects, (ctypes.c_long * 2)(*divmod(clock() + 50_000_000, 10**9)))
+    print(time.monotonic() - start)
+"""
+
+
+def numbers_at(date: str, code: str) -> list[float]:
+    """What this Python code prints, inside a run that has yet another date."""
+    code = f"import ctypes, os, time; c = ctypes.CDLL(None)\n{code}"
+    command = [AT_DATE, "2035-01-01", AT_DATE, date, sys.executable, "-c", code]
+    return [float(word) for word in subprocess.check_output(command, timeout=120).split()]
+
+
+class OtherDate(unittest.TestCase):
+    def test_each_wall_clock_is_shifted(self) -> None:
+        code = ("a, b = (ctypes.c_long * 2)(), (ctypes.c_long * 2)()\n"
+                "c.gettimeofday(a, None); c.timespec_get(b, 1)\n"
+                "print(time.time(), c.time(None), a[0], b[0])")
+        self.assertEqual([s // 3600 for s in numbers_at("2030-01-01", code)], [525960] * 4)
+
+    def test_monotonic_clock_and_files_stay(self) -> None:
+        code = f"print(time.monotonic(), os.path.getmtime({AT_DATE!r}))"
+        before = time.monotonic()
+        monotonic, changed = numbers_at("2030-01-01", code)
+        self.assertTrue(before <= monotonic <= time.monotonic())
+        self.assertEqual(changed, pathlib.Path(AT_DATE).stat().st_mtime)
+
+    def test_waits_end_at_their_deadline(self) -> None:
+        for date in ("2020-01-01", "2099-01-01"):
+            self.assertEqual([s > 0.04 for s in numbers_at(date, TIMED_WAITS)], [True] * 4)
 
 
 if __name__ == "__main__":

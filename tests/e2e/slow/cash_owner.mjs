@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { addressOf } from '../lib/addresses.mjs';
 import { WatchedPage, withBrowser } from '../lib/browser.mjs';
 import { WAIT_S, check, checkEqual, script, skip, waitFor } from '../lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { fillConnect, readSettings, waitForMiner } from '../lib/connect.mjs';
 import { enterOwnNetwork } from '../lib/netns.mjs';
 import { BIN, Process, folder } from '../lib/processes.mjs';
@@ -116,6 +117,7 @@ await script('cash_owner', async () => {
     if (reason !== '')
         return skip('an owner on Bitcoin Cash', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);
+    setClock(USUAL_DAY_S); // before the fast blocks, which pay a tenth
     const home = folder('home');
     const locked = startLockedBitcoind();
     const daemon = await startUsualDaemon(home);

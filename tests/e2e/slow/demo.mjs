@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, checkEqual, checkReached, script, waitFor } from '../lib/checks.mjs';
+import { CASH_ACTIVATION_S, USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { folder, Process, TOP } from '../lib/processes.mjs';
 import { shoal } from '../lib/shoal.mjs';
 
@@ -80,10 +81,15 @@ async function tryTwoCoins() {
     await demo.stop(nodes.map(({ pid }) => pid));
 }
 
-async function tryCash() {
-    const demo = new Demo('demo-cash', ['--cash', '--nodes', '2']);
+async function tryCash(name, clock, firstPaid, coins) {
+    setClock(clock);
+    const demo = new Demo(`demo-${name}`, ['--cash', '--nodes', '2']);
     const nodes = await demo.nodes(2);
-    await demo.says('Bitcoin Cash: a block pays a CashAddr address',
+    await demo.says(`${name}: work is paid from the ${firstPaid} block on`,
+                    new RegExp(`the ${firstPaid} block on`));
+    await demo.says(`${name}: a block is worth ${coins} coins`,
+                    new RegExp(`found by \\S+, ${coins}\\d{8} sat`));
+    await demo.says(`${name}: a block pays a CashAddr address`,
                     /accepted by the coin daemon\n(?: .*\n)*? +payee .*\n +bchreg:/);
     await demo.stop(nodes.map(({ pid }) => pid));
 }
@@ -108,6 +114,7 @@ async function tryStrangers() {
 await script('demo', async () => {
     await tryOneCoin();
     await tryTwoCoins();
-    await tryCash();
     await tryStrangers();
+    await tryCash('cash', USUAL_DAY_S, 'sixth', 50);
+    await tryCash('fast-cash', CASH_ACTIVATION_S + 3600, '60th', 5);
 });

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
 import { PAGES, WatchedPage, withBrowser } from '../lib/browser.mjs';
 import { WAIT_S, part, script, waitFor } from '../lib/checks.mjs';
+import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { MergedScene, Scene } from '../lib/devchain_scene.mjs';
 import { CpuMiner } from '../lib/miner.mjs';
 import { asOwner, OWNERS } from '../lib/owners.mjs';
@@ -131,6 +132,7 @@ async function judgeOwners(browser, scene, names) {
     await scene.node.process.kill();
 }
 
+setClock(USUAL_DAY_S); // the overview shows the payments of this month
 await script('pictures', () => withBrowser(async (browser) => {
     await part('Bitaxe', async () =>
         judgeOwners(browser, await Scene.begin('bitaxe'), ['alone', 'club']));
