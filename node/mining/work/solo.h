@@ -7,11 +7,6 @@
 
 #include "node/mining/work/work.h"
 
-// A mint for solo jobs with the template's own height, bits and value, whatever the pool's rules
-// require. Its prev need not be a good header.
-enum mint_result solo_mint_by_template(struct sharechain *chain, struct mint_spec spec,
-                                       const struct block_template *block_template,
-                                       struct mint **result);
 // What a solo job commits to. Appends its coinbase up to the extranonce. payee: see jobs_payee.
 // Without an address on the auxiliary chain, the job finds no blocks there.
 void solo_commitment(const struct chain_params *chain, const struct node_workbase *work,

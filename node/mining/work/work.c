@@ -8,7 +8,7 @@
 #include "node/mining/work/coin_mining.h"
 #include "node/base/log_limit.h"
 #include "node/mining/work/merged.h"
-#include "node/mining/work/solo.h"
+#include "node/mining/work/daemon_mint.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
@@ -223,10 +223,9 @@ static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_
         spec.aux_work = &aux_work;
     memcpy(spec.node_tag, swarm_node_tag(work->swarm), sizeof(spec.node_tag));
     struct mint *mint = NULL;
-    enum mint_result result =
-        work_disagrees(work)
-            ? solo_mint_by_template(work->core->sharechain, spec, block_template, &mint)
-            : sharechain_mint(work->core->sharechain, &spec, &mint);
+    enum mint_result result = work_disagrees(work)
+                                  ? daemon_mint(work->core->sharechain, spec, block_template, &mint)
+                                  : sharechain_mint(work->core->sharechain, &spec, &mint);
     log_mint_failure(work, result);
     if (needs_header(work, result) && !work->is_fetching_headers)
         work_fetch_headers(work, &block_template->prev);
