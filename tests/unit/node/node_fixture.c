@@ -1,16 +1,33 @@
 #include "tests/unit/node/node_fixture.h"
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <cmocka.h>
+#include <uv.h>
 #include "node/books/standings/standings.h"
 #include "tests/support/idle_node.h"
 
 #define FAST_LINKS 60
+#define START_S    1800014400 // 2027-01-15 12:00 UTC
+
+// Replaces the node's only source of the date. The wall clock starts at the same noon in each run,
+// so no test meets midnight, and the fixed dates of the tests keep their age.
+int uv_gettimeofday(uv_timeval64_t *tv)
+{
+    static _Atomic int64_t first_s;
+    struct timespec now;
+    int64_t unset = 0;
+    timespec_get(&now, TIME_UTC);
+    atomic_compare_exchange_strong(&first_s, &unset, now.tv_sec);
+    *tv = (uv_timeval64_t){START_S + now.tv_sec - first_s, (int32_t)(now.tv_nsec / 1000)};
+    return 0;
+}
 
 static void open_daemons(struct node_fixture *fixture)
 {
