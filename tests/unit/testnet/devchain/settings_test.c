@@ -50,6 +50,9 @@ static void good_command_lines_are_understood(void **state)
     assert_int_equal(read_line(f, &settings, &error), OPTIONS_OK);
     assert_string_equal(settings.daemon.params->name, "devchain-aux");
     assert_int_equal(settings.port, 20643);
+    char g[] = "devchain --cash --no-auth --upgrade2027activationtime 1826280000";
+    assert_int_equal(read_line(g, &settings, &error), OPTIONS_OK);
+    assert_int_equal(settings.daemon.activation_time, 1826280000);
     char d[] = "devchain --print-anchor";
     assert_int_equal(read_line(d, &settings, &error), OPTIONS_OK);
     char e[] = "devchain --help";
@@ -102,6 +105,7 @@ static void errors_say_what_would_be_right(void **state)
         {"devchain --no-auth --bits 217fffff", "not easier than 207fffff"},
         {"devchain --no-auth --bits 1e00000f", "--bits 1e00000f: must be 8 hex digits"},
         {"devchain --no-auth --cash --bits 1e0fffff", "--cash: its chain has SHA-256d and fixed"},
+        {"devchain --no-auth --upgrade2027activationtime 1", "needs --cash"},
         {"devchain --no-auth --cash --scrypt", "remove --scrypt, --aux and --bits"},
         {"devchain --no-auth --cash --aux", "remove --scrypt, --aux and --bits"},
         {"devchain --no-auth --cash --bip54 active", "--bip54: only the chain devchain has it"},
