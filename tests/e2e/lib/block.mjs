@@ -93,7 +93,7 @@ export function heightPush(height) {
 }
 
 // The parts of a coinbase by docs/protocol.md, section 3; throws for any other layout.
-export function readPoolCoinbase(coinbase, height, hasAux = false) {
+export function readPoolCoinbase(coinbase, height, hasAux = false, isFast = false) {
     const { outputs, inputs } = coinbase;
     const last = outputs[outputs.length - 1];
     const script = inputs[0].script;
@@ -109,7 +109,7 @@ export function readPoolCoinbase(coinbase, height, hasAux = false) {
     const hasCommitment = commitment !== null && commitment.script.startsWith('6a24aa21a9ed');
     const wrong = [
         [inputs.length !== 1, 'one input'],
-        [inputs[0].sequence !== 0xfffffffe, 'sequence fffffffe'],
+        [inputs[0].sequence !== (isFast ? 0xffffffff : 0xfffffffe), 'the sequence of its height'],
         [!script.subarray(0, head.length).equals(head), 'height push and 05 "shoal"'],
         [script.length !== head.length && !hasEarlyExtranonce,
          'nothing or the extranonce after "shoal"'],

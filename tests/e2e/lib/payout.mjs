@@ -13,7 +13,7 @@ const CHAINS = {
 
 const SUBSIDY_FIRST = 5000000000n;
 const WEIGHT_BITS_MAX = 56;
-const EPOCH_BLOCKS = 6;
+const EPOCH_LEVELS = 6;
 
 const minimum = (a, b) => (a < b ? a : b);
 const maximum = (a, b) => (a > b ? a : b);
@@ -50,9 +50,18 @@ export function work(target) {
     return (1n << 256n) / (target + 1n);
 }
 
-export function subsidy(chain, height) {
-    const halvings = BigInt(height) / CHAINS[chain].halvingInterval;
-    return halvings >= 64n ? 0n : SUBSIDY_FIRST >> halvings;
+// k and the level of section 1. fastAbove is U, and undefined on a branch that has not reached it.
+const blocksPerLevel = (height, fastAbove) => (height > fastAbove ? 10n : 1n);
+
+export function levelOf(height, fastAbove) {
+    return height > fastAbove ? fastAbove + Math.ceil((height - fastAbove) / 10) : height;
+}
+
+export const tipLevel = (link) => levelOf(link.tip_height, link.fast_above);
+
+export function subsidy(chain, height, fastAbove) {
+    const halvings = BigInt(levelOf(height, fastAbove)) / CHAINS[chain].halvingInterval;
+    return halvings >= 64n ? 0n : (SUBSIDY_FIRST >> halvings) / blocksPerLevel(height, fastAbove);
 }
 
 // The link bits of a share anchored on A, whose own anchor is B (section 4).
@@ -70,9 +79,9 @@ export function linkBitsAfter(pool, a, b) {
     return compact(minimum(maximum(target >> 16n, 1n), expand(pool.easiest_bits)));
 }
 
-// Eases these bits for a share whose prev is `blocks` above its anchor's tip (section 4).
-export function eased(pool, bits, blocks) {
-    const doublings = Math.min(blocks - (EPOCH_BLOCKS - 1), 256); // more change nothing
+// Eases these bits for a share whose prev is `levels` above its anchor's tip (section 4).
+export function eased(pool, bits, levels) {
+    const doublings = Math.min(levels - (EPOCH_LEVELS - 1), 256); // more change nothing
     if (Number(pool.version) < 3 || doublings < 1)
         return bits;
     return compact(minimum(expand(bits) << BigInt(doublings), expand(pool.easiest_bits)));
@@ -93,31 +102,32 @@ function windowBits(pool) {
         .toString('hex');
 }
 
-// `links` are those of one chain, link 0 first. The epoch of a share on a block of height
-// prevHeight, whose anchor is links[anchorHeight].
-export function epochOf(links, anchorHeight, prevHeight) {
+// `links` are those of one chain, link 0 first. The epoch of a share on a block of level
+// prevLevel, whose anchor is links[anchorHeight].
+export function epochOf(links, anchorHeight, prevLevel) {
     let height = anchorHeight;
-    while (height > 0 && links[height].tip_height > prevHeight - EPOCH_BLOCKS)
+    while (height > 0 && tipLevel(links[height]) > prevLevel - EPOCH_LEVELS)
         height--;
     return height;
 }
 
-export function isDetached(links, anchorHeight, prevHeight) {
-    return prevHeight > links[anchorHeight].tip_height + EPOCH_BLOCKS - 1;
+export function isDetached(links, anchorHeight, prevLevel) {
+    return prevLevel > tipLevel(links[anchorHeight]) + EPOCH_LEVELS - 1;
 }
 
 // The window whose newest link is links[epochHeight]: { payees: weight of each script, sum: of all
 // weights, links: their number }.
 export function windowOf(pool, links, epochHeight) {
     const epoch = links[epochHeight];
-    const enough = maximum(1n, work(expand(windowBits(pool))) * BigInt(pool.window_multiple) /
+    const k = blocksPerLevel(epoch.tip_height - epoch.tip_height % 2016, epoch.fast_above);
+    const enough = maximum(1n, k * work(expand(windowBits(pool))) * BigInt(pool.window_multiple) /
                                    1000n);
     const weights = new Map();
     let sum = 0n;
     let height = epochHeight;
     for (; height >= 1 && sum < enough; height--) {
         const link = links[height];
-        if (link.tip_height + Number(pool.window_blocks) < epoch.tip_height)
+        if (tipLevel(link) + Number(pool.window_blocks) < tipLevel(epoch))
             break;
         for (const [script, weight] of link.credits) {
             weights.set(script, (weights.get(script) ?? 0n) + BigInt(weight));

@@ -1,7 +1,8 @@
 // Checks a node independently, from its exported data and the coin daemon's: links, credits, the
 // coinbase of every block, and that no accepted share is missing.
-import { eased, expand, epochOf, grainTarget, isDetached, linkBitsAfter, split, subsidy, windowOf,
-         work } from './payout.mjs';
+import { eased, expand, epochOf, grainTarget, isDetached, levelOf, linkBitsAfter, split, subsidy,
+         tipLevel, windowOf, work } from './payout.mjs';
+import { Asker } from './asker.mjs';
 import { readBlock, readPoolCoinbase } from './block.mjs';
 import { numberOfLe, reversed, scryptOf, sha256d } from './bytes.mjs';
 
@@ -51,7 +52,7 @@ function problemsOfLink(pool, links, height) {
     const plain = height === 1 ? pool.easiest_bits
                                : linkBitsAfter(pool, anchor, links[height - 2]);
     // The tip of a link is its prev, unless that has no more work than the anchor's tip.
-    const bits = eased(pool, plain, link.tip_height - anchor.tip_height);
+    const bits = eased(pool, plain, tipLevel(link) - tipLevel(anchor));
     const total = BigInt(anchor.work) + work(expand(bits));
     const exported = link.credits.map(([script, weight]) => [script, BigInt(weight)]).sort();
     const ids = link.included.map(([id]) => id);
@@ -111,13 +112,13 @@ export async function checkLinkHeaders(daemon, pool, links, algorithm) {
 }
 
 function listFor(pool, links, block, anchor) {
-    const prevHeight = block.height - 1;
-    if (isDetached(links, anchor, prevHeight))
+    const prevLevel = levelOf(block.height - 1, block.fastAbove);
+    if (isDetached(links, anchor, prevLevel))
         return { payees: 0, outputs: [{ script: block.finder, amount: block.reward }] };
-    const { payees } = windowOf(pool, links, epochOf(links, anchor, prevHeight));
+    const { payees } = windowOf(pool, links, epochOf(links, anchor, prevLevel));
     const outputs = split(payees, {
         places: Number(pool.outputs), minPayout: BigInt(pool.min_payout),
-        r0: subsidy(pool.chain, block.height), reward: block.reward,
+        r0: subsidy(pool.chain, block.height, block.fastAbove), reward: block.reward,
         poolId: pool.id, prev: block.prev, ownScript: block.finder,
     });
     return { payees: payees.length, outputs };
@@ -130,9 +131,12 @@ const textOf = (outputs) => outputs.map(({ script, amount }) => `${script}:${amo
 export async function judgeBlock(daemon, asker, pool, links, found) {
     const block = readBlock(await daemon.rpc.blockAt(found.height));
     const hasAux = (pool.aux_chain ?? 'none') !== 'none';
-    const coinbase = readPoolCoinbase(block.coinbase, found.height, hasAux);
+    const fastAbove = links.at(-1).fast_above;
+    const coinbase = readPoolCoinbase(block.coinbase, found.height, hasAux,
+                                      found.height > fastAbove);
     const reward = coinbase.payouts.reduce((sum, { amount }) => sum + amount, 0n);
-    const facts = { height: found.height, prev: block.header.prev, reward, finder: found.script };
+    const facts = { height: found.height, prev: block.header.prev, reward, finder: found.script,
+                    fastAbove };
     const { share_info: { anchor } } = await asker.ask('share', { id: block.header.id });
     const { outputs, payees } = listFor(pool, links, facts,
                                         links.find(({ id }) => id === anchor).height);
@@ -140,7 +144,18 @@ export async function judgeBlock(daemon, asker, pool, links, found) {
     const problem = reversed(block.header.id) !== found.id ? 'another block is at its height'
         : paid !== wanted ? `it pays ${paid}, wanted ${wanted}` : '';
     return { problem, block, coinbase, outputs: coinbase.payouts.length, payees,
-             fees: reward - subsidy(pool.chain, found.height) };
+             fees: reward - subsidy(pool.chain, found.height, fastAbove) };
+}
+
+// Judges each block that the node has found.
+export async function judgeFound(daemon, node, pool, links) {
+    const asker = new Asker(node);
+    const judged = [];
+    await node.waitForFates();
+    for (const found of (await node.report('blocks')).blocks)
+        judged.push(await judgeBlock(daemon, asker, pool, links, found));
+    asker.close();
+    return judged;
 }
 
 // Ids of all shares that the node has, credited by its best chain or loose. The loose ones are read

@@ -4,7 +4,6 @@
 // a borrower, whose share it must accept, and the peer of a node behind a proxy. Last, it joins
 // by an invitation of this build, lends to a node of this build, and borrows from one.
 import { addressOf } from '../lib/addresses.mjs';
-import { Asker } from '../lib/asker.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from '../lib/checks.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { Litecoind } from '../lib/daemons.mjs';
@@ -12,7 +11,7 @@ import { Scene } from '../lib/devchain_scene.mjs';
 import { ownBlocksAbove } from '../lib/merged.mjs';
 import { Process, freePort, runCommand } from '../lib/processes.mjs';
 import { httpText, readMetrics } from '../lib/prometheus.mjs';
-import { firstDifference, judgeBlock, linksOf, problemsOfLinks } from '../lib/referee.mjs';
+import { firstDifference, judgeFound, linksOf, problemsOfLinks } from '../lib/referee.mjs';
 import { Rig, steadyPool } from '../lib/rig.mjs';
 import { Node } from '../lib/shoal.mjs';
 
@@ -104,17 +103,6 @@ async function startThree(daemon, program) {
     return nodes;
 }
 
-// Judges each block that the node has found.
-async function judgeFound(daemon, node, links) {
-    const asker = new Asker(node);
-    const judged = [];
-    await node.waitForFates();
-    for (const found of (await node.report('blocks')).blocks)
-        judged.push(await judgeBlock(daemon, asker, BUILT_IN, links, found));
-    asker.close();
-    return judged;
-}
-
 // Nothing answers at the address of the borrower's daemon.
 async function borrowBeside(released, daemon, user) {
     const url = `http://127.0.0.1:${await freePort()}`;
@@ -159,7 +147,7 @@ async function mineInBuiltInPool(program) {
                 ...problemsOfLinks(BUILT_IN, links)].join(''), '');
     const judged = [];
     for (const node of nodes)
-        judged.push(...await judgeFound(daemon, node, links));
+        judged.push(...await judgeFound(daemon, node, BUILT_IN, links));
     checkEqual('the daemon has all their blocks', judged.length, BLOCKS);
     checkEqual('every coinbase is as computed from the credits',
                judged.map(({ problem }) => problem).join(''), '');
