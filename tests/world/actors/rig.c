@@ -311,6 +311,9 @@ static struct u256 link_target(const struct rig *rig)
     int64_t before = height == 1 ? pool->genesis_time : integer_at(credits, "links.0.time");
     uint32_t bits = (uint32_t)strtoul(text_at(tip, "link_bits"), NULL, 16);
     bits = retarget_link_bits(pool, bits, (uint32_t)integer_at(tip, "time"), (uint32_t)before);
+    // Easing counts levels, which no document shows. The harder target also gives a link.
+    if (pool->chain->fast_time != 0)
+        return expanded(bits);
     int64_t blocks = integer_at(status, "job.height") - 1 - integer_at(tip, "tip_height");
     return expanded(retarget_ease(pool, bits, (struct level){blocks}, (struct level){0}));
 }
