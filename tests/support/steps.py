@@ -69,6 +69,7 @@ CASES = "tests/vectors/cases"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
 TIDY = "tests/lint/tidy"
+SEARCH = "build/tests/unit/world_search"
 E2E = "tests/e2e/run"
 # A node takes each variable SHOAL_* for a setting, so a program gets only those that it reads.
 VARIABLES = {
@@ -116,7 +117,8 @@ FULL = [
 ALL = [
     Step("second-all", ["build"], [[SECOND]], count_again, is_patient=True),
     Step("sim-all", ["build"], sim("--all", "--except", "search-short"), is_patient=True),
-    Step("search-all", ["unit-build"], [["build/tests/unit/world_search", "--last-seed", "1000"]],
+    Step("search-all", ["unit-build"], [[SEARCH, "--last-seed", "1000"]], is_patient=True),
+    Step("search-fast", ["unit-build"], [[SEARCH, "--fast-blocks", "during", "--last-seed", "50"]],
          is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),

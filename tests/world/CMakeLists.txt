@@ -66,3 +66,8 @@ foreach(seed IN LISTS seeds seeds_with_move)
   set_tests_properties(world_search_${seed} PROPERTIES COST 100)
   shoal_label_test(world_search_${seed} world_search)
 endforeach()
+
+# Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
+add_test(NAME world_search_fast COMMAND world_search --fast-blocks during --seed 29)
+set_tests_properties(world_search_fast PROPERTIES COST 100)
+shoal_label_test(world_search_fast world_search)

@@ -10,9 +10,9 @@
 
 // daemons.md, "Slow and lagging daemons"
 #define DELAY_DAEMON_SILENT  MINUTE // until the work ends, or until the next call gets through
-#define DELAY_DAEMON_SYNCING MINUTE // two blocks behind its own headers
+#define DELAY_DAEMON_SYNCING MINUTE // two levels behind its own headers
 // choice-of-work.md, "A daemon that is behind"
-#define DELAY_DAEMON_BEHIND (10 * MINUTE) // two blocks behind the node's headers
+#define DELAY_DAEMON_BEHIND (10 * MINUTE) // two levels behind the node's headers
 #define DELAY_DAEMON_STILL  (10 * MINUTE) // without a new tip, until the node asks its peers
 #define DELAY_HEADERS_POLL  MINUTE
 #define DELAY_AUX_BEHIND    (20 * MINUTE) // without a new tip

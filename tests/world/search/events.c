@@ -207,6 +207,14 @@ static void send_headers(struct stage *stage, struct site *site, const struct pl
                                 coin_daemon_height(stage->networks[event->part]));
 }
 
+static void move_activation(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    int64_t shift_ms = event->way == DISAGREES_LATER ? 184 * DAY : -10 * MINUTE;
+    int64_t time = CASH_ACTIVATION_TIME + (lasts(stage, event) ? shift_ms / SECOND : 0);
+    site->earlier_chains[site->earlier_chains_count++] = coin_daemon_chain(site->daemons[COIN_OWN]);
+    coin_daemon_set_activation(site->daemons[COIN_OWN], (uint32_t)time);
+}
+
 static void reorganise(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     (void)site;
@@ -383,6 +391,12 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                             .part = PART_DEVICE,
                             .begin = find_block,
                             .ways = {"finds a block"}},
+    [DAEMON_DISAGREES] = {.part = PART_COIN,
+                          .lasts_max_ms = 35 * MINUTE,
+                          .begin = move_activation,
+                          .end = move_activation,
+                          .ways = {"has an activation half a year later",
+                                   "has an activation ten minutes earlier"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

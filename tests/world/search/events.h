@@ -12,12 +12,13 @@ enum event_part { PART_NONE, PART_COIN, PART_DEVICE, PART_FALL_BACK };
 // The ways that the judge tells apart.
 enum { CHEAT_SPOILS, CHEAT_WITHHOLDS, CHEAT_FORKS };
 enum { STALL_GETS_NOTHING, STALL_GETS_HEADERS };
+enum { DISAGREES_LATER, DISAGREES_EARLIER };
 enum { FALL_BACK_STOPS, FALL_BACK_HANGS, FALL_BACK_REFUSES, FALL_BACK_HAS_NO_JOB };
 
 typedef void event_action(struct stage *stage, struct site *site, const struct plan_event *event);
 
 struct event_type {
-    unsigned weight; // in the draw
+    unsigned weight; // in the draw; 0: it has a draw of its own
     bool is_shared;  // its subject belongs to no site
     enum event_part part;
     int64_t lasts_max_ms;

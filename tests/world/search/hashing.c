@@ -23,11 +23,13 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
 {
     const struct device *device = find->device;
     (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
+    find->has_other_rules =
+        stage_find_event(stage, DAEMON_DISAGREES, device->site->number, COIN_OWN) != NULL;
     for (enum coin coin = 0; coin < (find->aux_height > 0 ? 2u : 1u); coin++) {
         struct u256 target;
         assert_true(target_expand(bits_of(stage, coin), &target));
         find->lacks_daemon[coin] =
-            !device->site->settings.has_daemon[coin] ||
+            !device->site->settings.has_daemon[coin] || find->has_other_rules ||
             stage_find_event(stage, DAEMON_STALLS, device->site->number, coin) != NULL ||
             stage_find_event(stage, DAEMON_FAILS, device->site->number, coin) != NULL;
         find->is_block[coin] = target_is_met(&find->share.hit.hash, &target);
@@ -91,6 +93,8 @@ bool hashing_is_paused(const struct stage *stage, enum coin coin)
 static bool is_block_due(const struct stage *stage, enum coin coin, uint64_t step)
 {
     uint64_t steps = coin == COIN_AUX ? AUX_BLOCK_STEPS : BLOCK_STEPS;
+    if (coin_daemon_last_slow(stage->networks[coin]) > 0)
+        steps /= FAST_BLOCKS_PER_LEVEL;
     struct seeded rng = {stage->plan->seed << 24 ^ (step / steps) << 1 ^ coin};
     return seeded_below(&rng, steps) == step % steps && !hashing_is_paused(stage, coin);
 }

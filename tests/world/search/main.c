@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 #include "testnet/common/options.h"
 #include "tests/world/io/internal.h"
@@ -14,7 +15,7 @@
 
 struct wishes {
     uint64_t seed, last_seed, jobs;
-    const char *cuts;
+    const char *cuts, *activation;
     bool shrinks;
 };
 
@@ -23,6 +24,9 @@ static const struct option options[] = {
      "Print the story of this seed, and run it."},
     {"last-seed", OPTION_COUNT, offsetof(struct wishes, last_seed), 0, UINT32_MAX, "0", NULL, "N",
      "Run all seeds up to this one, and print a line for each."},
+    {"fast-blocks", OPTION_CHOICE, offsetof(struct wishes, activation), 0, 0, "never",
+     "never|during|before", NULL,
+     "Stories on Bitcoin Cash, whose blocks become fast in them or before them."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
      "Seeds that run at once; 0: one for each core."},
     {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
@@ -36,6 +40,14 @@ static const struct option_set option_set = {
     "WORLD_LOG=1 prints every line that a node logs.", options,
     sizeof(options) / sizeof(options[0])};
 
+static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
+{
+    if (strcmp(wishes->activation, "during") == 0)
+        return (struct plan_origin){seed, ACTIVATION_DURING};
+    bool is_before = strcmp(wishes->activation, "before") == 0;
+    return (struct plan_origin){seed, is_before ? ACTIVATION_BEFORE : ACTIVATION_NEVER};
+}
+
 static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
                    struct judge_verdict verdict)
 {
@@ -44,13 +56,14 @@ static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
         return;
     }
     if (wishes->shrinks)
-        cuts = shrink_search(seed, cuts, &verdict);
+        cuts = shrink_search(origin_of(wishes, seed), cuts, &verdict);
     printf("FAILED seed %" PRIu64 " at %s, %s: %s\n", seed, story_time(verdict.at_ms).text,
            verdict.check, verdict.text);
     if (!wishes->shrinks)
         return;
-    const struct plan plan = shrink_apply(seed, cuts);
-    printf("  world_search --seed %" PRIu64 " --cuts %" PRIx64 "\n", seed, cuts);
+    const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
+    printf("  world_search --fast-blocks %s --seed %" PRIu64 " --cuts %" PRIx64 "\n",
+           wishes->activation, seed, cuts);
     story_print(&plan);
 }
 
@@ -62,7 +75,7 @@ static uint64_t run(const struct wishes *wishes)
     uint64_t cuts = strtoull(wishes->cuts, NULL, 16), failed = 0, next = wishes->seed;
     while (next <= wishes->last_seed || count > 0) {
         for (; next <= wishes->last_seed && count < wishes->jobs; next++) {
-            const struct plan plan = shrink_apply(next, cuts);
+            const struct plan plan = shrink_apply(origin_of(wishes, next), cuts);
             if (wishes->seed == wishes->last_seed && !wishes->shrinks)
                 story_print(&plan);
             trials[count++] = trial_begin(&plan);

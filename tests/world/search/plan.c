@@ -111,9 +111,11 @@ static bool can_add(const struct plan *plan, const struct plan_event *event, siz
 static void draw_events(struct seeded *rng, struct plan *plan, unsigned sites)
 {
     unsigned weights[PLAN_EVENT_KINDS], focus = below(rng, sites);
-    for (enum plan_event_kind kind = 0; kind < PLAN_EVENT_KINDS; kind++)
-        weights[kind] =
-            kind == DEVICE_FINDS_BLOCK || chance(rng, 60) ? event_type(kind)->weight : 0;
+    for (enum plan_event_kind kind = 0; kind < PLAN_EVENT_KINDS; kind++) {
+        weights[kind] = event_type(kind)->weight;
+        if (weights[kind] > 0 && kind != DEVICE_FINDS_BLOCK && !chance(rng, 60))
+            weights[kind] = 0;
+    }
     size_t count = 0;
     for (size_t left = EVENTS_MIN + below(rng, EVENTS_MAX - EVENTS_MIN + 1); left > 0; left--) {
         struct plan_event event = {.is_present = true, .kind = draw_kind(rng, weights)};
@@ -156,15 +158,38 @@ static void draw_move(struct seeded *rng, struct plan *plan, unsigned sites)
     }
 }
 
-struct plan plan_draw(uint64_t seed)
+// The median time trails by up to a quarter of an hour, so the first fast block comes among the
+// events. A daemon that disagrees takes the place of the last one before the move.
+static void draw_activation(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    if (plan->activation == ACTIVATION_BEFORE) {
+        plan->activation_ms = -DAY;
+        plan->age_ms = plan->age_ms < HOUR ? plan->age_ms : HOUR;
+    } else {
+        int64_t earliest_ms = plan->age_ms > 0 ? plan->age_ms - 15 * MINUTE : MINUTE;
+        plan->activation_ms = earliest_ms + below(rng, STARTS_MS * 2 / 3 / SECOND) * SECOND;
+    }
+    struct plan_event event = {.is_present = true, .kind = DAEMON_DISAGREES};
+    event.site = below(rng, sites);
+    event.way = plan->activation == ACTIVATION_BEFORE ? DISAGREES_LATER
+                                                      : below(rng, event_ways(event.kind));
+    event.at_ms = below(rng, STARTS_MS);
+    event.lasts_ms = draw_length(rng, event_type(event.kind)->lasts_max_ms);
+    if (chance(rng, 40))
+        plan->events[EVENTS_MAX - 1] = event;
+}
+
+struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
                                            PLAN_CASH};
     static const enum plan_pool pools[] = {PLAN_CLUB, PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC};
     static const unsigned counts[] = {1, 2, 2, 2, 3, 3, 3, 3, 4};
-    struct seeded rng = {seed};
-    struct plan plan = {.seed = seed};
+    struct seeded rng = {origin.seed};
+    struct plan plan = {.seed = origin.seed, .activation = origin.activation};
     plan.coin = PICK(&rng, coins);
+    if (plan.activation != ACTIVATION_NEVER)
+        plan.coin = PLAN_CASH;
     plan.pool = PICK(&rng, pools);
     if (chance(&rng, 50))
         plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
@@ -174,6 +199,8 @@ struct plan plan_draw(uint64_t seed)
     draw_events(&rng, &plan, sites);
     if (chance(&rng, 60))
         draw_move(&rng, &plan, sites);
+    if (plan.activation != ACTIVATION_NEVER)
+        draw_activation(&rng, &plan, sites);
     return plan;
 }
 

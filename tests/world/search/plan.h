@@ -16,6 +16,14 @@
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
 // A club has a pool file, a private pool also a secret, and a public pool is built in.
 enum plan_pool { PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC };
+// When the blocks of Bitcoin Cash become fast: not in this story, during it, or before it.
+enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE };
+
+// All that a plan is drawn from. With an activation, the coin is always Bitcoin Cash.
+struct plan_origin {
+    uint64_t seed;
+    enum plan_activation activation;
+};
 
 // The part of a node's configuration that a reload can change.
 struct plan_settings {
@@ -58,6 +66,7 @@ enum plan_event_kind {
     GUESTS_IDLE,
     DEVICE_RECONNECTS,
     DEVICE_FINDS_BLOCK,
+    DAEMON_DISAGREES,
     PLAN_EVENT_KINDS
 };
 
@@ -77,11 +86,13 @@ struct plan {
     enum plan_coin coin;
     enum plan_pool pool;
     int64_t age_ms; // of undisturbed mining before the events
+    enum plan_activation activation;
+    int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
     struct plan_site sites[PLAN_SITES_MAX];
     struct plan_event events[PLAN_EVENTS_MAX]; // the last ones are those of a move
 };
 
-struct plan plan_draw(uint64_t seed);
+struct plan plan_draw(struct plan_origin origin);
 // 2 with merged mining, else 1.
 unsigned plan_coins(const struct plan *plan);
 // When its last event ends, counted like `at_ms`.

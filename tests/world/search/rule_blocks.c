@@ -2,6 +2,7 @@
 // checks:
 //
 //   at once   If its site has had a good source for long, the coin's network has the block.
+//             A daemon with another activation does not find the block of its node invalid.
 //   later     If it is not in the chain, the finder lists it as lost and has notified its owner.
 //             Each node with a current daemon that got its share lists it, too: as a fault, if
 //             it had no rival. A block in the chain pays the miners in full.
@@ -49,6 +50,14 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
         judge_fail(judge, "spoiled block",
                    "the %sblock %s of device %s is lost, although its node has a good source",
                    coin_word(coin), find->share.block_id, find->device->name);
+    if (!spell_has_lasted(&own->disagrees, SETTLED_MS) ||
+        !spell_has_lasted(&own->is_astray, SETTLED_MS))
+        return;
+    const struct block_entry *block =
+        judge_find_block(find->device->site->daemons[coin], find, coin);
+    if (block != NULL && block->is_invalid)
+        judge_fail(judge, "refused block", "the daemon of device %s refuses its block %s",
+                   find->device->name, find->share.block_id);
 }
 
 static bool was_notified(const struct site *site, const struct find *find)
@@ -57,7 +66,8 @@ static bool was_notified(const struct site *site, const struct find *find)
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
         for (struct json_value message = json_first(inbox_messages(site->inbox, words[i]));
              json_exists(message); message = json_next(message)) {
-            if (integer_at(message, "body.at") >= WORLD_START_S + find->at_ms / SECOND)
+            if (integer_at(message, "body.at") >=
+                world_start(shoal_world(site->node)) + find->at_ms / SECOND)
                 return true;
         }
     }
@@ -98,8 +108,10 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
         if (!find->device->is_solo || device == find->device)
             paid_sats += coin_daemon_paid(network, height, judge_address(device, coin));
     }
+    // A solo job has the value of the daemon's template, even if that daemon is wrong.
+    bool may_be_less = find->has_other_rules && !find->is_for_pool;
     if (paid_sats != coin_daemon_block(network, height).value_sats ||
-        paid_sats < (int64_t)chain_reward(chain, chain_at(chain, height - 1)))
+        (!may_be_less && paid_sats < (int64_t)chain_reward(chain, chain_at(chain, height - 1))))
         judge_fail(judge, "unpaid block", "the %sblock %lld of device %s pays its miners only %lld",
                    coin_word(coin), (long long)height, find->device->name, (long long)paid_sats);
 }
@@ -118,7 +130,7 @@ static bool had_no_rival(const struct stage *stage, const struct find *find, enu
     for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
         if (entry->height == height &&
             entry->block.header.time <
-                WORLD_START_S + (find->at_ms + DELAY_RACE + DELAY_LOOK) / SECOND)
+                world_start(stage->world) + (find->at_ms + DELAY_RACE + DELAY_LOOK) / SECOND)
             return false;
     }
     return true;

@@ -10,7 +10,7 @@
 #include "tests/world/search/judge.h"
 
 #define HEIGHTS_MAX 1024
-#define DEPTH       6 // notifications.md, "Events"
+#define DEPTH       6 // levels; notifications.md, "Events"
 #define ANNOUNCE_MS (DELAY_NOTIFY_BLOCKS + DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
 
 // What an owner has heard of the blocks at one height.
@@ -173,7 +173,7 @@ static void check_block(struct judge *judge, const struct site *site, enum coin 
                         const struct block_entry *block)
 {
     const struct stage *stage = judge->stage;
-    int64_t found_ms = (block->block.header.time - WORLD_START_S) * SECOND;
+    int64_t found_ms = (block->block.header.time - world_start(stage->world)) * SECOND;
     for (size_t i = 0; i < stage->devices_count; i++) {
         const struct device *device = &stage->devices[i];
         if (device->site != site || device->known_ms == 0 ||
@@ -210,10 +210,12 @@ static void check_coverage(struct judge *judge, const struct site *site, enum co
     }
     for (; news->begun_ms != 0 && spell_has_lasted(&news->can_announce, ANNOUNCE_MS);
          news->next_height++) {
-        // One block more than the node needs, because a header has the time of its job.
-        const struct block_entry *above = chain_at(chain, news->next_height + DEPTH);
+        // One level more than the node needs, because a header has the time of its job.
+        struct pace pace = stage_pace(stage->networks[coin]);
+        struct level deep = level_add(pace_level(pace, news->next_height), DEPTH);
+        const struct block_entry *above = chain_at(chain, pace_last_height(pace, deep));
         if (above == NULL ||
-            above->block.header.time > WORLD_START_S + (now - ANNOUNCE_MS) / SECOND)
+            above->block.header.time > world_start(stage->world) + (now - ANNOUNCE_MS) / SECOND)
             return;
         assert_in_range(news->next_height, 0, HEIGHTS_MAX - 1);
         if (!news->heights[news->next_height].is_covered)

@@ -11,11 +11,12 @@
 #define UNCREDITED_MAX 3 // shares of a site in a row; a single one may lose a race
 
 enum cause {
-    CAUSE_DAEMON,  // the site has no current daemon
-    CAUSE_ASTRAY,  // although it has set one
-    CAUSE_SILENCE, // a daemon of either coin does not answer
-    CAUSE_NO_LOAN, // nor a good loan
-    CAUSE_BLOCK,   // a block that any site has found is lost by a fault, or in doubt
+    CAUSE_DAEMON,     // the site has no current daemon
+    CAUSE_ASTRAY,     // although it has set one
+    CAUSE_SILENCE,    // a daemon of either coin does not answer
+    CAUSE_NO_LOAN,    // nor a good loan
+    CAUSE_BLOCK,      // a block that any site has found is lost by a fault, or in doubt
+    CAUSE_ACTIVATION, // its daemon has another one, or fast blocks are due and it has no template
     CAUSE_NO_WORK,
     CAUSE_AWAY,    // the devices may be at a fall-back pool
     CAUSE_SPLIT,   // a device cannot take part in it
@@ -36,6 +37,8 @@ static const struct {
     {"daemon_behind", CAUSE_ASTRAY, false},
     {"daemon_fork", CAUSE_ASTRAY, false},
     {"daemon_slow", CAUSE_SILENCE, false},
+    {"daemon_disagrees", CAUSE_ACTIVATION, false},
+    {"coin_upgrade", CAUSE_ACTIVATION, true},
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
     {"lender_lost", CAUSE_DAEMON, true},
@@ -102,7 +105,11 @@ static void update_causes(const struct judge *judge, const struct site *site,
     bool is_reconnecting = false;
     for (size_t i = 0; i < stage->sites_count; i++)
         is_reconnecting |= stage_now(stage) - stage->sites[i].changed_ms < DELAY_LOOK;
+    bool is_due = stage->plan->activation != ACTIVATION_NEVER &&
+                  stage_now(stage) >= stage->plan->activation_ms;
     bool causes[CAUSES_COUNT] = {
+        [CAUSE_ACTIVATION] =
+            own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
@@ -198,6 +205,13 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
     return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;
 }
 
+// Once both activations have passed, a daemon no longer shows that its own was another one.
+static bool shows_other_activation(const struct coin_daemon *daemon)
+{
+    return coin_daemon_last_slow(daemon) == 0 ||
+           chain_median_time(chain_tip(coin_daemon_chain(daemon))) < CASH_ACTIVATION_TIME;
+}
+
 // NULL if the site does not have this trouble.
 static const char *find_trouble(const struct judge *judge, const struct site *site,
                                 const struct site_problems *problems, enum trouble trouble)
@@ -211,6 +225,8 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
     }
     enum coin coin = trouble == TROUBLE_AUX_DAEMON ? COIN_AUX : COIN_OWN;
     const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
+    if (own->disagrees.is_on && shows_other_activation(site->daemons[coin]))
+        return "its daemon has another activation";
     if (!own->is_down.is_on && !own->is_behind.is_on)
         return NULL;
     return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
@@ -231,8 +247,8 @@ static void read_health(struct judge *judge, const struct site *site,
         enum coin coin;
         size_t kind = kind_of(text_at(code, ""), &coin);
         enum cause cause = kind < KINDS_COUNT ? kinds[kind].cause : CAUSES_COUNT;
-        bool is_of_source =
-            cause == CAUSE_DAEMON || cause == CAUSE_ASTRAY || cause == CAUSE_NO_LOAN;
+        bool is_of_source = cause == CAUSE_DAEMON || cause == CAUSE_ASTRAY ||
+                            cause == CAUSE_NO_LOAN || cause == CAUSE_ACTIVATION;
         check_cause(judge, site, problems, text_at(code, ""), judge_banner(judge, site, "text"));
         shown[TROUBLE_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_OWN);
         shown[TROUBLE_AUX_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_AUX);

@@ -66,7 +66,9 @@ static bool must_know_loss(const struct tax_check *check, const struct hash256 *
         &check->judge->sources.sites[check->site->number].coins[check->coin];
     const struct block_entry *block =
         chain_find(coin_daemon_chain(check->judge->stage->networks[check->coin]), id);
-    if (block == NULL && check->coin == COIN_OWN && spell_has_lasted(&own->trails_pool, ROUND_MS))
+    bool is_of_daemon = chain_find(stage_chain_of(check->site, check->coin, 0), id) != NULL;
+    if (block == NULL && is_of_daemon && check->coin == COIN_OWN &&
+        spell_has_lasted(&own->trails_pool, ROUND_MS))
         return true;
     if (block != NULL &&
         (block->is_active || block->height > check->old_tip->height || !check->old_tip->is_active))
@@ -83,7 +85,9 @@ static void check_row(const struct tax_check *check, const char *row)
     struct hash256 id;
     memcpy(text, find_cell(row, CELL_HASH), ID_SIZE - 1);
     assert_true(hash_from_display(&id, text));
-    const struct block_entry *block = chain_find(coin_daemon_chain(daemon), &id);
+    const struct block_entry *block = NULL;
+    for (size_t i = 0; block == NULL && stage_chain_of(check->site, check->coin, i) != NULL; i++)
+        block = chain_find(stage_chain_of(check->site, check->coin, i), &id);
     int64_t sats = (int64_t)(strtod(find_cell(row, CELL_AMOUNT), NULL) * 1e8 + 0.5);
     for (size_t i = 0; block != NULL && i < stage->devices_count; i++) {
         const struct device *device = &stage->devices[i];

@@ -77,13 +77,14 @@ static bool apply_cut(struct plan *plan, unsigned cut)
         return cut_site(plan, (cut - FIRST_SITE_CUT) % PLAN_SITES_MAX,
                         (cut - FIRST_SITE_CUT) / PLAN_SITES_MAX);
     bool was_old = plan->age_ms > 0;
+    plan->activation_ms -= plan->age_ms;
     plan->age_ms = 0;
     return was_old;
 }
 
-struct plan shrink_apply(uint64_t seed, uint64_t cuts)
+struct plan shrink_apply(struct plan_origin origin, uint64_t cuts)
 {
-    struct plan plan = plan_draw(seed);
+    struct plan plan = plan_draw(origin);
     for (unsigned cut = 0; cut < CUTS_COUNT; cut++) {
         if ((cuts >> cut & 1) != 0)
             apply_cut(&plan, cut);
@@ -97,9 +98,9 @@ struct plan shrink_apply(uint64_t seed, uint64_t cuts)
     return plan;
 }
 
-static bool fails_alike(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict)
+static bool fails_alike(struct plan_origin origin, uint64_t cuts, struct judge_verdict *verdict)
 {
-    const struct plan plan = shrink_apply(seed, cuts);
+    const struct plan plan = shrink_apply(origin, cuts);
     const struct trial trial = trial_begin(&plan);
     const struct judge_verdict next = trial_end(&trial);
     if (strcmp(next.check, verdict->check) != 0)
@@ -109,14 +110,14 @@ static bool fails_alike(uint64_t seed, uint64_t cuts, struct judge_verdict *verd
 }
 
 // Tries `count` cuts at once, and adds them if the same check still fails.
-static bool try_cuts(uint64_t seed, uint64_t *cuts, unsigned first, unsigned count,
+static bool try_cuts(struct plan_origin origin, uint64_t *cuts, unsigned first, unsigned count,
                      struct judge_verdict *verdict)
 {
-    struct plan plan = shrink_apply(seed, *cuts);
+    struct plan plan = shrink_apply(origin, *cuts);
     uint64_t more = *cuts;
     for (unsigned cut = first; cut < first + count && cut < CUTS_COUNT; cut++)
         more |= (uint64_t)apply_cut(&plan, cut) << cut;
-    if (more == *cuts || !fails_alike(seed, more, verdict))
+    if (more == *cuts || !fails_alike(origin, more, verdict))
         return false;
     *cuts = more;
     return true;
@@ -124,15 +125,15 @@ static bool try_cuts(uint64_t seed, uint64_t *cuts, unsigned first, unsigned cou
 
 // Most events do not matter, so they go in groups first. One cut can make another possible, so the
 // search ends only after a whole round without success.
-uint64_t shrink_search(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict)
+uint64_t shrink_search(struct plan_origin origin, uint64_t cuts, struct judge_verdict *verdict)
 {
     for (unsigned cut = 0; cut < FIRST_SITE_CUT + PLAN_SITES_MAX; cut++)
-        try_cuts(seed, &cuts, cut, 1, verdict);
+        try_cuts(origin, &cuts, cut, 1, verdict);
     for (unsigned end = CUTS_COUNT; end >= FIRST_EVENT_CUT + GROUP; end -= GROUP)
-        try_cuts(seed, &cuts, end - GROUP, GROUP, verdict);
+        try_cuts(origin, &cuts, end - GROUP, GROUP, verdict);
     for (unsigned cut = FIRST_EVENT_CUT, left = CUTS_COUNT; left > 0;
          cut = (cut + 1) % CUTS_COUNT, left--) {
-        if (try_cuts(seed, &cuts, cut, 1, verdict))
+        if (try_cuts(origin, &cuts, cut, 1, verdict))
             left = CUTS_COUNT;
     }
     return cuts;

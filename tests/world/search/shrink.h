@@ -6,9 +6,9 @@
 #include "tests/world/search/judge.h"
 
 // The plan of the seed after these cuts.
-struct plan shrink_apply(uint64_t seed, uint64_t cuts);
+struct plan shrink_apply(struct plan_origin origin, uint64_t cuts);
 // Adds cuts for as long as the same check fails, and returns them. `verdict` is that of the given
 // cuts, and then that of the result.
-uint64_t shrink_search(uint64_t seed, uint64_t cuts, struct judge_verdict *verdict);
+uint64_t shrink_search(struct plan_origin origin, uint64_t cuts, struct judge_verdict *verdict);
 
 #endif

@@ -16,12 +16,27 @@ static int64_t aux_height_named(const struct stage *stage, const struct site *si
     return site->is_elsewhere ? 0 : height;
 }
 
+// True if the height is this many whole levels above the tip of the site's daemon.
+static bool is_above(const struct stage *stage, const struct site *site, enum coin coin,
+                     int64_t height, int64_t levels)
+{
+    struct pace pace = stage_pace(stage->networks[coin]);
+    return pace_ticks(pace, height) >=
+           pace_ticks(pace, coin_daemon_height(site->daemons[coin])) + levels * TICKS_PER_LEVEL;
+}
+
+static bool trails_network(const struct stage *stage, const struct site *site, enum coin coin,
+                           int64_t levels)
+{
+    return is_above(stage, site, coin, coin_daemon_height(stage->networks[coin]), levels);
+}
+
 // A pause is normal on a test chain, so there a Dogecoin daemon must also trail the pool.
 static void update_evidence(struct coin_sources *own, const struct stage *stage,
                             const struct site *site, enum coin coin, struct json_value status)
 {
     const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, coin);
-    int64_t now = stage_now(stage), height = coin_daemon_height(site->daemons[coin]), heard = 0;
+    int64_t now = stage_now(stage), heard = 0;
     // A daemon that is astray without a stall has parked the network's branch.
     bool is_stalled = own->is_astray.is_on && stall != NULL;
     if (coin == COIN_AUX && is_stalled)
@@ -30,9 +45,9 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
         (void)json_to_i64(value_at(status, "tip.block_height"), &heard);
     spell_set(&own->trails_own_headers,
               is_stalled && stall->way == STALL_GETS_HEADERS &&
-                  coin_daemon_height(stage->networks[coin]) >= height + 2,
+                  trails_network(stage, site, coin, 2),
               now);
-    spell_set(&own->trails_pool, is_stalled && heard >= height + 2, now);
+    spell_set(&own->trails_pool, is_stalled && is_above(stage, site, coin, heard, 2), now);
     spell_set(&own->stands_still,
               is_stalled && hash_equal(&own->tip, stage_tip(site->daemons[coin])), now);
     own->tip = *stage_tip(site->daemons[coin]);
@@ -52,8 +67,11 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     int64_t now = stage_now(stage);
     bool is_used = all->runs.is_on && site->settings.has_daemon[coin];
     bool answers = stage_find_event(stage, DAEMON_FAILS, site->number, coin) == NULL;
-    bool follows = stage_find_event(stage, DAEMON_STALLS, site->number, coin) == NULL &&
+    bool agrees = stage_find_event(stage, DAEMON_DISAGREES, site->number, coin) == NULL;
+    bool follows = stage_find_event(stage, DAEMON_STALLS, site->number, coin) == NULL && agrees &&
                    hash_equal(stage_tip(site->daemons[coin]), stage_tip(stage->networks[coin]));
+    // The node learns of an update only from the daemon.
+    spell_set(&own->disagrees, is_used && (!agrees || (own->disagrees.is_on && !answers)), now);
     spell_set(&own->is_down, is_used && !answers, now);
     spell_set(&own->is_current, is_used && answers && follows, now);
     spell_set(&own->is_astray, is_used && answers && !follows, now);
@@ -61,7 +79,7 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
 
 static bool daemon_deceives(const struct coin_sources *own)
 {
-    return own->is_astray.is_on && !own->is_behind.is_on;
+    return own->is_astray.is_on && (!own->is_behind.is_on || own->disagrees.is_on);
 }
 
 static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
@@ -81,8 +99,7 @@ static void update_poll(struct sources *sources, const struct stage *stage, cons
     spell_set(&own->trails_peer,
               has_witness && spell_has_lasted(&own->is_astray, DELAY_DAEMON_STILL) &&
                   stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL &&
-                  coin_daemon_height(stage->networks[COIN_OWN]) >=
-                      coin_daemon_height(site->daemons[COIN_OWN]) + 2,
+                  trails_network(stage, site, COIN_OWN, 2),
               stage_now(stage));
 }
 
@@ -113,8 +130,7 @@ static bool has_rival_tip(const struct stage *stage, const struct site *site)
 // A borrower refuses such a template, once another trusted lender has shown it the newer headers.
 static bool is_far_behind(const struct stage *stage, const struct site *site, enum coin coin)
 {
-    return coin == COIN_OWN &&
-           coin_daemon_height(site->daemons[coin]) + 3 <= coin_daemon_height(stage->networks[coin]);
+    return coin == COIN_OWN && trails_network(stage, site, coin, 3);
 }
 
 static bool has_new_block(const struct sources *sources, const struct stage *stage,
@@ -170,6 +186,7 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         is_misled |= is_bad && (is_trusted || has_rival_tip(stage, peer)) &&
                      !is_far_behind(stage, peer, coin);
     }
+    has_good &= !own->disagrees.is_on;
     bool loan_deceives = is_misled || (trusts_bad && !trusts_good) || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);
     spell_set(&own->is_deceived, daemon_deceives(own) || (!own->is_current.is_on && loan_deceives),

@@ -20,7 +20,9 @@ struct coin_sources {
     // The site's own daemon is in one of these states, if the node uses it.
     struct spell is_down;
     struct spell is_current;
-    struct spell is_astray; // it answers, but is cut off or on another tip
+    struct spell is_astray; // it answers, but is cut off, on another tip, or disagrees
+    // It has another activation than the node, which cannot know which of the two is right.
+    struct spell disagrees;
     // The evidence against a daemon that is astray.
     struct spell trails_own_headers, trails_pool, trails_peer, stands_still;
     struct hash256 tip;

@@ -187,6 +187,8 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
     struct stage *stage = memory_new(1, sizeof(*stage));
     *stage = (struct stage){.world = world, .plan = plan, .coins = plan_coins(plan)};
     world_at_end(world, end, stage);
+    if (plan->activation != ACTIVATION_NEVER)
+        world_set_start(world, CASH_ACTIVATION_TIME - plan->activation_ms / SECOND);
     add_pool(stage);
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++) {
         stage->fall_backs[i] = foreign_pool_new(world, world_text(world, "fall-back-%zu", i + 1));
@@ -212,6 +214,18 @@ int64_t stage_now(const struct stage *stage)
 const struct hash256 *stage_tip(const struct coin_daemon *daemon)
 {
     return &chain_tip(coin_daemon_chain(daemon))->block.id;
+}
+
+const struct chain *stage_chain_of(const struct site *site, enum coin coin, size_t i)
+{
+    if (i == 0)
+        return coin_daemon_chain(site->daemons[coin]);
+    return coin == COIN_OWN && i <= site->earlier_chains_count ? site->earlier_chains[i - 1] : NULL;
+}
+
+struct pace stage_pace(const struct coin_daemon *daemon)
+{
+    return (struct pace){coin_daemon_last_slow(daemon)};
 }
 
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,

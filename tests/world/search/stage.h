@@ -27,6 +27,9 @@ struct site {
     struct shoal *node;
     struct cheat *cheat;
     struct coin_daemon *daemons[COINS_COUNT]; // they run also while the node does not use them
+    // A change of the activation gives the coin's daemon a new chain, which may lack old blocks.
+    const struct chain *earlier_chains[2];
+    size_t earlier_chains_count;
     struct inbox *inbox;
     struct rig *guests[STAGE_PLACES];    // NULL before their first visit
     struct site_backup backup, restored; // the last one that it has made, and restored
@@ -62,6 +65,7 @@ struct find {
     bool is_block[COINS_COUNT];
     bool is_on_tip[COINS_COUNT];
     bool lacks_daemon[COINS_COUNT]; // its site had none that worked
+    bool has_other_rules;           // its site's daemon had another activation
     int64_t aux_height;             // of its job; 0: none
     bool is_for_pool;               // the plan's pool, and not solo
 };
@@ -94,6 +98,10 @@ void stage_write_setup(const struct stage *stage, const struct site *site);
 int64_t stage_now(const struct stage *stage);
 // The id of the daemon's best block.
 const struct hash256 *stage_tip(const struct coin_daemon *daemon);
+// Chain i of those that the site's daemon has had, the present one first; NULL after the last.
+const struct chain *stage_chain_of(const struct site *site, enum coin coin, size_t i);
+// Where the blocks of its best chain become fast.
+struct pace stage_pace(const struct coin_daemon *daemon);
 // The event of this kind that the subject is in; NULL if there is none.
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
                                           unsigned site, unsigned part);

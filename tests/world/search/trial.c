@@ -9,8 +9,9 @@
 #include "tests/world/search/events.h"
 #include "tests/world/search/hashing.h"
 
-#define CALM_MS     (20 * MINUTE) // after the last event, for reports and recoveries
-#define REAL_TIME_S 900
+#define CALM_MS         (20 * MINUTE) // after the last event, for reports and recoveries
+#define FAST_BLOCKS_MIN 100
+#define REAL_TIME_S     900
 
 static void advance_to(struct stage *stage, int64_t ms)
 {
@@ -18,12 +19,21 @@ static void advance_to(struct stage *stage, int64_t ms)
         world_advance(stage->world, ms - stage_now(stage));
 }
 
+// A story with an activation goes on until fast blocks have paid for fast shares.
+static bool awaits_fast_blocks(const struct stage *stage)
+{
+    const struct coin_daemon *network = stage->networks[COIN_OWN];
+    return stage->plan->activation != ACTIVATION_NEVER &&
+           !pace_is_fast(stage_pace(network), coin_daemon_height(network) - FAST_BLOCKS_MIN);
+}
+
 static void play(struct world *world, const struct plan *plan, struct judge_verdict *verdict)
 {
     struct stage *stage = stage_new(world, plan);
     struct judge *judge = judge_new(stage, verdict);
     int64_t end_ms = plan->age_ms + plan_end_ms(plan) + CALM_MS;
-    for (int64_t ms = STAGE_STEP_MS; ms <= end_ms && judge_holds(verdict); ms += STAGE_STEP_MS) {
+    for (int64_t ms = STAGE_STEP_MS;
+         (ms <= end_ms || awaits_fast_blocks(stage)) && judge_holds(verdict); ms += STAGE_STEP_MS) {
         while (events_next_ms(stage) < ms) {
             advance_to(stage, events_next_ms(stage));
             events_play_next(stage);
