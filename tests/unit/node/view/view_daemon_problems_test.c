@@ -27,12 +27,12 @@ void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
-enum level { NONE, WARNING, ERROR };
+enum severity { NONE, WARNING, ERROR };
 
 struct seen {
     enum problem_kind kind;
     enum coin coin;
-    enum level level;
+    enum severity level;
     bool has_cause; // its advice has the error of a daemon
 };
 
@@ -84,7 +84,7 @@ static void slow_daemon_is_an_error_only_if_miners_lack_its_work(void **state)
     static const struct {
         enum coin coin;
         bool is_active, has_work, is_aux_required;
-        enum level level;
+        enum severity level;
     } cases[] = {
         {COIN_OWN, true, false, false, ERROR},   {COIN_OWN, true, true, false, WARNING},
         {COIN_OWN, false, true, false, NONE},    {COIN_AUX, true, false, true, ERROR},
