@@ -118,8 +118,23 @@ static uint64_t frame_size(const struct coinbase_needs *needs, uint64_t txs_coun
     return HEADER_SIZE + varint_size(txs_count + 1) + needs->weight / WITNESS_SCALE;
 }
 
-// The subsidy by the daemon's own rules, which may not be the pool's. A value below the usual
-// subsidy shows a fast block. The latest possible activation gives the least subsidy of those.
+// Leaves the subsidy by the daemon's own rules, which may not be the pool's. False, and no change,
+// if a fee is missing or the fees leave nothing.
+static bool subtract_fees(struct json_value list, uint64_t *value)
+{
+    uint64_t left = *value;
+    for (struct json_value tx = json_first(list); json_exists(tx); tx = json_next(tx)) {
+        uint64_t fee;
+        if (!json_to_u64(json_get(tx, "fee"), &fee) || fee >= left)
+            return false;
+        left -= fee;
+    }
+    *value = left;
+    return true;
+}
+
+// For a template with unknown fees. A value below the usual subsidy shows a fast block. The latest
+// possible activation gives the least subsidy of those.
 static uint64_t presume_subsidy(const struct template_parse *parse)
 {
     int64_t height = parse->made->height;
@@ -147,6 +162,9 @@ static enum template_result keep_all_or_none(struct template_parse *parse,
         frame_size(needs, count) + template_txs_size(list) > size_max) {
         made->txs_dropped = (size_t)count;
         made->oversized_value = made->coinbase_value;
+        if (!is_sifted && subtract_fees(list, &made->coinbase_value))
+            return TEMPLATE_OK;
+        made->memory->is_subsidy_presumed = true;
         made->coinbase_value = presume_subsidy(parse);
         parse->field = "coinbasevalue";
         return made->coinbase_value > made->oversized_value ? TEMPLATE_COINBASE_LOW : TEMPLATE_OK;
@@ -255,7 +273,10 @@ uint64_t block_template_offered_value(const struct block_template *block_templat
 
 void block_template_set_subsidy(struct block_template *block_template, uint64_t subsidy)
 {
-    if (block_template->oversized_value > 0)
+    // The daemon would refuse more than its fees have left.
+    uint64_t most = block_template->memory->is_subsidy_presumed ? block_template->oversized_value
+                                                                : block_template->coinbase_value;
+    if (block_template->oversized_value > 0 && subsidy <= most)
         block_template->coinbase_value = subsidy;
 }
 

@@ -5,7 +5,7 @@ static bool is_fast_for_either(const struct chain_params *chain,
                                const struct block_template *newest)
 {
     return newest->min_time > chain->fast_time ||
-           block_template_offered_value(newest) < chain_subsidy(chain, PACE_USUAL, newest->height);
+           newest->coinbase_value < chain_subsidy(chain, PACE_USUAL, newest->height);
 }
 
 // A larger value is no difference, because it cannot be told from fees.
@@ -27,8 +27,10 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     if (prev == NULL && !hash_equal(&newest->prev, &agreement->refused_tip))
         return;
     bool is_same = prev != NULL && follows(headers, prev, newest);
-    if (is_same)
+    if (is_same) {
         block_template_set_subsidy(newest, prev->child_subsidy);
+        is_same = newest->coinbase_value >= prev->child_subsidy; // also without dropped fees
+    }
     bool differs = !is_same && is_fast_for_either(chain, newest);
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)

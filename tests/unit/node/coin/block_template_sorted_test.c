@@ -98,6 +98,28 @@ static void block_beyond_the_daemons_limit_is_empty(void **state)
     assert_refused(&source, TEMPLATE_MALFORMED, "sizelimit");
 }
 
+static void assert_empty_value(const char *list, uint64_t of_daemon, uint64_t of_pool,
+                               uint64_t paid)
+{
+    struct source source = sorted();
+    source.sizelimit = "2100";
+    source.transactions = list;
+    struct block_template *made = parse_good(&source);
+    assert_int_equal(made->coinbase_value, of_daemon);
+    block_template_set_subsidy(made, of_pool);
+    assert_int_equal(made->coinbase_value, paid);
+    block_template_release(made);
+}
+
+static void empty_block_pays_at_most_the_value_without_the_fees(void **state)
+{
+    (void)state;
+    assert_empty_value(LIST_1(FIRST("'fee':4500001000")), SUBSIDY / 10, SUBSIDY, SUBSIDY / 10);
+    assert_empty_value(LIST_1(FIRST("'fee':0")), SUBSIDY + 1000, SUBSIDY, SUBSIDY);
+    assert_empty_value(LIST_1(FIRST("'fee':-1")), SUBSIDY, SUBSIDY + 1, SUBSIDY + 1);
+    assert_empty_value(LIST_1(FIRST("'fee':9000000000")), SUBSIDY, SUBSIDY, SUBSIDY);
+}
+
 static void block_that_peers_could_not_receive_is_empty(void **state)
 {
     (void)state;
@@ -136,6 +158,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(dependencies_sigops_and_weights_are_ignored),
         cmocka_unit_test(block_beyond_the_daemons_limit_is_empty),
+        cmocka_unit_test(empty_block_pays_at_most_the_value_without_the_fees),
         cmocka_unit_test(block_that_peers_could_not_receive_is_empty),
         cmocka_unit_test(block_with_too_many_transactions_is_empty),
         cmocka_unit_test(list_that_the_sieve_has_replaced_gives_an_empty_block),

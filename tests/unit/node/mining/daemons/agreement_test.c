@@ -1,0 +1,114 @@
+// A postponed upgrade on the real chain of Bitcoin Cash, whose bits follow ASERT.
+#include "node/mining/daemons/agreement.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "node/mining/work/daemon_mint.h"
+#include "sharechain/pool/pool_built_in.h"
+#include "tests/support/share_maker.h"
+
+#define SLOW_SUBSIDY 312500000
+
+struct scene {
+    struct node_core core;
+    struct agreement agreement;
+    struct header_chain *of_daemon;
+};
+
+static struct header next_header(const struct header_chain *headers)
+{
+    const struct header_node *tip = header_chain_best(headers);
+    struct header header = {.version = 0x20000000, .prev = tip->id, .time = tip->time + 600};
+    header.bits = header_chain_required_bits(headers, tip, header.time);
+    return header;
+}
+
+// Returns the pool's verdict on the daemon's new block.
+static enum verdict mine(struct scene *scene)
+{
+    uint8_t bytes[HEADER_SIZE];
+    const struct header header = next_header(scene->of_daemon);
+    header_encode(&header, bytes);
+    assert_int_equal(header_chain_add(scene->of_daemon, bytes, &header_pow_checked), VERDICT_VALID);
+    return sharechain_add_hashed_header(scene->core.sharechain, bytes, &header_pow_checked);
+}
+
+// The caller releases the template.
+static struct block_template *judge(struct scene *scene, const struct header_chain *headers)
+{
+    const struct header_node *tip = header_chain_best(headers);
+    const struct header header = next_header(headers);
+    struct block_template *made = block_template_new_empty(
+        scene->core.pool->chain, tip->pace, &header, tip->height + 1, tip->median_time + 1);
+    made->is_provisional = false;
+    agreement_judge(&scene->agreement, &scene->core, NULL, made);
+    return made;
+}
+
+static void assert_solo_by_old_rules(struct scene *scene)
+{
+    struct mint *mint;
+    struct block_template *made = judge(scene, scene->of_daemon);
+    const struct mint_spec spec = {.now = {made->time * INT64_C(1000)}};
+    assert_int_equal(scene->agreement.state, AGREEMENT_DIFFERS);
+    assert_int_equal(daemon_mint(scene->core.sharechain, spec, made, &mint), MINT_OK);
+    assert_true(mint->is_alone);
+    assert_int_equal(mint->header_bits, made->bits);
+    assert_int_equal(mint->coinbase_value, SLOW_SUBSIDY);
+    assert_in_range(made->time, mint->header_time_min, mint->header_time_max);
+    mint_release(mint);
+    block_template_release(made);
+}
+
+static void daemon_without_the_upgrade_differs_from_the_first_fast_block_on(void **state)
+{
+    (void)state;
+    struct env env;
+    struct maker_random random;
+    struct pool pool;
+    maker_env_init(&env, &random, 7);
+    assert_true(pool_built_in_find("bitcoincash", &pool));
+    struct pool old_pool = pool;
+    struct chain_params rules = *pool.chain, old_rules = rules;
+    rules.fast_time = pool.genesis_time + 2 * 86400; // saves months of headers
+    pool.chain = &rules;
+    old_rules.fast_time = 0;
+    old_pool.chain = &old_rules;
+    struct store *store = store_memory_new();
+    struct sharechain *chain = sharechain_new(&env, &pool, store, &(struct sharechain_events){0});
+    struct scene scene = {.core = {.pool = &pool, .sharechain = chain},
+                          .of_daemon = header_chain_new(&env, &old_pool, NULL)};
+    while (header_chain_best(scene.of_daemon)->median_time < pool.chain->fast_time) {
+        block_template_release(judge(&scene, scene.of_daemon));
+        assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
+        assert_int_equal(mine(&scene), VERDICT_VALID);
+    }
+    for (int i = 0; i < 20; i++) {
+        assert_solo_by_old_rules(&scene);
+        assert_int_equal(mine(&scene), VERDICT_INVALID);
+    }
+    // As after a restart.
+    scene.agreement = (struct agreement){.refused_tip = header_chain_best(scene.of_daemon)->id};
+    assert_solo_by_old_rules(&scene);
+
+    struct block_template *fast = judge(&scene, sharechain_headers(chain));
+    assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
+    // Only the fees of dropped transactions make up the pool's subsidy.
+    fast->oversized_value = fast->coinbase_value--;
+    agreement_judge(&scene.agreement, &scene.core, NULL, fast);
+    assert_int_equal(scene.agreement.state, AGREEMENT_DIFFERS);
+    block_template_release(fast);
+    header_chain_free(scene.of_daemon);
+    sharechain_free(chain);
+    store_close(store);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(daemon_without_the_upgrade_differs_from_the_first_fast_block_on),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
