@@ -1,8 +1,12 @@
 // Compares a daemon's change to fast blocks with that of the pool. What getblockchaininfo reports
 // only warns, and a missing member means nothing. The owner's verdict on a template also lowers the
 // daemon's rank.
+#include "node/io/daemon/activation.h"
 #include "node/base/text/calendar.h"
 #include "node/io/daemon/internal.h"
+
+// The coin has one upgrade a year, so one that is this much before the pool's is another one.
+#define OTHER_UPGRADE_S (INT64_C(180) * 86400)
 
 bool activation_disagrees(const struct coin_daemon *daemon)
 {
@@ -45,6 +49,14 @@ static int64_t read_other_time(const struct coin_daemon *daemon, struct json_val
     return time < UINT32_MAX ? time : UINT32_MAX;
 }
 
+static bool excludes_early_upgrade(const struct chain_params *params, struct json_value status)
+{
+    int64_t time;
+    if (!json_to_i64(json_get(status, "mempool_activation_mtp"), &time) || time <= 0)
+        return false;
+    return time >= params->fast_time || time < params->fast_time - OTHER_UPGRADE_S;
+}
+
 // A daemon that is not in use sends no template, and its restart may go unnoticed. It has the
 // pool's rules again if it has followed a daemon with those rules beyond the disputed block.
 static bool has_rejoined(const struct coin_daemon *daemon)
@@ -79,9 +91,11 @@ void activation_read(struct coin_daemon *daemon, struct json_value info)
     if (json_to_i64(json_get(info, "mediantime"), &median_time) && daemon->height > 0)
         json_to_i64(json_get(info, "next_target_time"), &spacing_s);
     bool is_fast = median_time >= params->fast_time;
-    if (spacing_s == params->spacing / (is_fast ? FAST_BLOCKS_PER_LEVEL : 1))
+    if (spacing_s < 0 || spacing_s == params->spacing / (is_fast ? FAST_BLOCKS_PER_LEVEL : 1))
         spacing_s = 0;
-    int64_t time = is_fast ? 0 : read_other_time(daemon, json_get(info, "upgrade_status"));
+    struct json_value status = json_get(info, "upgrade_status");
+    daemon->excludes_early_upgrade = excludes_early_upgrade(params, status);
+    int64_t time = is_fast ? 0 : read_other_time(daemon, status);
     if (time == its->time && spacing_s == its->spacing_s)
         return;
     its->time = time;
@@ -105,6 +119,13 @@ void backend_set_disagreement(struct backend *backend, const struct block_templa
         backend_wake(backend);
     if (is_news && disagrees)
         log_difference(daemon);
+}
+
+bool activation_may_be_early(const struct backend *backend)
+{
+    return backend->config.params->fast_time != 0 &&
+           (backend->active == NO_DAEMON ||
+            !backend->daemons[backend->active].excludes_early_upgrade);
 }
 
 bool backend_has_other_activation(const struct backend *backend)

@@ -83,6 +83,7 @@ struct coin_daemon {
     struct daemon_lag lag;
     struct daemon_branches branches;
     struct daemon_activation activation;
+    bool excludes_early_upgrade; // by its "upgrade_status"
     int64_t height;
     int64_t headers_height; // 0 if it does not report it
     struct hash256 tip;

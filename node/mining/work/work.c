@@ -196,15 +196,20 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work->facts.no_jobs = reason;
 }
 
-// Jobs by the daemon's rules need no header. It is fetched all the same, because only a good one
-// can end the disagreement.
-static bool needs_header(const struct node_work *work, enum mint_result result)
+// Only the header of prev tells whether the daemon disagrees. So it is also fetched if no job needs
+// it: a good one can end a disagreement, and a refused one ends the wait for a sync.
+static void fetch_header_for_verdict(struct node_work *work)
 {
-    const struct hash256 *prev = &work->block_template->prev;
-    if (!work_disagrees(work))
-        return result == MINT_PREV_UNKNOWN;
-    return header_chain_find(sharechain_headers(work->core->sharechain), prev) == NULL &&
-           !hash_equal(prev, &work->coins[COIN_OWN].sources.agreement.refused_tip);
+    const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
+    const struct block_template *own = sources->own;
+    uint32_t fast_time = work->core->pool->chain->fast_time;
+    if (fast_time == 0 || own == NULL || own != work->block_template || work->is_fetching_headers)
+        return;
+    bool waits_for_sync = work->plan.reason == REASON_NOT_SYNCED && own->min_time > fast_time;
+    if ((work_disagrees(work) || waits_for_sync) &&
+        header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == NULL &&
+        !hash_equal(&own->prev, &sources->agreement.refused_tip))
+        work_fetch_headers(work, &own->prev);
 }
 
 static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_aux)
@@ -227,7 +232,7 @@ static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_
                                   ? daemon_mint(work->core->sharechain, spec, block_template, &mint)
                                   : sharechain_mint(work->core->sharechain, &spec, &mint);
     log_mint_failure(work, result);
-    if (needs_header(work, result) && !work->is_fetching_headers)
+    if (result == MINT_PREV_UNKNOWN && !work->is_fetching_headers)
         work_fetch_headers(work, &block_template->prev);
     if (result != MINT_OK)
         stop_if_stale(work, mint_result_text(result));
@@ -434,6 +439,7 @@ void work_make(struct node_work *work)
     look_at_node(work);
     struct node_workbase *base = try_plan(work);
     work->plan = plan_choose(&work->facts);
+    fetch_header_for_verdict(work);
     log_plan(work);
     feeds_follow(work->feeds, &work->plan);
     // A template expires only after it has been of doubtful use for this long.

@@ -2,6 +2,7 @@
 // from the daemon, and makes the provisional template of a new tip.
 #include <string.h>
 #include "node/base/log_limit.h"
+#include "node/io/daemon/activation.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/work/work.h"
@@ -42,10 +43,12 @@ static struct block_template *make_empty(const struct node_work *work,
 // Only a template shows whether the daemon changes to fast blocks together with the pool.
 static bool are_rules_in_doubt(const struct coin_sources *sources, const struct header_node *tip)
 {
-    return sources->agreement.state == AGREEMENT_DIFFERS ||
-           pace_is_fast(tip->pace, sources->own->height) !=
-               pace_is_fast(tip->pace, tip->height + 1) ||
-           backend_has_other_activation(sources->daemons->backend);
+    const struct backend *backend = sources->daemons->backend;
+    if (sources->agreement.state == AGREEMENT_DIFFERS || backend_has_other_activation(backend))
+        return true;
+    if (pace_is_fast(tip->pace, tip->height + 1))
+        return !pace_is_fast(tip->pace, sources->own->height);
+    return activation_may_be_early(backend);
 }
 
 static void use_new_tip(struct node_work *work)

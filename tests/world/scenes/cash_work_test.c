@@ -86,6 +86,20 @@ WORLD_TEST(shared_solo_and_provisional_jobs_give_valid_fast_blocks)
     assert_int_equal(find_block(world, scene.daemon, scene.rig), FAST_SUBSIDY);
 }
 
+WORLD_TEST(daemon_that_announces_nothing_gets_no_provisional_job_before_the_upgrade)
+{
+    struct scene scene = prepare(world, T - 86400);
+    coin_daemon_set_activation(scene.daemon, 0);
+    scene_start(&scene);
+    mine(&scene, 1);
+    assert_int_equal(shoal_logged(scene.node, PROVISIONAL), 0);
+    assert_int_equal(find_block(world, scene.daemon, scene.rig), SLOW_SUBSIDY);
+    coin_daemon_set_activation(scene.daemon, T);
+    world_advance(world, MINUTE);
+    mine(&scene, 1);
+    assert_int_equal(shoal_logged(scene.node, PROVISIONAL), 1);
+}
+
 WORLD_TEST(oversized_template_pays_the_subsidy_of_its_level)
 {
     struct scene scene = prepare(world, T + 3600);
@@ -312,6 +326,20 @@ WORLD_TEST(daemon_with_the_rules_of_the_pool_replaces_one_without)
     coin_daemon_set_activation(old, T);
     world_advance(world, 20 * SECOND);
     assert_false(has_problem(scene.node, "coin_upgrade"));
+}
+
+WORLD_TEST(node_that_starts_unsynced_after_a_postponement_mines_solo)
+{
+    struct scene scene = prepare(world, T + 3600);
+    postpone(scene.daemon);
+    coin_daemon_mine(scene.daemon, 30);
+    struct shoal *late = scene_add_node(&scene, "late");
+    scene_start(&scene);
+    shoal_seed(late, scene.node);
+    shoal_stop(scene.node);
+    shoal_start(late);
+    world_until(world, has_reason(late, "daemon_disagrees"), 10 * SECOND);
+    assert_int_equal(find_block(world, scene.daemon, rig_start(late, "ben")), SLOW_SUBSIDY);
 }
 
 WORLD_TEST(node_without_a_daemon_stops_and_says_why_if_the_upgrade_is_postponed)

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/io/daemon/activation.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define PADDING_SIZE 324
@@ -119,12 +120,46 @@ static void only_headers_of_a_parked_branch_are_ignored(void **state)
     }
 }
 
+#define STATUS(is_activated, time)                                                                 \
+    "\"upgrade_status\":{\"mempool_activated\":" #is_activated                                     \
+    ",\"mempool_activation_mtp\":" #time "}"
+
+// These members are of later releases, and not recorded.
+static void odd_announcement_never_stops_the_work(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *member;
+        bool warns, may_be_early;
+    } cases[] = {
+        {STATUS(false, 1810382400), false, false}, {STATUS(true, 1778846400), false, false},
+        {STATUS(true, 1798349610), false, true},   {STATUS(null, 9223372036854775807), true, false},
+        {STATUS(false, -1), false, true},          {STATUS(false, "soon"), false, true},
+        {"\"upgrade_status\":[1]", false, true},   {"\"next_target_time\":60", true, true},
+        {"\"next_target_time\":-1", false, true},  {"\"next_target_time\":1e99", false, true},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct harness harness;
+        struct backend_view view;
+        char body[sizeof expiring + 128];
+        snprintf(body, sizeof body, "{\"result\":{%s,%s", cases[i].member,
+                 strstr(expiring, "\"chain\""));
+        begin(&harness, "getblockchaininfo", 200, body);
+        harness_run_until(&harness, has_work);
+        backend_get_view(harness.backend, &view);
+        assert_int_equal(error_is_set(&view.activation), cases[i].warns);
+        assert_int_equal(activation_may_be_early(harness.backend), cases[i].may_be_early);
+        harness_clear(&harness);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(template_is_mined_whole),
         cmocka_unit_test(expiry_is_announced_and_reported_without_the_advice_to_ignore_it),
         cmocka_unit_test(only_headers_of_a_parked_branch_are_ignored),
+        cmocka_unit_test(odd_announcement_never_stops_the_work),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
