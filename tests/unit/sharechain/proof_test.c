@@ -31,7 +31,7 @@ static void false_tip(void *context, struct chain_tip *tip)
     port_tip(context, tip);
     tip->id.bytes[0] ^= 1;
     tip->work = u256_shift_left(&tip->work, 8);
-    tip->blocks = 1;
+    tip->level = 1;
     tip->oldest = UINT32_MAX;
 }
 
