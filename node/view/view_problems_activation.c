@@ -22,7 +22,8 @@ void problem_find_disagreement(struct problem_search *search)
                                               .names_upstream = names_upstream});
 }
 
-// This is all that a node without a daemon sees of a postponed upgrade.
+// This is all that a node without a daemon sees of a postponed upgrade. It may never get
+// header U then, so the clock decides. Lenders that fail for another reason look the same.
 static bool lacks_fast_templates(const struct problem_search *search)
 {
     const struct node_core *core = search->view->core;
@@ -44,7 +45,8 @@ void problem_find_coin_upgrade(struct problem_search *search, const struct backe
         problem.advice = daemons->activation.text;
     } else if (lacks_fast_templates(search)) {
         problem.text = "One-minute blocks are due, but no peer has a template for them.";
-        problem.advice = "The coin's upgrade may have been postponed or changed. Update shoal.";
+        problem.advice = "Check the daemons of the lenders. If they work, the coin's upgrade may "
+                         "have been postponed or changed: update shoal.";
     } else {
         return;
     }

@@ -20,8 +20,8 @@
 #define SWARM_OWN_MAX 64
 
 #define SWARM_ALONE_ADVICE                                                                         \
-    "Mining continues: shares are credited if the node reconnects within six blocks (an hour on "  \
-    "SHA-256 coins)."
+    "Mining continues: shares are credited if the node reconnects within an hour (15 minutes on "  \
+    "Litecoin)."
 #define SWARM_COPY_ADVICE                                                                          \
     "Stop one of the two, delete identity.key in its data directory, and start it again. All "     \
     "credits stay valid."
