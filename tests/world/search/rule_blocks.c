@@ -53,9 +53,13 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
     if (!spell_has_lasted(&own->disagrees, SETTLED_MS) ||
         !spell_has_lasted(&own->is_astray, SETTLED_MS))
         return;
-    const struct block_entry *block =
-        judge_find_block(find->device->site->daemons[coin], find, coin);
-    if (block != NULL && block->is_invalid)
+    const struct coin_daemon *daemon = find->device->site->daemons[coin];
+    const struct block_entry *block = judge_find_block(daemon, find, coin);
+    struct header header;
+    header_decode(find->share.task.work.header, &header);
+    // A daemon keeps no entry of a block with a wrong header, or a coinbase that is not final.
+    bool is_due = find->is_block[coin] && hash_equal(&header.prev, stage_tip(daemon));
+    if (block != NULL ? block->is_invalid : is_due)
         judge_fail(judge, "refused block", "the daemon of device %s refuses its block %s",
                    find->device->name, find->share.block_id);
 }

@@ -16,7 +16,8 @@ enum cause {
     CAUSE_SILENCE,    // a daemon of either coin does not answer
     CAUSE_NO_LOAN,    // nor a good loan
     CAUSE_BLOCK,      // a block that any site has found is lost by a fault, or in doubt
-    CAUSE_ACTIVATION, // its daemon has another one, or fast blocks are due and it has no template
+    CAUSE_ACTIVATION, // its daemon has another one
+    CAUSE_UPGRADE,    // the same, or fast blocks are due and it has no template
     CAUSE_NO_WORK,
     CAUSE_AWAY,    // the devices may be at a fall-back pool
     CAUSE_SPLIT,   // a device cannot take part in it
@@ -38,7 +39,7 @@ static const struct {
     {"daemon_fork", CAUSE_ASTRAY, false},
     {"daemon_slow", CAUSE_SILENCE, false},
     {"daemon_disagrees", CAUSE_ACTIVATION, false},
-    {"coin_upgrade", CAUSE_ACTIVATION, true},
+    {"coin_upgrade", CAUSE_UPGRADE, true},
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
     {"lender_lost", CAUSE_DAEMON, true},
@@ -108,8 +109,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
     bool is_due = stage->plan->activation != ACTIVATION_NEVER &&
                   stage_now(stage) >= stage->plan->activation_ms;
     bool causes[CAUSES_COUNT] = {
-        [CAUSE_ACTIVATION] =
-            own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
+        [CAUSE_ACTIVATION] = own->coins[COIN_OWN].disagrees.is_on,
+        [CAUSE_UPGRADE] = own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
@@ -247,8 +248,10 @@ static void read_health(struct judge *judge, const struct site *site,
         enum coin coin;
         size_t kind = kind_of(text_at(code, ""), &coin);
         enum cause cause = kind < KINDS_COUNT ? kinds[kind].cause : CAUSES_COUNT;
+        bool disagrees = judge->sources.sites[site->number].coins[COIN_OWN].disagrees.is_on;
         bool is_of_source = cause == CAUSE_DAEMON || cause == CAUSE_ASTRAY ||
-                            cause == CAUSE_NO_LOAN || cause == CAUSE_ACTIVATION;
+                            cause == CAUSE_NO_LOAN || cause == CAUSE_ACTIVATION ||
+                            (cause == CAUSE_UPGRADE && disagrees);
         check_cause(judge, site, problems, text_at(code, ""), judge_banner(judge, site, "text"));
         shown[TROUBLE_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_OWN);
         shown[TROUBLE_AUX_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_AUX);
