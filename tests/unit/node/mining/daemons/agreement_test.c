@@ -103,6 +103,7 @@ static void daemon_without_the_upgrade_differs_from_the_first_fast_block_on(void
     header_chain_free(scene.of_daemon);
     sharechain_free(chain);
     store_close(store);
+    maker_env_clear(&env);
 }
 
 int main(void)
