@@ -19,6 +19,8 @@
 #define NONCES_AT_ONCE   256 // of SHA-256d
 #define HASHES_MAX       1e9
 
+#define DIFFICULTY_ROUNDING 0.9999 // a difficulty is sent with few digits
+
 struct rig {
     struct world *world;
     struct shoal *node;
@@ -32,6 +34,11 @@ struct rig {
     struct scanner *scanner;
     struct net_connection *connection; // NULL: none
     const char *error;
+    struct device_model model;
+    struct extranonce first_extranonce; // of the connection; all zero before its first job
+    // Of its last job.
+    enum rig_lack lack;
+    size_t coinbase_size;
 };
 
 const char *owner_address(struct world *world, const char *chain, const char *name)
@@ -94,9 +101,51 @@ static void on_connected(void *context, struct net_connection *connection)
 {
     struct rig *rig = context;
     (void)connection;
+    rig->first_extranonce = (struct extranonce){0};
     miner_client_begin(rig->client, &rig->settings.pools.list[0], net_loop_now(rig->loop).wall,
                        now_us(rig));
     flush(rig);
+}
+
+static bool is_same_extranonce(const struct extranonce *a, const struct extranonce *b)
+{
+    return a->first_size == b->first_size && a->second_size == b->second_size &&
+           memcmp(a->first, b->first, a->first_size) == 0;
+}
+
+static enum rig_lack find_lack(const struct rig *rig, const struct device_channel *channel)
+{
+    const struct device_model *model = &rig->model;
+    if (!channel->job.has_root && channel->extranonce.second_size < model->extranonce2_min)
+        return RIG_LACKS_EXTRANONCE_SIZE;
+    if (model->keeps_extranonce && !rig->settings.pools.list[0].is_v2 &&
+        !is_same_extranonce(&channel->extranonce, &rig->first_extranonce))
+        return RIG_LACKS_FIRST_EXTRANONCE;
+    if (rig_difficulty(rig) < model->difficulty_min * DIFFICULTY_ROUNDING)
+        return RIG_LACKS_DIFFICULTY;
+    if (model->coinbase_max != 0 && rig->coinbase_size > model->coinbase_max)
+        return RIG_LACKS_SHORT_COINBASE;
+    return RIG_LACKS_NOTHING;
+}
+
+static bool overflows(const struct rig *rig, enum device_overflow overflow)
+{
+    return rig->lack == RIG_LACKS_SHORT_COINBASE && rig->model.overflow == overflow;
+}
+
+static void examine_job(struct rig *rig)
+{
+    const struct device_channel *channel = miner_client_channel(rig->client, 0);
+    const struct extranonce *extranonce = &channel->extranonce;
+    if (rig->first_extranonce.second_size == 0)
+        rig->first_extranonce = *extranonce;
+    rig->coinbase_size = channel->job.has_root
+                             ? 0
+                             : channel->job.coinbase1_size + extranonce->first_size +
+                                   extranonce->second_size + channel->job.coinbase2_size;
+    rig->lack = find_lack(rig, channel);
+    if (overflows(rig, OVERFLOW_DISCONNECTS))
+        close_connection(rig, "restarted on a long coinbase");
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -108,6 +157,8 @@ static void on_received(void *context, struct net_connection *connection, const 
         flush(rig);
     else
         close_connection(rig, miner_client_error(rig->client));
+    if (rig_has_job(rig))
+        examine_job(rig);
 }
 
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
@@ -169,6 +220,17 @@ static const char *password_for(struct world *world, const char *options)
                                          : world_text(world, "%s," FIXED_DIFFICULTY, options);
 }
 
+static void follow_model(struct rig *rig, const struct rig_options *options)
+{
+    rig->model = *options->model;
+    if (options->agent == NULL && rig->model.agent != NULL)
+        rig->settings.agent = rig->model.agent;
+    if (options->extranonce_min == 0)
+        rig->settings.extranonce_min = (uint16_t)rig->model.extranonce2_min;
+    rig->model.keeps_extranonce |= options->keeps_extranonce;
+    rig->settings.wants_extranonce = !rig->model.keeps_extranonce;
+}
+
 struct rig *rig_new(struct shoal *node, const struct rig_options *options)
 {
     struct world *world = shoal_world(node);
@@ -204,6 +266,8 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .version_mask = options->has_fixed_version ? 0 : version_mask,
         .ignores_version_mask = options->ignores_version_mask,
         .wants_extranonce = !options->keeps_extranonce};
+    if (options->model != NULL)
+        follow_model(rig, options);
     rig->config = (struct client_config){.settings = &rig->settings,
                                          .env = world_env(world),
                                          .stats = &rig->stats,
@@ -283,6 +347,34 @@ bool rig_works_on(const struct rig *rig, const char *block_id)
 double rig_difficulty(const struct rig *rig)
 {
     return target_to_difficulty(&working_channel(rig)->target, pow_algorithm(rig->settings.pow));
+}
+
+size_t rig_coinbase_size(const struct rig *rig)
+{
+    return rig->coinbase_size;
+}
+
+enum rig_lack rig_lack(const struct rig *rig)
+{
+    return rig->lack;
+}
+
+const char *rig_unusable(const struct rig *rig)
+{
+    switch (rig->lack) {
+    case RIG_LACKS_EXTRANONCE_SIZE:
+        return world_text(rig->world, "an extranonce2 of %zu bytes",
+                          miner_client_channel(rig->client, 0)->extranonce.second_size);
+    case RIG_LACKS_FIRST_EXTRANONCE:
+        return "a changed extranonce";
+    case RIG_LACKS_DIFFICULTY:
+        return world_text(rig->world, "a difficulty below %g", rig->model.difficulty_min);
+    case RIG_LACKS_SHORT_COINBASE:
+        return world_text(rig->world, "a coinbase of %zu bytes", rig->coinbase_size);
+    case RIG_LACKS_NOTHING:
+        break;
+    }
+    return NULL;
 }
 
 uint64_t rig_interruptions(const struct rig *rig)
@@ -439,15 +531,41 @@ struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind)
     return with_ids(rig, find_kind(rig, kind));
 }
 
+// The targets of a world are so easy that the nonce of another header would often meet them. This
+// one gives a hash among the highest eighth.
+static struct scan_hit spoil(struct rig *rig, const struct client_task *task, uint32_t nonce)
+{
+    struct u256 all = u256_max(), eighth = u256_shift_right(&all, 3);
+    struct u256 missed = u256_multiply_u64(&eighth, 7, NULL);
+    struct rig_share share = {.task = *task};
+    share.task.first = nonce * NONCES_AT_ONCE; // apart from those of other shares
+    share.task.count = NONCES_AT_ONCE;
+    assert_true(find_in_task(rig, &missed, &all, &share));
+    return share.hit;
+}
+
+// False if its model sends nothing.
+static bool report_hit(struct rig *rig, const struct client_task *task, struct scan_hit hit)
+{
+    if (overflows(rig, OVERFLOW_SPOILS))
+        hit = spoil(rig, task, hit.nonce);
+    else if (rig->lack != RIG_LACKS_NOTHING)
+        return false;
+    miner_client_found(rig->client, task, &hit, now_us(rig));
+    return true;
+}
+
 const char *rig_send(struct rig *rig, const struct rig_share *share)
 {
     struct client_task task = share->task;
     task.epoch = working_channel(rig)->epoch; // the client would discard a stale share
     rig->stats = (struct stats){0};
-    miner_client_found(rig->client, &task, &share->hit, now_us(rig));
+    bool is_sent = report_hit(rig, &task, share->hit);
     flush(rig);
     world_advance(rig->world, SHARE_MS);
     world_until(rig->world, miner_client_pending(rig->client) == 0, MINUTE);
+    if (!is_sent)
+        return "not sent";
     if (rig->stats.accepted > 0)
         return "accepted";
     return world_text(rig->world, "%s",
@@ -474,7 +592,7 @@ void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits 
     assert_int_equal(scanner_scan(rig->scanner, &task->work, task->first, task->count, hits),
                      task->count);
     for (size_t i = 0; i < hits->count; i++)
-        miner_client_found(rig->client, task, &hits->hits[i], now_us(rig));
+        (void)report_hit(rig, task, hits->hits[i]);
     flush(rig);
 }
 

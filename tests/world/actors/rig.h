@@ -5,6 +5,7 @@
 #define SHOAL_TESTS_WORLD_ACTORS_RIG_H
 
 #include "testnet/miner/channel.h"
+#include "tests/world/actors/device_model.h"
 #include "tests/world/shoal.h"
 
 // Each kind is what its name says and nothing better.
@@ -38,6 +39,18 @@ struct rig_options {
     bool ignores_version_mask; // of mining.set_version_mask, as much firmware does
     bool keeps_extranonce;     // sends no mining.extranonce.subscribe
     uint16_t extranonce_min;   // bytes that an extended channel asks for; 0: two
+    // The device that it behaves like; copied. It sets the defaults of the members above. NULL: it
+    // can use any job.
+    const struct device_model *model;
+};
+
+// The need of its model that a job does not meet.
+enum rig_lack {
+    RIG_LACKS_NOTHING,
+    RIG_LACKS_EXTRANONCE_SIZE,
+    RIG_LACKS_FIRST_EXTRANONCE,
+    RIG_LACKS_DIFFICULTY,
+    RIG_LACKS_SHORT_COINBASE,
 };
 
 struct rig;
@@ -73,6 +86,12 @@ const struct device_job *rig_job(const struct rig *rig);
 // True if it has a job that builds on the block with this id.
 bool rig_works_on(const struct rig *rig, const char *block_id);
 double rig_difficulty(const struct rig *rig);
+// Bytes of the coinbase of its last job, also after the connection; 0 for a standard channel.
+size_t rig_coinbase_size(const struct rig *rig);
+// What its last job lacks, also after the connection. Its shares are then spoiled or not sent.
+enum rig_lack rig_lack(const struct rig *rig);
+// The same in words, such as "an extranonce2 of 2 bytes"; NULL if it can use the job.
+const char *rig_unusable(const struct rig *rig);
 // Increases with each job that makes the miner abandon its work.
 uint64_t rig_interruptions(const struct rig *rig);
 
@@ -94,7 +113,8 @@ struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
 // one, unless that is 0 or the job's target leaves no room.
 struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits);
 // Advances until the share is answered and its effects have reached daemons and miners, a tenth of
-// a second at least. Returns "accepted", or the node's reason, such as "22 Duplicate share".
+// a second at least. Returns "accepted", or the node's reason, such as "22 Duplicate share";
+// "not sent" if its model is silent on the current job.
 const char *rig_send(struct rig *rig, const struct rig_share *share);
 // Finds and sends a share, and fails the test unless the node accepts it. Returns its id.
 const char *rig_submit(struct rig *rig, enum rig_share_kind kind);

@@ -1,0 +1,31 @@
+// What real devices need of a job, for the rig. The values are written apart from the node's table
+// of kinds, so that a test can show that table to be wrong. A test copies a model to change it.
+#ifndef SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
+#define SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+// What firmware does with a job whose coinbase is too long for it.
+enum device_overflow {
+    OVERFLOW_SPOILS,      // hashes a part of the coinbase, so all its shares miss the target
+    OVERFLOW_SILENT,      // stays connected, and sends no share
+    OVERFLOW_DISCONNECTS, // as soon as the job arrives
+    DEVICE_OVERFLOWS
+};
+
+// A limit of 0 is none. A device sends no share for a job that is below one of its minimums.
+struct device_model {
+    const char *name;
+    const char *agent;
+    size_t coinbase_max; // bytes, with the extranonce
+    enum device_overflow overflow;
+    size_t extranonce2_min; // bytes; an extended channel asks for as many
+    double difficulty_min;
+    bool keeps_extranonce; // in Stratum V1, it can use only the first one of a connection
+};
+
+// The test fails unless device_model.c has a model of this name, such as "S21 Pro".
+const struct device_model *device_model_get(const char *name);
+
+#endif
