@@ -88,7 +88,7 @@ static struct job *make_job(struct channel *channel, double wanted, double *ceil
     struct buffer own_prefix;
     struct stratum_commitment commitment = {.tag = 0};
     struct stratum_job_request request = {.owner = work->owner,
-                                          .session = channel->id,
+                                          .channel = channel->id,
                                           .payee = &channel->paid->payee,
                                           .team = &channel->team,
                                           .is_solo = slice_solo_of(channel).is_apart,

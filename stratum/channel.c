@@ -28,7 +28,7 @@ static void set_number(struct channel *channel, struct stratum *stratum)
     }
 }
 
-void channel_open(struct channel *channel, struct session *session, uint64_t id)
+void channel_open(struct channel *channel, struct session *session, struct channel_id id)
 {
     struct stratum *stratum = session->engine;
     memset(channel, 0, sizeof(*channel));

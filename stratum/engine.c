@@ -72,20 +72,31 @@ static int compare_id(const void *id, const void *element)
 {
     uint64_t wanted = *(const uint64_t *)id;
     const struct channel *channel = *(struct channel *const *)element;
-    return (wanted > channel->id) - (wanted < channel->id);
+    return (wanted > channel->id.number) - (wanted < channel->id.number);
 }
 
-struct channel *engine_channel(const struct stratum *stratum, uint64_t id)
+struct channel *engine_channel(const struct stratum *stratum, struct channel_id id)
 {
-    size_t slot = (size_t)(id & ((1u << SESSION_SLOT_BITS) - 1));
+    size_t slot = (size_t)(id.number & ((1u << SESSION_SLOT_BITS) - 1));
     struct session *session = slot < stratum->slots_count ? stratum->slots[slot] : NULL;
-    if (session == NULL || session->id == id)
+    if (session == NULL || session->id == id.number)
         return session != NULL ? &session->channel : NULL;
     struct channel **found = session->channels_count == 0
                                  ? NULL
-                                 : bsearch(&id, session->channels, session->channels_count,
+                                 : bsearch(&id.number, session->channels, session->channels_count,
                                            sizeof(struct channel *), compare_id);
     return found != NULL ? *found : NULL;
+}
+
+uint64_t stratum_session_of(const struct stratum *stratum, struct channel_id id)
+{
+    const struct channel *channel = engine_channel(stratum, id);
+    return channel != NULL ? channel->session->id : 0;
+}
+
+struct channel_id stratum_v1_channel(uint64_t session)
+{
+    return (struct channel_id){session};
 }
 
 size_t engine_miners(const struct stratum *stratum)

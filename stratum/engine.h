@@ -126,7 +126,7 @@ struct channel {
     struct rate rate;
     struct mono_time opened;
     struct job_payee *paid; // holds a reference; its scripts are empty before the first user name
-    uint64_t id;            // in events; unique like that of a session
+    struct channel_id id;
     struct session *session;
     struct stratum_feed *assigned; // by the owner; holds a reference
     struct stratum_feed *feed; // of its jobs: the assigned one, or in a split also the node's own
@@ -279,7 +279,7 @@ struct answer_queue {
 // guests last.
 struct channel_ranking {
     struct ranked {
-        uint64_t channel; // its id
+        struct channel_id channel;
         uint32_t key;
         uint32_t index; // in rank_list_channels
     } *items;
@@ -396,7 +396,7 @@ struct stratum {
 void engine_enter(struct stratum *stratum, struct now now);
 void engine_leave(struct stratum *stratum);
 struct session *engine_session(const struct stratum *stratum, uint64_t id); // NULL if closed
-struct channel *engine_channel(const struct stratum *stratum, uint64_t id); // the same
+struct channel *engine_channel(const struct stratum *stratum, struct channel_id id); // the same
 void engine_prefetch(const struct stratum *stratum, uint64_t id); // of a session or its channel
 // Connections without a channel count as one.
 size_t engine_miners(const struct stratum *stratum);
@@ -446,7 +446,7 @@ void session_drained(struct session *session);
 void session_tick(struct session *session);
 // Call it when a deadline may have moved closer.
 void session_reschedule(struct session *session);
-uint64_t session_next_id(const struct session *session); // of a channel
+struct channel_id session_next_channel(const struct session *session);
 // Each channel beyond the first counts like a connection.
 void session_count_further(struct session *session, bool is_added);
 // Stores the user agent of the client.
@@ -461,7 +461,7 @@ void session_name(const struct session *session, char out[SESSION_NAME_SIZE]);
 void session_offend(struct session *session, enum ban_offence offence, enum stratum_close reason);
 
 // channel.c
-void channel_open(struct channel *channel, struct session *session, uint64_t id);
+void channel_open(struct channel *channel, struct session *session, struct channel_id id);
 // Reports the closing by event.
 void channel_close(struct channel *channel, enum stratum_close reason);
 // Ends work with a miner: closes its channel if the connection has others, else the connection.

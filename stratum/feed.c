@@ -175,17 +175,17 @@ void stratum_hold(struct stratum *stratum, const char *reason, struct now now)
 }
 
 bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
-                            uint64_t session)
+                            struct channel_id id)
 {
-    const struct channel *channel = engine_channel(stratum, session);
+    const struct channel *channel = engine_channel(stratum, id);
     return channel != NULL && has_space_for(feed, channel);
 }
 
-void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct stratum_feed *feed,
+void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct stratum_feed *feed,
                          struct now now)
 {
     engine_enter(stratum, now);
-    struct channel *channel = engine_channel(stratum, session);
+    struct channel *channel = engine_channel(stratum, id);
     if (channel != NULL && !channel->is_closed)
         move(channel, feed != NULL ? feed : stratum->own);
     engine_leave(stratum);

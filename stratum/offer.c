@@ -71,7 +71,7 @@ void offer_continue(struct stratum *stratum)
          sent < sent_max && seen < seen_max && offers->next < queue->count; seen++) {
         struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
         if (offers->next < queue->count)
-            engine_prefetch(stratum, queue->items[offers->next].channel);
+            engine_prefetch(stratum, queue->items[offers->next].channel.number);
         if (channel == NULL || !channel->is_offered)
             continue;
         channel->is_offered = false;

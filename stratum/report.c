@@ -12,7 +12,7 @@ void report_channel(const struct channel *channel, struct now now,
     const struct user_name *user = &channel->user;
     bool has_aux = channel->is_authorized && channel->paid->payee.aux.size > 0;
     *view = (struct stratum_session_view){
-        .session = channel->id,
+        .channel = channel->id,
         .feed = channel->assigned != session->engine->own ? channel->assigned : NULL,
         .has_own_jobs = channel->feed == session->engine->own,
         .is_guest = session->peer.is_guest,
@@ -71,7 +71,7 @@ void report_worker_rate(struct channel *channel)
                                             channel_hashrate(channel));
 }
 
-bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now now,
+bool stratum_find_session(const struct stratum *stratum, struct channel_id id, struct now now,
                           struct stratum_session_view *view)
 {
     const struct channel *channel = engine_channel(stratum, id);
@@ -93,7 +93,7 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
         if (i + CHANNELS_AHEAD < count)
             memory_prefetch(&channels[i + CHANNELS_AHEAD]->rate, size);
         const struct stratum_session_line line = {
-            .session = channel->id,
+            .channel = channel->id,
             .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
             .peer = &channel->session->peer,
             .user_agent = channel->session->user_agent,
@@ -102,7 +102,7 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
             .shares = channel->shares,
             .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
             .rate = &channel->rate,
-            .channel = channel};
+            .state = channel};
         visitor(context, &line);
     }
     free(channels);
@@ -110,8 +110,8 @@ void stratum_each_line(const struct stratum *stratum, struct now now, stratum_li
 
 struct stratum_device stratum_line_device(const struct stratum_session_line *line)
 {
-    return (struct stratum_device){line->channel->session->kind->name,
-                                   device_coinbase_max(line->channel)};
+    return (struct stratum_device){line->state->session->kind->name,
+                                   device_coinbase_max(line->state)};
 }
 
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,

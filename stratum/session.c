@@ -21,9 +21,14 @@ static void grow_slots(struct stratum *stratum)
 
 #define SLOT_MASK ((UINT64_C(1) << SESSION_SLOT_BITS) - 1)
 
-uint64_t session_next_id(const struct session *session)
+static uint64_t next_number(const struct session *session)
 {
     return session->engine->next_serial++ << SESSION_SLOT_BITS | (session->id & SLOT_MASK);
+}
+
+struct channel_id session_next_channel(const struct session *session)
+{
+    return (struct channel_id){next_number(session)};
 }
 
 static void take_slot(struct stratum *stratum, struct session *session)
@@ -33,7 +38,7 @@ static void take_slot(struct stratum *stratum, struct session *session)
     while (stratum->slots[stratum->slots_cursor] != NULL)
         stratum->slots_cursor = (stratum->slots_cursor + 1) % stratum->slots_count;
     session->id = stratum->slots_cursor;
-    session->id = session_next_id(session);
+    session->id = next_number(session);
     stratum->slots[stratum->slots_cursor] = session;
     stratum->slots_used++;
 }
@@ -76,7 +81,7 @@ struct session *session_open(struct stratum *stratum, const struct stratum_peer 
     session->partial_since = MONO_NEVER;
     schedule_add(&stratum->schedule, &session->node, MONO_NEVER);
     take_slot(stratum, session);
-    channel_open(&session->channel, session, session->id);
+    channel_open(&session->channel, session, stratum_v1_channel(session->id));
     env_random_bytes(stratum->env, session->resume_key, sizeof(session->resume_key));
     resume_add(session);
     guests_add(session);

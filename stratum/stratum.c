@@ -273,7 +273,10 @@ void stratum_handshaken(struct stratum *stratum, uint64_t id,
 {
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
-    if (session != NULL && session->protocol == SESSION_GREETED) {
+    bool is_waiting = session != NULL && session->protocol == SESSION_GREETED;
+    if (is_waiting && answer == NULL) {
+        session_close(session, STRATUM_CLOSE_BUSY);
+    } else if (is_waiting) {
         write_bytes(session_out(session), answer, V2_NOISE_ANSWER_SIZE);
         v2_session_begin(session, keys);
     }
@@ -310,7 +313,7 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     totals->sessions_authorized = stratum->channels_authorized;
 }
 
-bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now)
+bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct now now)
 {
     engine_enter(stratum, now);
     struct channel *channel = engine_channel(stratum, id);

@@ -35,6 +35,16 @@ struct channel;
 // feed with the node's own work.
 struct stratum_feed;
 
+// Identifies one miner; 0: none. A connection, which in Stratum V2 can have many miners, has a
+// plain number instead: its `session`. Only the two functions below convert between them.
+struct channel_id {
+    uint64_t number; // the API and the log call it "session"
+};
+// The connection of a miner; 0 if the miner has left.
+uint64_t stratum_session_of(const struct stratum *stratum, struct channel_id id);
+// The only miner of a connection that speaks Stratum V1.
+struct channel_id stratum_v1_channel(uint64_t session);
+
 // The result of a submit. The comments show the error code sent to the miner.
 // stratum_verdict_text returns the label for metrics ("low_difficulty").
 enum stratum_verdict {
@@ -149,7 +159,7 @@ struct stratum_work {
 // The miner that a job is for.
 struct stratum_job_request {
     void *owner; // of the work
-    uint64_t session;
+    struct channel_id channel;
     const struct payee *payee;
     const struct team *team; // the team that it mines for
     bool is_solo;            // the block pays this miner alone
@@ -178,9 +188,9 @@ struct stratum_commitment {
 // A solution of a job. share_found gets those that meet the grain target, the network target or the
 // auxiliary target.
 struct stratum_share {
-    uint64_t session; // 0 if it has closed meanwhile (slow algorithms)
-    const char *user; // name under which it was submitted; "" if the session is gone
-    void *owner;      // of the work
+    struct channel_id channel; // 0 if it has closed meanwhile (slow algorithms)
+    const char *user;          // name under which it was submitted; "" if the session is gone
+    void *owner;               // of the work
     const struct payee *payee;
     const struct stratum_commitment *commitment;
     const struct coinbase_prefix *prefix; // of this pool's coinbase
@@ -199,7 +209,7 @@ struct stratum_share {
 
 // A checked submit, for statistics and metrics.
 struct stratum_checked_share {
-    uint64_t session;
+    struct channel_id channel;
     const char *worker;          // the part behind the address; "" if none
     const char *ignored_options; // of all workers of the session; NULL: none
     const struct script *payout; // NULL if not authorized, or if the session has closed
@@ -271,9 +281,9 @@ struct stratum_events {
                            enum stratum_close reason);
     void (*device_refused)(void *context, const struct stratum_refused_device *device);
     // This worker's hashrate in its last session, in hashes per second; 0 if unknown.
-    double (*worker_rate_find)(void *context, uint64_t session);
+    double (*worker_rate_find)(void *context, struct channel_id id);
     // A new estimate of the hashrate: about every ten minutes and at the end of a session.
-    void (*worker_rate_changed)(void *context, uint64_t session, double hashrate);
+    void (*worker_rate_changed)(void *context, struct channel_id id, double hashrate);
 };
 
 #define STRATUM_NOT_KEPT       UINT64_MAX
@@ -391,11 +401,11 @@ struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events)
 void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now);
 // False if this miner would repeat the hashes of one that the feed already has.
 bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
-                            uint64_t session);
+                            struct channel_id id);
 // Gives this miner the jobs of a feed from now on, on the same connection. Its earlier jobs stay
 // valid. A miner whose extranonce does not fit the work and cannot change has to connect again. If
 // the feed turns out to have no space for it, it moves to the node's own feed.
-void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct stratum_feed *feed,
+void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct stratum_feed *feed,
                          struct now now);
 // The same for at most `most` miners of a feed that is not the node's own. Returns their number.
 size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
@@ -439,9 +449,8 @@ struct stratum_feed_view {
 };
 struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, struct now now);
 
-// Closes one session for the operator. The miner can reconnect. Returns false if the session does
-// not exist.
-bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now);
+// Disconnects one miner for the operator. It can reconnect. Returns false if it does not exist.
+bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct now now);
 // Bans an address for this time, even in a trusted network, and closes its sessions. Returns their
 // number. An IPv6 address stands for its /64, here and below.
 size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms, struct now now);
@@ -469,7 +478,7 @@ void stratum_release(struct stratum *stratum, uint64_t sequence, struct now now)
 void stratum_hashed(struct stratum *stratum, uint64_t token, const struct hash256 *hash,
                     struct now now);
 
-// The result for handshake_wanted.
+// The result for handshake_wanted. Without an answer, the node is too busy and the session closes.
 void stratum_handshaken(struct stratum *stratum, uint64_t id,
                         const uint8_t answer[V2_NOISE_ANSWER_SIZE],
                         const struct v2_noise_keys *keys, struct now now);
@@ -480,7 +489,7 @@ enum log_level stratum_log_level(struct stratum *stratum, bool is_guest, enum lo
 // One miner, for reports and the API: a connection, or a channel of Stratum V2. Texts are borrowed
 // until the next call of the engine.
 struct stratum_session_view {
-    uint64_t session;
+    struct channel_id channel;
     const struct stratum_feed *feed; // to which it is assigned
     bool has_own_jobs;               // those of the node, at present
     bool is_guest;                   // as in struct stratum_peer
@@ -525,22 +534,22 @@ struct stratum_session_view {
     uint32_t jobs_count;
 };
 
-// False if the session does not exist.
-bool stratum_find_session(const struct stratum *stratum, uint64_t id, struct now now,
+// False if the miner does not exist.
+bool stratum_find_session(const struct stratum *stratum, struct channel_id id, struct now now,
                           struct stratum_session_view *view);
 
 // The members of stratum_session_view by which callers count, choose and sort miners. Reads from
 // memory are most of the cost of a walk, so a line only points to data that few callers need.
 struct stratum_session_line {
-    uint64_t session;
+    struct channel_id channel;
     const struct stratum_feed *feed;
     const struct stratum_peer *peer;
     const char *user_agent, *worker;
     const struct payee *payee; // NULL before authorization
     const uint64_t *shares;    // by verdict
     struct wall_time connected_at;
-    const struct rate *rate;       // of its accepted work (rate.h)
-    const struct channel *channel; // for stratum_line_device
+    const struct rate *rate;     // of its accepted work (rate.h)
+    const struct channel *state; // for stratum_line_device
 };
 typedef void stratum_line_visitor(void *context, const struct stratum_session_line *line);
 // Visits all miners in no particular order. The visitor must not change the engine.

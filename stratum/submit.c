@@ -36,7 +36,7 @@ static const struct verdict_row {
 // Sequence numbers never decrease and all answers have the same time limit, so one queue serves all
 // sessions.
 struct held_answer {
-    uint64_t channel;
+    struct channel_id channel;
     uint64_t sequence; // 0: it only waits for the answers before it
     struct mono_time due;
     struct answer answer;
@@ -225,7 +225,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->split_percent = channel->split_percent;
         checked->foreign_percent = channel_foreign_percent(channel);
         checked->payout = channel->is_authorized ? &channel->paid->payee.payout : NULL;
-        checked->session = channel->id;
+        checked->channel = channel->id;
         checked->is_guest = channel->session->peer.is_guest;
         channel->shares[checked->verdict]++;
         channel->grains += checked->is_grain ? 1 : 0;
@@ -274,7 +274,7 @@ static void describe_share(const struct channel *channel, const struct submit *s
                            const struct hash256 *hash, struct stratum_share *share)
 {
     const struct job *job = submit->job;
-    share->session = channel != NULL ? channel->id : 0;
+    share->channel = channel != NULL ? channel->id : (struct channel_id){0};
     share->user = channel != NULL && submit->user != NULL ? submit->user->text : "";
     share->owner = job->work->owner;
     share->payee = &job->paid->payee;
@@ -460,7 +460,7 @@ struct pending {
     uint32_t serial; // a late result must not match another submit in the same slot
     uint32_t next_free;
     uint64_t session;
-    uint64_t channel;
+    struct channel_id channel;
     struct submit submit;
     struct user_name user; // a copy, because the session can close
     bool is_user_known;

@@ -107,7 +107,7 @@ void books_apply(struct books *books, const struct event *event)
     else if (event->kind == EVENT_MINER_UP)
         miner_book_connected(books->miner_book, event->miner, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)
-        miner_book_gone(books->miner_book, event->miner->session, now_of(books));
+        miner_book_gone(books->miner_book, event->miner->channel, now_of(books));
 }
 
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)

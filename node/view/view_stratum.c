@@ -45,7 +45,7 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
 
 struct session_pick {
     double hashrate;
-    uint64_t session;
+    struct channel_id channel;
 };
 
 struct session_list {
@@ -64,7 +64,7 @@ static void add_if_chosen(void *context, const struct stratum_session_line *line
          (line->payee != NULL && script_equal(list->payout, &line->payee->payout))) &&
         (list->worker == NULL || strcmp(list->worker, line->worker) == 0))
         list->items[list->count++] =
-            (struct session_pick){rate_get(line->rate, RATE_10M, list->now), line->session};
+            (struct session_pick){rate_get(line->rate, RATE_10M, list->now), line->channel};
 }
 
 // Largest first. Equal ones: the oldest connection first.
@@ -74,7 +74,8 @@ static int compare_sessions(const void *a, const void *b)
     double difference = right->hashrate - left->hashrate;
     if (difference < 0 || difference > 0)
         return difference > 0 ? 1 : -1;
-    return (left->session > right->session) - (left->session < right->session);
+    return (left->channel.number > right->channel.number) -
+           (left->channel.number < right->channel.number);
 }
 
 struct view_sessions view_sessions(const struct view *view, const struct script *payout,
@@ -90,7 +91,7 @@ struct view_sessions view_sessions(const struct view *view, const struct script 
     size_t count = page.begin < end ? end - page.begin : 0;
     struct view_sessions sessions = {list.count, memory_new(count, sizeof(*sessions.page))};
     for (size_t i = 0; i < count; i++)
-        stratum_find_session(stratum, list.items[page.begin + i].session, now, &sessions.page[i]);
+        stratum_find_session(stratum, list.items[page.begin + i].channel, now, &sessions.page[i]);
     free(list.items);
     return sessions;
 }

@@ -114,7 +114,7 @@ static struct channel *new_channel(struct session *session, const struct v2_mess
     const struct v2_open_channel *open = &message->open_channel;
     struct whole *whole = memory_new(1, sizeof(*whole));
     struct channel *channel = &whole->channel;
-    channel_open(channel, session, session_next_id(session));
+    channel_open(channel, session, session_next_channel(session));
     channel->is_standard = message->type == V2_OPEN_STANDARD_CHANNEL;
     // Devices limit the bytes before the extranonce.
     channel->is_early = !channel->is_standard && session->engine->config.pool_version >= 2;

@@ -157,9 +157,9 @@ static void fill_miner_book(struct idle_node *node)
     for (uint64_t i = 1; i <= ADDRESSES; i++) {
         struct script payout = maker_script((uint32_t)(i - 1));
         struct stratum_session_view session = {
-            .session = i, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+            .channel = {i}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
         struct stratum_checked_share checked = {
-            .session = i, .worker = "rig", .difficulty = (double)i, .hash_difficulty = (double)i};
+            .channel = {i}, .worker = "rig", .difficulty = (double)i, .hash_difficulty = (double)i};
         miner_book_connected(node->books.miner_book, &session, now);
         miner_book_checked(node->books.miner_book, &checked, now);
     }

@@ -51,7 +51,7 @@ static void connect_worker(struct farm *farm, size_t i)
 {
     char peer[32];
     snprintf(peer, sizeof(peer), "10.1.%zu.%zu:4000", i / 250, i % 250);
-    struct stratum_session_view session = {.session = i + 1,
+    struct stratum_session_view session = {.channel = {i + 1},
                                            .address = peer,
                                            .worker = farm->names[i],
                                            .kind = "antminer",
@@ -64,7 +64,7 @@ static void connect_worker(struct farm *farm, size_t i)
 static void judge(struct farm *farm, uint64_t session, const char *worker)
 {
     struct now now = net_loop_now(farm->node.loop);
-    struct stratum_checked_share share = {.session = session,
+    struct stratum_checked_share share = {.channel = {session},
                                           .worker = worker,
                                           .payout = &farm->payout,
                                           .difficulty = 1000,
@@ -98,10 +98,14 @@ static struct farm *farm_new(size_t count)
         connect_worker(farm, i);
         judge(farm, i + 1, farm->names[i]);
         if (i % AWAY_EVERY == 0)
-            miner_book_gone(node->books.miner_book, i + 1, net_loop_now(node->loop));
+            miner_book_gone(node->books.miner_book, (struct channel_id){i + 1},
+                            net_loop_now(node->loop));
     }
-    struct stratum_session_view proxy = {
-        .session = PROXY, .worker = "proxy", .kind = "proxy", .team = "", .payout = &farm->payout};
+    struct stratum_session_view proxy = {.channel = {PROXY},
+                                         .worker = "proxy",
+                                         .kind = "proxy",
+                                         .team = "",
+                                         .payout = &farm->payout};
     miner_book_connected(node->books.miner_book, &proxy, net_loop_now(node->loop));
     return farm;
 }
@@ -137,7 +141,8 @@ static double connection_ns(struct farm *farm)
     double begin = bench_cpu_ns();
     for (size_t i = 0; i < SHARES; i++) {
         size_t worker = next_worker(farm);
-        miner_book_gone(farm->node.books.miner_book, worker + 1, net_loop_now(farm->node.loop));
+        miner_book_gone(farm->node.books.miner_book, (struct channel_id){worker + 1},
+                        net_loop_now(farm->node.loop));
         connect_worker(farm, worker);
     }
     return (bench_cpu_ns() - begin) / SHARES;

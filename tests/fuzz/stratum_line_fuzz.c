@@ -93,16 +93,16 @@ static bool on_job_commitment(void *context, const struct stratum_job_request *r
     return true;
 }
 
-static double on_worker_rate_find(void *context, uint64_t session)
+static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     (void)context;
-    return session % 2 == 0 ? 0 : 1;
+    return channel.number % 2 == 0 ? 0 : 1;
 }
 
-static void on_worker_rate_changed(void *context, uint64_t session, double hashrate)
+static void on_worker_rate_changed(void *context, struct channel_id channel, double hashrate)
 {
     (void)context;
-    (void)session;
+    (void)channel;
     assert(hashrate >= 0);
 }
 

@@ -95,7 +95,7 @@ static bool on_job_commitment(void *context, const struct stratum_job_request *r
     if (fuzzed->has_own_head)
         write_bytes(own_prefix, fuzzed->own_head, sizeof(fuzzed->own_head));
     step_inside(fuzzed);
-    return request->session % 61 != 0;
+    return request->channel.number % 61 != 0;
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
@@ -222,14 +222,14 @@ static void answer_hash(struct fuzzed_server *fuzzed)
 
 struct choice {
     size_t left;
-    uint64_t session;
+    struct channel_id channel;
 };
 
 static void choose(void *context, const struct stratum_session_line *session)
 {
     struct choice *choice = context;
     if (choice->left-- == 0)
-        choice->session = session->session;
+        choice->channel = session->channel;
 }
 
 static void operate(struct fuzzed_server *fuzzed)
@@ -248,7 +248,7 @@ static void operate(struct fuzzed_server *fuzzed)
         break;
     default:
         stratum_each_line(fuzzed->stratum, fuzzed->now, choose, &choice);
-        stratum_disconnect(fuzzed->stratum, choice.session, fuzzed->now);
+        stratum_disconnect(fuzzed->stratum, choice.channel, fuzzed->now);
     }
 }
 

@@ -99,17 +99,17 @@ static void on_device_refused(void *context, const struct stratum_refused_device
     (void)device;
 }
 
-static double on_worker_rate_find(void *context, uint64_t session)
+static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     (void)context;
-    (void)session;
+    (void)channel;
     return 0;
 }
 
-static void on_worker_rate_changed(void *context, uint64_t session, double hashrate)
+static void on_worker_rate_changed(void *context, struct channel_id channel, double hashrate)
 {
     (void)context;
-    (void)session;
+    (void)channel;
     (void)hashrate;
 }
 

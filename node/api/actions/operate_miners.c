@@ -13,7 +13,8 @@ static bool check_disconnect(struct operation *operation)
 {
     struct node_operate *operate = operation->operate;
     struct stratum_session_view session;
-    return stratum_find_session(operate->mining->miners.stratum, operation->values[0].number,
+    const struct channel_id channel = {operation->values[0].number};
+    return stratum_find_session(operate->mining->miners.stratum, channel,
                                 net_loop_now(operate->core->loop), &session) ||
            api_problem_set(&operation->task.change.problem, 404, "session",
                            "session: no connected miner has this number; \"shoal miners\" shows "
@@ -34,9 +35,9 @@ static const struct schema disconnect_schema = SCHEMA(disconnect_row, disconnect
 static void disconnect_miner(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
-    uint64_t session = operation->values[0].number;
-    struct disconnect_row row = {session,
-                                 stratum_disconnect(operate->mining->miners.stratum, session,
+    const struct channel_id channel = {operation->values[0].number};
+    struct disconnect_row row = {channel.number,
+                                 stratum_disconnect(operate->mining->miners.stratum, channel,
                                                     net_loop_now(operate->core->loop))};
     SINK_PUT(answer, &row);
 }

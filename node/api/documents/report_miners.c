@@ -4,7 +4,7 @@
 #include "node/view/view_stratum.h"
 
 static const struct column session_columns[] = {
-    COLUMN("session", view_connection, session.session, COUNT, "Number of the connection.",
+    COLUMN("session", view_connection, session.channel.number, COUNT, "Number of the connection.",
            .head = "session"),
     COLUMN("peer", view_connection, session.address, TEXT,
            "IP address and port; null for requests without a role.", .null = IF_UNSET,

@@ -307,8 +307,8 @@ static void send_miner(const struct event_target *to, const struct stratum_sessi
     enum api_event_kind kind = reason == NULL ? API_EVENT_MINER_UP : API_EVENT_MINER_DOWN;
     if (!is_wanted(to, kind))
         return;
-    struct miner_event row = {session->session, address_of(to, session->payout), session->worker,
-                              session->kind, reason};
+    struct miner_event row = {session->channel.number, address_of(to, session->payout),
+                              session->worker, session->kind, reason};
     send_row(to, kind, &row, sizeof(row));
 }
 

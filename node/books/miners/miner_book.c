@@ -237,7 +237,7 @@ static void release_guest_group(struct miner_book *book, struct now now)
     for (size_t cursor = 0; map_next(book->sessions, &cursor, &key, &at);) {
         const struct session_owner *owner = at;
         if (owner->group == least)
-            miner_book_gone(book, owner->session, now);
+            miner_book_gone(book, owner->channel, now);
     }
 }
 
@@ -324,7 +324,7 @@ static void set_ignored_options(struct worker *worker, const char *options)
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now)
 {
-    if (session->payout == NULL || map_find_number(book->sessions, session->session) != NULL)
+    if (session->payout == NULL || map_find_number(book->sessions, session->channel.number) != NULL)
         return;
     enum miner_origin origin = session->is_guest ? ORIGIN_GUEST : ORIGIN_OWNER;
     struct payout_group *group = miner_book_group(book, session->payout);
@@ -335,11 +335,11 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     if (group->origin != ORIGIN_OWNER)
         group_set_origin(book, group, origin);
     struct session_owner *owner = memory_new(1, sizeof(*owner));
-    *owner = (struct session_owner){.session = session->session, .group = group, .origin = origin};
+    *owner = (struct session_owner){.channel = session->channel, .group = group, .origin = origin};
     struct worker *worker = group_claim_worker(book, owner, session->worker, true, now);
     owner->worker = worker;
     team_from_text(session->team, strlen(session->team), &owner->team);
-    map_set_number(book->sessions, session->session, owner);
+    map_set_number(book->sessions, session->channel.number, owner);
     if (group->connections++ == 0)
         TAILQ_REMOVE(idle_list_of(book, group), group, entry);
     miner_book_see(book, &group->seen_at, now);
@@ -358,9 +358,9 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     worker_arrive(book, worker, session->address, now);
 }
 
-void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
+void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now)
 {
-    struct session_owner *owner = map_remove_number(book->sessions, session);
+    struct session_owner *owner = map_remove_number(book->sessions, channel.number);
     if (owner == NULL)
         return;
     if (--owner->group->connections == 0)
@@ -372,15 +372,15 @@ void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
     free(owner);
 }
 
-double miner_book_speed(const struct miner_book *book, uint64_t session)
+double miner_book_speed(const struct miner_book *book, struct channel_id channel)
 {
-    const struct session_owner *owner = map_find_number(book->sessions, session);
+    const struct session_owner *owner = map_find_number(book->sessions, channel.number);
     return owner != NULL && owner->worker != NULL ? owner->worker->speed : 0;
 }
 
-void miner_book_set_speed(struct miner_book *book, uint64_t session, double hashrate)
+void miner_book_set_speed(struct miner_book *book, struct channel_id channel, double hashrate)
 {
-    struct session_owner *owner = map_find_number(book->sessions, session);
+    struct session_owner *owner = map_find_number(book->sessions, channel.number);
     if (owner == NULL || owner->worker == NULL)
         return;
     owner->worker->speed = hashrate;
@@ -456,7 +456,7 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
         group_claim_worker(book, owner, checked->worker, checked->verdict == STRATUM_ACCEPTED, now);
     if (worker == NULL)
         return NULL;
-    worker->proxy = checked->session;
+    worker->proxy = checked->channel;
     worker->facts.team = owner->team;
     worker->facts.solo_percent = own == NULL ? 0 : own->facts.solo_percent;
     worker_touch(book, worker, now);
@@ -476,7 +476,7 @@ static void add_best(struct payout_group *group, const struct stratum_checked_sh
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now)
 {
-    struct session_owner *owner = map_find_number(book->sessions, checked->session);
+    struct session_owner *owner = map_find_number(book->sessions, checked->channel.number);
     if (owner == NULL)
         return;
     memory_prefetch(owner->group, offsetof(struct payout_group, best.items));

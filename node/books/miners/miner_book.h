@@ -43,13 +43,13 @@ void miner_book_free(struct miner_book *book, struct now now);
 // verdict. Unknown sessions are ignored.
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now);
-void miner_book_gone(struct miner_book *book, uint64_t session, struct now now);
+void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now);
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now);
 // The last hashrate of one device of the session's worker, in hashes per second: sets its initial
 // difficulty. 0 if unknown.
-double miner_book_speed(const struct miner_book *book, uint64_t session);
-void miner_book_set_speed(struct miner_book *book, uint64_t session, double hashrate);
+double miner_book_speed(const struct miner_book *book, struct channel_id channel);
+void miner_book_set_speed(struct miner_book *book, struct channel_id channel, double hashrate);
 // Removes an absent worker, or with the name NULL all absent workers of the address. Returns their
 // number.
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,

@@ -64,7 +64,7 @@ struct worker {
     struct wall_time mining_since; // the last connection or end of a silence
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
-    uint64_t proxy; // session of its last share, if it belongs to another worker; else 0
+    struct channel_id proxy; // of its last share, if it belongs to another worker; else 0
     uint32_t connections;
     bool is_changed;      // since it was last saved
     bool has_new_history; // the same
@@ -142,7 +142,7 @@ struct miner_book {
 
 // The address and worker that the shares of a session count for.
 struct session_owner {
-    uint64_t session;
+    struct channel_id channel;
     struct payout_group *group;
     // NULL: over the limit of workers, or a guest with the name of one of the owner's workers
     struct worker *worker;

@@ -65,10 +65,10 @@ void miner_book_best_shares(const struct miner_book *book, const struct script *
 uint32_t worker_connections(const struct miner_book *book, const struct worker *worker,
                             struct now now)
 {
-    if (worker->connections > 0 || worker->proxy == 0 ||
+    if (worker->connections > 0 || worker->proxy.number == 0 ||
         now.wall.ms - worker->tally.share_at.ms >= WORKER_INACTIVE_MS)
         return worker->connections;
-    return map_find_number(book->sessions, worker->proxy) != NULL ? 1 : 0;
+    return map_find_number(book->sessions, worker->proxy.number) != NULL ? 1 : 0;
 }
 
 const char *worker_state_text(enum worker_state state)

@@ -38,9 +38,11 @@ static struct miner_socket *find_socket(const struct node_miners *miners, uint64
     return map_find_number(miners->sockets, session);
 }
 
-struct net_connection *miners_connection(const struct node_miners *miners, uint64_t session)
+struct net_connection *miners_connection(const struct node_miners *miners,
+                                         struct channel_id channel)
 {
-    const struct miner_socket *socket = find_socket(miners, session);
+    const struct miner_socket *socket =
+        find_socket(miners, stratum_session_of(miners->stratum, channel));
     return socket == NULL ? NULL : socket->connection;
 }
 
@@ -320,7 +322,7 @@ static void on_handshake_wanted(void *context, uint64_t session,
     struct node_miners *miners = context;
     struct now now = net_loop_now(miners->core->loop);
     if (!handshakes_add(miners->handshakes, session, hello, now))
-        stratum_disconnect(miners->stratum, session, now);
+        stratum_handshaken(miners->stratum, session, NULL, NULL, now);
 }
 
 static void on_handshake_answered(void *context, uint64_t session,
@@ -414,8 +416,8 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     add_socket(socket);
     // A guest must not get a chance to begin TLS.
     struct stratum_session_view miner = {.is_guest = false};
-    stratum_find_session(miners->stratum, passed->session, net_loop_now(miners->core->loop),
-                         &miner);
+    stratum_find_session(miners->stratum, stratum_v1_channel(passed->session),
+                         net_loop_now(miners->core->loop), &miner);
     if (miner.is_guest)
         (void)net_connection_demote(connection); // it has its descriptor already
     net_connection_begin(connection, miner.is_guest ? &connection_events : &first_events, socket);

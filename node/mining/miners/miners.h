@@ -65,8 +65,9 @@ void miners_adopt(struct node_miners *miners, struct net_connection *connection,
                   const uint8_t *data, size_t size);
 // Called after each turn of the loop, which may have changed the engine's next deadline.
 void miners_deadline(struct node_miners *miners);
-// The connection of a session; NULL after it has ended.
-struct net_connection *miners_connection(const struct node_miners *miners, uint64_t session);
+// The connection of a miner; NULL after it has left.
+struct net_connection *miners_connection(const struct node_miners *miners,
+                                         struct channel_id channel);
 
 // A connection that passes to another process (node/mining/upgrade).
 struct miners_connection {

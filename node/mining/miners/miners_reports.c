@@ -11,7 +11,7 @@
 static void on_share_checked(void *context, const struct stratum_checked_share *checked)
 {
     struct node_miners *miners = context;
-    struct net_connection *connection = miners_connection(miners, checked->session);
+    struct net_connection *connection = miners_connection(miners, checked->channel);
     if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest)
         net_connection_prefer(connection);
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
@@ -19,7 +19,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
     core_publish(miners->core, &(struct event){.kind = EVENT_SHARE, .share = checked});
     if (log_wants(miners->core->log, LOG_DEBUG))
         log_event(miners->core->log, LOG_DEBUG, "stratum", "share judged",
-                  LOG_U64("session", checked->session),
+                  LOG_U64("session", checked->channel.number),
                   LOG_TEXT("verdict", stratum_verdict_text(checked->verdict)),
                   LOG_NUMBER("difficulty", checked->difficulty),
                   LOG_BOOL("grain", checked->is_grain), LOG_BOOL("block", checked->is_block));
@@ -28,7 +28,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
 static void on_session_authorized(void *context, const struct stratum_session_view *session)
 {
     struct node_miners *miners = context;
-    const struct net_connection *connection = miners_connection(miners, session->session);
+    const struct net_connection *connection = miners_connection(miners, session->channel);
     core_publish(miners->core, &(struct event){.kind = EVENT_MINER_UP, .miner = session});
     feeds_miner_connected(miners->feeds);
     enum log_level level = stratum_log_level(miners->stratum, session->is_guest, LOG_INFO);
@@ -63,16 +63,16 @@ static void on_device_refused(void *context, const struct stratum_refused_device
               LOG_U64("coinbase_max", device->coinbase_max), LOG_TEXT("reason", device->reason));
 }
 
-static double on_worker_rate_find(void *context, uint64_t session)
+static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     const struct node_miners *miners = context;
-    return miner_book_speed(miners->books->miner_book, session);
+    return miner_book_speed(miners->books->miner_book, channel);
 }
 
-static void on_worker_rate_changed(void *context, uint64_t session, double hashrate)
+static void on_worker_rate_changed(void *context, struct channel_id channel, double hashrate)
 {
     struct node_miners *miners = context;
-    miner_book_set_speed(miners->books->miner_book, session, hashrate);
+    miner_book_set_speed(miners->books->miner_book, channel, hashrate);
 }
 
 void miners_fill_reports(struct stratum_events *events)
@@ -94,7 +94,7 @@ struct visit {
 static void see(void *context, const struct stratum_session_line *view)
 {
     const struct visit *visit = context;
-    const struct net_connection *connection = miners_connection(visit->miners, view->session);
+    const struct net_connection *connection = miners_connection(visit->miners, view->channel);
     if (view->payee == NULL || view->peer->is_guest || connection == NULL)
         return;
     struct device_session session = {

@@ -189,7 +189,7 @@ static void note_session(void *context, const struct stratum_session_line *line)
     const struct mining *mining = context;
     struct now now = net_loop_now(mining->core->loop);
     struct stratum_session_view session;
-    if (stratum_find_session(mining->miners.stratum, line->session, now, &session))
+    if (stratum_find_session(mining->miners.stratum, line->channel, now, &session))
         miner_book_connected(mining->books->miner_book, &session, now);
 }
 

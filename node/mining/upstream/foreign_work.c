@@ -102,5 +102,5 @@ struct upstream_share foreign_work_share(const struct stratum_share *share,
                                    .time = header.time,
                                    .nonce = header.nonce,
                                    .version = header.version,
-                                   .miner = share->session};
+                                   .miner = share->channel.number};
 }

@@ -531,7 +531,7 @@ static void add_witness(void *context, const struct stratum_session_line *miner)
     if (miner->peer->is_guest || pool_logins_pool_of(miner->feed, search->now) != search->pool)
         return;
     found->ids = memory_grow(found->ids, found->count, &search->capacity, sizeof(*found->ids));
-    found->ids[found->count++] = miner->session;
+    found->ids[found->count++] = miner->channel.number;
 }
 
 // Counts a share for or against the connection's pool.
@@ -549,7 +549,7 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
         !pool_list_note_answer(logins->pools, search.pool, answer, search.now))
         return;
     stratum_each_line(stratum, search.now, add_witness, &search);
-    stratum_find_session(stratum, answer->miner, search.now, &suspect);
+    stratum_find_session(stratum, (struct channel_id){answer->miner}, search.now, &suspect);
     search.found.suspect = suspect.user;
     if (pool_list_judge(logins->pools, search.pool, answer, &search.found, search.now))
         leave_pool(logins, search.pool);
@@ -558,7 +558,8 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
 
 // A miner has rolled version bits that its job forbids, so its login needs a pool that grants them.
 // If there is none, its work is as wasted as if the pool had rejected the share.
-static void count_forbidden(struct pool_connection *connection, uint64_t miner, uint32_t bits)
+static void count_forbidden(struct pool_connection *connection, struct channel_id miner,
+                            uint32_t bits)
 {
     const char *reason = pool_of(connection)->warnings.mask.text;
     connection->login->rolled |= bits;
@@ -567,7 +568,7 @@ static void count_forbidden(struct pool_connection *connection, uint64_t miner, 
         return; // The pool has granted them since that job.
     warn_of_mask(connection);
     warnings_rejected(&connection->logins->pools->warnings, reason, now_of(connection->logins));
-    judge(connection, &(struct upstream_answer){.miner = miner, .rejection = reason}, false);
+    judge(connection, &(struct upstream_answer){.miner = miner.number, .rejection = reason}, false);
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
@@ -575,7 +576,7 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     struct pool_connection *connection = context;
     if (share->verdict == STRATUM_VERSION_INVALID) {
         if (connection->state != CONNECTION_RETIRED)
-            count_forbidden(connection, share->session, foreign_work_forbidden_bits(share));
+            count_forbidden(connection, share->channel, foreign_work_forbidden_bits(share));
         return 0;
     }
     uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX];
@@ -902,7 +903,7 @@ bool pool_logins_add(struct pool_logins *logins, const struct login_profile *pro
     return true;
 }
 
-void pool_logins_join(struct pool_logins *logins, size_t number, uint64_t miner,
+void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_id miner,
                       uint32_t version_mask)
 {
     struct pool_login *login = logins->items[number];

@@ -46,7 +46,7 @@ size_t pool_logins_count(const struct pool_logins *logins);
 // of POOL_LOGINS_MAX, and give way to the owner's miners, which changes the numbers.
 bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile);
 // Moves the miner, which may roll these version bits, to the login.
-void pool_logins_join(struct pool_logins *logins, size_t number, uint64_t miner,
+void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_id miner,
                       uint32_t version_mask);
 const struct login_profile *pool_logins_profile(const struct pool_logins *logins, size_t number);
 

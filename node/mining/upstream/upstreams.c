@@ -103,7 +103,7 @@ static bool is_alike(const struct login_profile *a, const struct login_profile *
 
 // The number of a login that the miner can share: one with its credentials, or one of its address
 // if that has many. The count of logins if it needs one of its own.
-static size_t find_shared(const struct upstreams *upstreams, uint64_t miner,
+static size_t find_shared(const struct upstreams *upstreams, struct channel_id miner,
                           const struct login_profile *wanted)
 {
     size_t count = pool_logins_count(upstreams->logins), of_address = 0;
@@ -141,13 +141,13 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
                                    .version_mask = miner->version_mask};
     credentials_read_miner(&wanted.miner, miner, upstreams->options.aux_chain);
     credentials_write(&upstreams->pools.patterns, &wanted.miner, &wanted.credentials);
-    size_t number = find_shared(upstreams, miner->session, &wanted);
+    size_t number = find_shared(upstreams, miner->channel, &wanted);
     if (number == pool_logins_count(logins)) {
         if (!pool_logins_add(logins, &wanted))
             return false;
         number = pool_logins_count(logins) - 1;
     }
-    pool_logins_join(logins, number, miner->session, wanted.version_mask);
+    pool_logins_join(logins, number, miner->channel, wanted.version_mask);
     return true;
 }
 
@@ -163,15 +163,15 @@ static bool is_exempt(bool is_split, bool is_guest, const char *user_agent)
 }
 
 // Returns false if the miner stays where it is.
-static bool place(struct upstreams *upstreams, uint64_t session, bool is_split)
+static bool place(struct upstreams *upstreams, struct channel_id channel, bool is_split)
 {
     struct stratum *stratum = upstreams->options.stratum;
     struct now now = now_of(upstreams);
     struct stratum_session_view miner;
-    if (!stratum_find_session(stratum, session, now, &miner))
+    if (!stratum_find_session(stratum, channel, now, &miner))
         return true; // The move of another miner has ended their common connection.
     if (is_exempt(is_split, miner.is_guest, miner.user_agent)) {
-        stratum_feed_assign(stratum, session, NULL, now);
+        stratum_feed_assign(stratum, channel, NULL, now);
         return true;
     }
     if (!is_node(miner.user_agent) && log_in(upstreams, &miner))
@@ -180,7 +180,7 @@ static bool place(struct upstreams *upstreams, uint64_t session, bool is_split)
         return false;
     if (!miner.is_guest && !is_node(miner.user_agent))
         upstreams->full_until = mono_after(now.mono, STRATUM_REFUSING_MS);
-    stratum_disconnect(stratum, session, now); // The miner then looks for work elsewhere.
+    stratum_disconnect(stratum, channel, now); // The miner then looks for work elsewhere.
     return true;
 }
 
@@ -189,7 +189,7 @@ static bool place(struct upstreams *upstreams, uint64_t session, bool is_split)
 struct misplaced {
     enum stratum_group group;
     bool is_split;
-    uint64_t *ids;
+    struct channel_id *ids;
     size_t count, capacity, most;
     bool has_more;
 };
@@ -205,7 +205,7 @@ static void collect(void *context, const struct stratum_session_line *miner)
     if (all->has_more)
         return;
     all->ids = memory_grow(all->ids, all->count, &all->capacity, sizeof(*all->ids));
-    all->ids[all->count++] = miner->session;
+    all->ids[all->count++] = miner->channel;
 }
 
 bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most)

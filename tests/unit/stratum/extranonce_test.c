@@ -10,14 +10,14 @@
 #define ASKED_MAX 8
 #define EASY      1e-9 // a few hashes
 
-static uint64_t request(struct rig_v2 *v2, size_t asked)
+static struct channel_id request(struct rig_v2 *v2, size_t asked)
 {
     struct v2_message open = {.type = V2_OPEN_EXTENDED_CHANNEL,
                               .open_channel = {.user_identity = v2_text(RIG_ADDRESS ".v2"),
                                                .min_extranonce_size = (uint16_t)asked}};
     memset(&open.open_channel.max_target, 0xff, sizeof(open.open_channel.max_target));
     rig_v2_send(v2, &open);
-    return v2->rig->authorized_session;
+    return v2->rig->authorized_channel;
 }
 
 static struct rig_v2_channel read_opened(struct rig_v2 *v2, size_t asked)
@@ -88,7 +88,8 @@ static void end(struct rig_feed *pool)
 }
 
 // The channel gets work of the pool if its bytes fit, and else an error.
-static void assert_answer(struct rig_v2 *v2, uint64_t id, struct rig_feed *pool, size_t asked)
+static void assert_answer(struct rig_v2 *v2, struct channel_id id, struct rig_feed *pool,
+                          size_t asked)
 {
     stratum_feed_assign(v2->rig->stratum, id, pool->feed, v2->rig->now);
     if (asked > pool->extranonce_size) {
@@ -107,7 +108,7 @@ static void open_during_outage(size_t room, size_t asked)
     struct rig_feed pool;
     stratum_hold(rig->stratum, "no daemon", rig->now);
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
-    uint64_t id = request(v2, asked);
+    struct channel_id id = request(v2, asked);
     begin_outage(rig, &pool, room);
     assert_answer(v2, id, &pool, asked);
     rig_v2_free(v2);
@@ -122,7 +123,7 @@ static void open_before_outage(size_t room, size_t asked)
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     request(v2, 2);
     read_opened(v2, 2);
-    uint64_t id = request(v2, asked);
+    struct channel_id id = request(v2, asked);
     struct rig_v2_channel channel = read_opened(v2, asked);
     begin_outage(rig, &pool, room);
     stratum_feed_assign(rig->stratum, id, pool.feed, rig->now);
@@ -170,7 +171,7 @@ static void channels_share_a_feed_only_with_spaces_of_their_own(void **state)
         begin_outage(rig, &pool, 8);
         struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
         assert_answer(v2, request(v2, asked), &pool, asked);
-        uint64_t second = request(v2, asked);
+        struct channel_id second = request(v2, asked);
         assert_int_equal(stratum_feed_has_space(rig->stratum, pool.feed, second), asked < 8);
         stratum_feed_assign(rig->stratum, second, pool.feed, rig->now);
         assert_int_equal(stratum_feed_view(pool.feed, rig->now).miners, asked < 8 ? 2 : 1);

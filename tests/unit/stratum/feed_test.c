@@ -312,7 +312,7 @@ static void miners_of_a_short_extranonce_never_search_the_same_space(void **stat
     rig_miner_read(&first);
     rig_feed_assign(&twin, &pool);
     assert_null(rig_view(rig, twin.session).feed);
-    assert_false(stratum_feed_has_space(rig->stratum, pool.feed, twin.session));
+    assert_false(stratum_feed_has_space(rig->stratum, pool.feed, stratum_v1_channel(twin.session)));
     twin = begin_waiting(rig);
     rig_feed_assign(&twin, &pool);
     rig_miner_read(&twin);
@@ -361,10 +361,10 @@ static void only_miner_connects_again_once_for_a_short_extranonce(void **state)
 }
 
 static struct rig_v2_channel open_channel(struct rig_v2 *v2, enum v2_message_type type,
-                                          uint64_t *id)
+                                          struct channel_id *id)
 {
     struct rig_v2_channel channel = rig_v2_channel(v2, type, RIG_ADDRESS ".v2");
-    *id = v2->rig->authorized_session;
+    *id = v2->rig->authorized_channel;
     return channel;
 }
 
@@ -386,7 +386,7 @@ static void channels_of_stratum_v2_change_one_by_one(void **state)
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
-    uint64_t ids[3];
+    struct channel_id ids[3];
     struct rig_v2_channel standard = open_channel(v2, V2_OPEN_STANDARD_CHANNEL, &ids[0]);
     struct rig_v2_channel first = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[1]);
     struct rig_v2_channel second = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[2]);
@@ -572,9 +572,11 @@ static void only_present_miners_move_and_no_more_than_asked(void **state)
     for (size_t i = 0; i < 3; i++)
         miners[i] = rig_miner_open(rig, "cgminer/4.12");
     stratum_disconnected(rig->stratum, miners[0].session, rig->now);
-    assert_false(stratum_feed_has_space(rig->stratum, pool.feed, miners[0].session));
+    assert_false(
+        stratum_feed_has_space(rig->stratum, pool.feed, stratum_v1_channel(miners[0].session)));
     for (size_t i = 0; i < 3; i++)
-        stratum_feed_assign(rig->stratum, miners[i].session, pool.feed, rig->now);
+        stratum_feed_assign(rig->stratum, stratum_v1_channel(miners[i].session), pool.feed,
+                            rig->now);
     assert_int_equal(stratum_feed_move(rig->stratum, pool.feed, NULL, 1, rig->now), 1);
     assert_int_equal(stratum_feed_view(pool.feed, rig->now).miners, 1);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);

@@ -169,7 +169,8 @@ static void guests_do_not_raise_the_difficulty_of_the_owner(void **state)
     struct rig *rig = rig_new("regtest");
     rig->config.shares_per_second_max = 1;
     start(rig, 100);
-    const struct channel *owner = engine_channel(rig->stratum, log_in(rig, OWNER).session);
+    const struct channel *owner =
+        engine_channel(rig->stratum, stratum_v1_channel(log_in(rig, OWNER).session));
     double wanted = owner->vardiff.rate_wanted;
     for (int i = 0; i < 20; i++)
         log_in(rig, GUEST);

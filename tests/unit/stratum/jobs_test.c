@@ -222,7 +222,7 @@ static void rate_of_a_worker_is_told_when_it_leaves(void **state)
         rig_miner_share(&miner);
     }
     stratum_disconnected(rig->stratum, miner.session, rig->now);
-    assert_int_equal(rig->told_rate_session, miner.session);
+    assert_int_equal(rig->told_rate_channel.number, miner.session);
     assert_true(rig->told_rate > 300 && rig->told_rate < 600); // 429.5 hashes a second
     rig_free(rig);
 }
@@ -237,7 +237,7 @@ static void rate_of_a_worker_is_told_now_and_then_however_often_work_comes(void 
         rig_run_ms(rig, 30000);
         rig_work(rig, 0x11, false);
     }
-    assert_int_equal(rig->told_rate_session, miner.session);
+    assert_int_equal(rig->told_rate_channel.number, miner.session);
     rig_free(rig);
 }
 

@@ -20,11 +20,11 @@ static void disconnect_closes_one_miner_and_leaves_the_others(void **state)
     struct rig *rig = working_rig();
     struct rig_miner first = rig_miner_open(rig, "test/1");
     struct rig_miner second = rig_miner_open(rig, "test/1");
-    assert_true(stratum_disconnect(rig->stratum, first.session, rig->now));
+    assert_true(stratum_disconnect(rig->stratum, stratum_v1_channel(first.session), rig->now));
     rig_assert_closed(rig, first.session, STRATUM_CLOSE_OPERATOR);
     rig_assert_open(rig, second.session);
-    assert_false(stratum_disconnect(rig->stratum, first.session, rig->now));
-    assert_false(stratum_disconnect(rig->stratum, 12345678, rig->now));
+    assert_false(stratum_disconnect(rig->stratum, stratum_v1_channel(first.session), rig->now));
+    assert_false(stratum_disconnect(rig->stratum, stratum_v1_channel(12345678), rig->now));
     rig_miner_open(rig, "test/1"); // it is no ban
     rig_free(rig);
 }

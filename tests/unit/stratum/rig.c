@@ -147,7 +147,7 @@ static void on_handshake_wanted(void *context, uint64_t session,
     memset(rig->v2_keys.to_server, 1, sizeof(rig->v2_keys.to_server));
     memset(rig->v2_keys.to_client, 2, sizeof(rig->v2_keys.to_client));
     if (rig->are_handshakes_refused)
-        stratum_disconnect(rig->stratum, session, rig->now);
+        stratum_handshaken(rig->stratum, session, NULL, NULL, rig->now);
     else if (!rig->are_handshakes_late)
         stratum_handshaken(rig->stratum, session, answer, &rig->v2_keys, rig->now);
 }
@@ -171,7 +171,7 @@ static void on_session_authorized(void *context, const struct stratum_session_vi
     struct rig *rig = context;
     assert_true(session->is_authorized);
     rig->authorized_count++;
-    rig->authorized_session = session->session;
+    rig->authorized_channel = session->channel;
 }
 
 static void on_session_closed(void *context, const struct stratum_session_view *session,
@@ -190,18 +190,18 @@ static void on_device_refused(void *context, const struct stratum_refused_device
     rig->refused = *device;
 }
 
-static double on_worker_rate_find(void *context, uint64_t session)
+static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     const struct rig *rig = context;
-    assert_true(session != 0);
+    assert_true(channel.number != 0);
     return rig->worker_rate;
 }
 
-static void on_worker_rate_changed(void *context, uint64_t session, double hashrate)
+static void on_worker_rate_changed(void *context, struct channel_id channel, double hashrate)
 {
     struct rig *rig = context;
     rig->told_rate = hashrate;
-    rig->told_rate_session = session;
+    rig->told_rate_channel = channel;
 }
 
 struct u256 rig_target(const struct rig *rig, double difficulty)
@@ -479,8 +479,13 @@ void rig_assert_closed(struct rig *rig, uint64_t session, enum stratum_close rea
 
 struct stratum_session_view rig_view(struct rig *rig, uint64_t session)
 {
+    return rig_view_channel(rig, stratum_v1_channel(session));
+}
+
+struct stratum_session_view rig_view_channel(struct rig *rig, struct channel_id channel)
+{
     struct stratum_session_view view;
-    assert_true(stratum_find_session(rig->stratum, session, rig->now, &view));
+    assert_true(stratum_find_session(rig->stratum, channel, rig->now, &view));
     return view;
 }
 

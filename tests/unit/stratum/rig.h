@@ -99,7 +99,7 @@ struct rig {
     uint64_t mark_answered;
     size_t sends_before_answer; // number of sends before it was reported
     size_t authorized_count;
-    uint64_t authorized_session; // the last one
+    struct channel_id authorized_channel; // the last one
     size_t closed_count;
     size_t refused_count;
     struct stratum_refused_device refused;
@@ -112,7 +112,7 @@ struct rig {
     bool asked_solo;
     struct payee asked_payee;
     double told_rate;
-    uint64_t told_rate_session;
+    struct channel_id told_rate_channel;
     uint8_t hello[V2_NOISE_HELLO_SIZE]; // of the last handshake
     struct v2_noise_keys v2_keys;       // of all sessions of Stratum V2
     uint64_t hash_token;
@@ -161,7 +161,9 @@ size_t rig_count(const char *text, const char *what);
 const struct rig_tap *rig_tap(struct rig *rig, uint64_t session);
 void rig_assert_open(struct rig *rig, uint64_t session);
 void rig_assert_closed(struct rig *rig, uint64_t session, enum stratum_close reason);
-// The view of a session; its texts point into static memory of the rig.
+// The view of a miner; its texts point into static memory of the rig.
+struct stratum_session_view rig_view_channel(struct rig *rig, struct channel_id channel);
+// The same for the miner on a connection of Stratum V1.
 struct stratum_session_view rig_view(struct rig *rig, uint64_t session);
 struct stratum_totals rig_totals(struct rig *rig);
 

@@ -445,7 +445,7 @@ static void slow_share_of_a_miner_that_left_is_credited(void **state)
     stratum_hashed(rig->stratum, rig->hash_token, &hash, rig->now);
     assert_int_equal(rig->shares_count, 1);
     assert_true(rig->shares[0].share.is_block);
-    assert_int_equal(rig->shares[0].share.session, 0);
+    assert_int_equal(rig->shares[0].share.channel.number, 0);
     assert_string_equal(rig->shares[0].user, "");
     rig_free(rig);
 }

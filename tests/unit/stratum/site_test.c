@@ -77,7 +77,8 @@ static void new_block_orders_all_miners_without_comparing_them(void **state)
     rig_work(rig, 0x22, true);
     assert_int_equal(work_done()->sorted, 0);
     for (size_t i = 0; i < MINERS; i++) {
-        const struct channel *channel = engine_channel(rig->stratum, sessions[i]);
+        const struct channel *channel =
+            engine_channel(rig->stratum, stratum_v1_channel(sessions[i]));
         assert_in_range(channel->jobs[0]->id - first_job, 0, MINERS - 1);
         hashrates[channel->jobs[0]->id - first_job] = channel_hashrate(channel);
     }
@@ -190,7 +191,7 @@ static double wanted_rates(const struct rig *rig, const uint64_t sessions[MINERS
 {
     double sum = 0;
     for (size_t i = 0; i < MINERS; i++)
-        sum += engine_channel(rig->stratum, sessions[i])->vardiff.rate_wanted;
+        sum += engine_channel(rig->stratum, stratum_v1_channel(sessions[i]))->vardiff.rate_wanted;
     return sum;
 }
 
@@ -261,7 +262,7 @@ static void miner_and_its_jobs_share_their_payee_also_after_an_upgrade(void **st
     uint64_t session = rig_miner_open(rig, "test/1").session;
     rig_work(rig, 0x11, false);
     for (int upgrades = 0; upgrades < 2; upgrades++) {
-        const struct channel *channel = engine_channel(rig->stratum, session);
+        const struct channel *channel = engine_channel(rig->stratum, stratum_v1_channel(session));
         assert_int_equal(channel->jobs_count, 2);
         assert_ptr_equal(channel->jobs[0]->paid, channel->jobs[1]->paid);
         assert_ptr_equal(channel->jobs[0]->paid, channel->paid);
@@ -286,7 +287,8 @@ static void miner_leaves_a_feed_without_a_search(void **state)
     stratum_disconnected(rig->stratum, sessions[0], rig->now);
     assert_int_equal(pool.feed->miners_count, 2);
     for (size_t i = 1; i < 3; i++) {
-        const struct channel *channel = engine_channel(rig->stratum, sessions[i]);
+        const struct channel *channel =
+            engine_channel(rig->stratum, stratum_v1_channel(sessions[i]));
         assert_ptr_equal(pool.feed->miners[channel->feed_index], channel);
         assert_true(channel->feed_index < 2);
     }

@@ -180,7 +180,8 @@ static void members_of_a_group_follow_their_own_feeds(void **state)
         assert_int_equal(channels[i].group, channels[0].group);
     }
     for (uint64_t i = 2; i <= 3; i++) // The first one has no login at the pool.
-        stratum_feed_assign(rig->stratum, v2->session + (i << 24), pool.feed, rig->now);
+        stratum_feed_assign(rig->stratum, (struct channel_id){v2->session + (i << 24)}, pool.feed,
+                            rig->now);
     for (int second = 0; second < 2 * PERIOD_S; second++) {
         rig_run_ms(rig, 1000);
         for (const struct v2_message *message; (message = rig_v2_next(v2)) != NULL;) {

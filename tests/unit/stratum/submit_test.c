@@ -73,7 +73,7 @@ static void grain_is_told_with_all_that_rebuilds_it(void **state)
     assert_int_equal(record->commitment.tag, rig->commitments_count);
     assert_string_equal(record->user, RIG_ADDRESS ".rig");
     assert_int_equal(record->payout.size, 22);
-    assert_int_equal(record->share.session, miner.session);
+    assert_int_equal(record->share.channel.number, miner.session);
     // coinb1 consists of the prefix and the commitment.
     assert_int_equal(record->prefix_size + 32, miner.job.coinbase1_size);
     assert_memory_equal(record->prefix, miner.job.coinbase1, record->prefix_size);

@@ -29,7 +29,7 @@ void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
 {
     (void)stratum;
     (void)now;
-    visit(context, &(struct stratum_session_line){.session = 1});
+    visit(context, &(struct stratum_session_line){.channel = {1}});
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
@@ -71,7 +71,7 @@ static void payments_wait_for_the_pairs_and_are_news_only_for_miners_of_this_nod
     for (uint32_t i = 0; i < MINERS; i++) {
         const struct script payout = maker_script(i);
         const struct stratum_session_view session = {
-            .session = i + 1, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+            .channel = {i + 1}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
         mine(fixture, 3 * i % MINERS, MAKER_LINK); // not in the order of their scripts
         outputs[i] = (struct coinbase_output){i + 1, maker_aux_script(i)};
         if (i != 4)

@@ -38,7 +38,7 @@ void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
     visit(context, &session);
     session.payee = &payee;
     for (uint32_t i = 0; i < 2 * (VIEW_DEVICE_LIMITS_MAX + 1); i++) {
-        session.session = 1000 + i % (VIEW_DEVICE_LIMITS_MAX + 1);
+        session.channel.number = 1000 + i % (VIEW_DEVICE_LIMITS_MAX + 1);
         visit(context, &session);
     }
 }
@@ -46,7 +46,7 @@ void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
 // The id of such a connection is its limit.
 struct stratum_device __wrap_stratum_line_device(const struct stratum_session_line *line)
 {
-    return (struct stratum_device){"bitaxe", (uint32_t)line->session};
+    return (struct stratum_device){"bitaxe", (uint32_t)line->channel.number};
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
@@ -56,7 +56,7 @@ static void device_without_watts_is_listed_and_left_out_of_the_sum(void **state)
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     const struct script payout = maker_script(1);
     for (size_t i = 0; i < 2; i++) {
-        const struct stratum_session_view session = {.session = i + 1,
+        const struct stratum_session_view session = {.channel = {i + 1},
                                                      .worker = workers[i],
                                                      .kind = "bitaxe",
                                                      .team = "",

@@ -39,7 +39,7 @@ static void address_without_work_in_the_window_learns_the_cause(void **state)
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
     const struct script payout = maker_script(9);
-    const struct stratum_session_view session = {.session = 1,
+    const struct stratum_session_view session = {.channel = {1},
                                                  .worker = "rig",
                                                  .kind = "bitaxe",
                                                  .team = "",
@@ -50,7 +50,7 @@ static void address_without_work_in_the_window_learns_the_cause(void **state)
     node_fixture_mint(fixture);
     assert_true(explains(fixture, 9, "No work of this address counts"));
     struct now now = net_loop_now(node->loop);
-    const struct stratum_checked_share share = {.session = 1, .worker = "rig", .difficulty = 1};
+    const struct stratum_checked_share share = {.channel = {1}, .worker = "rig", .difficulty = 1};
     now.mono.ms -= 600000;
     now.wall.ms -= 600000;
     miner_book_connected(node->books.miner_book, &session, now);

@@ -94,7 +94,7 @@ static void backlog_of_payments_comes_in_parts_and_whole(void **state)
     struct idle_node *node = &fixture->node;
     const struct script payout = maker_script(MINER);
     const struct stratum_session_view session = {
-        .session = 1, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+        .channel = {1}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
     struct coinbase_output outputs[129] = {{1000, maker_script(MINER + 1)}}; // mines elsewhere
     size_t count = 0;
     miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));

@@ -21,9 +21,9 @@ static void mine(struct idle_node *node, uint32_t miner, const char *name, doubl
     now.mono.ms -= ((int64_t)age_s + 600) * 1000;
     now.wall.ms -= ((int64_t)age_s + 600) * 1000;
     const struct stratum_session_view session = {
-        .session = age_s, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
+        .channel = {age_s}, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
     const struct stratum_checked_share share = {
-        .session = age_s, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = difficulty};
+        .channel = {age_s}, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = difficulty};
     miner_book_connected(node->books.miner_book, &session, now);
     for (int i = 0; i < 10; i++) {
         now.mono.ms += 60000;
@@ -53,7 +53,7 @@ static void workers_are_sorted_by_hashrate_or_by_their_last_share(void **state)
     assert_order(node, "name", "abc");
     assert_order(node, "share", "bca");
     assert_order(node, "hashrate", "cba");
-    miner_book_gone(node->books.miner_book, 20, net_loop_now(node->loop));
+    miner_book_gone(node->books.miner_book, (struct channel_id){20}, net_loop_now(node->loop));
     assert_order(node, "hashrate", "bac");
 }
 
@@ -87,9 +87,9 @@ static void more_miners_than_the_book_holds_are_a_problem(void **state)
     for (uint32_t i = 1; miner_book_count(node->books.miner_book) == i - 1; i++) {
         const struct script payout = maker_script(i);
         const struct stratum_session_view session = {
-            .session = i, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+            .channel = {i}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
         const struct stratum_checked_share share = {
-            .session = i, .worker = "rig", .payout = &payout, .difficulty = 1};
+            .channel = {i}, .worker = "rig", .payout = &payout, .difficulty = 1};
         miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
         miner_book_checked(node->books.miner_book, &share, net_loop_now(node->loop));
     }

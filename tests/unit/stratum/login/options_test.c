@@ -41,11 +41,11 @@ static struct rig *open_rig(bool has_aux)
     return rig;
 }
 
-static struct outcome outcome_of(struct rig *rig, uint64_t session)
+static struct outcome outcome_of(struct rig *rig, struct channel_id channel)
 {
     struct outcome outcome;
     struct buffer out;
-    struct stratum_session_view view = rig_view(rig, session);
+    struct stratum_session_view view = rig_view_channel(rig, channel);
     buffer_init_fixed(&out, outcome.text, TEXT_SIZE - 1);
     write_format(&out, "%s|", view.worker);
     miner_options_write(&view.options, view.aux_payout != NULL ? rig->config.aux_chain : NULL,
@@ -67,7 +67,7 @@ static struct outcome authorize(struct rig *rig, uint64_t session, const char *u
     rig_send(rig, session, line);
     const char *answer = strstr(rig_take(rig, session), refused);
     if (answer == NULL)
-        return outcome_of(rig, session);
+        return outcome_of(rig, stratum_v1_channel(session));
     snprintf(outcome.text, TEXT_SIZE, "%s", answer + strlen(refused));
     return outcome;
 }
@@ -89,7 +89,7 @@ static struct outcome over_v2(struct rig *rig, const char *identity)
         struct v2_bytes code = answer->open_channel_error.error_code;
         snprintf(outcome.text, TEXT_SIZE, "%.*s", (int)code.size, (const char *)code.data);
     } else {
-        outcome = outcome_of(rig, rig->authorized_session);
+        outcome = outcome_of(rig, rig->authorized_channel);
     }
     rig_v2_free(v2);
     return outcome;

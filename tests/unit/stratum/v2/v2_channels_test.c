@@ -48,18 +48,18 @@ static void send_share(struct scene *scene, struct rig_v2_channel *channel)
     rig_v2_expect_acknowledged(scene->v2, channel->id, share.submit.sequence_number, 1);
 }
 
-// The number of the last session that is reported.
+// The id of the last miner that is reported.
 static void pick_last(void *context, const struct stratum_session_line *session)
 {
-    uint64_t *last = context;
-    *last = session->session;
+    struct channel_id *last = context;
+    *last = session->channel;
 }
 
-static uint64_t last_session(const struct rig *rig)
+static struct channel_id last_channel(const struct rig *rig)
 {
-    uint64_t session = 0;
-    stratum_each_line(rig->stratum, rig->now, pick_last, &session);
-    return session;
+    struct channel_id last = {0};
+    stratum_each_line(rig->stratum, rig->now, pick_last, &last);
+    return last;
 }
 
 static void channels_of_a_connection_are_miners_of_their_own(void **state)
@@ -186,11 +186,11 @@ static void operator_disconnects_one_miner_of_several(void **state)
 {
     (void)state;
     struct scene scene = open_pair(rig_calm(), STANDARD, STANDARD);
-    assert_true(stratum_disconnect(scene.rig->stratum, last_session(scene.rig), scene.rig->now));
+    assert_true(stratum_disconnect(scene.rig->stratum, last_channel(scene.rig), scene.rig->now));
     expect_closed(scene.v2, scene.second.id, "disconnected by the operator");
     assert_int_equal(scene.rig->closed_count, 1);
     send_share(&scene, &scene.first);
-    assert_true(stratum_disconnect(scene.rig->stratum, last_session(scene.rig), scene.rig->now));
+    assert_true(stratum_disconnect(scene.rig->stratum, last_channel(scene.rig), scene.rig->now));
     rig_assert_closed(scene.rig, scene.v2->session, STRATUM_CLOSE_OPERATOR);
     free_scene(&scene);
 }
@@ -452,7 +452,7 @@ static void closed_channel_keeps_its_share_and_its_place(void **state)
     share.submit.job_id = scene.second.job.new_job.job_id;
     rig_v2_send(scene.v2, &share);
     close.channel_reason.channel_id = scene.second.id;
-    stratum_disconnect(rig->stratum, last_session(rig), rig->now);
+    stratum_disconnect(rig->stratum, last_channel(rig), rig->now);
     stratum_hashed(rig->stratum, rig->hash_token, &hash, rig->now);
     assert_int_equal(rig->shares_count, 2);
     assert_int_equal(rig_totals(rig).hashes_pending, 0);
@@ -462,7 +462,7 @@ static void closed_channel_keeps_its_share_and_its_place(void **state)
 static void disconnect_last(struct rig *rig)
 {
     rig->on_share = NULL;
-    stratum_disconnect(rig->stratum, last_session(rig), rig->now);
+    stratum_disconnect(rig->stratum, last_channel(rig), rig->now);
 }
 
 static void replace_work(struct rig *rig)

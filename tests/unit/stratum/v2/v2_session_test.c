@@ -479,7 +479,7 @@ static void refused_hello_ends_the_connection(void **state)
     rig->are_handshakes_refused = true;
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send_bytes(rig, session, hello, sizeof(hello));
-    rig_assert_closed(rig, session, STRATUM_CLOSE_OPERATOR);
+    rig_assert_closed(rig, session, STRATUM_CLOSE_BUSY);
     rig_free(rig);
 }
 

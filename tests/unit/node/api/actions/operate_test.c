@@ -186,9 +186,9 @@ static void only_absent_workers_are_removed(void **state)
     struct now now = net_loop_now(node->loop);
     struct script payout = maker_script(1);
     struct stratum_session_view view = {
-        .session = 7, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+        .channel = {7}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
     struct stratum_checked_share checked = {
-        .session = 7, .worker = "rig", .verdict = STRATUM_ACCEPTED, .difficulty = 1};
+        .channel = {7}, .worker = "rig", .verdict = STRATUM_ACCEPTED, .difficulty = 1};
     char address[ADDRESS_SIZE_MAX], remove[256];
     assert_true(address_encode(node->pool->chain, &payout, address));
     snprintf(remove, sizeof(remove),
@@ -197,7 +197,7 @@ static void only_absent_workers_are_removed(void **state)
     miner_book_connected(node->books.miner_book, &view, now);
     miner_book_checked(node->books.miner_book, &checked, now);
     assert_answers(test, remove, "is connected");
-    miner_book_gone(node->books.miner_book, 7, now);
+    miner_book_gone(node->books.miner_book, (struct channel_id){7}, now);
     assert_answers(test, remove, "\"workers_removed\":1");
     assert_answers(test, "{\"command\":\"workers/remove\",\"address\":\"x\"}", "address");
 }

@@ -78,16 +78,19 @@ static void workers_away_are_counted_on_all_pages(void **state)
     struct now now = net_loop_now(fixture->node.loop);
     for (uint32_t i = 0; i < 30; i++) {
         struct script payout = maker_script(i);
-        struct stratum_session_view view = {
-            .session = 2 * i + 1, .worker = "old", .kind = "bitaxe", .team = "", .payout = &payout};
-        struct stratum_checked_share checked = {.session = view.session,
+        struct stratum_session_view view = {.channel = {2 * i + 1},
+                                            .worker = "old",
+                                            .kind = "bitaxe",
+                                            .team = "",
+                                            .payout = &payout};
+        struct stratum_checked_share checked = {.channel = view.channel,
                                                 .worker = view.worker,
                                                 .verdict = STRATUM_ACCEPTED,
                                                 .difficulty = 1};
         miner_book_connected(book, &view, now);
         miner_book_checked(book, &checked, now);
-        miner_book_gone(book, view.session, now);
-        view.session++;
+        miner_book_gone(book, view.channel, now);
+        view.channel.number++;
         view.worker = "new";
         miner_book_connected(book, &view, now);
     }

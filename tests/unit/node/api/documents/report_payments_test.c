@@ -82,7 +82,7 @@ static void connect_miner(struct idle_node *node, uint32_t script)
 {
     struct script payout = maker_script(script);
     struct stratum_session_view view = {
-        .session = script, .worker = "rig", .kind = "", .team = "", .payout = &payout};
+        .channel = {script}, .worker = "rig", .kind = "", .team = "", .payout = &payout};
     miner_book_connected(node->books.miner_book, &view, net_loop_now(node->loop));
 }
 

@@ -51,9 +51,9 @@ static void run(struct idle_node *node, int64_t ms)
 static void mine(struct idle_node *node, const struct script *payout)
 {
     struct stratum_session_view view = {
-        .session = 1, .worker = "garage", .kind = "bitaxe", .team = "", .payout = payout};
+        .channel = {1}, .worker = "garage", .kind = "bitaxe", .team = "", .payout = payout};
     struct stratum_checked_share checked = {
-        .session = 1, .worker = "garage", .verdict = STRATUM_ACCEPTED, .difficulty = 1e3};
+        .channel = {1}, .worker = "garage", .verdict = STRATUM_ACCEPTED, .difficulty = 1e3};
     miner_book_connected(node->books.miner_book, &view, net_loop_now(node->loop));
     for (int i = 0; i < 3; i++) {
         run(node, 5);
@@ -148,7 +148,7 @@ static void margin_follows_from_power_hashrate_and_prices(void **state)
     assert_true(fabs(number_of(answer.root, "margin_per_day") - income + 0.126) < 1e-3 * income);
     answer_clear(&answer);
     expect_strangers_see_power_without_accounts_only(node, &payout);
-    miner_book_gone(node->books.miner_book, 1, net_loop_now(node->loop));
+    miner_book_gone(node->books.miner_book, (struct channel_id){1}, net_loop_now(node->loop));
     assert_false(sees_power(node, &payout, API_ADMIN));
     devices_free(node->mining.miners.devices);
     node->mining.miners.devices = NULL;

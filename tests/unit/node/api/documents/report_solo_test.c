@@ -28,14 +28,14 @@ static void mine(struct idle_node *node, const char *name, unsigned solo_percent
 {
     struct script payout = maker_script(SCRIPT);
     struct now now = net_loop_now(node->loop);
-    const struct stratum_session_view view = {.session = session,
+    const struct stratum_session_view view = {.channel = {session},
                                               .worker = name,
                                               .kind = "bitaxe",
                                               .team = "",
                                               .payout = &payout,
                                               .solo_percent = solo_percent};
     const struct stratum_checked_share checked = {
-        .session = session, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
+        .channel = {session}, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
     miner_book_connected(node->books.miner_book, &view, now);
     for (int i = 0; i < 60; i++) {
         now.mono.ms += 60000;

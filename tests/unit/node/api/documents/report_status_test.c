@@ -161,8 +161,8 @@ static void connect_miner(struct node_fixture *fixture, const struct script *pay
     struct miner_book *book = fixture->node.books.miner_book;
     struct now now = net_loop_now(fixture->node.loop);
     struct stratum_session_view view = {
-        .session = 1, .worker = "ana", .kind = "bitaxe", .team = "", .payout = payout};
-    struct stratum_checked_share checked = {.session = 1,
+        .channel = {1}, .worker = "ana", .kind = "bitaxe", .team = "", .payout = payout};
+    struct stratum_checked_share checked = {.channel = {1},
                                             .worker = "ana",
                                             .verdict = STRATUM_ACCEPTED,
                                             .difficulty = 1,

@@ -19,13 +19,13 @@ static void add_worker(struct node_fixture *fixture, const char *name, bool is_a
     struct now now = net_loop_now(fixture->node.loop);
     struct script payout = maker_script(1);
     struct stratum_session_view view = {
-        .session = ++session, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
+        .channel = {++session}, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
     struct stratum_checked_share checked = {
-        .session = session, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
+        .channel = {session}, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
     miner_book_connected(book, &view, now);
     miner_book_checked(book, &checked, now);
     if (is_away)
-        miner_book_gone(book, session, now);
+        miner_book_gone(book, (struct channel_id){session}, now);
 }
 
 static void add_farm(struct node_fixture *fixture)

@@ -17,15 +17,15 @@ static void add_worker(struct idle_node *node, uint64_t session, const char *nam
     struct now now = net_loop_now(node->loop);
     struct script payout = maker_script(1);
     struct stratum_session_view view = {
-        .session = session, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
+        .channel = {session}, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
     struct stratum_checked_share checked = {
-        .session = session, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
+        .channel = {session}, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
     miner_book_connected(node->books.miner_book, &view, now);
     miner_book_checked(node->books.miner_book, &checked, now);
     checked.verdict = STRATUM_STALE;
     miner_book_checked(node->books.miner_book, &checked, now);
     if (is_away)
-        miner_book_gone(node->books.miner_book, session, now);
+        miner_book_gone(node->books.miner_book, (struct channel_id){session}, now);
 }
 
 static void assert_line(const struct buffer *text, const struct idle_node *node, const char *form)

@@ -74,9 +74,12 @@ static void add_workers(struct node_fixture *fixture)
     struct script payout = maker_script(1);
     static const char *const names[] = {"garage", "attic"};
     for (uint64_t i = 0; i < 2; i++) {
-        struct stratum_session_view view = {
-            .session = i + 1, .worker = names[i], .kind = "bitaxe", .team = "", .payout = &payout};
-        struct stratum_checked_share checked = {.session = i + 1,
+        struct stratum_session_view view = {.channel = {i + 1},
+                                            .worker = names[i],
+                                            .kind = "bitaxe",
+                                            .team = "",
+                                            .payout = &payout};
+        struct stratum_checked_share checked = {.channel = {i + 1},
                                                 .worker = names[i],
                                                 .verdict = STRATUM_ACCEPTED,
                                                 .difficulty = 5,
@@ -84,7 +87,7 @@ static void add_workers(struct node_fixture *fixture)
         miner_book_connected(book, &view, now);
         miner_book_checked(book, &checked, now);
     }
-    miner_book_gone(book, 2, now);
+    miner_book_gone(book, (struct channel_id){2}, now);
 }
 
 static void client_has_the_members_of_public_pool(void **state)

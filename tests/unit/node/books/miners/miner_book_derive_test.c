@@ -102,7 +102,7 @@ static void history_of_a_large_node_loses_no_share_to_rounding(void **state)
 {
     struct fixture *fixture = *state;
     const struct stratum_checked_share many = {
-        .session = 1, .worker = "a", .verdict = STRATUM_ACCEPTED, .difficulty = 1 << 26};
+        .channel = {1}, .worker = "a", .verdict = STRATUM_ACCEPTED, .difficulty = 1 << 26};
     connect_as(fixture, 1, 1, "a");
     miner_book_checked(fixture->book, &many, fixture->now);
     for (int i = 0; i < 10 * 1024; i++) {

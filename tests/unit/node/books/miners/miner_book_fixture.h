@@ -92,7 +92,7 @@ static inline void connect_from(struct fixture *fixture, uint64_t session, uint3
                                 const char *worker, const char *address)
 {
     struct script payout = maker_script(script);
-    struct stratum_session_view view = {.session = session,
+    struct stratum_session_view view = {.channel = {session},
                                         .address = address,
                                         .is_guest = fixture->is_guest,
                                         .worker = worker,
@@ -114,7 +114,7 @@ static inline void judge(struct fixture *fixture, uint64_t session, enum stratum
                          double hash_difficulty)
 {
     struct stratum_checked_share checked = {
-        .session = session,
+        .channel = {session},
         .worker =
             session < 16 && fixture->workers[session] != NULL ? fixture->workers[session] : "",
         .verdict = verdict,

@@ -8,7 +8,7 @@ static void mine_once(struct fixture *fixture, bool is_guest, uint32_t script, c
     connect_as(fixture, 1, script, name);
     pass_s(fixture, 1);
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
 }
 
 static void guests_get_half_of_the_addresses_and_give_way(void **state)
@@ -18,7 +18,7 @@ static void guests_get_half_of_the_addresses_and_give_way(void **state)
     mine_once(fixture, true, 10, "rig");
     for (uint32_t script = 11; script < 20; script++) {
         connect_as(fixture, 1, script, "idle");
-        miner_book_gone(fixture->book, 1, fixture->now);
+        miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     }
     assert_int_equal(miner_book_count(fixture->book), 3);
     assert_false(miner_book_is_full(fixture->book, fixture->now));
@@ -107,7 +107,7 @@ static void connected_guests_give_their_addresses_to_the_owner(void **state)
     mine_once(fixture, false, 4, "rig");
     for (uint32_t script = 1; script <= 4; script++) {
         judge(fixture, script + 1, STRATUM_ACCEPTED, 3);
-        miner_book_gone(fixture->book, script + 1, fixture->now);
+        miner_book_gone(fixture->book, (struct channel_id){script + 1}, fixture->now);
         assert_true(has_miner(fixture, script));
     }
     assert_false(miner_book_is_full(fixture->book, fixture->now));

@@ -26,8 +26,8 @@ static void worker_that_left_is_away_for_three_days(void **state)
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     judge(fixture, 2, STRATUM_ACCEPTED, 3);
     assert_int_equal(count(fixture, WORKER_AWAY), 0);
-    miner_book_gone(fixture->book, 2, fixture->now);
-    miner_book_gone(fixture->book, 3, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){2}, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){3}, fixture->now);
     assert_int_equal(count(fixture, WORKER_AWAY), 1);
     assert_state(fixture, "b", "away", 0);
     pass_s(fixture, 3 * 86400 - 1);
@@ -44,7 +44,7 @@ static void only_worker_of_an_address_counts_as_away(void **state)
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     assert_state(fixture, "a", "mining", 0);
     pass_s(fixture, 60);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     assert_int_equal(count(fixture, WORKER_AWAY), 1);
     assert_state(fixture, "a", "away", 60);
     restart(fixture, 3600);
@@ -75,7 +75,7 @@ static void connected_worker_without_shares_is_silent_after_five_minutes(void **
     assert_int_equal(count(fixture, WORKER_SILENT), 2);
     assert_int_equal(count(fixture, WORKER_AWAY), 0);
     assert_state(fixture, "a", "silent", 290);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     assert_int_equal(count(fixture, WORKER_SILENT), 1);
     assert_int_equal(count(fixture, WORKER_AWAY), 1);
     connect_as(fixture, 1, 1, "a"); // a restart of the device that did not help
@@ -165,7 +165,7 @@ static void renamed_device_does_not_leave_its_old_name(void **state)
     connect_from(fixture, 1, 1, "old", "192.0.2.7:4000");
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     pass_s(fixture, 60);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     pass_s(fixture, 20);
     connect_from(fixture, 2, 1, "new", "192.0.2.7:4001");
     assert_false(has_worker(fixture, "old"));
@@ -175,7 +175,7 @@ static void renamed_device_does_not_leave_its_old_name(void **state)
     connect_from(fixture, 3, 1, "newest", "192.0.2.7:4002");
     assert_true(has_worker(fixture, "new"));
     pass_s(fixture, 40);
-    miner_book_gone(fixture->book, 2, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){2}, fixture->now);
     assert_false(has_worker(fixture, "new"));
     assert_true(has_worker(fixture, "newest"));
     assert_int_equal(count(fixture, WORKER_AWAY), 0);
@@ -189,7 +189,7 @@ static void device_that_leaves_others_at_its_address_is_away(void **state)
     connect_from(fixture, 2, 1, "b", "[2001:db8::1]:4001");
     pass_s(fixture, 10);
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     assert_state(fixture, "a", "away", 10);
     // One of several behind a router.
     pass_s(fixture, 10);
@@ -198,7 +198,7 @@ static void device_that_leaves_others_at_its_address_is_away(void **state)
     // Half an hour later it may be another device.
     connect_from(fixture, 4, 2, "d", "192.0.2.7:4000");
     judge(fixture, 4, STRATUM_ACCEPTED, 3);
-    miner_book_gone(fixture->book, 4, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){4}, fixture->now);
     pass_s(fixture, 1800);
     connect_from(fixture, 5, 2, "e", "192.0.2.7:4000");
     struct worker_view worker;
@@ -210,7 +210,7 @@ static void inactive_worker_is_forgotten_after_a_month(void **state)
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     pass_s(fixture, 30 * 86400 - 1);
     miner_book_tick(fixture->book, fixture->now);
     assert_state(fixture, "a", "inactive", 0);
@@ -228,8 +228,8 @@ static void absent_workers_can_be_removed(void **state)
         connect_as(fixture, i + 1, 1, names[i]);
         judge(fixture, i + 1, STRATUM_ACCEPTED, 3);
     }
-    miner_book_gone(fixture->book, 1, fixture->now);
-    miner_book_gone(fixture->book, 2, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){2}, fixture->now);
     assert_int_equal(miner_book_remove(fixture->book, &payout, "c", fixture->now), 0);
     assert_int_equal(miner_book_remove(fixture->book, &payout, "d", fixture->now), 0);
     assert_int_equal(miner_book_remove(fixture->book, &other, NULL, fixture->now), 0);

@@ -93,7 +93,7 @@ static void old_record_of_a_large_farm_opens_whole(void **state)
         assert_string_equal(worker.facts->team.name, "reef");
     }
     connect_as(fixture, 1, 1, "w2999");
-    assert_near(miner_book_speed(fixture->book, 1), 3000);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){1}), 3000);
 }
 
 static void put_figures(struct fixture *fixture, char name, struct shape shape)
@@ -129,7 +129,7 @@ static void worker_saved_with_other_verdicts_and_spans_is_kept(void **state)
             assert_int_equal(worker.figures.shares[j], j < shapes[i].verdicts ? 50 + j : 0);
         assert_near(worker.figures.best_difficulty, 7);
         connect_as(fixture, 1, 1, name);
-        assert_near(miner_book_speed(fixture->book, 1), 3000);
+        assert_near(miner_book_speed(fixture->book, (struct channel_id){1}), 3000);
     }
 }
 

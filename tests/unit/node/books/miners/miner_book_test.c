@@ -11,7 +11,7 @@ static void figures_outlive_the_connection(void **state)
     judge(fixture, 1, STRATUM_ACCEPTED, 9);
     judge(fixture, 1, STRATUM_ACCEPTED, 4);
     judge(fixture, 1, STRATUM_STALE, 0);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     judge(fixture, 1, STRATUM_ACCEPTED, 1000); // of nobody now
     assert_int_equal(get_miner(fixture, 1).connections, 0);
     connect_as(fixture, 2, 1, "rig");
@@ -286,18 +286,18 @@ static void speed_of_a_device_is_known_when_it_comes_back(void **state)
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
     connect_as(fixture, 2, 1, "b");
-    assert_near(miner_book_speed(fixture->book, 1), 0);
-    miner_book_set_speed(fixture->book, 1, 5e12);
-    miner_book_set_speed(fixture->book, 2, 7e4);
-    miner_book_set_speed(fixture->book, 99, 1);
-    assert_near(miner_book_speed(fixture->book, 99), 0);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){1}), 0);
+    miner_book_set_speed(fixture->book, (struct channel_id){1}, 5e12);
+    miner_book_set_speed(fixture->book, (struct channel_id){2}, 7e4);
+    miner_book_set_speed(fixture->book, (struct channel_id){99}, 1);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){99}), 0);
     restart(fixture, 86400 * 30);
     connect_as(fixture, 4, 1, "b");
     connect_as(fixture, 3, 1, "a");
     connect_as(fixture, 5, 2, "a"); // another address
-    assert_near(miner_book_speed(fixture->book, 3), 5e12);
-    assert_near(miner_book_speed(fixture->book, 4), 7e4);
-    assert_near(miner_book_speed(fixture->book, 5), 0);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){3}), 5e12);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){4}), 7e4);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){5}), 0);
 }
 
 // Written by a version that kept more of them.
@@ -307,15 +307,15 @@ static void workers_that_have_no_place_any_more_leave_others_their_speed(void **
     static const char *const names[] = {"a", "b", "c"};
     for (uint64_t i = 0; i < 3; i++) {
         connect_as(fixture, i + 1, 1, names[i]);
-        miner_book_set_speed(fixture->book, i + 1, 1000 * ((double)i + 1));
+        miner_book_set_speed(fixture->book, (struct channel_id){i + 1}, 1000 * ((double)i + 1));
         pass_s(fixture, 10);
     }
     fixture->workers_max = 2;
     restart(fixture, 0);
     connect_as(fixture, 4, 1, "c");
-    assert_near(miner_book_speed(fixture->book, 4), 3000);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){4}), 3000);
     connect_as(fixture, 5, 1, "b");
-    assert_near(miner_book_speed(fixture->book, 5), 2000);
+    assert_near(miner_book_speed(fixture->book, (struct channel_id){5}), 2000);
 }
 
 static void broken_record_is_no_reason_not_to_start(void **state)
@@ -358,9 +358,9 @@ static void idlest_address_is_forgotten_first(void **state)
         connect_as(fixture, i, i, "rig");
         pass_s(fixture, 10);
     }
-    miner_book_gone(fixture->book, 3, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){3}, fixture->now);
     pass_s(fixture, 10);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     connect_as(fixture, 5, 5, "rig");
     assert_false(has_miner(fixture, 3));
     assert_true(has_miner(fixture, 1));
@@ -369,7 +369,7 @@ static void idlest_address_is_forgotten_first(void **state)
     connect_as(fixture, 7, 7, "rig"); // all others are connected: it is not told of
     assert_false(has_miner(fixture, 7));
     judge(fixture, 7, STRATUM_ACCEPTED, 1);
-    miner_book_gone(fixture->book, 7, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){7}, fixture->now);
     assert_int_equal(miner_book_count(fixture->book), 4);
 }
 
@@ -381,7 +381,7 @@ static void idlest_address_is_known_after_a_restart(void **state)
         connect_as(fixture, leaving[i], leaving[i], "rig");
         judge(fixture, leaving[i], STRATUM_ACCEPTED, 1);
         pass_s(fixture, 10);
-        miner_book_gone(fixture->book, leaving[i], fixture->now);
+        miner_book_gone(fixture->book, (struct channel_id){leaving[i]}, fixture->now);
     }
     restart(fixture, 0);
     for (uint32_t i = 0; i < 4; i++) {
@@ -407,8 +407,8 @@ static void workers_beyond_the_most_count_for_their_address(void **state)
     assert_int_equal(get_miner(fixture, 1).figures.shares[STRATUM_ACCEPTED], 1);
     assert_int_equal(get_miner(fixture, 1).connections, 4);
     assert_false(find_worker(fixture, 1, "d", &worker));
-    miner_book_gone(fixture->book, 4, fixture->now);
-    miner_book_gone(fixture->book, 2, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){4}, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){2}, fixture->now);
     connect_as(fixture, 5, 1, "e");
     assert_true(find_worker(fixture, 1, "e", &worker));
     assert_false(find_worker(fixture, 1, "b", &worker));
@@ -432,7 +432,7 @@ static void invented_workers_push_out_each_other(void **state)
         pass_s(fixture, 1);
     }
     assert_int_equal(get_miner(fixture, 2).workers_count, 9);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     connect_as(fixture, 3, 3, "new");
     assert_true(find_worker(fixture, 3, "new", &worker));
     assert_true(find_worker(fixture, 1, "honest", &worker));
@@ -458,7 +458,7 @@ static void workers_behind_a_proxy_are_told_apart(void **state)
     assert_string_equal(worker.facts->device, "bitaxe");
     assert_true(find_worker(fixture, 1, "proxy", &worker));
     assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 1);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     assert_true(find_worker(fixture, 1, "a", &worker));
     assert_int_equal(worker.connections, 0);
 }
@@ -490,7 +490,7 @@ static void names_without_work_make_no_workers(void **state)
     assert_int_equal(get_miner(fixture, 1).workers_count, 1);
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     assert_int_equal(get_miner(fixture, 1).workers_count, 2);
-    miner_book_gone(fixture->book, 1, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     assert_int_equal(get_miner(fixture, 1).workers_count, 1);
 }
 
@@ -548,7 +548,7 @@ static void worker_behind_a_proxy_has_the_team_of_its_connection(void **state)
     for (uint64_t session = 1; session <= 2; session++) {
         const char *team = teams[session - 1];
         const struct stratum_session_view proxy = {
-            .session = session, .worker = "proxy", .kind = "", .team = team, .payout = &payout};
+            .channel = {session}, .worker = "proxy", .kind = "", .team = team, .payout = &payout};
         miner_book_connected(fixture->book, &proxy, fixture->now);
         fixture->workers[session] = "a";
         judge(fixture, session, STRATUM_ACCEPTED, 1);

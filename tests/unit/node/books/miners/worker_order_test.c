@@ -35,7 +35,7 @@ static void new_name_moves_the_pointers_of_one_small_block(void **state)
     }
     // Names without work are forgotten when they leave.
     for (size_t i = 0; i < WORKERS - 1; i++)
-        miner_book_gone(fixture->book, i + 100, fixture->now);
+        miner_book_gone(fixture->book, (struct channel_id){i + 100}, fixture->now);
     assert_int_equal(order->blocks_count, 1);
     assert_in_range(order->blocks[0].capacity, 1, 16);
     assert_int_equal(number_of(order->blocks[0].items[0]), WORKERS - 1);
@@ -58,7 +58,8 @@ static void walk_in_steps_finds_each_worker_once_while_others_leave(void **state
     for (size_t step = 0;
          miner_book_next_workers(fixture->book, &place, 7, expect_next, &expected) == 7; step++) {
         assert_int_equal(expected, 7 * (step + 1));
-        miner_book_gone(fixture->book, expected - 1 - step % 2 + 100, fixture->now);
+        miner_book_gone(fixture->book, (struct channel_id){expected - 1 - step % 2 + 100},
+                        fixture->now);
     }
     assert_int_equal(expected, WORKERS);
 }
@@ -86,7 +87,7 @@ static void large_book_counts_its_workers_once_a_second(void **state)
     for (size_t gone = 0; gone < 2; gone++) {
         pass_s(fixture, 1);
         miner_book_tick(fixture->book, fixture->now);
-        miner_book_gone(fixture->book, gone + 100, fixture->now);
+        miner_book_gone(fixture->book, (struct channel_id){gone + 100}, fixture->now);
         // With one worker less, the book is small enough to count at each question.
         assert_int_equal(count_mining(fixture), WORKERS_COUNTED_AHEAD - 2 * gone);
     }

@@ -241,8 +241,8 @@ static void last_lines_of_a_crowd_are_processed(void **state)
 static void find_first(void *context, const struct stratum_session_line *session)
 {
     uint64_t *first = context;
-    if (*first == 0 || session->session < *first)
-        *first = session->session;
+    if (*first == 0 || session->channel.number < *first)
+        *first = session->channel.number;
 }
 
 static void share_is_answered_before_the_logins_of_a_crowd(void **state)
@@ -252,7 +252,7 @@ static void share_is_answered_before_the_logins_of_a_crowd(void **state)
     struct stratum_checked_share share = {.worker = "", .verdict = STRATUM_ACCEPTED};
     connect_crowd(&crowd, *state);
     struct idle_node *node = crowd.node;
-    stratum_each_line(node->stratum, net_loop_now(node->loop), find_first, &share.session);
+    stratum_each_line(node->stratum, net_loop_now(node->loop), find_first, &share.channel.number);
     miners_fill_events(&node->mining.miners, &events);
     events.share_checked(&node->mining.miners, &share); // the first client mines
     for (size_t i = CROWD; i-- > 0;)
@@ -297,7 +297,7 @@ static void last_share_before_a_disconnect_is_counted(void **state)
     struct test *test = *state;
     struct idle_node *node = &test->node.node;
     const struct script payout = {.size = 22, .bytes = {0, 20, 1}};
-    const struct stratum_session_view session = {.session = 7,
+    const struct stratum_session_view session = {.channel = {7},
                                                  .address = "192.0.2.7",
                                                  .user = "user",
                                                  .user_agent = "agent",
@@ -305,7 +305,7 @@ static void last_share_before_a_disconnect_is_counted(void **state)
                                                  .kind = "test",
                                                  .team = "",
                                                  .payout = &payout};
-    const struct stratum_checked_share share = {.session = 7,
+    const struct stratum_checked_share share = {.channel = {7},
                                                 .worker = "worker",
                                                 .payout = &payout,
                                                 .verdict = STRATUM_ACCEPTED,

@@ -244,7 +244,7 @@ static void describe_session(void *context, const struct stratum_session_line *l
 {
     const struct description *all = context;
     struct stratum_session_view session;
-    assert_true(stratum_find_session(all->stratum, line->session, all->now, &session));
+    assert_true(stratum_find_session(all->stratum, line->channel, all->now, &session));
     if (session.is_authorized)
         write_format(all->out, "%s team=%s solo=%u users=%zu aux=%d;", session.user, session.team,
                      session.solo_percent, session.users_count, session.aux_payout != NULL);
