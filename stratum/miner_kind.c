@@ -4,87 +4,148 @@
 #include <string.h>
 #include <strings.h>
 
+#define READ(value)     (value), MINER_READ
+#define PRESUMED(value) (value), MINER_PRESUMED
 #define LATE            .wants_early = false
 #define EARLY           .wants_early = true
+#define PROXY           .may_be_proxy = true
 #define DROPS_LONG_JOBS .drops_long_jobs = true
 #define ROLLS_2_4_8     .rolls_powers_of_two = true
 #define POWERS_OF_TWO   .wants_powers_of_two = true
 #define EXTENDED_ONLY   .is_extended_only = true
 #define ESP_MINER       .failover = MINER_FAILS_WITHOUT_ANSWER
 #define NERDQAXE        .failover = MINER_FAILS_WITHOUT_JSON
+#define OLD_ANTMINER    LATE, POWERS_OF_TWO, .devices = "stock Antminer S11 to S19, T15 to T19"
 // `size` is SV2_MAX_FRAME_SIZE of the firmware.
 #define V2_DEVICE(size)                                                                            \
     .is_v2 = true, .message_max = (size), DROPS_LONG_JOBS, .failover = MINER_FAILS_ON_CLOSE
 
 #define AFTER_EXTRANONCE 16 // bytes of a coinbase from a late extranonce on
 
-// The first matching row applies, so specific patterns come first. Each device has the extranonce
-// in the place for which its limit was measured. The late one suits all devices.
+// The first matching row applies, so specific patterns come first.
 // Forks add to the name ("ckpool-lhr/1.0.0") and keep the limits, so a pattern ends with a slash
 // only if a longer name is another product.
+// Unless a comment says otherwise, a presumed coinbase size above 255 is the one that the DATUM
+// gateway sends to that kind. It shows that this size works, not that a larger one fails.
 // clang-format off
 static const struct miner_kind kinds[] = {
-    // name                match           pattern          bytes en2 H/s   extranonce, others
-    {"shoal miner",        MINER_PREFIX,   "shoal-miner/",      0, 8, 0,      LATE},
+    // name                match           pattern          coinbase         extranonce2: min, size
+    // H/s, place of the extranonce, others
+    {"shoal miner",        MINER_PREFIX,   "shoal-miner/",  READ(0),         READ(1),     8,
+     0, LATE},
     // Its miners, while it has no work for them (node/mining/upstream).
-    {"shoal node",         MINER_PREFIX,   "shoal/",            0, 8, 0,      LATE},
-    {"NiceHash",           MINER_PREFIX,   "NiceHash/",       500, 8, 5e14,   EARLY,
-     .difficulty_min = 524288},
-    {"Antminer S21",       MINER_PREFIX,   "Antminer S21/",  2250, 8, 200e12, EARLY, POWERS_OF_TWO},
-    // Scrypt models. Their limit is unknown: if there is one, their invalid shares show it.
-    {"Antminer L",         MINER_PREFIX,   "Antminer L",        0, 8, 0,      LATE, POWERS_OF_TWO},
-    {"Antminer (stock)",   MINER_PREFIX,   "Antminer",        755, 8, 100e12, LATE, POWERS_OF_TWO},
-    {"Antminer (bmminer)", MINER_PREFIX,   "bmminer",         755, 8, 50e12,  LATE, POWERS_OF_TWO},
-    {"Braiins OS",         MINER_CONTAINS, "bosminer-plus",  2250, 8, 80e12,  EARLY},
-    {"bosminer",           MINER_PREFIX,   "bosminer",       2250, 8, 80e12,  EARLY},
-    {"Whatsminer",         MINER_PREFIX,   "whatsminer",     6500, 8, 100e12, EARLY},
-    {"ePIC",               MINER_PREFIX,   "PowerPlay-BM",  16000, 8, 100e12, EARLY},
-    {"Vnish",              MINER_PREFIX,   "xminer-",       16000, 8, 100e12, EARLY},
+    {"shoal node",         MINER_PREFIX,   "shoal/",        READ(0),         READ(2),     8,
+     0, LATE, PROXY},
+    {"NiceHash",           MINER_PREFIX,   "NiceHash/",     PRESUMED(500),   PRESUMED(4), 8,
+     5e14, EARLY, PROXY, .difficulty_min = 524288, .difficulty_basis = MINER_PRESUMED},
+    // Its user agent begins with the model: "Antminer S19 XP|LUXminer 2025.7.10".
+    {"LuxOS",              MINER_CONTAINS, "LUXminer",      PRESUMED(0),     PRESUMED(3), 8,
+     100e12, EARLY, POWERS_OF_TWO},
+    // The S21 is reported to work with 2250 bytes. No size is known to fail.
+    {"Antminer S21",       MINER_PREFIX,   "Antminer S21",  PRESUMED(0),     PRESUMED(2), 8,
+     200e12, EARLY, POWERS_OF_TWO, .devices = "Antminer S21, S21 Pro, S21+, S21 XP"},
+    {"Antminer T21",       MINER_PREFIX,   "Antminer T21",  PRESUMED(0),     PRESUMED(2), 8,
+     200e12, EARLY, POWERS_OF_TWO},
+    {"Antminer L",         MINER_PREFIX,   "Antminer L",    PRESUMED(0),     PRESUMED(2), 8,
+     0, LATE, POWERS_OF_TWO, .devices = "Antminer L models"},
+    // Coinbase and merkle branches share a buffer of 8192 bytes.
+    {"Antminer S9",        MINER_PREFIX,   "bmminer/2.0",   READ(7650),      READ(2),     8,
+     14e12, LATE, POWERS_OF_TWO},
+    {"Antminer S9",        MINER_PREFIX,   "Antminer S9",   READ(7650),      READ(2),     8,
+     14e12, LATE, POWERS_OF_TWO},
+    // DATUM sends these a late extranonce after about 160 bytes; here up to 739 precede it. BHB42
+    // is a hashboard of the S19j.
+    {"Antminer (stock)",   MINER_PREFIX,   "Antminer S1",   PRESUMED(755),   PRESUMED(2), 8,
+     100e12, OLD_ANTMINER},
+    {"Antminer (stock)",   MINER_PREFIX,   "Antminer T1",   PRESUMED(755),   PRESUMED(2), 8,
+     100e12, OLD_ANTMINER},
+    {"Antminer (stock)",   MINER_PREFIX,   "Antminer BHB42",PRESUMED(755),   PRESUMED(2), 8,
+     100e12, OLD_ANTMINER},
+    {"Antminer (bmminer)", MINER_PREFIX,   "bmminer",       PRESUMED(755),   PRESUMED(2), 8,
+     50e12, OLD_ANTMINER},
+    {"Antminer",           MINER_PREFIX,   "Antminer",      PRESUMED(0),     PRESUMED(2), 8,
+     200e12, EARLY, POWERS_OF_TWO, .devices = "later Antminers"},
+    {"Braiins OS",         MINER_CONTAINS, "bosminer-plus", PRESUMED(2250),  PRESUMED(3), 8,
+     80e12, EARLY},
+    {"bosminer",           MINER_PREFIX,   "bosminer",      PRESUMED(2250),  PRESUMED(3), 8,
+     80e12, EARLY, .devices = "Braiins OS"},
+    {"Whatsminer",         MINER_PREFIX,   "whatsminer",    PRESUMED(6500),  PRESUMED(3), 8,
+     100e12, EARLY},
+    {"ePIC",               MINER_PREFIX,   "PowerPlay-BM",  PRESUMED(16000), PRESUMED(3), 8,
+     100e12, EARLY},
+    {"Vnish",              MINER_PREFIX,   "xminer-",       PRESUMED(16000), PRESUMED(3), 8,
+     100e12, EARLY},
     // Stratum V2, where devices do not report their version. Only ESP-Miner 2.14 asks for six bytes
     // of extranonce. From 2.16 on it accepts 1024 bytes before the extranonce.
-    {"bitaxe (2.14)",      MINER_PREFIX,   "bitaxe/BM1397",     0, 7, 1e12,   EARLY,
-     V2_DEVICE(2048), .extranonce_asked = 6, EXTENDED_ONLY},
-    {"bitaxe (2.14)",      MINER_PREFIX,   "bitaxe",            0, 7, 1e12,   EARLY,
-     V2_DEVICE(2048), .extranonce_asked = 6},
-    {"bitaxe",             MINER_PREFIX,   "bitaxe/BM1397",     0, 7, 1e12,   EARLY,
-     V2_DEVICE(8192), .before_max = 1024, EXTENDED_ONLY},
-    {"bitaxe",             MINER_PREFIX,   "bitaxe",            0, 7, 1e12,   EARLY,
-     V2_DEVICE(8192), .before_max = 1024},
+    {"bitaxe (2.14)",      MINER_PREFIX,   "bitaxe/BM1397", READ(0),         READ(2),     7,
+     1e12, EARLY, V2_DEVICE(2048), .extranonce_asked = 6, EXTENDED_ONLY, .devices = "Bitaxe 2.14"},
+    {"bitaxe (2.14)",      MINER_PREFIX,   "bitaxe",        READ(0),         READ(2),     7,
+     1e12, EARLY, V2_DEVICE(2048), .extranonce_asked = 6, .devices = "Bitaxe 2.14"},
+    {"bitaxe",             MINER_PREFIX,   "bitaxe/BM1397", READ(0),         READ(2),     7,
+     1e12, EARLY, V2_DEVICE(8192), .before_max = 1024, EXTENDED_ONLY,
+     .devices = "Bitaxe from 2.15"},
+    {"bitaxe",             MINER_PREFIX,   "bitaxe",        READ(0),         READ(2),     7,
+     1e12, EARLY, V2_DEVICE(8192), .before_max = 1024, .devices = "Bitaxe from 2.15"},
     // NerdQAxe firmware up to version 1.1. Its boards include Q1370 and Q1373.
-    {"NerdAxe family",     MINER_PREFIX,   "Nerd",              0, 7, 2e12,   EARLY,
-     V2_DEVICE(2048), EXTENDED_ONLY},
-    {"NerdAxe family",     MINER_PREFIX,   "Q137",              0, 7, 2e12,   EARLY,
-     V2_DEVICE(2048), EXTENDED_ONLY},
-    // MAX_COINBASE_PREFIX_LEN and MAX_JSON_RPC_BUFFER_SIZE. That buffer also holds up to 1024 bytes
-    // that follow the line.
-    {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",      0, 7, 1e12,   EARLY,
-     .before_max = 1024, .message_max = 32768 - 1024, DROPS_LONG_JOBS,
-     .failover = MINER_FAILS_ON_CLOSE},
-    {"bitaxe",             MINER_PREFIX,   "bitaxe",         6500, 7, 1e12,   EARLY, ESP_MINER},
-    {"NerdMiner",          MINER_PREFIX,   "NerdMiner",       255, 8, 70e3,   LATE, ROLLS_2_4_8},
-    {"NerdMiner",          MINER_PREFIX,   "HAN_SOLOminer",   255, 8, 70e3,   LATE, ROLLS_2_4_8},
-    {"SparkMiner",         MINER_PREFIX,   "SparkMiner",      255, 8, 70e3,   LATE, ROLLS_2_4_8},
+    {"NerdAxe family",     MINER_PREFIX,   "Nerd",          READ(0),         READ(3),     7,
+     2e12, EARLY, V2_DEVICE(2048), EXTENDED_ONLY},
+    {"NerdAxe family",     MINER_PREFIX,   "Q137",          READ(0),         READ(3),     7,
+     2e12, EARLY, V2_DEVICE(2048), EXTENDED_ONLY},
+    // MAX_COINBASE_PREFIX_LEN and STRATUM_V1_MAX_JSON_LINE_SIZE. ESP-Miner counts its extranonce2
+    // from 0 for each job, up to 50 times a second.
+    {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",  READ(0),         READ(2),     7,
+     1e12, EARLY, .before_max = 1024, .message_max = 16384, DROPS_LONG_JOBS,
+     .failover = MINER_FAILS_ON_CLOSE, .devices = "Bitaxe from 2.16"},
+    {"bitaxe",             MINER_PREFIX,   "bitaxe",        PRESUMED(6500),  READ(2),     7,
+     1e12, EARLY, ESP_MINER, .devices = "Bitaxe up to 2.15"},
+    {"NerdMiner",          MINER_PREFIX,   "NerdMiner",     READ(255),       READ(2),     8,
+     70e3, LATE, ROLLS_2_4_8},
+    {"NerdMiner",          MINER_PREFIX,   "HAN_SOLOminer", READ(255),       READ(2),     8,
+     70e3, LATE, ROLLS_2_4_8, .devices = "HAN SOLOminer"},
+    {"SparkMiner",         MINER_PREFIX,   "SparkMiner",    PRESUMED(255),   PRESUMED(2), 8,
+     70e3, LATE, ROLLS_2_4_8},
     // NerdMiner firmware with an ASIC.
-    {"NerdNOS",            MINER_PREFIX,   "NerdNOS",         255, 8, 2e11,   LATE, ROLLS_2_4_8},
+    {"NerdNOS",            MINER_PREFIX,   "NerdNOS",       PRESUMED(255),   PRESUMED(2), 8,
+     2e11, LATE, ROLLS_2_4_8},
     // Up to version 1.0.36 it stores the coinbase three times on a stack of 8192 bytes, and
-    // restarts on overflow.
-    {"NerdAxe family",     MINER_PREFIX,   "Nerd",           2250, 7, 2e12,   EARLY, NERDQAXE},
-    {"NerdAxe family",     MINER_PREFIX,   "Q137",           2250, 7, 2e12,   EARLY, NERDQAXE},
+    // restarts on overflow; the rest of that stack is estimated. It never resets its extranonce2,
+    // so with two bytes it repeats its work after nine hours.
+    {"NerdAxe family",     MINER_PREFIX,   "Nerd",          PRESUMED(2250),  READ(3),     7,
+     2e12, EARLY, NERDQAXE, .devices = "NerdAxe family: NerdQAxe, NerdOCTAXE"},
+    {"NerdAxe family",     MINER_PREFIX,   "Q137",          PRESUMED(2250),  READ(3),     7,
+     2e12, EARLY, NERDQAXE, .devices = "Q1370, Q1373"},
     // ESP-Miner under other names.
-    {"ESP-Miner",          MINER_PREFIX,   "ESP-Miner",      6500, 7, 1e12,   EARLY, ESP_MINER},
-    {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner",     6500, 7, 0.5e12, EARLY, ESP_MINER},
-    // Avalon controllers identify themselves as plain cgminer and accept slightly more than 6 KiB.
-    {"cgminer",            MINER_PREFIX,   "cgminer",        6200, 8, 0,      LATE},
+    {"ESP-Miner",          MINER_PREFIX,   "ESP-Miner",     PRESUMED(6500),  READ(2),     7,
+     1e12, EARLY, ESP_MINER},
+    {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner",    PRESUMED(6500),  PRESUMED(2), 7,
+     0.5e12, EARLY, ESP_MINER},
+    // Avalon controllers identify themselves as plain cgminer. Their driver skips a job of more
+    // than 6208 bytes, or with a shorter extranonce2.
+    {"cgminer",            MINER_PREFIX,   "cgminer",       READ(6200),      READ(3),     8,
+     0, LATE, DROPS_LONG_JOBS, .devices = "Avalon, and others that report `cgminer`"},
     // A proxy for many miners.
-    {"ckpool",             MINER_PREFIX,   "ckpool",            0, 8, 0,      LATE,
-     .reads_late = true},
-    {"bfgminer",           MINER_PREFIX,   "bfgminer",          0, 8, 0,      LATE},
-    {"cpuminer",           MINER_PREFIX,   "cpuminer",          0, 8, 20e6,   LATE},
-    {"minerd",             MINER_PREFIX,   "minerd",            0, 8, 20e6,   LATE},
-    {"ccminer",            MINER_PREFIX,   "ccminer",           0, 8, 1e9,    LATE},
-    {"unknown",            MINER_PREFIX,   "",                  0, 8, 0,      LATE},
+    {"ckpool",             MINER_PREFIX,   "ckpool",        PRESUMED(0),     PRESUMED(4), 8,
+     0, LATE, PROXY, .reads_late = true},
+    {"bfgminer",           MINER_PREFIX,   "bfgminer",      PRESUMED(0),     PRESUMED(2), 8,
+     0, LATE},
+    {"cpuminer",           MINER_PREFIX,   "cpuminer",      READ(0),         READ(1),     8,
+     20e6, LATE},
+    {"minerd",             MINER_PREFIX,   "minerd",        READ(0),         READ(1),     8,
+     20e6, LATE, .devices = "cpuminer"},
+    {"ccminer",            MINER_PREFIX,   "ccminer",       PRESUMED(0),     PRESUMED(2), 8,
+     1e9, LATE},
+    // Braiins Hashpower divides seven bytes among its machines, and is presumed to send no agent.
+    {"unknown",            MINER_EXACT,    "",              PRESUMED(0),     PRESUMED(7), 8,
+     0, LATE, PROXY, .devices = "no user agent, as presumed for Braiins Hashpower"},
+    {"unknown",            MINER_PREFIX,   "",              PRESUMED(0),     PRESUMED(4), 8,
+     0, LATE, PROXY, .devices = "all others"},
 };
 // clang-format on
+
+const struct miner_kind *miner_kind_at(size_t index)
+{
+    return index < sizeof(kinds) / sizeof(kinds[0]) ? &kinds[index] : NULL;
+}
 
 // A version as one number: 2016 for "bitaxe/BM1370/v2.16.1"; 0 if there is none.
 static unsigned long version_of(const char *user_agent)
@@ -104,6 +165,8 @@ bool miner_kind_matches(enum miner_match match, const char *pattern, const char 
         return strncasecmp(user_agent, pattern, strlen(pattern)) == 0;
     case MINER_CONTAINS:
         return strcasestr(user_agent, pattern) != NULL;
+    case MINER_EXACT:
+        return strcasecmp(user_agent, pattern) == 0;
     case MINER_SINCE:
         return strncasecmp(user_agent, pattern, strcspn(pattern, "/")) == 0 &&
                version_of(user_agent) >= version_of(pattern);

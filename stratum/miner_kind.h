@@ -1,18 +1,25 @@
-// Known mining software and firmware, by user agent. The most important property is the largest
-// coinbase that it accepts: above that it truncates the coinbase, and all its shares are invalid.
-// It can depend on the place of the extranonce, which pools of version 2 choose for each device.
-// The values come from the firmware's source or from pool operators' experience. Where versions
-// differ, a row has the value that works for all of them.
+// Known mining software and firmware, by user agent, and what each kind needs: a coinbase that is
+// short enough, enough bytes of extranonce2, and a least difficulty. The first can depend on the
+// place of the extranonce, which pools of version 2 choose for each device. Where versions differ,
+// a row has the value that works for all of them. No value was measured on a device.
 #ifndef SHOAL_STRATUM_MINER_KIND_H
 #define SHOAL_STRATUM_MINER_KIND_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 enum miner_match {
     MINER_PREFIX,
     MINER_CONTAINS,
+    MINER_EXACT,
     MINER_SINCE, // "name/v2.16": begins with the name, and is of this version or a later one
+};
+
+// How a need is known.
+enum miner_basis {
+    MINER_PRESUMED, // from reports, from the settings of other pools, or from similar firmware
+    MINER_READ,     // in the firmware's source
 };
 
 // What makes firmware change to its backup pool when it is refused.
@@ -29,8 +36,12 @@ enum miner_failover {
 struct miner_kind {
     const char *name; // as shown to users
     enum miner_match match;
-    const char *pattern;   // case-insensitive
-    uint32_t coinbase_max; // bytes; 0: no known limit
+    const char *pattern;             // case-insensitive
+    uint32_t coinbase_max;           // bytes; 0: no known limit
+    enum miner_basis coinbase_basis; // also of `before_max` and `message_max`
+    // Fewest bytes that it must roll with Stratum V1. A channel of V2 states its own minimum.
+    uint8_t extranonce2_min;
+    enum miner_basis extranonce2_basis;
     // 7 if the firmware reads the bytes after the extranonce as a sequence and an output count:
     // with fewer than five such bytes it shows no block height and leaks memory with each job. Else
     // 8. After an early extranonce, the sequence and the outputs follow indeed.
@@ -43,18 +54,23 @@ struct miner_kind {
     uint32_t message_max;
     bool drops_long_jobs; // instead of producing invalid shares
     enum miner_failover failover;
+    bool may_be_proxy; // it may divide its extranonce2 among many devices
     bool wants_powers_of_two;
     bool rolls_powers_of_two; // its extranonce2 must have 2, 4 or 8 bytes
     // It reads lines that arrive together with the answer to mining.authorize only when more data
     // follows, half a minute later.
     bool reads_late;
     double difficulty_min; // as sent to the miner, for every algorithm; 0: none
+    enum miner_basis difficulty_basis;
     bool is_v2;            // the row applies to Stratum V2 only
     bool is_extended_only; // it cannot open a standard channel
     // The row applies only after a request for an extended channel with this min_extranonce_size.
     uint8_t extranonce_asked;
+    const char *devices; // its label in the manual's table; NULL: the name
 };
 
+// The rows in their order; NULL after the last one.
+const struct miner_kind *miner_kind_at(size_t index);
 // Never returns NULL: the last row, "unknown", matches every user agent.
 const struct miner_kind *miner_kind_find(const char *user_agent, bool is_v2);
 // The same for a client that requests an extended channel. The request can reveal its version.

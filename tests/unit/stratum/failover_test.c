@@ -262,13 +262,13 @@ static void line_for_a_bitaxe_fits_its_buffer(void **state)
         struct rig *rig = pool_with(200);
         struct device device = {rig, .session = rig_miner_open(rig, BITAXE_2_16).session};
         size_t longest = 0;
-        for (size_t size = 15000; !is_closed_soon(&device); size += 10) {
+        for (size_t size = 7300; !is_closed_soon(&device); size += 10) {
             rig_work_sized(rig, 0x22, true, size, branches);
             const char *text = rig_take(rig, device.session);
             longest = has_job(text) ? strlen(text) : longest;
-            assert_true(longest <= 32768 - 1024);
+            assert_true(longest <= 16384);
         }
-        assert_true(longest > 32768 - 1024 - 100);
+        assert_true(longest > 16384 - 100);
         rig_free(rig);
     }
 }

@@ -157,7 +157,7 @@ static void refused_devices_are_listed_once_each_and_bounded(void **state)
         char line[300];
         uint64_t session = rig_connect(rig, "192.0.2.1");
         snprintf(line, sizeof(line),
-                 "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"Antminer %zu\"]}",
+                 "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"Antminer S19 %zu\"]}",
                  i < 100 ? 0 : i);
         rig_send(rig, session, line);
         rig_send(rig, session,
@@ -492,10 +492,10 @@ static void names_from_outside_cannot_break_a_line_of_ours(void **state)
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send(
         rig, session,
-        "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"Antminer\\\"\\n\\\\x\xce\xb3\"]}");
+        "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"bmminer\\\"\\n\\\\x\xce\xb3\"]}");
     rig_send(rig, session,
              "{\"id\":1,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS ".\\\"<>\"]}");
-    assert_string_equal(rig->refused.user_agent, "Antminer???x??");
+    assert_string_equal(rig->refused.user_agent, "bmminer???x??");
     assert_string_equal(rig->refused.user, RIG_ADDRESS ".---");
     rig_free(rig);
 }

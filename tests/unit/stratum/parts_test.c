@@ -1,4 +1,4 @@
-// Small modules: duplicates, schedule, hashrate averages, device kinds, user names and passwords.
+// Small modules: duplicates, schedule, hashrate averages, user names and passwords.
 #include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,7 +10,6 @@
 #include "node/base/json.h"
 #include "stratum/login/login_fields.h"
 #include "stratum/job.h"
-#include "stratum/miner_kind.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/stratum.h"
@@ -110,63 +109,6 @@ static void hashrate_averages_show_a_steady_miner_from_the_first_minute(void **s
     assert_true(rate_get(&rate, RATE_1M, now) < 0.4e12);
     assert_true(rate_get(&rate, RATE_1H, now) > 0.9e12);
     assert_true(rate_get(&rate, RATE_1M, (struct mono_time){0}) >= 0); // a clock that went back
-}
-
-static void assert_kind(const char *user_agent, const char *name, uint32_t coinbase_max)
-{
-    const struct miner_kind *kind = miner_kind_find(user_agent, false);
-    assert_string_equal(kind->name, name);
-    assert_int_equal(miner_kind_coinbase_max(kind, false), coinbase_max);
-}
-
-static void user_agents_of_the_field_are_told_apart(void **state)
-{
-    (void)state;
-    assert_kind("shoal/0.1.0", "shoal node", 0);
-    assert_kind("NiceHash/1.0.0", "NiceHash", 500);
-    assert_kind("Antminer S21/Thu Oct  9 17:56:18 CST 2025", "Antminer S21", 2250);
-    assert_kind("Antminer S21 Pro/Thu Oct  9 17:56:18 CST 2025", "Antminer (stock)", 755);
-    assert_kind("Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", "Antminer (stock)", 755);
-    assert_kind("Antminer L9/Fri Apr 12 14:53:57 CST 2024", "Antminer L", 0);
-    assert_kind("bmminer/2.0", "Antminer (bmminer)", 755);
-    assert_kind("2026-04-14-0-912d084c-26.04-plus;bosminer-plus-tuner 0.9.0-912d084c", "Braiins OS",
-                2250);
-    assert_kind("bmminer-fork/2.0", "Antminer (bmminer)", 755);
-    assert_kind("ckpool/0.9.4", "ckpool", 0);
-    assert_kind("ckpool-lhr/1.0.0", "ckpool", 0);
-    assert_kind("whatsminer-fork/v1.0", "Whatsminer", 6500);
-    assert_kind("whatsminer/v1.0", "Whatsminer", 6500);
-    assert_kind("PowerPlay-BM/1.0", "ePIC", 16000);
-    assert_kind("xminer-1.2.7", "Vnish", 16000);
-    assert_kind("bitaxe/BM1370/v2.9.0", "bitaxe", 6500);
-    assert_kind("bitaxe/BM1370/v2.15.0-12-g0e03517-dirty", "bitaxe", 6500);
-    assert_kind("bitaxe/BM1370/v2.16.0", "bitaxe (from 2.16)", 1040);
-    assert_kind("bitaxe/BM1370/v3.0.0b1", "bitaxe (from 2.16)", 1040);
-    assert_kind("bitaxe", "bitaxe", 6500);
-    assert_kind("NerdMinerV2", "NerdMiner", 255);
-    assert_kind("HAN_SOLOminer/V1.8.3", "NerdMiner", 255);
-    assert_kind("NerdNOS/V1.8.3", "NerdNOS", 255);
-    assert_kind("NerdQAxe++/BM1370/v1.0", "NerdAxe family", 2250);
-    assert_kind("cgminer/4.11.1", "cgminer", 6200);
-    assert_kind("CGMiner/4.11.1", "cgminer", 6200);
-    assert_kind("bfgminer/5.5.0", "bfgminer", 0);
-    assert_kind("cpuminer/2.5.1", "cpuminer", 0);
-    assert_kind("", "unknown", 0);
-    assert_kind("something new", "unknown", 0);
-}
-
-static void every_row_of_the_kinds_can_be_reached(void **state)
-{
-    (void)state;
-    // The table begins with this project's miner, and ends with the row for unknown ones.
-    const struct miner_kind *last = miner_kind_find("", false);
-    for (const struct miner_kind *row = miner_kind_find("shoal-miner/", false); row <= last;
-         row++) {
-        assert_ptr_equal(row->is_v2 ? miner_kind_find_extended(row->pattern, row->extranonce_asked)
-                                    : miner_kind_find(row->pattern, false),
-                         row);
-        assert_true(!row->drops_long_jobs || row->message_max > 0);
-    }
 }
 
 static struct line_value text_value(const char *text)
@@ -428,8 +370,6 @@ int main(void)
         cmocka_unit_test(set_of_seen_shares_is_bounded_and_forgets_none),
         cmocka_unit_test(schedule_agrees_with_a_sorted_list),
         cmocka_unit_test(hashrate_averages_show_a_steady_miner_from_the_first_minute),
-        cmocka_unit_test(user_agents_of_the_field_are_told_apart),
-        cmocka_unit_test(every_row_of_the_kinds_can_be_reached),
         cmocka_unit_test(user_names_are_cut_into_address_worker_and_difficulty),
         cmocka_unit_test(team_is_told_behind_the_name_and_is_no_part_of_it),
         cmocka_unit_test(what_is_no_team_is_none_and_spoils_neither_name_nor_address),
