@@ -164,7 +164,8 @@ struct stratum_job_request {
     const struct team *team; // the team that it mines for
     bool is_solo;            // the block pays this miner alone
     bool needs_solo;         // with is_solo: the pool's coinbase is too long for its firmware
-    double hashrate;         // hashes per second, as estimated; never 0
+    bool is_control; // with is_solo: the miner has not asked for it; the job tests its firmware
+    double hashrate; // hashes per second, as estimated; never 0
     // If the pool allows it, choose grains of at least this difficulty: the miner receives no
     // easier job.
     double difficulty_min;
@@ -225,15 +226,29 @@ struct stratum_checked_share {
     const struct stratum_share *share; // of an accepted share, whatever its target; else NULL
 };
 
+// What a device was seen to do with a coinbase that is too long for it.
+enum stratum_symptom {
+    STRATUM_SYMPTOM_NONE,
+    STRATUM_SYMPTOM_SPOILS, // its shares are invalid
+    STRATUM_SYMPTOM_SILENT,
+    STRATUM_SYMPTOM_DISCONNECTS,
+    STRATUM_SYMPTOMS_COUNT
+};
+
 // A miner that was refused because of its user name, its protocol or its firmware's coinbase limit.
 struct stratum_refused_device {
     struct wall_time time;
     char address[64];
-    char user[128];        // "" if it sent none
-    char aux_address[96];  // on the auxiliary chain, as it wrote it; "" if it sent none
-    char user_agent[96];   // characters outside printable ASCII are '?'
-    const char *kind;      // "Antminer (stock)", "Stratum V2 device"
-    uint32_t coinbase_max; // largest coinbase of its firmware; 0: unknown or not the reason
+    char user[128];         // "" if it sent none
+    char aux_address[96];   // on the auxiliary chain, as it wrote it; "" if it sent none
+    char user_agent[96];    // characters outside printable ASCII are '?'
+    const char *kind;       // "Antminer (stock)", "Stratum V2 device"
+    uint32_t coinbase_max;  // largest coinbase of its firmware; 0: unknown or not the reason
+    uint32_t coinbase_size; // that is too long for it; 0: not the reason
+    uint32_t coinbase_good; // with a symptom: the longest that gave a valid share; 0: none did
+    enum stratum_symptom symptom; // NONE unless the watch has seen it fail
+    bool is_presumed;             // only a presumed coinbase_max keeps it out
+    bool is_diverted; // it gets the fall-back pool instead; `time` is then renewed with its jobs
     bool is_guest;
     char reason[320]; // the message sent to the device
 };
