@@ -1,5 +1,6 @@
 // world_test [SCENE [TEST]]: runs the tests of scenes/SCENE_test.c, or of all scenes. TEST may
 // contain "*". WORLD_SEED selects another run, and WORLD_LOG=1 prints every line that a node logs.
+// With WORLD_STRATUM=standard or extended, miners use that kind of channel of Stratum V2.
 //
 // A test that has failed leaves its world in an unknown state, so the program ends after it.
 #include <fnmatch.h>
@@ -10,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "tests/support/test_folder.h"
+#include "tests/world/actors/rig.h"
 #include "tests/world/io/internal.h"
 
 #define TESTS_MAX      2048
@@ -19,6 +21,7 @@ struct scene_test {
     char scene[64];
     const char *name;
     void (*run)(struct world *world);
+    const char *why_v1; // NULL: it runs with each protocol
 };
 
 static struct scene_test tests[TESTS_MAX];
@@ -26,13 +29,14 @@ static size_t tests_count;
 static uint64_t seed = 1;
 static struct test_folder folder;
 
-void world_register(const char *file, const char *name, void (*test)(struct world *world))
+void world_register(const char *file, const char *name, void (*test)(struct world *world),
+                    const char *why_v1)
 {
     if (tests_count == TESTS_MAX)
         abort();
     struct scene_test *added = &tests[tests_count++];
     const char *base = strrchr(file, '/') + 1;
-    *added = (struct scene_test){.name = name, .run = test};
+    *added = (struct scene_test){.name = name, .run = test, .why_v1 = why_v1};
     snprintf(added->scene, sizeof(added->scene), "%.*s", (int)(strlen(base) - strlen("_test.c")),
              base);
 }
@@ -100,6 +104,10 @@ int main(int argc, char **argv)
         const struct CMUnitTest group[] = {
             {.name = test->name, .test_func = run_in_world, .initial_state = test}};
         run_count++;
+        if (rig_protocol_of_run() != RIG_V1 && test->why_v1 != NULL) {
+            printf("%s is only for Stratum V1: %s\n", test->name, test->why_v1);
+            continue;
+        }
         if (cmocka_run_group_tests_name(test->scene, group, NULL, NULL) == 0)
             continue;
         fflush(stdout);

@@ -29,14 +29,17 @@ struct world;
 struct host; // a machine: a name, a public IPv4 address, and clocks
 
 // Defines a test, which gets an empty `world`:  WORLD_TEST(a_node_starts) { ... }
-#define WORLD_TEST(name)                                                                           \
+#define WORLD_TEST(name) WORLD_TEST_V1(name, NULL)
+// A test that the runs with Stratum V2 leave out (actors/rig.h), for the reason in the text `why`.
+#define WORLD_TEST_V1(name, why)                                                                   \
     static void name(struct world *world);                                                         \
     __attribute__((constructor)) static void register_##name(void)                                 \
     {                                                                                              \
-        world_register(__FILE__, #name, name);                                                     \
+        world_register(__FILE__, #name, name, why);                                                \
     }                                                                                              \
     static void name(struct world *world)
-void world_register(const char *file, const char *name, void (*test)(struct world *world));
+void world_register(const char *file, const char *name, void (*test)(struct world *world),
+                    const char *why_v1);
 
 // Runs all that is due within this time. Its cost is that of the events, not of the time.
 void world_advance(struct world *world, int64_t ms);
@@ -112,6 +115,8 @@ const char *host_contacts(const struct host *host);
 // The number of names that it has looked up.
 size_t host_lookups(const struct host *host);
 void host_forget_contacts(struct host *host);
+// True once a node reads a connection from this host before others. In the world, nothing waits.
+bool host_is_preferred(const struct host *host);
 
 // Nothing passes between the two hosts, or between `a` and all others if `b` is NULL. Datagrams are
 // lost. Streams stall, and break after a minute without an answer.

@@ -1,5 +1,6 @@
 #include "tests/world/actors/rig.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -40,6 +41,19 @@ struct rig {
     enum rig_lack lack;
     size_t coinbase_size;
 };
+
+enum rig_protocol rig_protocol_of_run(void)
+{
+    const char *name = getenv("WORLD_STRATUM");
+    if (name == NULL)
+        return RIG_V1;
+    if (strcmp(name, "standard") == 0)
+        return RIG_V2_STANDARD;
+    if (strcmp(name, "extended") == 0)
+        return RIG_V2_EXTENDED;
+    fprintf(stderr, "WORLD_STRATUM is \"%s\": use standard or extended\n", name);
+    exit(EXIT_FAILURE);
+}
 
 const char *owner_address(struct world *world, const char *chain, const char *name)
 {
@@ -237,6 +251,8 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     const struct pool *pool = shoal_pool(node);
     const char *worker = options->name + strcspn(options->name, ".");
     uint32_t version_mask = options->version_mask != 0 ? options->version_mask : 0x1fffe000;
+    enum rig_protocol protocol =
+        options->protocol != RIG_ANY ? options->protocol : rig_protocol_of_run();
     struct rig *rig = memory_new(1, sizeof *rig);
     rig->world = world;
     rig->port = options->port != 0 ? options->port : SHOAL_STRATUM_PORT;
@@ -252,7 +268,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     rig->user = world_text(world, "%s%s", rig->address, worker);
     rig->error = "not connected yet";
     rig->settings = (struct miner_settings){
-        .pools = {.list = {{.host = "node", .port = "3333", .is_v2 = options->protocol != RIG_V1}},
+        .pools = {.list = {{.host = "node", .port = "3333", .is_v2 = protocol != RIG_V1}},
                   .count = 1},
         .users = {.items = {rig->user}, .count = 1},
         .password = options->has_vardiff ? "x" : password_for(world, options->password),
@@ -262,7 +278,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .connections = 1,
         .channels = 1,
         .extranonce_min = options->extranonce_min,
-        .is_extended = options->protocol == RIG_V2_EXTENDED,
+        .is_extended = protocol == RIG_V2_EXTENDED,
         .version_mask = options->has_fixed_version ? 0 : version_mask,
         .ignores_version_mask = options->ignores_version_mask,
         .wants_extranonce = !options->keeps_extranonce};
@@ -280,7 +296,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
 
 struct rig *rig_start(struct shoal *node, const char *name)
 {
-    return rig_start_with(node, name, RIG_V1, NULL);
+    return rig_start_with(node, name, RIG_ANY, NULL);
 }
 
 struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protocol protocol,

@@ -19,7 +19,10 @@ enum rig_share_kind {
     SHARE_FOREIGN,   // meets FOREIGN_POOL_DIFFICULTY, but not twice that
 };
 
-enum rig_protocol { RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED };
+// Each scene runs once for each protocol, and RIG_ANY stands for that of the run.
+enum rig_protocol { RIG_ANY, RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED };
+// Stratum V1, unless the variable WORLD_STRATUM is "standard" or "extended".
+enum rig_protocol rig_protocol_of_run(void);
 
 // Only `name` is required. Texts are borrowed.
 struct rig_options {
@@ -58,7 +61,7 @@ struct rig;
 // The address of this name on a chain, such as "devchain". It is the same in every world.
 const char *owner_address(struct world *world, const char *chain, const char *name);
 
-// A miner of Stratum V1 that has a job of the node; the test fails if it gets none.
+// A miner that has a job of the node; the test fails if it gets none.
 struct rig *rig_start(struct shoal *node, const char *name);
 // The same with a protocol and a password as in struct rig_options.
 struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protocol protocol,

@@ -443,7 +443,13 @@ void net_connection_begin(struct net_connection *connection,
 
 void net_connection_prefer(struct net_connection *connection)
 {
-    (void)connection;
+    for (size_t i = 0; i < the_world->hosts_count; i++)
+        the_world->hosts[i].is_preferred |= ip_equal(&the_world->hosts[i].ip, &connection->peer.ip);
+}
+
+bool host_is_preferred(const struct host *host)
+{
+    return host->is_preferred;
 }
 
 bool net_connection_demote(struct net_connection *connection)

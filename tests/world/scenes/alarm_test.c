@@ -83,7 +83,7 @@ WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
     start_with_hook(&scene);
     coin_daemon_break(scene.daemon, FAULT_REJECT, NULL);
     coin_daemon_break(scene.aux_daemon, FAULT_REJECT, NULL);
-    rig_submit(rig_start_with(scene.node, "ben", RIG_V1, "solo"), SHARE_BLOCK);
+    rig_submit(rig_start_with(scene.node, "ben", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 5 * SECOND);
     assert_contains(text_at(only_message(hook, "\"aux_block_rejected\""), "title"),
                     "The devchain-aux daemon rejected solo block 1");

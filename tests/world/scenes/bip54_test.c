@@ -35,7 +35,7 @@ WORLD_TEST(blocks_of_the_pool_and_of_solo_miners_follow_the_active_rule)
     struct scene scene = prepare(world, BIP54_ACTIVE);
     scene_start(&scene);
     submit_block(scene.rig);
-    submit_block(rig_start_with(scene.node, "ben", RIG_V1, "solo"));
+    submit_block(rig_start_with(scene.node, "ben", RIG_ANY, "solo"));
     assert_int_equal(coin_daemon_height(scene.daemon), 2);
 }
 

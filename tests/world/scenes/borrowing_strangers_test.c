@@ -209,7 +209,7 @@ static void deliver_after_restart(struct world *world, const char *password)
     struct shoal *stranger = add_stranger(&scene, "stranger", scene.daemon).node;
     struct shoal *home = loans_add_newcomer(&scene, "home", stranger);
     loans_start(&scene, home, "ben");
-    struct rig *rig = rig_start_with(home, "cat", RIG_V1, password);
+    struct rig *rig = rig_start_with(home, "cat", RIG_ANY, password);
     shoal_stop(scene.node);
     assert_false(loans_find_block(&scene, rig));
     world_until(world, shoal_logged(home, NOT_TAKEN) == 1, 62 * SECOND);
@@ -242,7 +242,7 @@ WORLD_TEST(upgrade_keeps_the_jobs_of_empty_blocks)
     struct scene scene = begin(scene_prepare(world));
     struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
     struct rig *rig = loans_start(&scene, home, "ben");
-    struct rig *solo = rig_start_with(home, "cat", RIG_V1, "solo");
+    struct rig *solo = rig_start_with(home, "cat", RIG_ANY, "solo");
     const struct rig_share block = rig_find(solo, SHARE_BLOCK);
     host_slow_resolver(shoal_host(home), 2 * SECOND);
     assert_true(shoal_upgrade(home));
@@ -268,7 +268,7 @@ WORLD_TEST(solo_jobs_need_a_peer_that_accepts_a_block_without_a_share)
     struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
     struct cheat *cheat = cheat_new(home);
     loans_start(&scene, home, "ben");
-    struct rig *rig = rig_start_with(home, "cat", RIG_V1, "solo");
+    struct rig *rig = rig_start_with(home, "cat", RIG_ANY, "solo");
     cheat_hide_capability(cheat, true);
     world_advance(world, 62 * SECOND);
     assert_string_equal(text_at(shoal_ask(home, "status"), "banner.code"), "no_solo");

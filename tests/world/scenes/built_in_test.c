@@ -112,7 +112,7 @@ WORLD_TEST(lone_node_leaves_a_block_of_the_pool_unread_but_announces_its_own)
     shoal_configure(lone.node, "notify = http://hook/");
     shoal_start(lone.node);
     scene_await_work(lone.node);
-    lone.rig = rig_start_with(lone.node, "cho", RIG_V1, "x");
+    lone.rig = rig_start_with(lone.node, "cho", RIG_ANY, "x");
     rig_submit(scene.rig, SHARE_BLOCK);
     world_advance(world, MINUTE);
     assert_mines_solo(&lone);
@@ -127,7 +127,7 @@ WORLD_TEST(lone_node_leaves_a_block_of_the_pool_unread_but_announces_its_own)
     shoal_run(lone.node, "restore %s/saved --replace", world_folder(world));
     shoal_start(lone.node);
     world_advance(world, 3 * MINUTE);
-    lone.rig = rig_start_with(lone.node, "cho", RIG_V1, "x");
+    lone.rig = rig_start_with(lone.node, "cho", RIG_ANY, "x");
     assert_mines_solo(&lone);
     coin_daemon_mine(scene.daemon, 6);
     world_until(world, inbox_count(hook, "\"event\":\"payment\"") == 2, 11 * MINUTE);

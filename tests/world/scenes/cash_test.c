@@ -96,7 +96,7 @@ WORLD_TEST(block_pays_sixty_miners_by_either_protocol_and_passes_the_self_check)
     scene_start(&scene);
     for (int i = 0; i < 62; i++) {
         struct rig *rig = rig_start_with(scene.node, world_text(world, "miner%d", i),
-                                         (enum rig_protocol)(i % 3), NULL);
+                                         (enum rig_protocol)(RIG_V1 + i % 3), NULL);
         find_block(world, scene.daemon, rig);
         rig_disconnect(rig);
     }
@@ -119,7 +119,7 @@ WORLD_TEST(solo_block_pays_only_its_finder)
     struct scene scene = begin(world);
     for (int i = 0; i < EPOCH_BLOCKS + 2; i++)
         find_block(world, scene.daemon, scene.rig);
-    struct rig *rig = rig_start_with(scene.node, "ben", RIG_V1, "solo");
+    struct rig *rig = rig_start_with(scene.node, "ben", RIG_ANY, "solo");
     const struct coin_block block = find_block(world, scene.daemon, rig);
     assert_int_equal(coin_daemon_paid(scene.daemon, block.height, rig_address(rig)),
                      block.value_sats);

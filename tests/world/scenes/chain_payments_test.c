@@ -36,7 +36,7 @@ static void restart(struct shoal *node)
 
 static struct rig *start_solo(struct shoal *node)
 {
-    return rig_start_with(node, "cho", RIG_V1, "solo");
+    return rig_start_with(node, "cho", RIG_ANY, "solo");
 }
 
 // The first blocks of both chains are solo blocks of this miner.

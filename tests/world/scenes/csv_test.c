@@ -244,7 +244,7 @@ WORLD_TEST(file_has_the_block_of_a_miner_that_was_new_when_the_node_crashed)
 {
     struct scene scene = scene_begin(world);
     world_advance(world, 10 * SECOND);
-    struct rig *ben = rig_start_with(scene.node, "ben", RIG_V1, "solo");
+    struct rig *ben = rig_start_with(scene.node, "ben", RIG_ANY, "solo");
     rig_submit(ben, SHARE_BLOCK);
     const char *id = coin_daemon_tip(scene.daemon).id;
     shoal_kill(scene.node);

@@ -566,7 +566,7 @@ WORLD_TEST(payments_are_notified_after_a_tip_that_was_far_too_high)
     coin_daemon_stop(scene.daemon);
     struct coin_daemon *right = coin_daemon_new_bip54(world, "daemon", BIP54_OFF);
     world_advance(world, MINUTE);
-    rig_submit(rig_start_with(scene.node, "ben", RIG_V1, "solo"), SHARE_PLAIN);
+    rig_submit(rig_start_with(scene.node, "ben", RIG_ANY, "solo"), SHARE_PLAIN);
     coin_daemon_mine(right, 6);
     world_until(world, inbox_count(hook, "\"event\":\"payment\"") == 1, 2 * MINUTE);
 }

@@ -110,7 +110,7 @@ WORLD_TEST(miner_that_falls_back_alone_is_left_out_alone)
 WORLD_TEST(status_promises_solo_miners_nothing_from_the_pool)
 {
     struct scene scene = begin(scene_prepare(world), 90);
-    mine(&scene, rig_start_with(scene.node, "ben.rig", RIG_V1, "solo"));
+    mine(&scene, rig_start_with(scene.node, "ben.rig", RIG_ANY, "solo"));
     assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_10m",
                 10);
     assert_contains(shoal_run(scene.node, "status"), "paid only for a block");

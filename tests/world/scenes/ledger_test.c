@@ -59,7 +59,7 @@ static void add_site(struct sites *sites)
     shoal_start(site->node);
     scene_await_work(site->node);
     site->member = rig_start(site->node, members[i]);
-    site->soloist = rig_start_with(site->node, soloists[i], RIG_V1, "solo");
+    site->soloist = rig_start_with(site->node, soloists[i], RIG_ANY, "solo");
 }
 
 // Each member has a link, and the window pays them.
@@ -252,7 +252,7 @@ WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
 WORLD_TEST(solo_block_is_answered_when_its_record_is_on_disk)
 {
     struct scene scene = scene_begin(world);
-    struct rig *soloist = rig_start_with(scene.node, soloists[0], RIG_V1, "solo");
+    struct rig *soloist = rig_start_with(scene.node, soloists[0], RIG_ANY, "solo");
     world_advance(world, MINUTE);
     shoal_hold_disk(scene.node, true);
     int64_t begun_ms = world_elapsed(world);

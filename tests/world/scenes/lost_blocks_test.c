@@ -148,7 +148,7 @@ WORLD_TEST(lender_reports_a_rejected_solo_block_and_checks_its_own_work)
 {
     struct trio trio = begin_loan(world, COIN_OWN, raise_value);
     uint64_t proposals = coin_daemon_proposals(trio.scene.daemon);
-    rig_submit(rig_start_with(trio.borrower.node, "cho", RIG_V1, "solo"), SHARE_BLOCK);
+    rig_submit(rig_start_with(trio.borrower.node, "cho", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 2 * MINUTE);
     assert_int_equal(coin_daemon_proposals(trio.scene.daemon), proposals + 1);
     assert_int_equal(inbox_count(trio.lender.hook, "block 1 of a borrower is lost"), 1);
@@ -398,7 +398,7 @@ static struct member find_before_sync(struct world *world, int64_t late_ms, cons
     struct pair pair = begin_apart(world);
     coin_daemon_mine(pair.scene.daemon, 1);
     world_advance(world, late_ms);
-    rig_submit(rig_start_with(pair.finder.node, "cho", RIG_V1, "solo"), SHARE_BLOCK);
+    rig_submit(rig_start_with(pair.finder.node, "cho", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 40 * SECOND);
     coin_daemon_set_headers(pair.apart.daemon, 1000);
     world_advance(world, MINUTE);
@@ -484,7 +484,7 @@ WORLD_TEST(block_that_arrives_after_all_ends_its_problem)
 WORLD_TEST(solo_block_is_lost_although_a_stuck_daemon_still_has_it)
 {
     struct pair pair = begin_apart(world);
-    rig_submit(rig_start_with(pair.finder.node, "cho", RIG_V1, "solo"), SHARE_BLOCK);
+    rig_submit(rig_start_with(pair.finder.node, "cho", RIG_ANY, "solo"), SHARE_BLOCK);
     go_on(world, pair.scene.daemon, 4);
     rig_submit(pair.scene.rig, SHARE_LINK);
     world_advance(world, 11 * MINUTE);

@@ -32,7 +32,7 @@ WORLD_TEST(auxiliary_block_of_a_solo_miner_pays_it_alone)
 {
     struct scene scene = begin_merged(world);
     scene_share_payouts(&scene);
-    struct rig *solo = rig_start_with(scene.node, "ben", RIG_V1, "solo");
+    struct rig *solo = rig_start_with(scene.node, "ben", RIG_ANY, "solo");
     struct rig *member = rig_start(scene.node, "cleo");
     rig_submit(solo, SHARE_AUX_BLOCK);
     assert_pays_only(scene.aux_daemon, 1, rig_aux_address(solo));

@@ -341,7 +341,7 @@ WORLD_TEST(payments_are_unconfirmed_everywhere_until_a_daemon_confirms_or_remove
     world_until(world, notified(&owner, "unconfirmed_payment") == 1, MINUTE);
     world_until(world, notified(&owner, "unconfirmed_block") == 1, MINUTE);
     assert_int_equal(notified(&owner, "block") + notified(&owner, "payment"), 0);
-    rig_submit(rig_start_with(owner.node, "bo.solo", RIG_V1, "solo"), SHARE_BLOCK);
+    rig_submit(rig_start_with(owner.node, "bo.solo", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 5 * SECOND);
     shoal_stop(owner.node);
     shoal_start(owner.node);

@@ -117,8 +117,8 @@ static void visit_documents(struct tour *tour, bool with_parameters)
 static void mine(struct tour *tour)
 {
     struct rig *member = rig_start_with(tour->scene.node, "ben.s19", RIG_V2_EXTENDED, "");
-    struct rig *teamed = rig_start_with(tour->scene.node, "cleo", RIG_V1, "team=red");
-    rig_submit(rig_start_with(tour->scene.node, "dan", RIG_V1, "solo"), SHARE_BLOCK);
+    struct rig *teamed = rig_start_with(tour->scene.node, "cleo", RIG_ANY, "team=red");
+    rig_submit(rig_start_with(tour->scene.node, "dan", RIG_ANY, "solo"), SHARE_BLOCK);
     rig_submit(tour->scene.rig, SHARE_LINK);
     rig_submit(member, SHARE_GRAIN);
     rig_submit(teamed, SHARE_GRAIN);

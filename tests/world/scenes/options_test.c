@@ -6,8 +6,8 @@ WORLD_TEST(block_of_a_miner_that_spells_solo_in_another_way_pays_it_alone)
     struct scene scene = scene_begin(world);
     scene_share_payouts(&scene);
     struct rig *rigs[] = {
-        rig_start_with(scene.node, "ben", RIG_V1, "c=BTC;m=SOLO"),
-        rig_start_with(scene.node, "cleo.rig@solo", RIG_V1, NULL),
+        rig_start_with(scene.node, "ben", RIG_ANY, "c=BTC;m=SOLO"),
+        rig_start_with(scene.node, "cleo.rig@solo", RIG_ANY, NULL),
         rig_start_with(scene.node, "dan", RIG_V2_EXTENDED, "team=reef+solo.miner1")};
     for (size_t i = 0; i < sizeof(rigs) / sizeof(rigs[0]); i++) {
         rig_submit(rigs[i], SHARE_BLOCK);
@@ -26,7 +26,7 @@ static struct json_value page_of(const struct scene *scene, const struct rig *ri
 WORLD_TEST(ignored_options_are_on_the_page_of_the_miner_also_after_an_upgrade)
 {
     struct scene scene = scene_begin(world);
-    struct rig *rig = rig_start_with(scene.node, "ben.rig+turbo", RIG_V1, "pin=4711");
+    struct rig *rig = rig_start_with(scene.node, "ben.rig+turbo", RIG_ANY, "pin=4711");
     for (int round = 0; round < 2; round++) {
         assert_string_equal(text_at(page_of(&scene, rig), "workers.0.ignored_options"),
                             "turbo, pin=...");

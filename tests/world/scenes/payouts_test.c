@@ -131,7 +131,7 @@ WORLD_TEST(solo_work_earns_no_credit_and_other_nodes_count_only_blocks_of_the_po
     shoal_start(peer);
     scene_await_work(peer);
     scene_share_payouts(&scene);
-    struct rig *solo = rig_start_with(scene.node, "ben", RIG_V1, "solo");
+    struct rig *solo = rig_start_with(scene.node, "ben", RIG_ANY, "solo");
     int64_t shares = integer_at(shoal_ask(scene.node, "status"), "counts.shares");
     rig_submit(solo, SHARE_GRAIN);
     rig_submit(solo, SHARE_LINK);

@@ -61,7 +61,7 @@ static void change(const struct owner *owner, const char *pool, const struct coi
 // The miner finds a block, which pays it alone in these young pools. Returns its id.
 static const char *pay(const struct owner *owner, const char *name, const char *password)
 {
-    struct rig *rig = rig_start_with(owner->scene.node, name, RIG_V1, password);
+    struct rig *rig = rig_start_with(owner->scene.node, name, RIG_ANY, password);
     struct rig_share share = rig_find(rig, SHARE_BLOCK);
     rig_send(rig, &share);
     world_advance(owner->scene.world, MINUTE);

@@ -186,10 +186,10 @@ WORLD_TEST(each_node_shows_the_hashrate_and_both_incomes_of_an_address_wherever_
         scene.node, add_node(&scene, "second", "upnp = 0"),
         add_node(&scene, "bare", "daemon = http://127.0.0.1:1\naux-daemon =")};
     scene_await_work(nodes[1]);
-    struct rig *ana = rig_start_with(nodes[0], "ana.a", RIG_V1, TWO_HASHES);
-    struct rig *ben = rig_start_with(nodes[0], "ben.a", RIG_V1, TWO_HASHES);
+    struct rig *ana = rig_start_with(nodes[0], "ana.a", RIG_ANY, TWO_HASHES);
+    struct rig *ben = rig_start_with(nodes[0], "ben.a", RIG_ANY, TWO_HASHES);
     struct rig *const rigs[RIGS] = {ana, ben,
-                                    rig_start_with(nodes[1], "ben.b", RIG_V1, TWO_HASHES)};
+                                    rig_start_with(nodes[1], "ben.b", RIG_ANY, TWO_HASHES)};
     mine(world, rigs, 30 * MINUTE);
 
     struct json_value own = page_of(nodes[0], ana);

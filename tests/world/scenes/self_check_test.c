@@ -184,7 +184,7 @@ WORLD_TEST(first_shared_payouts_and_first_solo_share_are_checked)
     world_advance(world, QUIET_MS);
     offer(world, scene.rig);
     assert_int_equal(shoal_logged(scene.node, VALID), 2);
-    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_V1, "solo"));
+    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_ANY, "solo"));
     assert_int_equal(shoal_logged(scene.node, "payouts=1 solo=true"), 1);
     assert_int_equal(shoal_logged(scene.node, "payouts=1 solo=false"), 1);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 3);
@@ -196,7 +196,7 @@ WORLD_TEST(shares_of_each_protocol_make_valid_blocks_of_both_coins)
     start(&scene);
     for (enum rig_protocol protocol = RIG_V1; protocol <= RIG_V2_EXTENDED; protocol++) {
         offer(world, rig_start_with(scene.node, "ben", protocol, NULL));
-        assert_int_equal(shoal_logged(scene.node, VALID), 2 * (protocol + 1));
+        assert_int_equal(shoal_logged(scene.node, VALID), 2 * (protocol - RIG_V1 + 1));
         world_advance(world, HOUR);
     }
     assert_int_equal(coin_daemon_proposals(scene.aux_daemon), 3);
@@ -213,7 +213,7 @@ WORLD_TEST(solo_share_has_an_auxiliary_block_only_with_an_address_there)
     world_until(world, rig_has_job(without), SECOND);
     offer_solo(world, without);
     assert_int_equal(shoal_logged(scene.node, VALID), 1);
-    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_V1, "solo"));
+    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_ANY, "solo"));
     assert_int_equal(shoal_logged(scene.node, "solo=true"), 2);
     assert_int_equal(shoal_logged(scene.node, REFUSED), 0);
 }
@@ -378,12 +378,12 @@ WORLD_TEST(refusal_of_a_share_ends_with_a_like_share_or_after_an_hour)
 {
     struct scene scene = begin(world);
     answer_next(scene.daemon, 1, "bad-cb-length");
-    offer_solo(world, rig_start_with(scene.node, "ben", RIG_V1, "solo"));
+    offer_solo(world, rig_start_with(scene.node, "ben", RIG_ANY, "solo"));
     offer(world, scene.rig);
     assert_int_equal(shoal_logged(scene.node, VALID), 2);
     assert_string_equal(state_of(scene.node), "refused");
     world_advance(world, 10 * SECOND);
-    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_V1, "solo"));
+    offer_solo(world, rig_start_with(scene.node, "cleo", RIG_ANY, "solo"));
     assert_string_equal(state_of(scene.node), "valid");
 
     world_advance(world, DAY);
@@ -419,7 +419,8 @@ WORLD_TEST(share_of_a_miner_that_has_left_is_not_checked)
 WORLD_TEST(check_waits_for_a_template_and_skips_the_empty_block_before_it)
 {
     struct scene scene = begin(world);
-    offer_solo(world, rig_start_with(scene.node, "ben", RIG_V1, "solo")); // in place of a fresh job
+    offer_solo(world,
+               rig_start_with(scene.node, "ben", RIG_ANY, "solo")); // in place of a fresh job
     world_advance(world, 19 * SECOND);
     coin_daemon_break(scene.daemon, FAULT_SLOW, "getblocktemplate");
     world_advance(world, 6 * SECOND); // the node has asked for its next template

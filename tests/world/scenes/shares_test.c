@@ -18,10 +18,10 @@ static void assert_found(struct shoal *node, int64_t shares, int64_t links, int6
     assert_int_equal(integer_at(found, "blocks"), blocks);
 }
 
-static void assert_each_kind_counts(struct world *world, enum rig_protocol protocol)
+WORLD_TEST(each_kind_of_share_counts)
 {
     struct scene scene = scene_begin(world);
-    struct rig *rig = rig_start_with(scene.node, "ben.rig", protocol, NULL);
+    struct rig *rig = rig_start(scene.node, "ben.rig");
     rig_submit(rig, SHARE_PLAIN);
     assert_found(scene.node, 0, 0, 0);
     const char *grain = rig_submit(rig, SHARE_GRAIN);
@@ -43,19 +43,14 @@ static void assert_each_kind_counts(struct world *world, enum rig_protocol proto
     assert_int_equal(integer_at(shoal_ask(scene.node, "miners"), "miners.0.shares.accepted"), 5);
 }
 
-WORLD_TEST(each_kind_of_share_counts_over_stratum_v1)
+WORLD_TEST(connection_is_preferred_from_its_first_valid_share)
 {
-    assert_each_kind_counts(world, RIG_V1);
-}
-
-WORLD_TEST(each_kind_of_share_counts_over_a_standard_channel)
-{
-    assert_each_kind_counts(world, RIG_V2_STANDARD);
-}
-
-WORLD_TEST(each_kind_of_share_counts_over_an_extended_channel)
-{
-    assert_each_kind_counts(world, RIG_V2_EXTENDED);
+    struct scene scene = scene_begin(world);
+    struct rig_share easy = rig_find(scene.rig, SHARE_TOO_EASY);
+    rig_send(scene.rig, &easy);
+    assert_false(host_is_preferred(world_host(world, "rigs")));
+    rig_submit(scene.rig, SHARE_PLAIN);
+    assert_true(host_is_preferred(world_host(world, "rigs")));
 }
 
 WORLD_TEST(easy_repeated_and_stale_shares_earn_nothing)
@@ -79,8 +74,8 @@ WORLD_TEST(accepted_shares_survive_a_kill_right_after_their_answer)
     const char *ids[3][2];
     for (enum rig_protocol i = RIG_V1; i <= RIG_V2_EXTENDED; i++) {
         struct rig *rig = rig_start_with(scene.node, "ben", i, NULL);
-        ids[i][0] = rig_submit(rig, SHARE_LINK);
-        ids[i][1] = rig_submit(rig, SHARE_GRAIN);
+        ids[i - RIG_V1][0] = rig_submit(rig, SHARE_LINK);
+        ids[i - RIG_V1][1] = rig_submit(rig, SHARE_GRAIN);
         shoal_kill(scene.node);
         shoal_start(scene.node);
         scene_await_work(scene.node);
@@ -197,7 +192,7 @@ WORLD_TEST(miner_with_a_minimum_difficulty_gets_grains_of_that_weight)
 {
     struct scene scene = scene_begin(world);
     const double minimum = 100 / HASHES_PER_DIFFICULTY;
-    struct rig *rig = rig_start_with(scene.node, "ben", RIG_V1,
+    struct rig *rig = rig_start_with(scene.node, "ben", RIG_ANY,
                                      world_text(world, "sd=0.000000001,md=%.12f", minimum));
     assert_true(rig_difficulty(rig) >= minimum);
     double job_hashes = rig_difficulty(rig) * HASHES_PER_DIFFICULTY;
