@@ -28,6 +28,8 @@ static void write_block_work(struct json_writer *writer, const struct trial_daem
         difficulty = target_to_difficulty(&target, pow_algorithm(POW_SHA256D));
         height = pool.anchor_height;
     }
+    if (found->state.lacks_fast_blocks)
+        difficulty /= FAST_BLOCKS_PER_LEVEL;
     json_write_double(writer, "block_work", difficulty * HASHES_PER_DIFFICULTY);
     json_write_i64(writer, "block_work_height", height);
 }

@@ -142,6 +142,11 @@ static bool check_chain(struct rpc_client *client, struct pool_daemon_state *sta
     json_to_bool(json_get(client->result, "initialblockdownload"), &is_downloading);
     state->is_syncing =
         (is_downloading || state->height < chain->anchor_height_min) && !chain_is_toy(chain);
+    int64_t median_time = 0;
+    json_to_i64(json_get(client->result, "mediantime"), &median_time);
+    state->lacks_fast_blocks = state->is_syncing && chain->fast_time != 0 &&
+                               median_time < chain->fast_time &&
+                               wall_seconds(net_loop_now(client->loop).wall) >= chain->fast_time;
     return true;
 }
 

@@ -1,4 +1,5 @@
 // Reading the anchor of a new pool from a daemon, which runs on its own thread here.
+#include <math.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,6 +15,7 @@
 #include "node/io/daemon/daemon.h"
 #include "node/io/pool/pool_daemon.h"
 #include "node/mining/trial/trial_daemon.h"
+#include "node/setup/survey.h"
 #include "sharechain/pool/pool_built_in.h"
 #include "tests/support/fake_daemon.h"
 #include "tests/support/test_folder.h"
@@ -290,6 +292,50 @@ static void fork_block_names_the_coin_and_the_program_only_before_it(void **stat
     assert_string_equal(try_daemon(&settings, NULL).chain->name, "bitcoin");
 }
 
+// The hashes for a block, as the setup shows them for a syncing daemon of Bitcoin Cash whose median
+// time is 1000.
+static double block_work_shown(int64_t height, uint32_t fast_time)
+{
+    struct chain_params chain = *chain_params_by_name("bitcoincash");
+    struct fake_daemon_settings settings = on_main(height, CASH_FORK);
+    struct daemon_thread thread;
+    struct trial_daemon found = {0};
+    char url[64], info[256], text[2048] = "";
+    chain.fast_time = fast_time;
+    snprintf(info, sizeof(info),
+             "{\"result\":{\"chain\":\"main\",\"blocks\":%lld,\"difficulty\":50,"
+             "\"mediantime\":1000,\"initialblockdownload\":true},\"error\":null}",
+             (long long)height);
+    settings.recorded_method = "getblockchaininfo";
+    settings.recorded_body = info;
+    start(&thread, &settings, 0);
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
+    trial_daemon_check(&(struct pool_daemon){.url = url}, &chain, &found);
+    found.chain = &chain; // the check of the coin accepts no copy of its row
+    net_wake_send(thread.end);
+    pthread_join(thread.thread, NULL);
+    clear(&thread);
+
+    struct buffer out;
+    struct json_writer writer;
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    json_writer_init(&writer, &out);
+    setup_survey_write_daemon(&writer, NULL, &found);
+    const char *member = strstr(text, "\"block_work\":");
+    assert_non_null(member);
+    return strtod(strchr(member, ':') + 1, NULL);
+}
+
+static void daemon_that_syncs_slow_blocks_gives_the_odds_of_fast_ones(void **state)
+{
+    (void)state;
+    double of_anchor = block_work_shown(500000, UINT32_MAX);
+    assert_true(of_anchor > 1e20);
+    assert_int_equal(lround(of_anchor / block_work_shown(500000, 1001)), 10);
+    assert_int_equal(lround(block_work_shown(1000000, 1001) / 0x1p32), 5);
+    assert_int_equal(lround(block_work_shown(1000000, 1000) / 0x1p32), 50);
+}
+
 static void assert_refused_for(const char *pool, int64_t height, const char *id, const char *words)
 {
     const struct fake_daemon_settings settings = on_main(height, id);
@@ -405,6 +451,7 @@ int main(void)
         cmocka_unit_test(new_pool_needs_a_synced_daemon_of_its_coin),
         cmocka_unit_test(expired_daemon_has_accepted_the_password),
         cmocka_unit_test(anchor_is_the_last_one_that_is_deep),
+        cmocka_unit_test(daemon_that_syncs_slow_blocks_gives_the_odds_of_fast_ones),
         cmocka_unit_test(anchor_is_none_that_the_pool_could_not_go_on_from),
         cmocka_unit_test(pool_is_not_anchored_in_the_chain_of_other_rules),
         cmocka_unit_test(check_tells_closed_port_wrong_chain_and_usable_daemon_apart),
