@@ -79,7 +79,7 @@ static int set_up(void **state)
     test->queue = report_queue_new(test->node.node.loop, test->node.node.store);
     test->control = control_new(&test->node.node.operate, test->queue, &error);
     assert_non_null(test->control);
-    test->limit = test_loop_limit(test->node.node.loop, 60000);
+    test->limit = test_loop_limit(test->node.node.loop, 300000); // the thread sanitizer is slow
     *state = test;
     return 0;
 }
