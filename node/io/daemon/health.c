@@ -33,7 +33,9 @@
 #include <string.h>
 #include "node/io/daemon/internal.h"
 
-#define LAG_BLOCKS 2 // one header always arrives before its block
+// One header always arrives before its block. These are blocks and not levels: the rule measures
+// its time with LAG_MS, and work on a tip that is two fast blocks old is lost just the same.
+#define LAG_BLOCKS 2
 #define LAG_MS     60000
 // How far the time in a header is usually ahead of the clock at most.
 #define HEADER_AHEAD_S 60
