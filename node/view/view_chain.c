@@ -76,7 +76,7 @@ static struct view_maturity by_depth(const struct view *view, enum coin coin, in
     int64_t depth = ledger_tip_height(view->books->ledger, coin) - height + 1;
     int64_t confirmations = depth > 1 ? depth : 1;
     int64_t needed = ledger_maturity(view->books->ledger, coin, height);
-    struct pace pace = ledger_pace(view->books->ledger, coin);
+    struct pace pace = ledger_depth_pace(view->books->ledger, coin);
     int64_t ticks =
         pace_ticks(pace, height + needed - 1) - pace_ticks(pace, height + confirmations - 1);
     if (ticks <= 0)

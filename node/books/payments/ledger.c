@@ -449,7 +449,8 @@ void ledger_save_fate(struct ledger *ledger, struct ledger_block *block)
 void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_tip *tip)
 {
     struct coin_book *book = &ledger->books[coin];
-    bool is_new = tip != NULL && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id));
+    bool is_new = tip != NULL && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id) ||
+                                  tip->pace != book->tip.pace);
     book->has_tip = tip != NULL;
     if (!is_new)
         return;

@@ -229,6 +229,9 @@ enum header_evidence ledger_header_evidence(const struct ledger *ledger,
 
 // The pace of the daemon's branch, or else of the best headers.
 struct pace ledger_pace(const struct ledger *ledger, enum coin coin);
+// The same, unless the daemon disagrees about the upgrade: its rules decide when coins can be
+// spent.
+struct pace ledger_depth_pace(const struct ledger *ledger, enum coin coin);
 // The nearest height that is at least the time of so many levels above or below this one.
 int64_t ledger_height_above(const struct ledger *ledger, enum coin coin, int64_t height,
                             int64_t levels);

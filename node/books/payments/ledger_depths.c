@@ -18,17 +18,27 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
                          tip->median_time);
 }
 
+struct pace ledger_depth_pace(const struct ledger *ledger, enum coin coin)
+{
+    enum watch_pace of_daemon =
+        coin == COIN_OWN ? ledger->books[coin].tip.pace : WATCH_PACE_OF_POOL;
+    // The height of an early change is unknown. If all blocks count as fast, none matures too soon.
+    if (of_daemon == WATCH_PACE_ALREADY_FAST)
+        return (struct pace){.fast_above = 1};
+    return of_daemon == WATCH_PACE_STILL_SLOW ? PACE_USUAL : ledger_pace(ledger, coin);
+}
+
 int64_t ledger_height_above(const struct ledger *ledger, enum coin coin, int64_t height,
                             int64_t levels)
 {
-    struct pace pace = ledger_pace(ledger, coin);
+    struct pace pace = ledger_depth_pace(ledger, coin);
     return pace_height_at(pace, pace_ticks(pace, height) + levels * TICKS_PER_LEVEL);
 }
 
 int64_t ledger_height_below(const struct ledger *ledger, enum coin coin, int64_t height,
                             int64_t levels)
 {
-    struct pace pace = ledger_pace(ledger, coin);
+    struct pace pace = ledger_depth_pace(ledger, coin);
     return pace_height_at(pace, pace_ticks(pace, height) - levels * TICKS_PER_LEVEL + 1) - 1;
 }
 

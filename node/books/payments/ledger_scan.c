@@ -221,7 +221,7 @@ static void step_back(struct ledger *ledger, struct coin_book *book)
             return;
     }
     int64_t top = scan->height + SCAN_MARKS;
-    if (!pace_is_fast(ledger_pace(ledger, book->coin), top))
+    if (!pace_is_fast(ledger_depth_pace(ledger, book->coin), top))
         return;
     scan->until_s -= SCAN_LEVELS * spacing_s(ledger, book->coin);
     return_below(ledger, book, top);

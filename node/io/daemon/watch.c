@@ -24,13 +24,30 @@ const struct block_template *watch_template(const struct backend *backend)
     return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
 }
 
+// The value tells the pace, because a fast block pays a tenth. Fees can hide that, so a large value
+// counts only from a daemon that is known to have other rules.
+static enum watch_pace read_pace(const struct backend *backend,
+                                 const struct block_template *current)
+{
+    const struct chain_params *params = backend->config.params;
+    if (params->fast_time == 0)
+        return WATCH_PACE_OF_POOL;
+    bool pays_less =
+        block_template_offered_value(current) < chain_subsidy(params, PACE_USUAL, current->height);
+    bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
+    if (current->min_time <= params->fast_time)
+        return pays_less || disagrees ? WATCH_PACE_ALREADY_FAST : WATCH_PACE_OF_POOL;
+    return disagrees && !pays_less ? WATCH_PACE_STILL_SLOW : WATCH_PACE_OF_POOL;
+}
+
 bool watch_tip(const struct backend *backend, struct watch_tip *tip)
 {
     const struct block_template *current = watch_template(backend);
     if (current == NULL)
         return false;
     *tip = (struct watch_tip){current->prev, current->height - 1,
-                              current->min_time > 0 ? current->min_time - 1 : 0};
+                              current->min_time > 0 ? current->min_time - 1 : 0,
+                              read_pace(backend, current)};
     return true;
 }
 

@@ -9,10 +9,14 @@
 
 #define WATCH_QUESTIONS_MAX 255
 
+// How a daemon's next block differs from the pool's rules for fast blocks.
+enum watch_pace { WATCH_PACE_OF_POOL, WATCH_PACE_ALREADY_FAST, WATCH_PACE_STILL_SLOW };
+
 struct watch_tip {
     struct hash256 id;
     int64_t height;
     uint32_t median_time; // later than that if the daemon does not report it
+    enum watch_pace pace;
 };
 
 // Which block has this height in the best chain? With `is_by_id`: does the daemon have this block,

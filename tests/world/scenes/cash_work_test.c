@@ -310,6 +310,37 @@ WORLD_TEST(early_daemon_gives_the_fall_back_pool_or_solo_jobs_and_no_loan)
     assert_true(has_reason(site, "no_daemon"));
 }
 
+static const char *payment_state(const struct scene *scene)
+{
+    world_advance(scene->world, MINUTE);
+    struct client *browser = client_new(scene->node, "browser");
+    return text_at(client_read(browser, "addresses/%s/payments", rig_address(scene->rig)),
+                   "payments.0.place");
+}
+
+WORLD_TEST(payment_matures_after_100_blocks_if_the_upgrade_is_postponed)
+{
+    struct scene scene = prepare(world, T + 3600);
+    postpone(scene.daemon);
+    scene_start(&scene);
+    find_block(world, scene.daemon, scene.rig);
+    mine(&scene, 98);
+    assert_string_equal(payment_state(&scene), "in_chain");
+    mine(&scene, 1);
+    assert_string_equal(payment_state(&scene), "mature");
+}
+
+WORLD_TEST(payment_needs_more_than_100_blocks_if_the_upgrade_comes_early)
+{
+    struct scene scene = prepare(world, T - 86400);
+    coin_daemon_set_activation(scene.daemon, T - 86400);
+    coin_daemon_activate(scene.daemon);
+    scene_start(&scene);
+    assert_int_equal(find_block(world, scene.daemon, scene.rig), FAST_SUBSIDY);
+    mine(&scene, 110);
+    assert_string_equal(payment_state(&scene), "in_chain");
+}
+
 WORLD_TEST(daemon_with_the_rules_of_the_pool_replaces_one_without)
 {
     struct scene scene = prepare(world, T + 3600);
