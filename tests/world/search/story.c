@@ -19,7 +19,8 @@ static void print_if(bool is_true, const char *text)
 
 static void print_site(const struct plan *plan, unsigned number)
 {
-    static const char *const protocols[] = {"V1", "V2 standard", "V2 extended"};
+    static const char *const protocols[] = {
+        [RIG_V1] = "V1", [RIG_V2_STANDARD] = "V2 standard", [RIG_V2_EXTENDED] = "V2 extended"};
     const struct plan_site *site = &plan->sites[number];
     const struct plan_settings *settings = &site->settings;
     printf("  node %c: %s", 'a' + number, settings->has_daemon[COIN_OWN] ? "daemon" : "no daemon");
