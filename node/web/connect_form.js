@@ -292,8 +292,9 @@ export class ConnectForm {
             name: [answer.address, this.worker()].filter(Boolean).join('.'), options,
             key: stratum.authority_key, certificate: answer.certificate, algorithm: answer.algorithm,
             hasCashAddr: answer.has_cashaddr };
+        // The node cannot tell a name of exactly userMax bytes from one that was cut off.
         const fits = sizeOf(this.worker()) <= WORKER_MAX &&
-            sizeOf(userOf(wish)) <= (device.userMax ?? Infinity);
+            sizeOf(userOf(wish)) < (device.userMax ?? Infinity);
         return this.check('worker', fits ? null : 'this name is too long: shorten or remove it') ?
             device.settings(wish) : [];
     }

@@ -171,6 +171,9 @@ static void explain_fault(const struct channel *channel, enum login_fields_fault
                   "from 1 to 100, as in solo=20. To mine for the pool, remove the option. In a "
                   "user name, write +solo");
         break;
+    case LOGIN_FIELDS_CUT_SOLO:
+        error_set(message, "Invalid option solo: its percentage may be incomplete");
+        break;
     case LOGIN_FIELDS_TWO_MODES:
         error_set(message, "Invalid options: they name two modes. Write only one of solo, solo=20 "
                            "and m=pool");
@@ -185,6 +188,16 @@ static void explain_fault(const struct channel *channel, enum login_fields_fault
     }
 }
 
+// The owner may have typed everything correctly, so each refusal names a likely cut.
+static void explain_cut(const struct login_cuts *cuts, struct error *message)
+{
+    bool is_user = cuts->user.is_likely;
+    if (is_user || cuts->password.is_likely)
+        error_append(message, ". This device may cut the %s off at %u bytes: shorten it",
+                     is_user ? "name" : "password",
+                     is_user ? cuts->user.size : cuts->password.size);
+}
+
 bool login_read(struct channel *channel, const struct line_value *name,
                 const struct line_value *password, struct login *login, struct error *message)
 {
@@ -192,9 +205,11 @@ bool login_read(struct channel *channel, const struct line_value *name,
     struct login_fields *fields = &login->fields;
     struct error why;
     memset(login, 0, sizeof(*login));
-    login_fields_parse(name, password, config->aux_chain, fields);
+    struct login_cuts cuts = login_cut_find(channel->session->user_agent, name, password);
+    login_fields_parse_cut(name, password, config->aux_chain, cuts, fields);
     if (!has_address(channel, &fields->name, &login->payee.payout)) {
         address_typed_explain(config->chain, fields->name.text, &why);
+        explain_cut(&cuts, &why);
         error_set(message, "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why.text);
         record(channel, login, why.text);
         return false;
@@ -205,6 +220,7 @@ bool login_read(struct channel *channel, const struct line_value *name,
         error_set(message, "Invalid %s address: %s", aux_params(channel)->name, why.text);
     else
         return true;
+    explain_cut(&cuts, message);
     record(channel, login, message->text);
     return false;
 }

@@ -26,7 +26,9 @@ struct parser {
     struct login_fields *out;
     // Of the field that is being read.
     bool is_password;
+    struct login_cut cut;
     struct mode mode;
+    bool has_cut_solo;
     bool has_option;     // or "x": the password is more than a secret
     bool has_secret;     // a word of the password that is not understood
     bool follows_secret; // such a word is the previous item, as in "p@ss" and "abc+123"
@@ -346,13 +348,51 @@ static void set_mode(struct parser *parser)
     out->options.solo_percent = percent;
 }
 
+// True if a cut may have shortened the item itself. "d=1." can be the beginning of "d=1.5".
+static bool is_at_cut(const struct parser *parser, const struct option_text *text,
+                      const struct option_item *item)
+{
+    return parser->cut.is_likely && item->end == text->size && item->suffix.size <= 1;
+}
+
+// True for "so", "solo" and "solo=2", which can all be the beginning of "solo=20".
+static bool is_open_solo(const struct parser *parser, const struct option_item *item)
+{
+    if (item->suffix.size > 0)
+        return false;
+    if (item->sign == '\0')
+        return item->key.size >= 2 && strncasecmp(item->key.at, "solo", item->key.size) == 0;
+    return key_of(parser->aux, item) == KEY_SOLO && parser->mode.percent <= 10 &&
+           item->value.size == strspn(item->value.at, "0123456789");
+}
+
+// A wrong team would be public for good, and "d=1" of "d=1024" would flood the node. Neither
+// changes the payee, so the miner goes on without them. An address has a checksum.
+static bool read_cut_item(struct parser *parser, const struct option_item *item)
+{
+    const struct login_fields before = *parser->out;
+    const struct miner_options *old = &before.options, *read = &parser->out->options;
+    bool is_valid = read_item(parser, item);
+    bool is_open_team = strcmp(read->team.name, old->team.name) != 0 && item->suffix.size == 0 &&
+                        strlen(read->team.name) < sizeof(read->team.name) - 1;
+    parser->has_cut_solo = is_open_solo(parser, item);
+    if (is_valid && (is_open_team || read->fixed != old->fixed || read->start != old->start ||
+                     read->min != old->min)) {
+        *parser->out = before;
+        list_ignored(parser, item->body, NULL);
+    }
+    return is_valid;
+}
+
 static void read_options(struct parser *parser, const struct option_text *text, size_t begin)
 {
     struct option_item item = {.end = begin};
     bool is_secret = false;
     while (option_text_next(text, &item)) {
         parser->follows_secret = is_secret && !item.has_comma && (item.has_at || item.has_plus);
-        is_secret = !read_item(parser, &item) && ignore_item(parser, &item);
+        bool is_valid = is_at_cut(parser, text, &item) ? read_cut_item(parser, &item)
+                                                       : read_item(parser, &item);
+        is_secret = !is_valid && ignore_item(parser, &item);
         parser->has_option |= !is_secret;
         // In a user name, the suffix is part of the worker name, unless a dot was typed for a
         // comma.
@@ -533,22 +573,48 @@ void login_fields_parse_name(const struct line_value *user, const struct aux_cha
     read_user(&(struct parser){.aux = aux, .out = fields}, &text, joined);
 }
 
-void login_fields_parse(const struct line_value *user, const struct line_value *password,
-                        const struct aux_chain *aux, struct login_fields *fields)
+// Whole options may be missing after a cut. This entry comes first, so that a full list has it.
+// The size of a password that is only a secret stays private.
+static void list_cut(const struct parser *parser)
+{
+    char list[MINER_OPTIONS_IGNORED_SIZE];
+    bool is_likely_name = parser->cut.is_likely && !parser->is_password;
+    if (parser->cut.size == 0 || (!parser->has_option && !is_likely_name))
+        return;
+    snprintf(list, sizeof(list), "(%s may be cut off)",
+             parser->is_password ? "password" : "user name");
+    login_fields_add_ignored(list, parser->out->ignored);
+    memcpy(parser->out->ignored, list, strlen(list) + 1);
+}
+
+void login_fields_parse_cut(const struct line_value *user, const struct line_value *password,
+                            const struct aux_chain *aux, struct login_cuts cuts,
+                            struct login_fields *fields)
 {
     static const struct line_value absent = {.kind = LINE_ABSENT};
     struct option_text name, text;
     char joined[sizeof(name.typed)];
-    struct parser parser = {.aux = aux, .out = fields};
+    struct parser parser = {.aux = aux, .out = fields, .cut = cuts.user};
     option_text_read(user, &name);
     option_text_read(password != NULL ? password : &absent, &text);
     struct text_span worker = read_user(&parser, &name, joined);
-    parser = (struct parser){.aux = aux, .out = fields, .is_password = true};
+    bool has_cut_solo = parser.has_cut_solo;
+    list_cut(&parser);
+    parser = (struct parser){.aux = aux, .out = fields, .is_password = true, .cut = cuts.password};
     if (strcmp(name.plain, text.plain) != 0) // some owners fill both fields alike
         read_options(&parser, &text, 0);
+    list_cut(&parser);
+    if (parser.has_cut_solo || (has_cut_solo && !parser.mode.is_solo)) // the password has priority
+        fail(&parser, LOGIN_FIELDS_CUT_SOLO);
     check_worker(&parser, worker);
     if (worker.size > 0 && !parser.mode.is_solo && has_spaced_solo(&name, aux))
         fail(&parser, LOGIN_FIELDS_UNCLEAR_SOLO);
     if (name.is_cut || text.is_cut)
         fail(&parser, LOGIN_FIELDS_TOO_LONG);
+}
+
+void login_fields_parse(const struct line_value *user, const struct line_value *password,
+                        const struct aux_chain *aux, struct login_fields *fields)
+{
+    login_fields_parse_cut(user, password, aux, (struct login_cuts){.user.size = 0}, fields);
 }

@@ -9,6 +9,7 @@
 #define SHOAL_STRATUM_LOGIN_LOGIN_FIELDS_H
 
 #include "stratum/line.h"
+#include "stratum/login/login_cut.h"
 #include "stratum/login/miner_options.h"
 #include "stratum/login/user_name.h"
 
@@ -18,6 +19,7 @@ enum login_fields_fault {
     LOGIN_FIELDS_UNCLEAR_SOLO,   // text that may mean solo, or a bad percentage
     LOGIN_FIELDS_TWO_MODES,      // solo and pool, or two percentages in one field
     LOGIN_FIELDS_SECOND_ADDRESS, // an address that would not be paid
+    LOGIN_FIELDS_CUT_SOLO,       // a cut may have changed the percentage
 };
 
 struct login_fields {
@@ -35,6 +37,11 @@ struct login_fields {
 // set a difficulty, a team or a percentage, the password has priority.
 void login_fields_parse(const struct line_value *user, const struct line_value *password,
                         const struct aux_chain *aux, struct login_fields *fields);
+// The same for fields that firmware may have cut, which the list of ignored options then says.
+// After a likely cut, a last option that could have been longer does not take effect.
+void login_fields_parse_cut(const struct line_value *user, const struct line_value *password,
+                            const struct aux_chain *aux, struct login_cuts cuts,
+                            struct login_fields *fields);
 // The same for the user name of a share, without the check of the worker name.
 void login_fields_parse_name(const struct line_value *user, const struct aux_chain *aux,
                              struct login_fields *fields);

@@ -23,6 +23,9 @@
 #define NOT_PAID   "Invalid option: it has an address that would not be paid"
 #define HIDDEN     "(a word of the password)"
 #define LONE_AT    "(@ in the password: write team=)"
+#define CUT_NAME   "(user name may be cut off)"
+#define CUT_SOLO   "Invalid option solo: its percentage may be incomplete. This device may cut the"
+#define AVALON     "cgminer/4.11.1"
 #define TEXT_SIZE  1400
 #define COUNT(all) (sizeof(all) / sizeof((all)[0]))
 
@@ -72,17 +75,25 @@ static struct outcome authorize(struct rig *rig, uint64_t session, const char *u
     return outcome;
 }
 
+static uint64_t subscribe_as(struct rig *rig, const char *agent)
+{
+    char line[TEXT_SIZE];
+    uint64_t session = rig_connect(rig, "192.0.2.1");
+    snprintf(line, sizeof(line), "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"%s\"]}",
+             agent);
+    rig_send(rig, session, line);
+    return session;
+}
+
 static uint64_t subscribe(struct rig *rig)
 {
-    uint64_t session = rig_connect(rig, "192.0.2.1");
-    rig_send(rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"test/1\"]}");
-    return session;
+    return subscribe_as(rig, "cpuminer/1"); // it cuts no name, and is no proxy
 }
 
 static struct outcome over_v2(struct rig *rig, const char *identity)
 {
     struct outcome outcome;
-    struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
+    struct rig_v2 *v2 = rig_v2_open(rig, "cpuminer", 0);
     rig_v2_request(v2, V2_OPEN_STANDARD_CHANNEL, identity);
     const struct v2_message *answer = rig_v2_next(v2);
     if (answer->type == V2_OPEN_CHANNEL_ERROR) {
@@ -92,6 +103,21 @@ static struct outcome over_v2(struct rig *rig, const char *identity)
         outcome = outcome_of(rig, rig->authorized_channel);
     }
     rig_v2_free(v2);
+    return outcome;
+}
+
+static void add_reason(void *context, const struct stratum_refused_device *device)
+{
+    write_text(context, device->reason);
+}
+
+// What the owner reads about refused miners.
+static struct outcome reasons_of(const struct rig *rig)
+{
+    struct outcome outcome = {""};
+    struct buffer out;
+    buffer_init_fixed(&out, outcome.text, TEXT_SIZE - 1);
+    stratum_each_refused(rig->stratum, add_reason, &out);
     return outcome;
 }
 
@@ -274,7 +300,7 @@ static void secret_in_the_password_is_not_published(void **state)
     expect_v1(rig, ME ".rig", "hunter2,d=5", "rig|d=5|" HIDDEN);
     expect_v1(rig, ME ".rig", "pass=hunter2", "rig|x|pass=...");
     expect_v1(rig, ME ".rig", "hansolo77", UNCLEAR);
-    assert_null(strstr(rig->refused.reason, "hansolo"));
+    assert_null(strstr(reasons_of(rig).text, "hansolo"));
     snprintf(long_password, sizeof(long_password), "%1100s", "solo");
     expect_v1(rig, ME ".rig", long_password, "Invalid user name or password: shorten it");
     rig_free(rig);
@@ -501,6 +527,150 @@ static void login_for_the_other_coin_is_refused_with_its_name(void **state)
     rig_free(bitcoin);
 }
 
+struct cutting_device {
+    const char *agent; // NULL: any device of Stratum V2
+    size_t size;
+    bool cuts_password;
+};
+
+// Logs in with a field of the device's size, which ends with the first `kept` bytes of the options.
+// The outcome is without the worker name.
+static struct outcome log_in_cut(struct rig *rig, struct cutting_device device, const char *options,
+                                 size_t kept, const char *password)
+{
+    char field[TEXT_SIZE];
+    const char *head = device.cuts_password ? "x,c=" : ME ".";
+    memset(field, 'w', sizeof(field));
+    memcpy(field, head, strlen(head));
+    snprintf(field + device.size - kept, kept + 1, "%s", options);
+    struct outcome outcome =
+        device.agent == NULL
+            ? over_v2(rig, field)
+            : authorize(rig, subscribe_as(rig, device.agent), device.cuts_password ? ME : field,
+                        device.cuts_password ? field : password);
+    const char *bar = strchr(outcome.text, '|');
+    if (bar != NULL)
+        memmove(outcome.text, bar + 1, strlen(bar));
+    return outcome;
+}
+
+// The cut is named, and each option in effect is one of `meant`, which has commas around each.
+static bool is_faithful(struct outcome outcome, const char *meant)
+{
+    char option[TEXT_SIZE];
+    const char *bar = strchr(outcome.text, '|');
+    if (bar == NULL)
+        return strstr(outcome.text, "This device may cut the") != NULL;
+    for (const char *at = outcome.text; at < bar; at += strcspn(at, ",|") + 1) {
+        snprintf(option, sizeof(option), ",%.*s,", (int)strcspn(at, ",|"), at);
+        if (strcmp(option, ",x,") != 0 && strstr(meant, option) == NULL)
+            return false;
+    }
+    return strstr(bar, "may be cut off") != NULL;
+}
+
+static void try_every_cut(struct cutting_device device, const char *options, const char *meant)
+{
+    struct rig *rig = open_rig(true);
+    size_t room = device.size - strlen(device.cuts_password ? "x,c=w" : ME ".");
+    for (size_t kept = 0; kept <= strlen(options) && kept <= room; kept++) {
+        struct outcome outcome = log_in_cut(rig, device, options, kept, "x");
+        if (!is_faithful(outcome, meant))
+            fail_msg("\"%.*s\" at %zu bytes: %s", (int)kept, options, device.size, outcome.text);
+    }
+    rig_free(rig);
+}
+
+static void no_cut_is_silent_or_makes_another_option(void **state)
+{
+    (void)state;
+    static const struct cutting_device devices[] = {{AVALON, 63, false},
+                                                    {AVALON, 128, false},
+                                                    {AVALON, 128, true},
+                                                    {"whatsminer/v1.0", 127, false},
+                                                    {"NerdMinerV2/V1.7.0", 79, false},
+                                                    {"HAN_SOLOminer/V1", 79, false},
+                                                    {"NerdNOS/1", 79, false},
+                                                    {"SparkMiner/2", 119, false},
+                                                    {"SparkMiner/2", sizeof(ME) + 31, false},
+                                                    {"SparkMiner/2", 63, true},
+                                                    {NULL, 255, false}};
+    static const char *const cases[][2] = {
+        {"+solo=20%+d=1024", ",solo=20,d=1024,"},
+        {",SOLO = 100", ",solo=100,"},
+        {"+solo 25", ",solo=25,"},
+        {"@solo:15", ",solo=15,"},
+        {"%2Bsolo%3D20%2C@reef", ",solo=20,team=reef,"},
+        {"＋solo＝２０", ",solo=20,"},
+        {"+m=solo;sd=1.5e+06", ",solo=100,sd=1500000,"},
+        {"+mode=pplns md=512", ",md=512,"},
+        {"+1024.5@reef-1.a", ",d=1024.5,team=reef-1,"},
+        {" diff=65536", ",d=65536,"},
+        {"+team=coral-reefs", ",team=coral-reefs,"},
+        {"+doge=none", ""},
+        {"+doge=" DOGECOIN "+solo=50", ",doge=" DOGECOIN ",solo=50,"},
+        {"," DOGECOIN, ",doge=" DOGECOIN ","},
+    };
+    for (size_t i = 0; i < COUNT(devices); i++) {
+        for (size_t k = 0; k < COUNT(cases); k++)
+            try_every_cut(devices[i], cases[k][0], cases[k][1]);
+    }
+}
+
+static void only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *agent;
+        size_t size;
+        const char *end, *password, *wanted;
+    } cases[] = {
+        {AVALON, 63, "+solo", "x", CUT_SOLO " name off at 63 bytes: shorten it"},
+        {AVALON, 63, "+solo=10", "x", CUT_SOLO},
+        {AVALON, 63, "@so", "x", CUT_SOLO},
+        {AVALON, 67, "%2Bsolo%3D2", "x", CUT_SOLO},
+        {AVALON, 68, "\\u002bsolo", "x", CUT_SOLO},
+        {AVALON, 63, "+solo+d=10", "x", "solo=100|" CUT_NAME ", d=10"},
+        {AVALON, 63, "", "d=4", "d=4|" CUT_NAME},
+        {AVALON, 63, "+solo=2", "solo=2", "solo=2|" CUT_NAME},
+        {AVALON, 63, "+solo=11", "x", "solo=11|" CUT_NAME},
+        {AVALON, 63, "+solo=2%", "x", "solo=2|" CUT_NAME},
+        {AVALON, 63, "+m=solo", "x", "solo=100|" CUT_NAME},
+        {AVALON, 63, "+solo.a", "x", "solo=100|" CUT_NAME},
+        {AVALON, 63, "@coral-reefs", "x", "team=coral-reefs|" CUT_NAME},
+        {AVALON, 128, "+" DOGECOIN, "x", "doge=" DOGECOIN "|" CUT_NAME},
+        {AVALON, 62, "+solo", "x", "solo=100|"},
+        {AVALON, 64, "+solo", "x", "solo=100|"},
+        {AVALON, 79, "+solo", "x", "solo=100|"},
+        {"cgminer/4.9.0", 63, "+solo", "x", "solo=100|"},
+        {"bitaxe/BM1370/v2.14.0", 63, "+solo", "x", "solo=100|"},
+        {"bitaxe/BM1370/v2.14.0", 255, "+solo", "x", "solo=100|"},
+        {NULL, 254, "+solo", "x", "solo=100|"},
+        {"some-proxy/1", 63, "+solo=2", "x", "solo=2|" CUT_NAME},
+        {"some-proxy/1", 63, "", "x", "x|"},
+    };
+    struct rig *rig = open_rig(true);
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct cutting_device device = {cases[i].agent, cases[i].size, false};
+        expect(log_in_cut(rig, device, cases[i].end, strlen(cases[i].end), cases[i].password),
+               cases[i].wanted, cases[i].end, cases[i].password);
+    }
+    rig_free(rig);
+}
+
+static void refusal_of_a_cut_address_names_the_cut_to_the_owner(void **state)
+{
+    (void)state;
+    char names[][TEXT_SIZE] = {ME "," DOGECOIN, DOGECOIN "," ME};
+    for (size_t i = 0; i < COUNT(names); i++) {
+        struct rig *rig = open_rig(true);
+        names[i][63] = '\0';
+        expect(authorize(rig, subscribe_as(rig, AVALON), names[i], "x"), "Invalid", names[i], "x");
+        assert_non_null(strstr(reasons_of(rig).text, "cut the name off at 63 bytes"));
+        rig_free(rig);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -516,6 +686,9 @@ int main(void)
         cmocka_unit_test(prefix_of_a_cashaddr_is_no_option),
         cmocka_unit_test(every_form_of_the_payout_address_may_be_repeated),
         cmocka_unit_test(login_for_the_other_coin_is_refused_with_its_name),
+        cmocka_unit_test(no_cut_is_silent_or_makes_another_option),
+        cmocka_unit_test(only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect),
+        cmocka_unit_test(refusal_of_a_cut_address_names_the_cut_to_the_owner),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
