@@ -40,7 +40,7 @@ add_test(NAME world_repeats COMMAND sh -c [[
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 shoal_label_test(world_repeats world_test)
-set_source_files_properties(scenes/pool_change_test.c
+set_source_files_properties(scenes/pool_change_test.c actors/machine_room.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.

@@ -15,6 +15,8 @@ struct inbox {
     struct http_server *servers[2];
     enum inbox_mode mode;
     struct inbox_refusal refusal; // status 0: none
+    inbox_program *program;
+    void *context;
     size_t attempts;
     const char **messages; // JSON
     size_t count, capacity;
@@ -129,6 +131,8 @@ int inbox_take_input(const struct program_call *call, char answer[PROGRAM_ANSWER
     snprintf(url, sizeof(url), "://%s", strrchr(call->path, '/') + 1);
     struct inbox *inbox = find_by_url(url);
     assert_non_null(inbox);
+    if (inbox->program != NULL)
+        return inbox->program(inbox->context, call->input, answer);
     buffer_init(&json, MESSAGE_SIZE);
     write_format(&json, "{\"body\":%.*s}", (int)call->input.size, (const char *)call->input.data);
     int status = take(inbox, &json) ? 0 : inbox->mode == INBOX_REFUSES ? 65 : 1;
@@ -181,6 +185,12 @@ void inbox_refuse(struct inbox *inbox, struct inbox_refusal refusal)
 {
     inbox->mode = INBOX_ACCEPTS;
     inbox->refusal = refusal;
+}
+
+void inbox_set_program(struct inbox *inbox, inbox_program *program, void *context)
+{
+    inbox->program = program;
+    inbox->context = context;
 }
 
 size_t inbox_attempts(const struct inbox *inbox)

@@ -34,6 +34,9 @@ struct inbox *inbox_new(struct world *world, const char *host);
 void inbox_set(struct inbox *inbox, enum inbox_mode mode);
 // Until the next inbox_set. The texts are borrowed.
 void inbox_refuse(struct inbox *inbox, struct inbox_refusal refusal);
+// From now on, this function plays the program, and returns its exit status.
+typedef int inbox_program(void *context, struct bytes_view input, char answer[PROGRAM_ANSWER_SIZE]);
+void inbox_set_program(struct inbox *inbox, inbox_program *program, void *context);
 // All requests and mails so far, accepted or not.
 size_t inbox_attempts(const struct inbox *inbox);
 

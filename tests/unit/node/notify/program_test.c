@@ -173,30 +173,35 @@ static void children_of_the_program_do_not_stay_as_zombies(void **state)
     assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 0), 0);
 }
 
-// Braiins OS, for one request.
+// Braiins OS. The scene "pausing" of the world has the other firmware, and failures.
 struct braiins_mock {
     int listener;
     char request[100];
 };
 
-static void *serve(void *context)
+static void answer_request(struct braiins_mock *mock)
 {
-    struct braiins_mock *mock = context;
     if (poll(&(struct pollfd){.fd = mock->listener, .events = POLLIN}, 1, GUARD_MS) != 1)
-        return NULL;
+        return;
     int connection = accept(mock->listener, NULL, NULL);
     memset(mock->request, 0, sizeof(mock->request));
     (void)recv(connection, mock->request, sizeof(mock->request) - 1, 0);
     const char *reply = strstr(mock->request, "pause") != NULL ? BRAIINS_PAUSE : BRAIINS_RESUME;
     (void)send(connection, reply, strlen(reply) + 1, 0);
     close(connection);
+}
+
+static void *serve(void *context)
+{
+    answer_request(context); // the script asks for the version first
+    answer_request(context);
     return NULL;
 }
 
 static void install_example(const struct fixture *fixture)
 {
     static char manual[65536];
-    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/notify-program.md", "r");
+    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/pausing.md", "r");
     assert_non_null(file);
     assert_in_range(fread(manual, 1, sizeof(manual), file), 1, sizeof(manual) - 1);
     fclose(file);
@@ -216,10 +221,10 @@ static void write_input(void *context, const struct script *payout,
     write_u8(context, 0);
 }
 
-static int run_event(struct fixture *fixture, const char *kind, struct ip device, int64_t at_ms)
+static int run_event(struct fixture *fixture, const char *kind, struct ip device)
 {
     struct notify_fact fact = {.payout = maker_script(1), .name = "s9", .device = device};
-    struct notify_event event = {.kind = kind, .at = {at_ms}, .facts = &fact, .count = 1};
+    struct notify_event event = {.kind = kind, .facts = &fact, .count = 1};
     struct buffer input;
     buffer_init(&input, 4096);
     compose_for_program(&event, farm_pool(), write_input, &input);
@@ -242,16 +247,12 @@ static void example_of_the_manual_pauses_and_resumes_a_machine(void **state)
     setsockopt(mock.listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     assert_int_equal(bind(mock.listener, (struct sockaddr *)&address, sizeof(address)), 0);
     install_example(fixture);
-    // The machine refuses connections: only a recent event is worth another attempt.
-    assert_int_equal(run_event(fixture, "worker_profitable", device, INT64_C(1) << 50), 1);
-    assert_non_null(strstr(fixture->answer, "cannot resume 127."));
-    assert_int_equal(run_event(fixture, "worker_profitable", device, 0), 65);
-    assert_int_equal(run_event(fixture, "worker_away", device, 0), 0);
+    setenv("HOME", fixture->fifo, 1); // no such folder: the script has no pending commands
     assert_int_equal(listen(mock.listener, 1), 0);
     for (size_t i = 0; i < 2; i++) {
         pthread_t thread;
         assert_true(thread_start(&thread, serve, &mock));
-        int status = run_event(fixture, steps[i][0], device, 0);
+        int status = run_event(fixture, steps[i][0], device);
         pthread_join(thread, NULL);
         assert_int_equal(status, 0);
         assert_string_equal(mock.request, steps[i][1]);

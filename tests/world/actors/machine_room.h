@@ -1,0 +1,27 @@
+// Machines that report their power and can be paused, with the script of docs/pausing.md as the
+// node's notify-program. A Python process runs that script, and models the commands of the firmware
+// (firmware.py). The world's time stands still meanwhile.
+#ifndef SHOAL_TESTS_WORLD_ACTORS_MACHINE_ROOM_H
+#define SHOAL_TESTS_WORLD_ACTORS_MACHINE_ROOM_H
+
+#include "tests/world/actors/rig.h"
+
+struct machine_room;
+
+struct room_machine {
+    const char *ip;
+    bool is_paused;
+    bool is_unreachable; // for the script; the test sets it
+};
+
+// Configures the node, which has not started yet.
+struct machine_room *machine_room_new(struct shoal *node);
+// A worker of ana in the home network. Firmware, once each: axeos, axeos-2.13, nerdqaxe, avalon,
+// avalon-nano or braiins.
+struct room_machine *machine_room_add(struct machine_room *room, const char *firmware,
+                                      const char *worker);
+// Advances the time. Each machine that is not paused connects, and finds one share a minute.
+void machine_room_mine(struct machine_room *room, int minutes);
+size_t machine_room_paused(const struct machine_room *room);
+
+#endif
