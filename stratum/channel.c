@@ -137,7 +137,9 @@ void channel_tick(struct channel *channel)
     struct mono_time now = stratum->now.mono;
     assign_drop_stale(channel);
     if (now.ms >= channel->switch_at.ms)
-        split_choose(channel);
+        split_tick(channel);
+    if (channel->is_closed)
+        return;
     if (now.ms - channel->rate_sent_at.ms >= RATE_REPORT_MS)
         report_worker_rate(channel);
     assign_adjust(channel);

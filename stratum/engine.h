@@ -25,6 +25,7 @@
 // From work to shares, in this order
 //   feed.c         the node's own work, and that of other pools
 //   split.c        the feed of a miner; slice.c divides its time
+//   needs.c        what miners need of another pool; notes.c prepares their next connection
 //   offer.c        the queue of miners that lack new work; rank.c sorts it
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
 //   job.c          coinbases, headers and the texts of jobs
@@ -136,11 +137,13 @@ struct channel {
     bool is_mining; // has a difficulty and receives jobs
     bool is_resumed;
     bool is_device_overridden;
-    bool is_too_easy;  // its minimum difficulty cannot be kept, and that has been logged
-    bool is_offered;   // it waits in struct offers for the newest work of its feed
-    bool is_job_due;   // a job waits until the transport's queue is empty
-    bool is_job_clean; // the next job, or one that it replaced, is for a new block
-    bool has_space;    // no other miner of its feed can have the same extranonce
+    bool is_too_easy;    // its minimum difficulty cannot be kept, and that has been logged
+    bool is_offered;     // it waits in struct offers for the newest work of its feed
+    bool is_job_due;     // a job waits until the transport's queue is empty
+    bool is_job_clean;   // the next job, or one that it replaced, is for a new block
+    bool has_space;      // no other miner of its feed can have the same extranonce
+    bool is_diverted;    // see stratum_diverter
+    bool must_reconnect; // at switch_at, to get an extranonce that fits the split
     uint8_t reject_tier;
     uint8_t spoiled_shares; // consecutive shares since the start, all invalid
     uint32_t answers_held;
@@ -314,11 +317,31 @@ struct refused_ring {
     struct token_bucket log_lines;
 };
 
+#define NOTES_MAX 256 // of each kind
+
+// A note is about the miners with one host and user agent. Rooms are sets, with a bit for each
+// size.
+enum note_kind {
+    NOTE_ROOMS,          // for which miners with this user agent had to reconnect, from any host
+    NOTE_DIVERTED_ROOMS, // the same for a diverted miner
+    NOTE_NOT_DIVERTED,   // no pool has served it
+    NOTE_UNSUITED,       // no pool suits it
+    NOTE_MINIMUM_UNMET,  // the same, but only if it asks for a minimum difficulty
+    NOTE_KINDS_COUNT
+};
+
+struct note {
+    uint64_t key;
+    struct mono_time until;
+    uint32_t value;
+};
+
 // The owner's miners have one of these, and the guests another.
 struct entrance {
     struct ban_table *bans;
     struct token_bucket connections;
     struct refused_ring refused;
+    struct note notes[NOTE_KINDS_COUNT][NOTES_MAX];
 };
 
 struct guests {
@@ -373,6 +396,9 @@ struct stratum {
     size_t reconnect_room;    // of the work for which a miner last had to reconnect; 0: own work
     uint8_t split_percent;    // see stratum_set_split
     enum stratum_route routes[STRATUM_GROUPS_COUNT];
+    struct mono_time reconnect_at; // of the miner that was last given such a time for a split
+    stratum_diverter *diverter;
+    void *diverter_context;
     size_t send_max; // limit of bytes in a transport's queue
     struct service service;
     struct mono_time housekeeping_at;
@@ -486,9 +512,24 @@ void feed_release(struct stratum_feed *feed); // accepts NULL
 void feed_join(struct channel *channel, struct stratum_feed *feed);
 // The channel is no longer a miner of its assigned feed. It keeps the reference.
 void feed_leave(const struct channel *channel);
+// Assigns the channel to another feed, and sends a job of it if that is a change for the miner.
+void feed_move(struct channel *channel, struct stratum_feed *feed);
 // Call it before each job: gives the channel an extranonce for the present work of its feed.
 // Returns false if the channel has ended instead, or has moved to the node's own feed.
 bool feed_prepare(struct channel *channel);
+
+// needs.c
+struct stratum_needs needs_of(const struct channel *channel);
+// Tells the owner of the channel's feed about a suggested difficulty.
+void needs_report_wish(const struct channel *channel);
+// Ends a channel that no pool suits, and lists it as refused. See stratum_feed_refuse.
+void needs_refuse(struct channel *channel, enum stratum_lack lack, const char *reason);
+// True if the miner has no work, and needs_refuse has ended one like it a moment ago.
+bool needs_were_unmet(const struct channel *channel);
+
+// notes.c
+void notes_set(const struct session *session, enum note_kind kind, uint32_t value, int64_t ms);
+uint32_t notes_get(const struct session *session, enum note_kind kind); // 0: none
 
 // extranonce.c. `room` is the size of the extranonce in the work of another pool; 0 stands for the
 // node's own work.
@@ -496,8 +537,8 @@ bool feed_prepare(struct channel *channel);
 void extranonce_begin(struct channel *channel);
 // The least room in which the miner can work.
 size_t extranonce_min(const struct channel *channel);
-// Ends a channel that needs more than this room, and lists it as refused.
-void extranonce_refuse(struct channel *channel, size_t room);
+// Ends the channel. Its next connection gets an extranonce that fits this room.
+void extranonce_reconnect(struct channel *channel, size_t room);
 // Divides the extranonce again if it does not fit. Returns false if the channel has ended instead:
 // it is refused, or accepts no change and gets a fitting one when it connects again.
 bool extranonce_adapt(struct channel *channel, size_t room);
@@ -565,6 +606,13 @@ struct slice slice_split_of(const struct channel *channel);
 // which the caller or the next tick sends.
 bool split_choose(struct channel *channel);
 void split_choose_all(struct stratum *stratum);
+// Call it at the channel's switch_at. May end the channel.
+void split_tick(struct channel *channel);
+// Diverts a miner that cannot use the node's own work (see stratum_diverter), and sends nothing.
+// Returns false if that is not possible.
+bool split_divert(struct channel *channel);
+// Gives a diverted miner the node's own work again, with a clean job.
+void split_recall(struct channel *channel);
 // True if the miner's feed has work, and its route lets it have that work.
 bool split_has_work(const struct channel *channel);
 // Why the split leaves this miner with the node's own work, in sentences; else NULL.

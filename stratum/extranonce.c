@@ -1,14 +1,22 @@
 // Divides the extranonce of a feed's work between the engine and each miner (see struct
 // extranonce_parts), so that the miner gets a size that it can use and a search space of its own.
-#include <stdio.h>
 #include <string.h>
-#include "node/base/error.h"
 #include "stratum/engine.h"
-#include "stratum/v2/v2_session.h"
+
+// Marketplaces for hashrate divide their bytes among many devices, and need up to so many. Their
+// user agents are not all known.
+#define PROXY_ROLLED 7
+#define ROOMS_KEPT_MS                                                                              \
+    1800000 // A device may spend some minutes at its backup pool before it returns.
 
 static size_t min_size(size_t a, size_t b)
 {
     return a < b ? a : b;
+}
+
+static size_t max_size(size_t a, size_t b)
+{
+    return a > b ? a : b;
 }
 
 static bool rolls_powers_of_two(const struct channel *channel)
@@ -16,25 +24,31 @@ static bool rolls_powers_of_two(const struct channel *channel)
     return channel->v2 == NULL && channel->session->kind->rolls_powers_of_two;
 }
 
+static size_t rolled_min(const struct channel *channel)
+{
+    return channel->v2 != NULL ? channel->v2->rolled_min : channel->session->kind->extranonce2_min;
+}
+
 // Miners of Stratum V1 need a fixed byte: some firmware disconnects if extranonce1 is empty.
 size_t extranonce_min(const struct channel *channel)
 {
-    size_t asked = channel->v2 != NULL ? channel->v2->rolled_min : 0;
-    if (rolls_powers_of_two(channel))
-        return 1 + 2;
-    return asked > STRATUM_EXTRANONCE_MIN ? asked : STRATUM_EXTRANONCE_MIN;
+    return max_size(rolled_min(channel) + (channel->v2 == NULL ? 1 : 0), STRATUM_EXTRANONCE_MIN);
 }
 
-// Four rolled bytes suffice for any device, and three for all that roll the version. Returns false
-// if the miner can use no part of this room.
+// Four rolled bytes suffice for any single device. Returns false if the miner can use no part of
+// this room.
 static bool divide(const struct channel *channel, size_t room, struct extranonce_parts *parts)
 {
-    size_t used = min_size(room, channel->session->engine->config.extranonce_max);
+    const struct session *session = channel->session;
+    size_t used = stratum_is_node(session->user_agent)
+                      ? room
+                      : min_size(room, session->engine->config.extranonce_max);
     if (used < extranonce_min(channel))
         return false;
     size_t rolled = used - (used >= 2 * EXTRANONCE_NUMBER_SIZE ? EXTRANONCE_NUMBER_SIZE : 1);
-    if (channel->v2 != NULL && channel->v2->rolled_min > rolled)
-        rolled = channel->v2->rolled_min;
+    rolled = max_size(rolled, rolled_min(channel));
+    if (channel->v2 == NULL && session->kind->may_be_proxy)
+        rolled = max_size(rolled, min_size(used - 1, PROXY_ROLLED));
     if (rolls_powers_of_two(channel))
         rolled = rolled >= 8 ? 8 : rolled >= 4 ? 4 : 2;
     parts->fixed = (uint8_t)min_size(used - rolled, EXTRANONCE_NUMBER_SIZE);
@@ -58,42 +72,61 @@ static bool plan(const struct channel *channel, size_t room, struct extranonce_p
 
 void stratum_expect_room(struct stratum *stratum, size_t room)
 {
-    stratum->expected_room = room;
+    stratum->expected_room = min_size(room, COINBASE_EXTRANONCE_SIZE);
+}
+
+// The smallest of these rooms in which the miner can work; 0 if there is none.
+static size_t find_smallest(const struct channel *channel, uint32_t rooms)
+{
+    for (size_t room = extranonce_min(channel); room <= COINBASE_EXTRANONCE_SIZE; room++) {
+        if ((rooms >> room & 1) != 0)
+            return room;
+    }
+    return 0;
 }
 
 // The room of the work that a new miner will probably get; 0 for the node's own. Its group is not
-// known before its login.
+// known before its login. The guess fits each room for which such a miner has had to reconnect, so
+// pools with different rooms cause no loop.
 static size_t guess_room(const struct channel *channel)
 {
-    const struct stratum *stratum = channel->session->engine;
+    const struct session *session = channel->session;
+    const struct stratum *stratum = session->engine;
     bool is_holding = stratum->service.state == SERVICE_HOLDING;
     bool may_leave = stratum->routes[STRATUM_ONE_COIN] == STRATUM_ROUTE_HELD ||
                      stratum->routes[STRATUM_BOTH_COINS] == STRATUM_ROUTE_HELD;
+    bool is_split = stratum->split_percent > 0 && !channel->rolls_seven && !session->peer.is_guest;
+    if (stratum_is_node(session->user_agent))
+        return 0;
+    uint32_t rooms = notes_get(session, NOTE_DIVERTED_ROOMS);
     // Parts that fit another pool also fit the node's own work, unless that needs seven rolled
     // bytes. Such a miner reconnects after a wrong guess, and then gets the other one.
     if (channel->rolls_seven && !is_holding)
-        return may_leave ? stratum->reconnect_room : 0;
-    if (stratum->split_percent > 0 && !channel->rolls_seven)
-        return stratum->foreign_room > 0 ? stratum->foreign_room : stratum->expected_room;
-    return is_holding || may_leave ? stratum->foreign_room : 0;
+        rooms |= may_leave ? 1u << stratum->reconnect_room : 0;
+    else if (is_split || is_holding || may_leave)
+        rooms |= notes_get(session, NOTE_ROOMS) | 1u << stratum->foreign_room;
+    if (is_split && stratum->foreign_room == 0)
+        rooms |= 1u << stratum->expected_room;
+    return find_smallest(channel, rooms);
 }
 
 void extranonce_begin(struct channel *channel)
 {
-    if (!plan(channel, guess_room(channel), &channel->extranonce))
-        plan(channel, 0, &channel->extranonce); // the next pool may have more room
+    plan(channel, guess_room(channel), &channel->extranonce);
 }
 
-void extranonce_refuse(struct channel *channel, size_t room)
+void extranonce_reconnect(struct channel *channel, size_t room)
 {
-    struct error error;
-    error_set(
-        &error,
-        "Extranonce too short: the fall-back pool leaves %zu bytes, this miner needs %zu. Use "
-        "its backup pool, or configure a fall-back pool that leaves 8 bytes",
-        room, extranonce_min(channel));
-    device_report(channel, error.text);
-    device_refuse(channel, NULL, error.text, V2_EXTRANONCE_TOO_LARGE);
+    const struct session *session = channel->session;
+    enum note_kind kind = channel->is_diverted ? NOTE_DIVERTED_ROOMS : NOTE_ROOMS;
+    session->engine->reconnect_room = room;
+    if (room > 0) {
+        session->engine->foreign_room = room;
+        notes_set(session, kind, notes_get(session, kind) | 1u << room, ROOMS_KEPT_MS);
+    } else {
+        notes_set(session, NOTE_DIVERTED_ROOMS, 0, 0);
+    }
+    channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
 }
 
 static bool has_parts(const struct channel *channel, struct extranonce_parts parts)
@@ -113,7 +146,7 @@ bool extranonce_adapt(struct channel *channel, size_t room)
 {
     struct extranonce_parts parts;
     if (!plan(channel, room, &parts)) {
-        extranonce_refuse(channel, room);
+        needs_refuse(channel, STRATUM_LACKS_ROOM, "pool leaves too few bytes of extranonce2");
         return false;
     }
     if (has_parts(channel, parts))
@@ -121,10 +154,7 @@ bool extranonce_adapt(struct channel *channel, size_t room)
     channel->extranonce = parts;
     if (channel->session->dialect->extranonce(channel))
         return true;
-    channel->session->engine->reconnect_room = room;
-    if (room > 0)
-        channel->session->engine->foreign_room = room; // for its next connection
-    channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
+    extranonce_reconnect(channel, room);
     return false;
 }
 

@@ -61,12 +61,13 @@ void feed_leave(const struct channel *channel)
         feed->events.miner_left(feed->events.context);
 }
 
-static void move(struct channel *channel, struct stratum_feed *feed)
+void feed_move(struct channel *channel, struct stratum_feed *feed)
 {
     struct stratum_feed *before = channel->assigned;
     if (before == feed)
         return;
     bool was_held = !split_has_work(channel);
+    channel->is_diverted = channel->is_diverted && feed != channel->session->engine->own;
     feed_leave(channel);
     feed_join(channel, feed);
     bool has_changed = split_choose(channel) || was_held;
@@ -91,6 +92,9 @@ static bool has_space_for(const struct stratum_feed *feed, const struct channel 
     struct extranonce_space space = extranonce_space(channel, room);
     bool are_all_whole = room >= 2 * EXTRANONCE_NUMBER_SIZE && !feed->has_short_spaces &&
                          space.size == EXTRANONCE_NUMBER_SIZE;
+    // One byte has few values, so a large site has many full feeds, which must be quick to skip.
+    if (space.size == 1 && channel->assigned != feed && feed->miners_count > UINT8_MAX)
+        return false;
     for (size_t i = 0; i < feed->miners_count && !are_all_whole; i++) {
         struct extranonce_space other = extranonce_space(feed->miners[i], room);
         if (feed->miners[i] != channel && extranonce_spaces_overlap(&space, &other))
@@ -106,7 +110,7 @@ bool feed_prepare(struct channel *channel)
     if (feed != channel->assigned) // The node's own work has space for all.
         return extranonce_adapt(channel, room);
     if (!channel->has_space && !has_space_for(feed, channel)) {
-        move(channel, channel->session->engine->own); // The owner chooses another feed for it.
+        feed_move(channel, channel->session->engine->own); // The owner chooses another feed for it.
         return false;
     }
     if (!extranonce_adapt(channel, room))
@@ -187,7 +191,7 @@ void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct s
     engine_enter(stratum, now);
     struct channel *channel = engine_channel(stratum, id);
     if (channel != NULL && !channel->is_closed)
-        move(channel, feed != NULL ? feed : stratum->own);
+        feed_move(channel, feed != NULL ? feed : stratum->own);
     engine_leave(stratum);
 }
 
@@ -197,7 +201,7 @@ size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
     size_t count = 0;
     engine_enter(stratum, now);
     for (; count < most && from->miners_count > 0; count++)
-        move(from->miners[from->miners_count - 1], to != NULL ? to : stratum->own);
+        feed_move(from->miners[from->miners_count - 1], to != NULL ? to : stratum->own);
     engine_leave(stratum);
     return count;
 }
@@ -210,15 +214,15 @@ void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed,
     engine_leave(stratum);
 }
 
-void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, size_t room,
-                         struct now now)
+void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, enum stratum_lack lack,
+                         const char *reason, struct now now)
 {
     engine_enter(stratum, now);
     while (feed->miners_count > 0) {
         struct channel *channel = feed->miners[feed->miners_count - 1];
-        move(channel, stratum->own);
-        if (!split_has_work(channel))
-            extranonce_refuse(channel, room);
+        feed_move(channel, stratum->own);
+        if (!split_has_work(channel) && !channel->is_diverted)
+            needs_refuse(channel, lack, reason);
     }
     engine_leave(stratum);
 }

@@ -4,9 +4,12 @@
 // to that pool stays open, and the first row that applies decides:
 //
 //   the assigned feed has no work        the node's own feed
-//   a change would disconnect the miner  the node's own feed; split_obstacle tells why
+//   the miner cannot use that work       the node's own feed; split_obstacle tells why
+//   it can after a new connection        the same, until it is its turn to reconnect
 //   the node has no work of its own      the assigned feed
 //   both have work                       each in turn, by the miner's slices (slice.c)
+//
+// A diverted miner has STRATUM_ROUTE_HELD, whatever the route of its group is.
 //
 // Invariants:
 // - A miner's `feed` is its assigned one or the node's own.
@@ -15,10 +18,17 @@
 #include <stdlib.h>
 #include "stratum/engine.h"
 
+// A miner may still subscribe to changes of its extranonce in this time.
+#define RECONNECT_WAIT_MS 3000
+// Between two miners. The default limit of connections from one address allows this rate.
+#define RECONNECT_STEP_MS 50
+#define NOT_DIVERTED_MS   600000
+
 enum obstacle {
     OBSTACLE_NONE,
     OBSTACLE_GUEST,
     OBSTACLE_COINBASE,
+    OBSTACLE_ROOM,
     OBSTACLE_EXTRANONCE, // a new connection would get one that fits both sides
     OBSTACLE_SEVEN_V1,   // no extranonce fits both sides
     OBSTACLE_SEVEN_V2,
@@ -34,6 +44,8 @@ enum stratum_group stratum_group_of(const struct payee *payee)
 static enum stratum_route route_of(const struct channel *channel)
 {
     const enum stratum_route *routes = channel->session->engine->routes;
+    if (channel->is_diverted)
+        return STRATUM_ROUTE_HELD;
     if (routes[STRATUM_ONE_COIN] == routes[STRATUM_BOTH_COINS] || channel->paid == NULL)
         return routes[STRATUM_ONE_COIN];
     return routes[stratum_group_of(&channel->paid->payee)];
@@ -64,6 +76,8 @@ static enum obstacle find_obstacle(const struct channel *channel)
         return OBSTACLE_COINBASE;
     if (extranonce_can_alternate(channel, workbase_extranonce_size(work)))
         return OBSTACLE_NONE;
+    if (workbase_extranonce_size(work) < extranonce_min(channel))
+        return OBSTACLE_ROOM;
     if (!channel->rolls_seven)
         return OBSTACLE_EXTRANONCE;
     return channel->v2 != NULL ? OBSTACLE_SEVEN_V2 : OBSTACLE_SEVEN_V1;
@@ -75,9 +89,10 @@ const char *split_obstacle(const struct channel *channel)
         [OBSTACLE_GUEST] = STRATUM_STAYS "the split does not apply to the guests of a public node.",
         [OBSTACLE_COINBASE] =
             STRATUM_STAYS "the coinbase of the fall-back pool is too large for its firmware.",
-        [OBSTACLE_EXTRANONCE] = STRATUM_STAYS
-        "its extranonce is too long for the fall-back pool, and changes only with "
-        "a new connection. Disconnect or restart it once to include it in the split.",
+        [OBSTACLE_ROOM] = STRATUM_STAYS "the fall-back pool leaves too short an extranonce for it.",
+        [OBSTACLE_EXTRANONCE] =
+            STRATUM_STAYS "its extranonce is too long for the fall-back pool. The node is about to "
+                          "reconnect it once, which includes it.",
         [OBSTACLE_SEVEN_V1] =
             STRATUM_STAYS "it would have to reconnect for another extranonce at each switch. Turn "
                           "on extranonce subscription in its settings.",
@@ -87,29 +102,32 @@ const char *split_obstacle(const struct channel *channel)
     return texts[find_obstacle(channel)];
 }
 
-size_t stratum_count_to_reconnect(const struct stratum *stratum)
+// Miners reconnect one after the other. Turns that were cancelled never make the queue longer than
+// all miners need.
+static struct mono_time take_reconnect_turn(struct stratum *stratum)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < stratum->slots_count && stratum->split_percent > 0; i++) {
-        const struct session *session = stratum->slots[i];
-        if (session != NULL && session->channels_count == 0)
-            count += find_obstacle(&session->channel) == OBSTACLE_EXTRANONCE ? 1 : 0;
-        for (size_t j = 0; session != NULL && j < session->channels_count; j++)
-            count += find_obstacle(session->channels[j]) == OBSTACLE_EXTRANONCE ? 1 : 0;
-    }
-    return count;
+    struct mono_time first = mono_after(stratum->now.mono, RECONNECT_WAIT_MS);
+    struct mono_time next = mono_after(stratum->reconnect_at, RECONNECT_STEP_MS);
+    int64_t longest_ms = RECONNECT_STEP_MS * (int64_t)engine_miners(stratum);
+    stratum->reconnect_at = next.ms < first.ms || next.ms > first.ms + longest_ms ? first : next;
+    return stratum->reconnect_at;
 }
 
 // Also sets the miner's part and the time of its next change.
 static struct stratum_feed *find_feed(struct channel *channel)
 {
-    const struct stratum *stratum = channel->session->engine;
+    struct stratum *stratum = channel->session->engine;
     struct stratum_feed *assigned = channel->assigned;
+    enum obstacle obstacle = find_obstacle(channel);
     channel->split_percent = 0;
-    channel->switch_at = MONO_NEVER;
+    if (obstacle != OBSTACLE_EXTRANONCE)
+        channel->switch_at = MONO_NEVER;
+    else if (!channel->must_reconnect)
+        channel->switch_at = take_reconnect_turn(stratum);
+    channel->must_reconnect = obstacle == OBSTACLE_EXTRANONCE;
     if (!is_split(channel) || assigned == stratum->own)
         return assigned->yields ? stratum->own : assigned;
-    if (assigned->work == NULL || find_obstacle(channel) != OBSTACLE_NONE)
+    if (assigned->work == NULL || obstacle != OBSTACLE_NONE)
         return stratum->own;
     channel->split_percent = stratum->split_percent;
     if (stratum->own->work == NULL)
@@ -133,6 +151,13 @@ bool split_choose(struct channel *channel)
     }
     channel_reschedule(channel);
     return channel->feed != before;
+}
+
+void split_tick(struct channel *channel)
+{
+    split_choose(channel);
+    if (channel->must_reconnect && mono_is_due(channel->switch_at, channel->session->engine->now))
+        extranonce_reconnect(channel, workbase_extranonce_size(channel->assigned->work));
 }
 
 void split_choose_all(struct stratum *stratum)
@@ -173,5 +198,55 @@ void stratum_feed_yield(struct stratum *stratum, struct stratum_feed *feed, bool
     feed->yields = yields;
     for (size_t i = 0; i < feed->miners_count; i++)
         split_choose(feed->miners[i]);
+    engine_leave(stratum);
+}
+
+void stratum_set_diverter(struct stratum *stratum, stratum_diverter *diverter, void *context)
+{
+    stratum->diverter = diverter;
+    stratum->diverter_context = context;
+}
+
+bool split_divert(struct channel *channel)
+{
+    const struct session *session = channel->session;
+    struct stratum *stratum = session->engine;
+    struct stratum_feed *before = channel->assigned;
+    if (channel->is_diverted)
+        return true;
+    if (stratum->diverter == NULL || session->peer.is_guest ||
+        stratum_is_node(session->user_agent) || notes_get(session, NOTE_NOT_DIVERTED) != 0 ||
+        !stratum->diverter(stratum->diverter_context))
+        return false;
+    // It leaves the feed of a split, whose other miners have other needs.
+    channel->is_diverted = true;
+    feed_leave(channel);
+    feed_join(channel, stratum->own);
+    split_choose(channel);
+    feed_release(before);
+    return true;
+}
+
+void split_recall(struct channel *channel)
+{
+    struct stratum_feed *own = channel->session->engine->own;
+    if (!channel->is_diverted)
+        return;
+    if (channel->assigned != own) {
+        feed_move(channel, own);
+        return;
+    }
+    channel->is_diverted = false;
+    assign_job(channel, true);
+}
+
+void stratum_feed_end_diversion(struct stratum *stratum, struct stratum_feed *feed, struct now now)
+{
+    engine_enter(stratum, now);
+    while (feed->miners_count > 0) {
+        struct channel *channel = feed->miners[feed->miners_count - 1];
+        notes_set(channel->session, NOTE_NOT_DIVERTED, 1, NOT_DIVERTED_MS);
+        feed_move(channel, stratum->own);
+    }
     engine_leave(stratum);
 }

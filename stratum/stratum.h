@@ -408,6 +408,8 @@ struct stratum_feed_events {
     void (*work_released)(void *context, void *owner);
     // A miner has disconnected or changed its feed. Must not call the engine. May be NULL.
     void (*miner_left)(void *context);
+    // A miner has suggested a difficulty. Must not change the engine. May be NULL.
+    void (*miner_wished)(void *context);
 };
 // A further feed; stratum_set_work gives it work.
 struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events);
@@ -427,13 +429,53 @@ size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
                          struct stratum_feed *to, size_t most, struct now now);
 // Disconnects the miners of such a feed, so that they fail over.
 void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed, struct now now);
-// No pool leaves its miners more than `room` bytes of extranonce, which is too few. They return to
-// the node's own work if there is some; else they are refused.
-void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, size_t room,
-                         struct now now);
+
+// What a miner needs of another pool. A zeroed struct needs nothing.
+struct stratum_needs {
+    size_t room_min;       // bytes of extranonce2 that the pool must leave
+    uint32_t coinbase_max; // 0: no known limit
+    uint32_t version_mask; // bits that it may roll; the pool must grant some of them
+    double difficulty_min;
+};
+// Makes `all` the needs of both.
+void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *one);
+enum stratum_lack {
+    STRATUM_LACKS_NOTHING,
+    STRATUM_LACKS_ROOM,
+    STRATUM_LACKS_VERSION_BITS,
+    STRATUM_LACKS_SHORT_COINBASE,
+    STRATUM_LACKS_DIFFICULTY,
+};
+// The miners of a feed together, as their pool sees them: difficulties are sums.
+struct stratum_demand {
+    size_t miners;
+    struct stratum_needs needs;
+    double difficulty_wished; // 0: no miner has a wish
+    double difficulty_here;   // that they have at present
+    struct mono_time turn_at; // when the first one gets the feed's jobs; now, if one has them
+};
+// Visits all miners of the feed.
+struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now);
+// No pool suits the miners of this feed. They return to the node's own work if there is some; else
+// they are refused. `reason` begins with "pool", and is ASCII without quotes.
+void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, enum stratum_lack lack,
+                         const char *reason, struct now now);
+
+// A miner that cannot use the node's own work is *diverted*: it waits for another feed, and has
+// only the jobs of that one. Back on the node's own feed, it is judged anew.
+// Announces such a miner; false if no other pool can take it. Must not call the engine.
+typedef bool stratum_diverter(void *context);
+// NULL, as at first: no miner is diverted.
+void stratum_set_diverter(struct stratum *stratum, stratum_diverter *diverter, void *context);
+// No pool serves the diverted miners of this feed. They return, and are not diverted for a while.
+void stratum_feed_end_diversion(struct stratum *stratum, struct stratum_feed *feed, struct now now);
+// Nodes get no work of other pools: it could come from themselves.
+#define STRATUM_NODE_AGENT "shoal/"
+bool stratum_is_node(const char *user_agent);
+
 // While `percent` is above 0, a miner of another feed takes its jobs from there only for that part
 // of its time, and else from the node's own feed. If only one of the two has work, that one gets
-// all. A miner that a change would disconnect has only the node's own jobs.
+// all. A miner that each change would disconnect has only the node's own jobs.
 void stratum_set_split(struct stratum *stratum, unsigned percent, struct now now);
 // Miners with an address on the auxiliary chain may lack own work while the others have some.
 enum stratum_group { STRATUM_ONE_COIN, STRATUM_BOTH_COINS, STRATUM_GROUPS_COUNT };
@@ -452,8 +494,6 @@ void stratum_feed_yield(struct stratum *stratum, struct stratum_feed *feed, bool
 // again, a new miner of a split gets an extranonce that fits into those.
 void stratum_expect_room(struct stratum *stratum, size_t room);
 #define STRATUM_STAYS "This miner is not part of the split: " // begins the reason for that
-// The number of miners that the split leaves out until they connect again.
-size_t stratum_count_to_reconnect(const struct stratum *stratum);
 
 struct stratum_feed_view {
     void *context; // of its events
@@ -511,16 +551,17 @@ struct stratum_session_view {
     unsigned split_percent;          // part of its time that a split gives to its feed
     unsigned foreign_percent;        // part that other feeds get now: 0, split_percent or 100
     const char *split_obstacle;      // why the engine keeps it out of the split; else NULL
-    size_t extranonce_min;           // bytes that a pool must leave for it
-    const char *address;             // with port
-    const char *user_agent;          // "" if it gave none
-    const char *kind;                // "bitaxe", "unknown"
-    const char *protocol;            // "Stratum V1", "Stratum V2"
-    const char *user;                // "address.worker" of the first authorized user, "" before
-    const char *worker;              // the part behind the address, "" if none
-    const char *team;                // "" if none
-    unsigned solo_percent;           // part of its time in which it works only for itself
-    const struct script *payout;     // NULL before authorization
+    struct stratum_needs needs;
+    bool is_diverted;            // see stratum_diverter
+    const char *address;         // with port
+    const char *user_agent;      // "" if it gave none
+    const char *kind;            // "bitaxe", "unknown"
+    const char *protocol;        // "Stratum V1", "Stratum V2"
+    const char *user;            // "address.worker" of the first authorized user, "" before
+    const char *worker;          // the part behind the address, "" if none
+    const char *team;            // "" if none
+    unsigned solo_percent;       // part of its time in which it works only for itself
+    const struct script *payout; // NULL before authorization
     // On the auxiliary chain; NULL before authorization and for a miner that gave it up.
     const struct script *aux_payout;
     struct miner_options options; // all that it asked for, to pass them on to another pool
@@ -558,6 +599,7 @@ bool stratum_find_session(const struct stratum *stratum, struct channel_id id, s
 struct stratum_session_line {
     struct channel_id channel;
     const struct stratum_feed *feed;
+    bool is_diverted;
     const struct stratum_peer *peer;
     const char *user_agent, *worker;
     const struct payee *payee; // NULL before authorization

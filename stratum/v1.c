@@ -363,6 +363,18 @@ static void refuse_login(struct session *session, const struct request_id *id, c
         reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
 }
 
+// A pool's terms are known only after the login, but firmware that has logged in does not fail
+// over. So its next logins fail. A channel of Stratum V2 gets its answer only with the first job.
+static bool check_needs(struct channel *channel, const struct request_id *id)
+{
+    if (!needs_were_unmet(channel))
+        return true;
+    device_refuse(channel, id,
+                  "No work: no fall-back pool of this node suits the miner. Use its backup pool",
+                  NULL);
+    return false;
+}
+
 static void method_authorize(struct session *session, const struct line *line)
 {
     static const struct line_value absent = {.kind = LINE_ABSENT};
@@ -374,7 +386,7 @@ static void method_authorize(struct session *session, const struct line *line)
     if (!login_read(channel, name, password, &login, &message)) {
         refuse_login(session, &line->id, message.text);
     } else if (!channel->is_authorized) {
-        if (login_accept(channel, &login, &line->id)) {
+        if (login_accept(channel, &login, &line->id) && check_needs(channel, &line->id)) {
             reply_result(session_out(session), &line->id, "true");
             login_begin(channel);
         }
@@ -395,6 +407,7 @@ static void method_suggest_difficulty(struct session *session, const struct line
     reply_result(session_out(session), &line->id, "true");
     if (line_to_double(&argument, &difficulty))
         assign_suggested(&session->channel, difficulty);
+    needs_report_wish(&session->channel);
 }
 
 // Reads a target of up to 64 hex digits, most significant first.
@@ -412,6 +425,7 @@ static void method_suggest_target(struct session *session, const struct line *li
     if (u256_from_hex(&target, hex) && !u256_is_zero(&target))
         assign_suggested(&session->channel,
                          target_to_difficulty(&target, session->engine->algorithm));
+    needs_report_wish(&session->channel);
 }
 
 static void method_extranonce(struct session *session, const struct line *line)

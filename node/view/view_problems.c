@@ -382,21 +382,6 @@ static void find_idle_split(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
 }
 
-// A new fall-back pool can cause this, and the owner would notice only the missing income. These
-// miners have a working pool, so the split is not idle.
-static void find_partial_split(struct problem_search *search)
-{
-    size_t count = stratum_count_to_reconnect(search->mining->miners.stratum);
-    if (count == 0)
-        return;
-    write_format(&search->text, "The split leaves out %zu %s.", count,
-                 count == 1 ? "miner" : "miners");
-    write_text(&search->advice,
-               "This pool gets all their work, because the fall-back pool needs a shorter "
-               "extranonce. Disconnect or restart each of them once: see \"shoal miners\".");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
-}
-
 // A node that is alone keeps its solo jobs in reserve while a fall-back pool serves the miners.
 // A disagreement with the daemon has its own words.
 static bool is_mining_solo(const struct view *view)
@@ -632,7 +617,6 @@ static void find_all(struct problem_search *search)
     find_rejecting_upstream(search);
     find_upstream(search);
     find_idle_split(search);
-    find_partial_split(search);
     find_solo(search);
     find_denied_solo(search);
     if (has_begun)

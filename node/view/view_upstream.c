@@ -78,8 +78,9 @@ bool view_upstream(const struct view *view, struct view_upstream *upstream)
     };
     for (size_t i = 0; i < upstreams.pools_count; i++) {
         const struct upstreams_pool *pool = &upstreams.pools[i];
-        upstream->pools[i] = (struct view_upstream_pool){pool->url, pool->is_in_use, pool->error,
-                                                         pool->accepted, pool->rejected};
+        upstream->pools[i] =
+            (struct view_upstream_pool){pool->url,      pool->is_in_use, pool->error,
+                                        pool->accepted, pool->rejected,  pool->difficulty};
     }
     if (feeds.is_away || feeds.split_percent > 0)
         find_troubles(&upstreams, upstream);

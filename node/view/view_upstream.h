@@ -15,6 +15,7 @@ struct view_upstream_pool {
     bool is_in_use;
     const char *error;           // of the last failure since it worked; "" if none
     uint64_t accepted, rejected; // shares
+    double difficulty;           // of its last job; 0: none
 };
 
 struct view_upstream {

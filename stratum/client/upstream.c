@@ -2,8 +2,8 @@
 //
 //   SUBSCRIBING -> AUTHORIZING  the pool has answered mining.subscribe with an extranonce
 //   AUTHORIZING -> SETTLING     the pool has accepted the user name
-//   SETTLING    -> WORKING      a job, a difficulty and the answer to mining.configure are there,
-//                               or a job has waited UPSTREAM_SETTLE_MS for the other two
+//   SETTLING    -> WORKING      a job, a difficulty of at least the minimum and the answer to
+//                               mining.configure are there, or a job has waited UPSTREAM_SETTLE_MS
 //   any         -> ENDED        a deadline has passed, or the pool refuses or sends nonsense
 //
 // Pools send jobs, difficulties, extranonces and masks in any order, also before their answers. So
@@ -23,6 +23,7 @@
 //   caller as printable ASCII of a limited length.
 #include "stratum/client/upstream.h"
 
+#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -52,7 +53,8 @@ enum upstream_request {
     UPSTREAM_CONFIGURE = 1,
     UPSTREAM_SUBSCRIBE,
     UPSTREAM_AUTHORIZE,
-    UPSTREAM_WISH, // a request whose answer does not matter
+    UPSTREAM_WISH,    // a request whose answer does not matter
+    UPSTREAM_SUGGEST, // the same
     UPSTREAM_SUBMIT = 100,
 };
 
@@ -175,6 +177,20 @@ static void expect_answer(struct upstream *upstream)
     upstream->answer_by = mono_after(upstream->now.mono, upstream->options.answer_ms);
 }
 
+// ckpool reads only integers.
+static void write_difficulty(struct json_writer *json, const char *name, double difficulty)
+{
+    json_write_double(json, name, difficulty >= 1 ? ceil(difficulty) : difficulty);
+}
+
+static void send_suggestion(struct upstream *upstream, double difficulty)
+{
+    struct json_writer json;
+    begin_request(upstream, &json, UPSTREAM_SUGGEST, "mining.suggest_difficulty");
+    write_difficulty(&json, NULL, difficulty);
+    end_request(upstream, &json);
+}
+
 // Pools without mining.configure answer with an error, or not at all. Version rolling then stays
 // off.
 static void send_configure(struct upstream *upstream)
@@ -183,10 +199,14 @@ static void send_configure(struct upstream *upstream)
     begin_request(upstream, &json, UPSTREAM_CONFIGURE, "mining.configure");
     json_begin_array(&json, NULL);
     json_write_text(&json, NULL, "version-rolling");
+    if (upstream->options.difficulty_min > 0)
+        json_write_text(&json, NULL, "minimum-difficulty");
     json_end_array(&json);
     json_begin_object(&json, NULL);
     write_hex32(&json, "version-rolling.mask", upstream->options.version_mask);
     json_write_u64(&json, "version-rolling.min-bit-count", 2);
+    if (upstream->options.difficulty_min > 0)
+        write_difficulty(&json, "minimum-difficulty.value", upstream->options.difficulty_min);
     json_end_object(&json);
     end_request(upstream, &json);
 }
@@ -238,7 +258,9 @@ static void announce(struct upstream *upstream, const char *name)
     if (upstream->step < STEP_SETTLING)
         return;
     upstream->job_by = mono_after(upstream->now.mono, upstream->options.job_ms);
-    bool is_settled = upstream->difficulty > 0 && upstream->rolling != UPSTREAM_ROLLING_ASKED;
+    bool is_settled = upstream->difficulty > 0 &&
+                      job->difficulty >= upstream->options.difficulty_min &&
+                      upstream->rolling != UPSTREAM_ROLLING_ASKED;
     if (upstream->step == STEP_WORKING || is_settled)
         report_job(upstream);
     else
@@ -264,7 +286,15 @@ static void begin_settling(struct upstream *upstream)
     struct json_writer json;
     begin_request(upstream, &json, UPSTREAM_WISH, "mining.extranonce.subscribe");
     end_request(upstream, &json);
+    if (upstream->options.difficulty_wished > 0)
+        send_suggestion(upstream, upstream->options.difficulty_wished);
     revise(upstream);
+}
+
+void upstream_suggest(struct upstream *upstream, double difficulty)
+{
+    send_suggestion(upstream, difficulty);
+    flush(upstream);
 }
 
 static void write_submit(struct upstream *upstream, const struct upstream_old_job *job,
@@ -614,7 +644,8 @@ static void on_notify(struct upstream *upstream, struct json_value params)
 }
 
 // A difficulty applies from the next job on. The first one also applies to a job that came before
-// it, because some pools send them in this order.
+// it, because some pools send them in this order. So does a higher one while the first job waits
+// for the minimum: pools answer a suggestion without a new job, and accept harder shares.
 static void on_set_difficulty(struct upstream *upstream, struct json_value params)
 {
     double difficulty;
@@ -623,7 +654,9 @@ static void on_set_difficulty(struct upstream *upstream, struct json_value param
         fail(upstream, UPSTREAM_INVALID, "pool set an invalid difficulty");
         return;
     }
-    bool is_late = upstream->difficulty == 0 && upstream->job.id != 0;
+    bool is_awaited = upstream->step != STEP_WORKING &&
+                      upstream->job.difficulty < fmin(difficulty, upstream->options.difficulty_min);
+    bool is_late = (upstream->difficulty == 0 || is_awaited) && upstream->job.id != 0;
     upstream->difficulty = difficulty;
     if (!is_late)
         return;

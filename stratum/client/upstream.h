@@ -2,8 +2,8 @@
 // without I/O (node/mining/upstream owns sockets, chooses the pool and reconnects). It logs in,
 // keeps the pool's current job, and submits shares.
 //
-// The caller closes the connection after `ended`. Events may submit shares, but not call other
-// functions that change the engine.
+// The caller closes the connection after `ended`. Events may submit shares and suggest a
+// difficulty, but not call other functions that change the engine.
 #ifndef SHOAL_STRATUM_CLIENT_UPSTREAM_H
 #define SHOAL_STRATUM_CLIENT_UPSTREAM_H
 
@@ -98,12 +98,14 @@ struct upstream_events {
 struct upstream_options {
     const char *user;
     const char *password;
-    const char *agent;     // "shoal/1.2"
-    uint32_t version_mask; // bits that miners want to change
-    uint32_t number;       // of the connection; part of the ids of its jobs
-    int64_t answer_ms;     // longest wait for an answer
-    int64_t first_job_ms;  // longest wait for the first job after the login
-    int64_t job_ms;        // the same for each further job
+    const char *agent;        // "shoal/1.2"
+    uint32_t version_mask;    // bits that miners want to change
+    uint32_t number;          // of the connection; part of the ids of its jobs
+    double difficulty_wished; // suggested after the login; 0: none
+    double difficulty_min;    // requested by BIP 310; 0: none. A pool may ignore both
+    int64_t answer_ms;        // longest wait for an answer
+    int64_t first_job_ms;     // longest wait for the first job after the login
+    int64_t job_ms;           // the same for each further job
 };
 
 struct upstream;
@@ -116,6 +118,8 @@ void upstream_receive(struct upstream *upstream, const void *bytes, size_t size,
 void upstream_tick(struct upstream *upstream, struct now now);
 struct mono_time upstream_next_deadline(const struct upstream *upstream);
 
+// Sends mining.suggest_difficulty. Call it only after the first job.
+void upstream_suggest(struct upstream *upstream, double difficulty);
 // Sends a share, even if a clean job has replaced its own: the pool decides whether it is stale.
 // False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
 // follows, unless the connection ends first.

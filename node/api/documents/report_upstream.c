@@ -17,6 +17,8 @@ static const struct column pool_columns[] = {
            "Shares that it rejected in that time, including stale ones.",
            .metric = METRIC_SERIES("shoal_upstream_shares_rejected_total", "pool", NULL,
                                    "Shares rejected by each fall-back pool, numbered from 1.")),
+    COLUMN("difficulty", view_upstream_pool, difficulty, NUMBER,
+           "Difficulty of its latest job; null before the first one.", .null = IF_ZERO),
 };
 static const struct schema pool_schema = SCHEMA(view_upstream_pool, pool_columns);
 

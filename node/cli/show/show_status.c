@@ -57,7 +57,20 @@ static void show_receivers(struct json_value document, struct show_out *out)
     }
 }
 
-// A line for each pool that has answered shares, and its failure while miners need a pool.
+// A small miner may take days to meet a pool's difficulty. Earlier releases do not report that.
+static void show_unanswered_pool(struct json_value pool, struct show_out *out)
+{
+    double difficulty = show_get_double(pool, "difficulty");
+    show_line(out, "fall-back", "%s: shares: 0 accepted, 0 rejected",
+              show_get_text(pool, "url").value);
+    if (difficulty > 0)
+        show_line(out, "",
+                  "Its difficulty is %.10g. If that is too high, try upstream-password = d=N.",
+                  difficulty);
+}
+
+// A line for each pool that is in use or has answered shares, and its failure while miners need a
+// pool.
 static void show_fall_back_pools(struct json_value upstream, struct show_out *out)
 {
     // The line "no work from" already has the first failure.
@@ -72,6 +85,8 @@ static void show_fall_back_pools(struct json_value upstream, struct show_out *ou
         if (accepted > 0 || rejected > 0)
             show_line(out, "fall-back", "%s: shares: %" PRId64 " accepted, %" PRId64 " rejected",
                       url.value, accepted, rejected);
+        else if (show_get_bool(pool, "is_in_use"))
+            show_unanswered_pool(pool, out);
         if (!json_is_present(json_get(pool, "problem")) || !is_needed)
             continue;
         char words[sizeof(url.value) + 2];

@@ -38,7 +38,7 @@ static void end(struct asked_pool *pool, const char *failure)
 static void on_connected(void *context)
 {
     static const char request[] = "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"" //
-        UPSTREAMS_AGENT SHOAL_VERSION "\"]}\n";
+        STRATUM_NODE_AGENT SHOAL_VERSION "\"]}\n";
     const struct asked_pool *pool = context;
     client_stream_write(pool->stream, request, sizeof(request) - 1);
 }

@@ -16,7 +16,8 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
                             const struct aux_chain *chain)
 {
     char address[ADDRESS_SIZE_MAX + 1];
-    // Difficulties are left out: they are for the miner's connection to this node.
+    // Difficulties are left out: miners share logins, and some pools refuse such a password. The
+    // pool gets them by mining.suggest_difficulty.
     const struct miner_options passed = {.aux = miner->options.aux,
                                          .solo_percent = miner->options.solo_percent,
                                          .team = miner->options.team};

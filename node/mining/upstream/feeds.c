@@ -32,6 +32,7 @@ struct feeds {
     struct work_plan plan;
     struct fallback groups[STRATUM_GROUPS_COUNT];
     bool have_pools_failed;
+    bool has_diverted;         // miners that still need a login
     unsigned split_configured; // percent
     unsigned split_applied;    // to the engine; 0 while no group has a split
     struct mono_time move_at;  // the next miners change no earlier
@@ -46,6 +47,16 @@ static void wake(void *context)
 {
     struct feeds *feeds = context;
     net_timer_start(feeds->timer, now_of(feeds).mono);
+}
+
+static bool on_diverted(void *context)
+{
+    struct feeds *feeds = context;
+    if (!upstreams_is_configured(feeds->upstreams) || upstreams_is_full(feeds->upstreams))
+        return false;
+    feeds->has_diverted = true;
+    wake(feeds);
+    return true;
 }
 
 // The miners of both coins need all that the others need, so they leave first and return last.
@@ -167,6 +178,10 @@ static void on_timer(void *context, struct now now)
 {
     struct feeds *feeds = context;
     struct upstreams_view pools;
+    if (feeds->has_diverted) {
+        feeds->has_diverted = false;
+        upstreams_take_diverted(feeds->upstreams);
+    }
     if (!upstreams_is_configured(feeds->upstreams))
         return;
     upstreams_view(feeds->upstreams, &pools);
@@ -180,7 +195,7 @@ static void on_timer(void *context, struct now now)
     upstreams_view(feeds->upstreams, &pools);
     if (pools.is_waiting)
         next = mono_min(next, mono_after(now.mono, WAITING_MS));
-    net_timer_start(feeds->timer, next);
+    net_timer_start(feeds->timer, feeds->has_diverted ? now.mono : next);
 }
 
 enum pools_offer feeds_offer(const struct feeds *feeds)
@@ -256,6 +271,7 @@ struct feeds *feeds_new(const struct upstreams_options *options)
     feeds->options = *options;
     feeds->upstreams = upstreams_new(options, wake, feeds);
     feeds->timer = net_timer_new(options->loop, on_timer, feeds);
+    stratum_set_diverter(options->stratum, on_diverted, feeds);
     begin_waits(feeds);
     return feeds;
 }
@@ -270,6 +286,7 @@ void feeds_free(struct feeds *feeds)
 {
     if (feeds == NULL)
         return;
+    stratum_set_diverter(feeds->options.stratum, NULL, NULL);
     upstreams_free(feeds->upstreams);
     net_timer_free(feeds->timer);
     free(feeds);

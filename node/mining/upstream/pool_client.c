@@ -13,7 +13,7 @@
 #include <strings.h>
 #include "node/base/memory.h"
 #include "node/io/http/client_stream.h"
-#include "node/mining/upstream/upstreams.h"
+#include "stratum/stratum.h"
 
 #define CONNECT_MS   10000
 #define ANSWER_MS    20000
@@ -39,6 +39,7 @@ struct pool_client {
     bool is_password_secret;
     char refused_host[UPSTREAM_WORDS_SIZE]; // to which the pool asked to connect; "": none
     uint32_t number;
+    double difficulty_wished, difficulty_min;
     enum pool_client_state state;
     bool is_busy;          // an event of the engine may be running
     enum upstream_end end; // valid from ENDING on, like the error
@@ -178,9 +179,11 @@ static void on_connected(void *context)
     events.context = client;
     const struct upstream_options options = {.user = client->user,
                                              .password = client->password,
-                                             .agent = UPSTREAMS_AGENT SHOAL_VERSION,
+                                             .agent = STRATUM_NODE_AGENT SHOAL_VERSION,
                                              .version_mask = POOL_CLIENT_VERSION_MASK,
                                              .number = client->number,
+                                             .difficulty_wished = client->difficulty_wished,
+                                             .difficulty_min = client->difficulty_min,
                                              .answer_ms = ANSWER_MS,
                                              .first_job_ms = FIRST_JOB_MS,
                                              .job_ms = JOB_MS};
@@ -225,6 +228,8 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
     client->loop = options->loop;
     client->log = options->log;
     client->number = options->number;
+    client->difficulty_wished = options->difficulty_wished;
+    client->difficulty_min = options->difficulty_min;
     client->port = options->pool->port;
     client->is_password_secret = options->is_password_secret;
     snprintf(client->host, sizeof(client->host), "%s", options->pool->host);
@@ -260,4 +265,9 @@ bool pool_client_submit(struct pool_client *client, const struct upstream_share 
                                        ? upstream_next_deadline(client->upstream)
                                        : now.mono);
     return is_sent;
+}
+
+void pool_client_suggest(struct pool_client *client, double difficulty)
+{
+    upstream_suggest(client->upstream, difficulty);
 }

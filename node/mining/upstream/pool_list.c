@@ -1,5 +1,6 @@
 #include "node/mining/upstream/pool_list.h"
 #include <assert.h>
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -51,11 +52,11 @@ void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstre
                         bool is_first, struct now now)
 {
     struct listed_pool *state = &list->items[pool];
-    if (state->version_mask != job->version_mask)
-        error_clear(&state->warnings.mask);
-    state->version_mask = job->version_mask;
+    if (state->terms.version_mask != job->version_mask ||
+        state->terms.room != job->extranonce2_size)
+        error_clear(&state->warnings.terms);
+    state->terms = terms_of(job);
     state->mask_until = mono_after(now.mono, MASK_KNOWN_MS);
-    state->room = job->extranonce2_size;
     state->room_until = mono_after(now.mono, ROOM_KNOWN_MS);
     if (!is_first)
         return;
@@ -117,88 +118,33 @@ bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_
     return true;
 }
 
-// A miner that rolls the version needs some bits, because most devices cannot stop rolling. A mask
-// that is smaller than its own suits it until a share shows that it does not keep to that mask.
-bool pool_list_mask_suits(const struct pool_needs *needs, uint32_t granted)
+// Unknown terms are assumed to suit, so that the login tries the pool.
+enum stratum_lack pool_list_find_lack(const struct listed_pool *pool,
+                                      const struct pool_needs *needs, struct now now,
+                                      struct error *reason)
 {
-    return (needs->version_mask == 0 || (needs->version_mask & granted) != 0) &&
-           (needs->rolled & ~granted) == 0;
+    const struct pool_terms known = {
+        .room = mono_is_due(pool->room_until, now) ? SIZE_MAX : pool->terms.room,
+        .version_mask = mono_is_due(pool->mask_until, now) ? UINT32_MAX : pool->terms.version_mask,
+        .difficulty = INFINITY};
+    return terms_find_lack(&known, &needs->miners, needs->rolled, reason);
 }
 
-// A pool whose mask is unknown is assumed to grant all bits, so that the login tries it.
-static uint32_t granted_by(const struct pool_list *list, const struct pool_needs *needs,
-                           size_t pool, struct now now)
-{
-    const struct listed_pool *state = &list->items[pool];
-    if (needs->present == pool)
-        return needs->granted;
-    return mono_is_due(state->mask_until, now) ? UINT32_MAX : state->version_mask;
-}
-
-uint32_t pool_list_find_unsuitable(const struct pool_list *list, const struct pool_needs *needs,
-                                   struct now now)
-{
-    uint32_t pools = 0;
-    for (size_t i = 0; i < list->count; i++)
-        pools |= pool_list_mask_suits(needs, granted_by(list, needs, i, now)) ? 0 : 1u << i;
-    return pools;
-}
-
-uint32_t pool_list_find_too_short(const struct pool_list *list, const struct pool_needs *needs,
-                                  struct now now)
-{
-    uint32_t pools = 0;
-    for (size_t i = 0; i < list->count; i++) {
-        const struct listed_pool *pool = &list->items[i];
-        if (pool->room < needs->room_min && !mono_is_due(pool->room_until, now))
-            pools |= 1u << i;
-    }
-    return pools;
-}
-
-static int count_bits(uint32_t bits)
-{
-    int count = 0;
-    for (; bits != 0; bits &= bits - 1)
-        count++;
-    return count;
-}
-
-// Of the pools in this bit mask, the usable one that grants the most bits; or CHOICE_NONE. In a tie
-// the login stays where it is, because a change would gain nothing.
-static size_t find_most_bits(const struct pool_list *list, const struct pool_needs *needs,
-                             uint32_t pools, struct now now)
-{
-    size_t best = CHOICE_NONE;
-    int most = -1;
-    for (size_t i = 0; i < list->count; i++) {
-        if ((pools >> i & 1) == 0 || choice_pool_for(&list->choice, ~(1u << i), now) != i)
-            continue;
-        int bits = count_bits(granted_by(list, needs, i, now) & needs->version_mask);
-        if (bits > most || (bits == most && needs->present == i)) {
-            best = i;
-            most = bits;
-        }
-    }
-    return best;
-}
-
-// A pool with too small a version mask is the last resort outside a split, because some of the
-// shares are still valid there.
-size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs, bool is_split,
+size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs,
                         struct now now)
 {
-    uint32_t unusable = needs->refusing | pool_list_find_too_short(list, needs, now);
-    uint32_t unsuitable = pool_list_find_unsuitable(list, needs, now);
-    uint32_t excluded = unusable | unsuitable;
+    uint32_t excluded = needs->refusing;
+    // The present connection suits the login, whatever terms other connections have.
+    for (size_t i = 0; i < list->count; i++) {
+        if (i != needs->present &&
+            pool_list_find_lack(&list->items[i], needs, now, NULL) != STRATUM_LACKS_NOTHING)
+            excluded |= 1u << i;
+    }
     // A login that cannot use the chosen pool stays at its present one. Only pools before the
     // chosen one are tested, so it would otherwise return to a failed pool after each wait.
     if ((excluded >> list->choice.current & 1) != 0 && needs->present != CHOICE_NONE)
         excluded |= (excluded >> needs->present & 1) == 0 ? ~(1u << needs->present) : 0;
-    size_t pool = choice_pool_for(&list->choice, excluded, now);
-    if (pool != CHOICE_NONE || is_split)
-        return pool;
-    return find_most_bits(list, needs, unsuitable & ~unusable, now);
+    return choice_pool_for(&list->choice, excluded, now);
 }
 
 // The earlier time, unless `at` has passed.

@@ -10,7 +10,8 @@
 //   have.
 // - A pool is suspended when it rejects most shares (answers.h).
 // - A login cannot use a pool that refuses its user name, or whose terms do not suit its miners.
-//   The terms are the version mask and the room for an extranonce in the pool's last job.
+//   The version mask and the room for an extranonce in the pool's last job count for all logins.
+//   Coinbase and difficulty differ between them, so each login finds those out by itself.
 //
 // Invariant: terms expire, and unknown terms suit all miners. So each pool is tried again in time.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LIST_H
@@ -18,20 +19,20 @@
 
 #include "node/mining/upstream/answers.h"
 #include "node/mining/upstream/choice.h"
+#include "node/mining/upstream/terms.h"
 #include "node/mining/upstream/warnings.h"
 
 struct listed_pool {
     struct pool_url url;
     char text[CONFIG_TEXT_SIZE]; // the URL as configured
     size_t connections;          // that serve a login; the caller counts them
-    size_t room;                 // bytes of extranonce2 in its last job
+    struct pool_terms terms;     // of its last job
     uint64_t accepted, rejected; // shares
     struct pool_warnings warnings;
 
     // Internal from here on.
     unsigned nodes_failed; // nodes of the own pool that have failed in a row
     unsigned fruitless;    // connections with unanswered shares, since it accepted one
-    uint32_t version_mask;
     struct mono_time mask_until, room_until;
     struct pool_answers answers;
 };
@@ -87,23 +88,17 @@ bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_
 
 // The demands of a login on a pool, and its present one.
 struct pool_needs {
-    size_t room_min;       // bytes of extranonce that each of its miners needs
-    uint32_t version_mask; // bits that its miners may roll
-    uint32_t rolled;       // bits that they roll even if a pool forbids it
-    uint32_t refusing;     // bit mask of the pools that refuse its user name
-    size_t present;        // the pool of its connection; CHOICE_NONE: it has none
-    uint32_t granted;      // the version mask of that connection
+    struct stratum_needs miners;
+    uint32_t rolled;   // bits that they roll even if a pool forbids it
+    uint32_t refusing; // bit mask of the pools that refuse its user name, or do not suit it
+    size_t present;    // the pool of its connection; CHOICE_NONE: it has none
 };
-// True if the miners can work with this version mask.
-bool pool_list_mask_suits(const struct pool_needs *needs, uint32_t granted);
-// The bit mask of the pools whose version mask is known not to suit the miners.
-uint32_t pool_list_find_unsuitable(const struct pool_list *list, const struct pool_needs *needs,
-                                   struct now now);
-// The bit mask of the pools that are known to leave the miners too short an extranonce.
-uint32_t pool_list_find_too_short(const struct pool_list *list, const struct pool_needs *needs,
-                                  struct now now);
+// The need that the pool is known not to meet for any login. `reason` is as in terms_find_lack.
+enum stratum_lack pool_list_find_lack(const struct listed_pool *pool,
+                                      const struct pool_needs *needs, struct now now,
+                                      struct error *reason);
 // The pool that the login should use; CHOICE_NONE if there is none for now.
-size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs, bool is_split,
+size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs,
                         struct now now);
 // The next time at which that answer may change by itself; MONO_NEVER if there is none.
 struct mono_time pool_list_deadline(const struct pool_list *list, const struct pool_needs *needs,

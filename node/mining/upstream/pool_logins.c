@@ -5,7 +5,8 @@
 //
 //   CONNECTING -> SERVING  its first job has arrived, and suits the login
 //   CONNECTING -> freed    it has failed, is no longer wanted, or was a test and has had a job
-//   SERVING    -> LEAVING  the pool has asked to connect again; it serves until `next` has a job
+//   SERVING    -> LEAVING  the pool has asked to connect again, or has lowered the difficulty of an
+//                          idle connection; it serves until `next` has a job
 //   SERVING, LEAVING -> RETIRED
 //                          it has failed or been replaced, its pool is suspended, or its login ends
 //   RETIRED    -> freed    no share of its jobs is under way or unanswered
@@ -14,7 +15,7 @@
 //
 // - A connection closes after STEADY_MS, or in a split after QUIET_MS without a share: its login
 //   connects again at once.
-// - The pool refuses a user name, or its extranonce or mask does not fit: that login uses another.
+// - The pool refuses a user name, or its terms do not suit the miners: that login uses another.
 // - A new connection gets no job, but the pool serves other logins: that login prefers another.
 // - A connection fails in another way: its login waits RETRY_MS. At the node's own pool it first
 //   tries other nodes, without a wait.
@@ -30,10 +31,12 @@
 // - A login's miners are on the feed of `current`, or else on `waiting`. A retired feed has none.
 // - `connecting` counts the connections in CONNECTING, and a pool's `connections` those in SERVING
 //   and LEAVING.
+// - The engine gets only jobs whose terms suit all miners of their login.
 // - A suspended pool has only retired connections.
 // - Guests cannot take a pool from the owner's miners, by rejected shares or by failed connections.
 #include "node/mining/upstream/pool_logins.h"
 #include <assert.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -52,6 +55,9 @@
 #define CHANGE_MS   5000   // Miners wait so long for a new connection, even if own work is back.
 #define IDLE_MAX_MS 60000  // Miners without work for so long are disconnected.
 #define UNUSED_MS   1000   // No event tells when a feed expects no more shares, so a timer looks.
+
+#define WISH_FACTOR  2 // The pool is told again when the wished difficulty has changed so much.
+#define FADED_FACTOR 8 // A pool's difficulty that is so far below that of the miners is too low.
 
 #define REDIRECTS_MAX    5     // More requests to connect again in quick succession are a loop.
 #define REDIRECT_CALM_MS 10000 // After so much work, the next request begins a new count.
@@ -76,7 +82,9 @@ struct pool_connection {
     struct mono_time job_since;
     struct mono_time quiet_since; // its last share, or else its first job
     unsigned redirects;           // requests to connect again that led to it, in quick succession
-    uint32_t version_mask;        // of its last job
+    struct pool_terms terms;      // of its last job
+    double difficulty_wished;     // as sent last; 0: none
+    struct mono_time renew_at;    // see hold_difficulty; MONO_NEVER: no new connection is due
     bool is_guest;                // its names are those of a guest
     uint64_t unanswered;          // shares
     struct pool_connection *next_retired;
@@ -92,7 +100,8 @@ struct pool_route {
 // The miners with one user name at the pool.
 struct pool_login {
     struct login_profile profile;
-    uint32_t rolled; // version bits that its miners roll even if a pool forbids it
+    uint32_t rolled;       // version bits that its miners roll even if a pool forbids it
+    struct error obstacle; // why no pool suits them; clear if that is not why they wait
 
     struct pool_connection *current; // its feed has the miners
     struct stratum_feed *waiting;    // has them while `current` is NULL, and never has work
@@ -103,7 +112,11 @@ struct pool_login {
     uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
     uint32_t refusing;               // bit mask of the pools that refuse the user name
     struct mono_time refusing_until; // then they are asked again, unless it has work
-    uint32_t avoided;                // bit mask of the pools that serve others, and gave it no job
+    uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty
+    struct pool_terms unsuitable_terms; // of the latest one
+    struct mono_time unsuited_until;    // as refusing_until
+    bool has_faded;                     // see hold_difficulty
+    uint32_t avoided; // bit mask of the pools that serve others, and gave it no job
     struct mono_time avoided_until;
     size_t wait_pool; // the login connects to it no earlier than wait_until
     struct mono_time wait_until;
@@ -170,7 +183,7 @@ static void wake(struct pool_logins *logins)
 
 static enum upstreams_use use_of(const struct pool_logins *logins, const struct pool_login *login)
 {
-    return logins->uses[login->profile.group];
+    return login->profile.is_diverted ? UPSTREAMS_FALL_BACK : logins->uses[login->profile.group];
 }
 
 static bool is_in_split(const struct pool_connection *connection)
@@ -199,45 +212,28 @@ static bool is_refused(const struct pool_login *login, struct now now)
            !mono_is_due(login->refusing_until, now);
 }
 
-static struct pool_needs needs_of(const struct pool_login *login)
+// The login that probes the pools asks on behalf of all miners, so any terms must do.
+static struct pool_needs needs_of(const struct pool_logins *logins, const struct pool_login *login)
 {
-    const struct pool_connection *current = login->current;
-    return (struct pool_needs){.room_min = login->profile.room_min,
-                               .version_mask = login->profile.version_mask,
-                               .rolled = login->rolled,
-                               .refusing = login->refusing,
-                               .present = current != NULL ? current->pool : CHOICE_NONE,
-                               .granted = current != NULL ? current->version_mask : 0};
-}
-
-static bool suits(const struct pool_connection *connection)
-{
-    const struct pool_needs needs = needs_of(connection->login);
-    return pool_list_mask_suits(&needs, connection->version_mask);
+    struct pool_needs needs = {.refusing = login->refusing,
+                               .present =
+                                   login->current != NULL ? login->current->pool : CHOICE_NONE};
+    if (logins->is_probing && stratum_feed_view(login_feed(login), now_of(logins)).miners == 0)
+        return needs;
+    needs.miners = login->profile.needs;
+    needs.rolled = login->rolled;
+    needs.refusing |= login->unsuitable;
+    return needs;
 }
 
 static size_t pool_for(const struct pool_logins *logins, const struct pool_login *login)
 {
-    const struct pool_needs needs = needs_of(login);
+    const struct pool_needs needs = needs_of(logins, login);
     struct pool_needs wishes = needs;
     struct now now = now_of(logins);
-    bool is_split = use_of(logins, login) == UPSTREAMS_SPLIT;
     wishes.refusing |= login->avoided;
-    // Another try at an avoided pool is better than a pool whose mask does not suit.
-    size_t pool = pool_list_choose(logins->pools, &wishes, true, now);
-    return pool != CHOICE_NONE ? pool : pool_list_choose(logins->pools, &needs, is_split, now);
-}
-
-// Returns true if the connection's mask does not suit its miners.
-static bool warn_of_mask(const struct pool_connection *connection)
-{
-    const struct pool_login *login = connection->login;
-    if (suits(connection))
-        return false;
-    warnings_mask(&pool_of(connection)->warnings, login->profile.credentials.user,
-                  connection->version_mask,
-                  login->rolled != 0 ? login->rolled : login->profile.version_mask);
-    return true;
+    size_t pool = pool_list_choose(logins->pools, &wishes, now);
+    return pool != CHOICE_NONE ? pool : pool_list_choose(logins->pools, &needs, now);
 }
 
 static void count_lost(const struct pool_connection *connection, uint64_t count)
@@ -352,6 +348,84 @@ static void on_waiting_miner_left(void *context)
     wake(context);
 }
 
+static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
+{
+    return connection->state != CONNECTION_CONNECTING &&
+           mono_is_due(mono_after(connection->job_since, ms), now_of(connection->logins));
+}
+
+// Needs change with the miners, and a miner can change its own.
+static struct stratum_demand update_needs(struct pool_login *login, struct now now)
+{
+    struct stratum_demand demand = stratum_feed_demand(login_feed(login), now);
+    if (demand.miners > 0)
+        login->profile.needs = demand.needs;
+    // The pool's default may be far too high for miners that no longer wait for it to fall.
+    if (login->has_faded && demand.difficulty_wished <= 0)
+        demand.difficulty_wished = demand.difficulty_here;
+    return demand;
+}
+
+static void pass_wish(struct pool_connection *connection, double wished)
+{
+    double sent = connection->difficulty_wished;
+    if (wished <= 0 || (wished < sent * WISH_FACTOR && sent < wished * WISH_FACTOR))
+        return;
+    connection->difficulty_wished = wished;
+    pool_client_suggest(connection->client, wished);
+}
+
+// The first wish goes out at once. Changes wait for the pool's next job, which limits their rate.
+static void on_miner_wished(void *context)
+{
+    struct pool_connection *connection = context;
+    if (connection->login != NULL && connection->difficulty_wished <= 0)
+        pass_wish(
+            connection,
+            stratum_feed_demand(connection->feed, now_of(connection->logins)).difficulty_wished);
+}
+
+// Drops a connection whose terms do not suit these needs of its login, and then returns false.
+static bool check_terms(struct pool_connection *connection, const struct stratum_needs *needs,
+                        uint32_t rolled)
+{
+    struct pool_login *login = connection->login;
+    struct now now = now_of(connection->logins);
+    struct error reason;
+    enum stratum_lack lack = terms_find_lack(&connection->terms, needs, rolled, &reason);
+    if (lack == STRATUM_LACKS_NOTHING)
+        return true;
+    // A new connection asks for the minimum again, and some pools heed only the first request.
+    if (lack != STRATUM_LACKS_DIFFICULTY || !has_worked_for(connection, STEADY_MS)) {
+        warnings_terms(&pool_of(connection)->warnings, login->profile.credentials.user, lack,
+                       reason.text, now);
+        login->unsuited_until = mono_after(now.mono, REFUSED_MS);
+        if (lack == STRATUM_LACKS_DIFFICULTY || lack == STRATUM_LACKS_SHORT_COINBASE) {
+            login->unsuitable |= 1u << connection->pool;
+            login->unsuitable_terms = connection->terms;
+        }
+    }
+    drop(connection);
+    return false;
+}
+
+// public-pool lowers the difficulty of an idle connection each minute, to below the least that
+// chips report. So the feed keeps its difficulty while the miners of a split work here, and they
+// begin their turn on a new connection. Returns the difficulty for the feed.
+static double hold_difficulty(struct pool_connection *connection,
+                              const struct stratum_demand *demand, double offered)
+{
+    double least = fmax(demand->needs.difficulty_min, demand->difficulty_here / FADED_FACTOR);
+    connection->renew_at = MONO_NEVER;
+    if (offered >= fmin(least, connection->terms.difficulty) ||
+        demand->turn_at.ms == MONO_NEVER.ms ||
+        mono_is_due(demand->turn_at, now_of(connection->logins)))
+        return offered;
+    connection->login->has_faded = true;
+    connection->renew_at.ms = demand->turn_at.ms - CHANGE_MS;
+    return connection->terms.difficulty;
+}
+
 static uint64_t on_share_found(void *context, const struct stratum_share *share);
 
 static struct stratum_feed *open_feed(struct pool_connection *connection)
@@ -360,6 +434,7 @@ static struct stratum_feed *open_feed(struct pool_connection *connection)
     events.context = connection;
     events.share_found = on_share_found;
     events.miner_left = on_miner_left;
+    events.miner_wished = on_miner_wished;
     return stratum_feed_open(&events);
 }
 
@@ -371,6 +446,9 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     struct listed_pool *pool = pool_of(connection);
     bool is_paid_directly = pays(job, &login->profile.payout);
     drop(login->current);
+    if (error_is_set(&login->obstacle))
+        error_clear(&pool->warnings.terms);
+    error_clear(&login->obstacle);
     login->current = connection;
     login->next = NULL;
     logins->connecting--;
@@ -421,20 +499,23 @@ static void on_job(void *context, const struct upstream_job *job)
     if (connection->state == CONNECTION_RETIRED)
         return;
     bool is_first = connection->state == CONNECTION_CONNECTING;
-    connection->version_mask = job->version_mask;
     pool_list_note_job(logins->pools, connection->pool, job, is_first, now_of(logins));
-    bool is_unsuitable = login != NULL && warn_of_mask(connection);
-    // A test has done its work. A login that is already here keeps an unsuitable mask until the
-    // timer has found it a better pool.
-    if (login == NULL || job->extranonce2_size < login->profile.room_min ||
-        (is_first && is_unsuitable && pool_for(logins, login) != connection->pool)) {
+    if (login == NULL) { // A test has done its work.
         drop(connection);
         return;
     }
+    const struct stratum_demand demand = update_needs(login, now_of(logins));
+    const struct pool_needs needs = needs_of(logins, login);
+    struct upstream_job passed = *job;
+    passed.difficulty = hold_difficulty(connection, &demand, job->difficulty);
+    connection->terms = terms_of(&passed);
+    if (!check_terms(connection, &needs.miners, needs.rolled))
+        return;
+    pass_wish(connection, demand.difficulty_wished);
     if (is_first)
         begin_work(connection, job);
     store_room(logins, job->extranonce2_size);
-    foreign_work_set(logins->options->stratum, connection->feed, job, logins->options->pow,
+    foreign_work_set(logins->options->stratum, connection->feed, &passed, logins->options->pow,
                      now_of(logins));
     schedule_tick(logins);
 }
@@ -443,12 +524,6 @@ static void delay(struct pool_login *login, size_t pool, struct mono_time until)
 {
     login->wait_pool = pool;
     login->wait_until = until;
-}
-
-static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
-{
-    return connection->state != CONNECTION_CONNECTING &&
-           mono_is_due(mono_after(connection->job_since, ms), now_of(connection->logins));
 }
 
 static bool is_quiet_in_split(const struct pool_connection *connection)
@@ -535,16 +610,14 @@ static void add_witness(void *context, const struct stratum_session_line *miner)
 }
 
 // Counts a share for or against the connection's pool.
-static void judge(struct pool_connection *connection, const struct upstream_answer *answer,
-                  bool is_sent)
+static void judge(struct pool_connection *connection, const struct upstream_answer *answer)
 {
     struct pool_logins *logins = connection->logins;
     const struct stratum *stratum = logins->options->stratum;
     struct witness_search search = {.pool = connection->pool, .now = now_of(logins)};
     struct stratum_session_view suspect = {.user = ""};
-    if (is_sent)
-        *(answer->rejection != NULL ? &pool_of(connection)->rejected
-                                    : &pool_of(connection)->accepted) += 1;
+    *(answer->rejection != NULL ? &pool_of(connection)->rejected
+                                : &pool_of(connection)->accepted) += 1;
     if (connection->is_guest ||
         !pool_list_note_answer(logins->pools, search.pool, answer, search.now))
         return;
@@ -556,27 +629,14 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
     free(search.found.ids);
 }
 
-// A miner has rolled version bits that its job forbids, so its login needs a pool that grants them.
-// If there is none, its work is as wasted as if the pool had rejected the share.
-static void count_forbidden(struct pool_connection *connection, struct channel_id miner,
-                            uint32_t bits)
-{
-    const char *reason = pool_of(connection)->warnings.mask.text;
-    connection->login->rolled |= bits;
-    wake(connection->logins);
-    if ((bits & ~connection->version_mask) == 0)
-        return; // The pool has granted them since that job.
-    warn_of_mask(connection);
-    warnings_rejected(&connection->logins->pools->warnings, reason, now_of(connection->logins));
-    judge(connection, &(struct upstream_answer){.miner = miner.number, .rejection = reason}, false);
-}
-
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
 {
     struct pool_connection *connection = context;
     if (share->verdict == STRATUM_VERSION_INVALID) {
+        // The miner's login needs a pool that grants the bits that it has rolled.
         if (connection->state != CONNECTION_RETIRED)
-            count_forbidden(connection, share->channel, foreign_work_forbidden_bits(share));
+            connection->login->rolled |= foreign_work_forbidden_bits(share);
+        schedule_tick(connection->logins);
         return 0;
     }
     uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX];
@@ -601,7 +661,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
         warnings_rejected(&connection->logins->pools->warnings, answer->rejection,
                           now_of(connection->logins));
     if (connection->pool != CHOICE_NONE)
-        judge(connection, answer, true);
+        judge(connection, answer);
 }
 
 // A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
@@ -634,14 +694,14 @@ static void on_ended(void *context, enum upstream_end end, const struct error *e
 
 static struct pool_connection *open_connection(struct pool_logins *logins,
                                                const struct pool_route *route,
-                                               const struct pool_login *names);
+                                               struct pool_login *names);
 
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 static void test_pool(struct pool_logins *logins, const struct pool_route *route)
 {
     size_t first = find_owner(logins);
     for (size_t i = 0; i < logins->count && logins->tests[route->pool] == NULL; i++) {
-        const struct pool_login *login = logins->items[(first + i) % logins->count];
+        struct pool_login *login = logins->items[(first + i) % logins->count];
         if ((login->refusing >> route->pool & 1) != 0)
             continue;
         logins->tests[route->pool] = open_connection(logins, route, login);
@@ -693,7 +753,7 @@ static const struct pool_client_events client_events = {
 // failed.
 static struct pool_connection *open_connection(struct pool_logins *logins,
                                                const struct pool_route *route,
-                                               const struct pool_login *names)
+                                               struct pool_login *names)
 {
     const struct upstreams_options *whole = logins->options;
     struct listed_pool *pool = &logins->pools->items[route->pool];
@@ -703,6 +763,7 @@ static struct pool_connection *open_connection(struct pool_logins *logins,
                                            .pool = route->pool,
                                            .url = route->url,
                                            .opened_at = now_of(logins).mono,
+                                           .renew_at = MONO_NEVER,
                                            .is_guest = names->profile.is_guest,
                                            .redirects = route->redirects};
     struct pool_url *url = &connection->url;
@@ -713,6 +774,7 @@ static struct pool_connection *open_connection(struct pool_logins *logins,
     if (url->is_own_pool)
         credentials_write(NULL, &names->profile.miner, &credentials);
     bool is_reduced = (names->reduced >> route->pool & 1) != 0;
+    connection->difficulty_wished = update_needs(names, now_of(logins)).difficulty_wished;
     logins->connections_count++;
     const struct pool_client_options options = {
         .loop = whole->loop,
@@ -721,6 +783,8 @@ static struct pool_connection *open_connection(struct pool_logins *logins,
         .user = credentials.user,
         .password = is_reduced ? names->profile.miner.mode : credentials.password,
         .is_password_secret = !url->is_own_pool && logins->pools->patterns.password[0] != '\0',
+        .difficulty_wished = connection->difficulty_wished,
+        .difficulty_min = names->profile.needs.difficulty_min,
         .number = logins->connections_count};
     connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;
     if (connection->client != NULL) {
@@ -746,6 +810,8 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
 {
     if (login->current == NULL && mono_is_due(login->refusing_until, now))
         login->refusing = 0;
+    if (login->current == NULL && mono_is_due(login->unsuited_until, now))
+        login->unsuitable = 0;
     if (mono_is_due(login->avoided_until, now))
         login->avoided = 0;
     size_t pool = pool_for(logins, login);
@@ -775,36 +841,76 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
     return true;
 }
 
-// Miners that no working pool has room for are refused, without a connection to any pool, unless
-// they have the node's own work. In a split, that is also better than a pool with another mask.
+// Finds the need for which the login skips a pool, and warns of it.
+static enum stratum_lack explain_lack(struct pool_logins *logins, const struct pool_login *login,
+                                      struct error *reason)
+{
+    const struct pool_needs needs = needs_of(logins, login);
+    for (size_t i = 0; i < logins->pools->count; i++) {
+        struct listed_pool *pool = &logins->pools->items[i];
+        enum stratum_lack lack = pool_list_find_lack(pool, &needs, now_of(logins), reason);
+        if (lack == STRATUM_LACKS_NOTHING)
+            continue;
+        warnings_terms(&pool->warnings, login->profile.credentials.user, lack, reason->text,
+                       now_of(logins));
+        return lack;
+    }
+    return login->unsuitable == 0
+               ? STRATUM_LACKS_NOTHING
+               : terms_find_lack(&login->unsuitable_terms, &needs.miners, needs.rolled, reason);
+}
+
+// Miners that no working pool suits are refused, without a connection to any pool, unless they have
+// the node's own work.
+static void handle_unserved(struct pool_logins *logins, struct pool_login *login, struct now now)
+{
+    struct error reason;
+    login->served_until = mono_min(login->served_until, now.mono);
+    enum stratum_lack lack = explain_lack(logins, login, &reason);
+    error_clear(&login->obstacle);
+    if (lack == STRATUM_LACKS_NOTHING)
+        return;
+    error_set(&login->obstacle, STRATUM_STAYS "the fall-back %s.", reason.text);
+    if (login->profile.is_diverted)
+        stratum_feed_end_diversion(logins->options->stratum, login->waiting, now);
+    else if (use_of(logins, login) == UPSTREAMS_FALL_BACK)
+        stratum_feed_refuse(logins->options->stratum, login->waiting, lack, reason.text, now);
+}
+
+// When diverted miners have waited too long for work; MONO_NEVER for other logins.
+static struct mono_time diversion_ends_at(const struct pool_login *login)
+{
+    return login->profile.is_diverted && login->current == NULL
+               ? mono_after(login->idle_since, IDLE_MAX_MS)
+               : MONO_NEVER;
+}
+
 static void serve_login(struct pool_logins *logins, struct pool_login *login, struct now now)
 {
-    enum upstreams_use use = use_of(logins, login);
+    const struct pool_needs needs = needs_of(logins, login);
+    struct pool_connection *current = login->current;
     update_yield(logins, login);
-    if (use == UPSTREAMS_SPLIT && login->current != NULL && !suits(login->current))
-        drop(login->current);
-    if (connect_login(logins, login, now) || login->current != NULL)
-        return;
-    login->served_until = mono_min(login->served_until, now.mono);
-    const struct pool_needs needs = needs_of(login);
-    uint32_t too_short =
-        use != UPSTREAMS_FALL_BACK ? 0 : pool_list_find_too_short(logins->pools, &needs, now);
-    for (size_t i = 0; i < logins->pools->count; i++) {
-        if ((too_short >> i & 1) != 0)
-            stratum_feed_refuse(logins->options->stratum, login->waiting,
-                                logins->pools->items[i].room, now);
-    }
+    if (current != NULL && check_terms(current, &needs.miners, needs.rolled) &&
+        mono_is_due(current->renew_at, now))
+        current->state = CONNECTION_LEAVING;
+    if (!connect_login(logins, login, now) && login->current == NULL)
+        handle_unserved(logins, login, now);
+    if (mono_is_due(diversion_ends_at(login), now))
+        stratum_feed_end_diversion(logins->options->stratum, login->waiting, now);
 }
 
 static struct mono_time login_deadline(const struct pool_logins *logins,
                                        const struct pool_login *login, struct now now)
 {
-    struct mono_time next = mono_is_due(login->wait_until, now) ? MONO_NEVER : login->wait_until;
-    if (!mono_is_due(yield_at(logins, login), now))
-        next = mono_min(next, yield_at(logins, login));
+    const struct mono_time times[] = {
+        login->wait_until, yield_at(logins, login), diversion_ends_at(login),
+        login->current != NULL ? login->current->renew_at : login->unsuited_until};
+    struct mono_time next = MONO_NEVER;
+    for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
+        next = mono_is_due(times[i], now) ? next : mono_min(next, times[i]);
     if (login->next != NULL)
         return next;
-    const struct pool_needs needs = needs_of(login);
+    const struct pool_needs needs = needs_of(logins, login);
     next = mono_min(next, pool_list_deadline(logins->pools, &needs, now));
     return login->current == NULL && login->refusing != 0 ? mono_min(next, login->refusing_until)
                                                           : next;
@@ -846,7 +952,8 @@ static void on_timer(void *context, struct now now)
         if (feed.miners > 0 || is_refused(login, now) || (logins->is_probing && i == 0)) {
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
-        } else if (!feed.expects_shares) {
+        } else if (!feed.expects_shares &&
+                   (login->current != NULL || mono_is_due(login->unsuited_until, now))) {
             remove_login(logins, i);
         }
         next = feed.miners == 0 ? mono_min(next, soon) : next;
@@ -904,13 +1011,15 @@ bool pool_logins_add(struct pool_logins *logins, const struct login_profile *pro
 }
 
 void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_id miner,
-                      uint32_t version_mask)
+                      const struct stratum_needs *needs)
 {
     struct pool_login *login = logins->items[number];
     struct now now = now_of(logins);
     if (stratum_feed_view(login_feed(login), now).miners == 0 && !is_refused(login, now))
         login->idle_since = now.mono;
-    login->profile.version_mask |= version_mask;
+    stratum_needs_add(&login->profile.needs, needs);
+    if (login->current != NULL)
+        check_terms(login->current, &login->profile.needs, login->rolled);
     stratum_feed_assign(logins->options->stratum, miner, login_feed(login), now);
     wake(logins);
 }
@@ -927,6 +1036,7 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     struct login_view view = {.feed = login_feed(login), .has_work = login->current != NULL};
     view.miners = stratum_feed_view(view.feed, now).miners;
     view.group = login->profile.group;
+    view.is_diverted = login->profile.is_diverted;
     view.yields = mono_is_due(yield_at(logins, login), now);
     view.is_refused = is_refused(login, now);
     view.is_served = view.has_work || !mono_is_due(login->served_until, now);
@@ -935,16 +1045,19 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     return view;
 }
 
-bool pool_logins_find_waiting(const struct pool_logins *logins, const struct stratum_feed *feed,
-                              struct pool_needs *needs)
+const char *pool_logins_obstacle(const struct pool_logins *logins, const struct stratum_feed *feed)
 {
     for (size_t i = 0; i < logins->count; i++) {
-        if (logins->items[i]->waiting == feed) {
-            *needs = needs_of(logins->items[i]);
-            return true;
-        }
+        const struct pool_login *login = logins->items[i];
+        if (login->waiting != feed)
+            continue;
+        if (error_is_set(&login->obstacle))
+            return login->obstacle.text;
+        return login->refusing != 0 ? STRATUM_STAYS
+                   "the fall-back pool refuses its user name or password."
+                                    : STRATUM_STAYS "no fall-back pool has work for it at present.";
     }
-    return false;
+    return NULL;
 }
 
 void pool_logins_set_use(struct pool_logins *logins, enum stratum_group group,
@@ -969,9 +1082,6 @@ void pool_logins_set_probing(struct pool_logins *logins, bool is_probing)
         logins->items[0] = logins->items[owner];
         logins->items[owner] = first;
     }
-    // The remaining login asks on behalf of all miners, so any extranonce must do.
-    if (is_probing && logins->count > 0)
-        logins->items[0]->profile.room_min = STRATUM_EXTRANONCE_MIN;
 }
 
 bool pool_logins_is_split(const struct pool_logins *logins, enum stratum_group group)

@@ -1,8 +1,8 @@
 // Keeps each login connected to the fall-back pool that it should use, and forwards the shares of
 // its miners. A login is the miners with one user name at a pool. upstreams.c adds the logins, and
 // decides which miners share one. A login ends by itself, a moment after its last miner has left.
-// The first one stays while the pools are probed. A refused one stays until its refusal expires, so
-// that its miners do not wait in vain each time they reconnect.
+// The first one stays while the pools are probed. A refused or unsuited one stays until that
+// expires, so that its miners do not wait in vain each time they reconnect.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 
@@ -36,8 +36,8 @@ struct login_profile {
     enum stratum_group group;
     struct credentials credentials; // for all pools but the node's own
     bool is_guest;                  // guests share no login with the owner's miners
-    size_t room_min;                // bytes of extranonce that it needs
-    uint32_t version_mask;          // bits that it may roll; in a login, those of all its miners
+    bool is_diverted;               // its miners cannot use the node's own work
+    struct stratum_needs needs;     // in a login, those of all its miners
 };
 
 // Logins have the numbers below this count, which stay valid until the next turn of the loop.
@@ -45,9 +45,9 @@ size_t pool_logins_count(const struct pool_logins *logins);
 // Adds a login without miners, with the last number. False if there is no room. Guests get half
 // of POOL_LOGINS_MAX, and give way to the owner's miners, which changes the numbers.
 bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile);
-// Moves the miner, which may roll these version bits, to the login.
+// Moves the miner, which has these needs, to the login.
 void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_id miner,
-                      uint32_t version_mask);
+                      const struct stratum_needs *needs);
 const struct login_profile *pool_logins_profile(const struct pool_logins *logins, size_t number);
 
 struct login_view {
@@ -56,15 +56,15 @@ struct login_view {
     size_t miners;
     bool yields;     // its miners have the node's own jobs until a pool serves it
     bool is_refused; // it has no work, and a pool has refused its user name lately
+    bool is_diverted;
     bool has_work;
     bool is_served; // it has work, or has had some a moment ago
     bool is_idle;   // it has miners, and has had no work for a minute
 };
 struct login_view pool_logins_view(const struct pool_logins *logins, size_t number);
-// The demands of the login whose miners wait on this feed. False if it is the feed of no such
-// login.
-bool pool_logins_find_waiting(const struct pool_logins *logins, const struct stratum_feed *feed,
-                              struct pool_needs *needs);
+// Why a split gives no work to the miners that wait on this feed, as a sentence. NULL if it is the
+// feed of no such login.
+const char *pool_logins_obstacle(const struct pool_logins *logins, const struct stratum_feed *feed);
 // The pool whose jobs a miner's assigned feed has; CHOICE_NONE if it has none, or is NULL.
 size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now);
 

@@ -2,9 +2,10 @@
 // connected, and pool_list.c chooses their pools. The feed of a miner is its state:
 //
 //   own feed -> a login's   upstreams_take_miners; in a split, not for guests and other nodes
+//                           upstreams_take_diverted, for one that cannot use the own work
 //   a login's -> own feed   upstreams_return_miners, a change of the pools, or a split that begins
 //                           and leaves this miner out; also if its extranonce overlaps that of
-//                           another miner, or if outside a split no pool has room for it
+//                           another miner, or if outside a split no pool suits it
 //   own feed -> closed      outside a split: it is another node, or no further login is allowed
 //   a login's -> closed     upstreams_disconnect_idle, or its extranonce must change and cannot
 //
@@ -12,6 +13,7 @@
 // - The miners of a login are paid in the same way, and the same pools suit them.
 // - Miners share a login only if they have its credentials or its payout address.
 #include "node/mining/upstream/upstreams.h"
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -93,12 +95,20 @@ static enum stratum_group group_of(const struct stratum_session_view *miner)
     return miner->aux_payout != NULL ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
 }
 
+// Minimums within a factor of two count as equal: a proxy has another one for each channel.
+static bool needs_the_same(const struct stratum_needs *a, const struct stratum_needs *b)
+{
+    return a->room_min == b->room_min && a->coinbase_max == b->coinbase_max &&
+           (a->version_mask != 0) == (b->version_mask != 0) &&
+           ilogb(a->difficulty_min) == ilogb(b->difficulty_min);
+}
+
 // True if the same pools suit both, and pay both in the same way.
 static bool is_alike(const struct login_profile *a, const struct login_profile *b)
 {
     return strcmp(a->miner.options, b->miner.options) == 0 && a->group == b->group &&
-           a->is_guest == b->is_guest && a->room_min == b->room_min &&
-           (a->version_mask != 0) == (b->version_mask != 0);
+           a->is_guest == b->is_guest && a->is_diverted == b->is_diverted &&
+           needs_the_same(&a->needs, &b->needs);
 }
 
 // The number of a login that the miner can share: one with its credentials, or one of its address
@@ -137,8 +147,8 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
     struct login_profile wanted = {.payout = *miner->payout,
                                    .group = group_of(miner),
                                    .is_guest = miner->is_guest,
-                                   .room_min = miner->extranonce_min,
-                                   .version_mask = miner->version_mask};
+                                   .is_diverted = miner->is_diverted,
+                                   .needs = miner->needs};
     credentials_read_miner(&wanted.miner, miner, upstreams->options.aux_chain);
     credentials_write(&upstreams->pools.patterns, &wanted.miner, &wanted.credentials);
     size_t number = find_shared(upstreams, miner->channel, &wanted);
@@ -147,19 +157,14 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
             return false;
         number = pool_logins_count(logins) - 1;
     }
-    pool_logins_join(logins, number, miner->channel, wanted.version_mask);
+    pool_logins_join(logins, number, miner->channel, &wanted.needs);
     return true;
-}
-
-static bool is_node(const char *user_agent)
-{
-    return strncmp(user_agent, UPSTREAMS_AGENT, strlen(UPSTREAMS_AGENT)) == 0;
 }
 
 // True if the miner must have no login, even if a fall-back has given it one.
 static bool is_exempt(bool is_split, bool is_guest, const char *user_agent)
 {
-    return is_split && (is_guest || is_node(user_agent));
+    return is_split && (is_guest || stratum_is_node(user_agent));
 }
 
 // Returns false if the miner stays where it is.
@@ -174,11 +179,11 @@ static bool place(struct upstreams *upstreams, struct channel_id channel, bool i
         stratum_feed_assign(stratum, channel, NULL, now);
         return true;
     }
-    if (!is_node(miner.user_agent) && log_in(upstreams, &miner))
+    if (!stratum_is_node(miner.user_agent) && log_in(upstreams, &miner))
         return true;
     if (is_split)
         return false;
-    if (!miner.is_guest && !is_node(miner.user_agent))
+    if (!miner.is_guest && !stratum_is_node(miner.user_agent))
         upstreams->full_until = mono_after(now.mono, STRATUM_REFUSING_MS);
     stratum_disconnect(stratum, channel, now); // The miner then looks for work elsewhere.
     return true;
@@ -187,6 +192,7 @@ static bool place(struct upstreams *upstreams, struct channel_id channel, bool i
 // Miners on the wrong feed are collected first, because the engine must not be called while it
 // lists them.
 struct misplaced {
+    bool are_diverted; // those of all groups
     enum stratum_group group;
     bool is_split;
     struct channel_id *ids;
@@ -199,7 +205,8 @@ static void collect(void *context, const struct stratum_session_line *miner)
     struct misplaced *all = context;
     bool needs_login = !is_exempt(all->is_split, miner->peer->is_guest, miner->user_agent);
     if (miner->payee == NULL || needs_login == (miner->feed != NULL) ||
-        stratum_group_of(miner->payee) != all->group)
+        miner->is_diverted != all->are_diverted ||
+        (!all->are_diverted && stratum_group_of(miner->payee) != all->group))
         return;
     all->has_more = all->count == all->most;
     if (all->has_more)
@@ -220,13 +227,31 @@ bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group
     return all.has_more && has_placed;
 }
 
+void upstreams_take_diverted(struct upstreams *upstreams)
+{
+    struct misplaced all = {.are_diverted = true, .most = SIZE_MAX};
+    stratum_each_line(upstreams->options.stratum, now_of(upstreams), collect, &all);
+    for (size_t i = 0; i < all.count; i++) {
+        if (upstreams_is_configured(upstreams))
+            place(upstreams, all.ids[i], false);
+        else // The pools have been removed since. Its next login is refused with the reason.
+            stratum_disconnect(upstreams->options.stratum, all.ids[i], now_of(upstreams));
+    }
+    free(all.ids);
+}
+
+static bool moves_with(const struct login_view *login, enum stratum_group group)
+{
+    return login->group == group && !login->is_diverted;
+}
+
 size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
                                bool only_unserved)
 {
     size_t count = 0;
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (login.group == group && (!only_unserved || !login.is_served))
+        if (moves_with(&login, group) && (!only_unserved || !login.is_served))
             count += stratum_feed_move(upstreams->options.stratum, login.feed, NULL, most - count,
                                        now_of(upstreams));
     }
@@ -237,7 +262,7 @@ bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_g
 {
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (login.group == group && login.is_idle &&
+        if (moves_with(&login, group) && login.is_idle &&
             !pool_logins_profile(upstreams->logins, i)->is_guest)
             return true;
     }
@@ -248,7 +273,7 @@ void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group g
 {
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        if (login.group == group && login.is_idle)
+        if (moves_with(&login, group) && login.is_idle)
             stratum_feed_disconnect(upstreams->options.stratum, login.feed, now_of(upstreams));
     }
 }
@@ -288,7 +313,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
     *view = (struct upstreams_view){.shares = upstreams->shares, .pools_count = pools->count};
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        view->group_miners[login.group] += login.yields ? 0 : login.miners;
+        view->group_miners[login.group] += login.yields || login.is_diverted ? 0 : login.miners;
         bool is_owners = !pool_logins_profile(upstreams->logins, i)->is_guest;
         view->is_yielding |= is_owners && login.yields && login.miners > 0;
         view->is_owner_refused |= is_owners && login.is_refused;
@@ -306,7 +331,8 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
                                     .is_suspended = choice_is_suspended(&pools->choice, i, now),
                                     .warning = warnings_text(&pool->warnings, now),
                                     .accepted = pool->accepted,
-                                    .rejected = pool->rejected};
+                                    .rejected = pool->rejected,
+                                    .difficulty = pool->terms.difficulty};
     }
 }
 
@@ -317,29 +343,17 @@ const char *upstreams_url_of(const struct upstreams *upstreams,
     return pool != CHOICE_NONE && !miner->has_own_jobs ? upstreams->pools.items[pool].text : NULL;
 }
 
-static const char *login_obstacle(const struct upstreams *upstreams, const struct pool_needs *needs)
-{
-    if (pool_list_find_too_short(&upstreams->pools, needs, now_of(upstreams)) != 0)
-        return STRATUM_STAYS "the fall-back pool leaves too short an extranonce for it.";
-    if (pool_list_find_unsuitable(&upstreams->pools, needs, now_of(upstreams)) != 0)
-        return STRATUM_STAYS "the fall-back pool does not grant the version bits that it rolls.";
-    if (needs->refusing != 0)
-        return STRATUM_STAYS "the fall-back pool refuses its user name or password.";
-    return STRATUM_STAYS "no fall-back pool has work for it at present.";
-}
-
 const char *upstreams_split_obstacle(const struct upstreams *upstreams,
                                      const struct stratum_session_view *miner)
 {
-    struct pool_needs needs;
-    if (!pool_logins_is_split(upstreams->logins, group_of(miner)) || !miner->is_authorized)
+    if (!pool_logins_is_split(upstreams->logins, group_of(miner)) || !miner->is_authorized ||
+        miner->is_diverted)
         return NULL;
     if (miner->split_obstacle != NULL)
         return miner->split_obstacle;
-    if (is_node(miner->user_agent))
+    if (stratum_is_node(miner->user_agent))
         return STRATUM_STAYS "it is another node, whose work could return to itself.";
     if (miner->feed == NULL && pool_logins_count(upstreams->logins) == POOL_LOGINS_MAX)
         return STRATUM_STAYS "the node has the maximum of 1024 logins at fall-back pools.";
-    bool is_waiting = pool_logins_find_waiting(upstreams->logins, miner->feed, &needs);
-    return is_waiting ? login_obstacle(upstreams, &needs) : NULL;
+    return pool_logins_obstacle(upstreams->logins, miner->feed);
 }

@@ -18,9 +18,6 @@
 #include "sharechain/store/store.h"
 #include "stratum/stratum.h"
 
-// User agent of nodes. They get no work of other pools: it could come from themselves.
-#define UPSTREAMS_AGENT "shoal/"
-
 struct upstreams;
 
 struct upstreams_options {
@@ -52,6 +49,10 @@ bool upstreams_is_configured(const struct upstreams *upstreams);
 // Returns true if pools or credentials have changed. All miners are then back on the own feed.
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config);
 
+// Gives a login to each diverted miner (stratum.h) that has none. It keeps that login, whatever
+// its group does.
+void upstreams_take_diverted(struct upstreams *upstreams);
+
 // These functions concern the miners of one group.
 //
 // Gives a login to miners of the node's own feed; in a split, takes it from guests. Moves at most
@@ -67,7 +68,7 @@ bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_g
 void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group);
 
 enum upstreams_use {
-    UPSTREAMS_FALL_BACK, // The miners have no other work, so any pool is better than none.
+    UPSTREAMS_FALL_BACK, // The miners have no other work, so one that no pool suits is refused.
     UPSTREAMS_PREFERRED, // The same, but a miner that no pool serves gets the node's own jobs.
     UPSTREAMS_SPLIT, // A miner that no pool suits keeps the node's own work, and its connection.
 };
@@ -94,6 +95,7 @@ struct upstreams_pool {
     const char *error;           // of the last failure since it worked; "" if none
     const char *warning;         // why it does not suit some miners; "" if it suits all
     uint64_t accepted, rejected; // shares, since the start or the last change of the configuration
+    double difficulty;           // of its last job; 0: none
 };
 struct upstreams_view {
     size_t group_miners[STRATUM_GROUPS_COUNT]; // with a login that does not yield to the own work

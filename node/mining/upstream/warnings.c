@@ -3,6 +3,7 @@
 #include "node/base/log_limit.h"
 
 #define SUSPICION_MS 600000 // The status shows so long that a pool rejects a single miner.
+#define TERMS_MS     660000 // longer than a miner waits before it tries an unsuitable pool again
 
 void warnings_rejected(struct warnings *all, const char *reason, struct now now)
 {
@@ -33,22 +34,26 @@ void warnings_failed(struct pool_warnings *pool, enum upstream_end end, const ch
               LOG_TEXT("reason", reason));
 }
 
-void warnings_mask(struct pool_warnings *pool, const char *user, uint32_t granted, uint32_t rolled)
+static bool has_unsuitable_terms(const struct pool_warnings *pool, struct now now)
 {
-    if (error_is_set(&pool->mask))
+    return error_is_set(&pool->terms) && !mono_is_due(pool->terms_until, now);
+}
+
+void warnings_terms(struct pool_warnings *pool, const char *user, enum stratum_lack lack,
+                    const char *reason, struct now now)
+{
+    bool is_news = !has_unsuitable_terms(pool, now) || strcmp(pool->terms.text, reason) != 0;
+    error_set(&pool->terms, "%s", reason);
+    pool->terms_until = mono_after(now.mono, TERMS_MS);
+    if (!is_news || !log_take_turn(&pool->terms_log_again_at, now))
         return;
-    if (granted == 0)
-        error_set(&pool->mask, "pool does not grant version rolling, which miners use");
-    else
-        error_set(&pool->mask,
-                  "pool grants version rolling only with mask %08x, but a miner rolls %08x",
-                  (unsigned)granted, (unsigned)rolled);
     log_event(pool->all->log, LOG_WARN, "upstream",
-              "fall-back pool does not suit miners that roll the version",
-              LOG_TEXT("pool", pool->url), LOG_TEXT("reason", pool->mask.text),
-              LOG_TEXT("user", user),
-              LOG_TEXT("what_to_do", "list a pool with version rolling in upstream-url; these "
-                                     "miners use this pool only while no such pool works"));
+              lack == STRATUM_LACKS_VERSION_BITS
+                  ? "fall-back pool does not suit miners that roll the version"
+                  : "fall-back pool does not suit a miner",
+              LOG_TEXT("pool", pool->url), LOG_TEXT("reason", reason), LOG_TEXT("user", user),
+              LOG_TEXT("what_to_do", "list a further pool in upstream-url; such miners get no "
+                                     "work of this one"));
 }
 
 void warnings_payment(struct pool_warnings *pool, const char *user)
@@ -92,8 +97,8 @@ void warnings_suspect(struct pool_warnings *pool, const char *miner, const char 
 
 const char *warnings_text(const struct pool_warnings *pool, struct now now)
 {
-    if (error_is_set(&pool->mask))
-        return pool->mask.text;
+    if (has_unsuitable_terms(pool, now))
+        return pool->terms.text;
     if (!mono_is_due(pool->suspicion_until, now))
         return pool->suspicion.text;
     return pool->refuses_options

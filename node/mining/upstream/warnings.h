@@ -26,9 +26,10 @@ void warnings_lost(struct warnings *all, const struct pool_url *url, uint64_t to
 // The warnings about one pool. The caller sets the two pointers; the rest is zero at first.
 struct pool_warnings {
     struct warnings *all;
-    const char *url;        // as configured
-    struct error failure;   // the last one; the caller clears it when the pool works again
-    struct error mask;      // why its version mask does not suit a miner; cleared with a new mask
+    const char *url;      // as configured
+    struct error failure; // the last one; the caller clears it when the pool works again
+    struct error terms;   // why they do not suit a miner
+    struct mono_time terms_until, terms_log_again_at;
     struct error suspicion; // that it rejects the shares of a single miner
     struct mono_time suspicion_until;
     bool is_payment_logged;
@@ -37,8 +38,10 @@ struct pool_warnings {
 
 // A connection has failed, or the pool is suspended (UPSTREAM_REJECTING).
 void warnings_failed(struct pool_warnings *pool, enum upstream_end end, const char *reason);
-// The pool grants only these version bits, but a miner of this user rolls others.
-void warnings_mask(struct pool_warnings *pool, const char *user, uint32_t granted, uint32_t rolled);
+// The pool's terms do not suit a miner of this user. The status shows the reason for some minutes,
+// or until the caller clears `terms`.
+void warnings_terms(struct pool_warnings *pool, const char *user, enum stratum_lack lack,
+                    const char *reason, struct now now);
 // The pool's coinbase does not pay the address of this user.
 void warnings_payment(struct pool_warnings *pool, const char *user);
 // The pool has accepted this user only with fewer options than the miner has.

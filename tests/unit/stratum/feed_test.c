@@ -257,7 +257,7 @@ static void pool_with_short_extranonce_changes_that_of_the_miner(void **state)
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 4);
-    struct rig_miner flexible = rig_miner_open(rig, "NiceHash/1.0.0");
+    struct rig_miner flexible = rig_miner_open(rig, "bosminer");
     struct rig_miner rigid = rig_miner_open(rig, "Antminer S19");
     rig_send(rig, flexible.session,
              "{\"id\":5,\"method\":\"mining.extranonce.subscribe\",\"params\":[]}");
@@ -583,6 +583,30 @@ static void only_present_miners_move_and_no_more_than_asked(void **state)
     rig_free(rig);
 }
 
+static void count_wish(void *context)
+{
+    (*(size_t *)context)++;
+}
+
+static void owner_of_a_feed_gets_a_suggestion_that_follows_the_login(void **state)
+{
+    (void)state;
+    size_t wishes = 0;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool = {.feed = stratum_feed_open(&(struct stratum_feed_events){
+                                .context = &wishes, .miner_wished = count_wish})};
+    struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
+    rig_feed_assign(&miner, &pool);
+    assert_true(stratum_feed_demand(pool.feed, rig->now).difficulty_wished == 0);
+    rig_send(rig, miner.session,
+             "{\"id\":5,\"method\":\"mining.suggest_difficulty\",\"params\":[512]}");
+    struct stratum_demand demand = stratum_feed_demand(pool.feed, rig->now);
+    assert_int_equal(wishes, 1);
+    assert_true(demand.difficulty_wished == 512 && demand.needs.difficulty_min == 0);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
 static void drain_outlasts_new_work(void **state)
 {
     (void)state;
@@ -616,6 +640,7 @@ int main(void)
         cmocka_unit_test(clean_job_that_is_owed_survives_an_upgrade),
         cmocka_unit_test(work_on_another_block_is_clean_without_the_mark),
         cmocka_unit_test(only_present_miners_move_and_no_more_than_asked),
+        cmocka_unit_test(owner_of_a_feed_gets_a_suggestion_that_follows_the_login),
         cmocka_unit_test(drain_outlasts_new_work),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,7 @@
 #include "tests/world/actors/foreign_pool.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +33,7 @@ struct foreign_job {
     struct hash256 prev;
     uint32_t extranonce1;
     size_t extranonce2_size;
+    size_t padding;
     bool is_stale;
 };
 
@@ -43,6 +45,7 @@ struct foreign_session {
     uint32_t extranonce1;
     size_t extranonce2_size;
     uint32_t version_mask, wanted_mask;
+    double suggested; // and heeded; 0: none
     bool is_side;
     char user[USER_SIZE]; // empty before the login
     char password[USER_SIZE];
@@ -100,8 +103,15 @@ static void send_notice(struct foreign_session *session, const char *method, con
 
 static void write_coinbase1(const struct foreign_job *job, char out[LINE_SIZE])
 {
-    snprintf(out, LINE_SIZE, COINBASE_HEAD "%02zx03a08601%08" PRIx32, 12 + job->extranonce2_size,
-             job->number);
+    snprintf(out, LINE_SIZE, COINBASE_HEAD "%02zx03a08601%0*" PRIx32,
+             12 + job->padding + job->extranonce2_size, 8 + 2 * (int)job->padding, job->number);
+}
+
+static double difficulty_for(const struct foreign_session *session)
+{
+    const struct foreign_settings *settings = &session->pool->settings;
+    double first = session->suggested > 0 ? session->suggested : settings->difficulty;
+    return settings->fades ? first / pow(3, (double)session->jobs_sent) : first;
 }
 
 static bool is_served(const struct foreign_session *session)
@@ -121,7 +131,8 @@ static void send_job(struct foreign_session *session, bool is_clean)
     const struct foreign_job job = {.number = ++pool->jobs_count,
                                     .version = pool->settings.version,
                                     .time = (uint32_t)wall_seconds(net_loop_now(pool->loop).wall),
-                                    .difficulty = pool->settings.difficulty,
+                                    .difficulty = difficulty_for(session),
+                                    .padding = pool->settings.padding,
                                     .prev = pool->tip,
                                     .extranonce1 = session->extranonce1,
                                     .extranonce2_size = session->extranonce2_size};
@@ -281,6 +292,7 @@ static void configure(struct foreign_session *session, uint64_t id, struct json_
 {
     char text[LINE_SIZE] = "";
     json_to_text(json_get(wishes, "version-rolling.mask"), text, sizeof text);
+    json_to_double(json_get(wishes, "minimum-difficulty.value"), &session->pool->counts.minimum);
     session->wanted_mask = number_of(text);
     session->version_mask = session->pool->settings.version_mask & session->wanted_mask;
     snprintf(text, sizeof text,
@@ -296,6 +308,17 @@ static void subscribe(struct foreign_session *session, uint64_t id)
     snprintf(text, sizeof text, "[[[\"mining.notify\",\"1\"]],\"%08" PRIx32 "\",%zu]",
              session->extranonce1, session->extranonce2_size);
     send_result(session, id, text);
+}
+
+static void suggest(struct foreign_session *session, struct json_value difficulty)
+{
+    struct foreign_pool *pool = session->pool;
+    assert_true(json_to_double(difficulty, &pool->counts.suggested));
+    if (!pool->settings.heeds_suggestion)
+        return;
+    session->suggested = pool->counts.suggested;
+    send_notice(session, "mining.set_difficulty",
+                world_text(pool->world, "[%.17g]", session->suggested));
 }
 
 static void handle(struct foreign_session *session, struct json_value request)
@@ -317,6 +340,8 @@ static void handle(struct foreign_session *session, struct json_value request)
         authorize(session, id, &params);
     else if (json_text_equals(method, "mining.submit"))
         submit(session, id, &params);
+    else if (json_text_equals(method, "mining.suggest_difficulty"))
+        suggest(session, first);
     else
         send_error(session, id, "20,\"Unknown method\"");
 }

@@ -71,7 +71,7 @@ WORLD_TEST(channel_that_cannot_fit_is_refused_without_new_connections_to_the_poo
     }
     assert_int_equal(foreign_pool_counts(pool).connections, 1);
     assert_contains(text_at(shoal_ask(scene.node, "miners"), "refused.0.reason"),
-                    "leaves 4 bytes, this miner needs 6");
+                    "leaves 4 bytes of extranonce2, but a miner needs 6");
 
     struct rig *fitting = channel_asking(&scene, "ana.small", 4);
     assert_true(rig_connect(fitting));

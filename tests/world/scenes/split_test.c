@@ -395,46 +395,55 @@ WORLD_TEST(pool_gets_all_while_the_node_has_no_work)
     assert_int_equal(foreign_pool_counts(stage.pool).connections, 1);
 }
 
-static void press_disconnect(const struct stage *stage, struct rig *rig)
-{
-    long long session = integer_at(connection_of(stage->node, rig), "session");
-    shoal_ask(stage->node, "{\"command\":\"miners/disconnect\",\"session\":%lld}", session);
-    world_until(stage->world, !rig_is_connected(rig), SECOND);
-    assert_true(rig_connect(rig));
-}
-
-WORLD_TEST(device_that_would_have_to_reconnect_stays_until_it_does)
+WORLD_TEST(new_split_reconnects_devices_once_and_one_after_the_other)
 {
     struct stage stage = begin(world, "upstream-url =\nupstream-share =");
-    struct rig *rig =
-        add_miner(stage.node, (struct rig_options){.name = "ben.rig", .keeps_extranonce = true});
-    for (int i = 0; i < 9; i++) // more than move at once
-        add_miner(stage.node, (struct rig_options){.name = "cat.rig", .keeps_extranonce = true});
+    struct rig *flexible =
+        add_miner(stage.node, (struct rig_options){.name = "cat.rig", .protocol = RIG_V1});
+    struct rig *rigs[10]; // more than move at once
+    rig_disconnect(stage.scene.rig);
+    for (size_t i = 0; i < 10; i++)
+        rigs[i] = add_miner(stage.node,
+                            (struct rig_options){.name = "ben.rig",
+                                                 .protocol = i % 2 == 0 ? RIG_V1 : RIG_V2_EXTENDED,
+                                                 .keeps_extranonce = true});
     reload(&stage, "upstream-url = old:3333\nupstream-share = 90");
-    assert_stays(&stage, rig, "restart it once");
-    assert_contains(shoal_run(stage.node, "miners"), "restart it once");
-    assert_int_equal(percent_there(&stage, stage.scene.rig), 90); // It takes a new extranonce.
-
+    assert_contains(text_at(connection_of(stage.node, rigs[0]), "split_obstacle"),
+                    "reconnect it once");
     reload(&stage, "upstream-share = 0");
-    assert_int_equal(shoal_logged(stage.node, "miner disconnected"), 0);
+    world_advance(world, 10 * SECOND);
+
     reload(&stage, "upstream-share = 90");
-    press_disconnect(&stage, rig);
-    assert_int_equal(percent_there(&stage, rig), 90);
+    size_t closed = 0;
+    for (int64_t ms = 0; ms < 5 * SECOND; ms += 25) {
+        size_t before = closed;
+        world_advance(world, 25);
+        closed = 0;
+        for (size_t i = 0; i < 10; i++)
+            closed += !rig_is_connected(rigs[i]);
+        assert_in_range(closed, before, before + 1);
+    }
+    assert_int_equal(closed, 10);
+    for (size_t i = 0; i < 10; i++)
+        assert_true(rig_connect(rigs[i]));
+    assert_int_equal(percent_there(&stage, flexible), 90);
+    assert_int_equal(percent_there(&stage, rigs[0]), 90);
+    assert_int_equal(percent_there(&stage, rigs[1]), 90);
 }
 
 // The node learns the extranonce of a new pool only from the login of its first miner.
-WORLD_TEST(device_that_the_split_leaves_out_at_first_is_a_problem)
+WORLD_TEST(first_device_reconnects_for_a_short_extranonce_also_after_a_live_upgrade)
 {
     struct stage stage = prepare(world, "");
     stage.settings->extranonce2_size = 4;
     shoal_start(stage.node);
     scene_await_work(stage.node);
-    struct rig *rig =
-        add_miner(stage.node, (struct rig_options){.name = "ben.rig", .keeps_extranonce = true});
-    assert_stays(&stage, rig, "restart it once");
-    assert_contains(text_at(shoal_ask(stage.node, "status"), "banner.text"),
-                    "The split leaves out 1 miner.");
-    press_disconnect(&stage, rig);
+    struct rig *rig = add_miner(
+        stage.node,
+        (struct rig_options){.name = "ben.rig", .protocol = RIG_V1, .keeps_extranonce = true});
+    assert_true(shoal_upgrade(stage.node));
+    world_until(world, !rig_is_connected(rig), 5 * SECOND);
+    assert_true(rig_connect(rig));
     assert_int_equal(percent_there(&stage, rig), 90);
     assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "banner")));
 }
@@ -490,7 +499,7 @@ WORLD_TEST(miner_that_the_pool_does_not_suit_stays_until_it_does)
     rig_disconnect(stage.scene.rig);
     stage.settings->extranonce2_size = 4;
     foreign_pool_change_extranonce(stage.pool);
-    assert_stays(&stage, rig, "too short an extranonce");
+    assert_stays(&stage, rig, "leaves 4 bytes");
     assert_in_range(foreign_pool_counts(stage.pool).connections, 3, 8);
     stage.settings->extranonce2_size = 8;
     world_advance(world, 2 * MINUTE);
@@ -499,7 +508,7 @@ WORLD_TEST(miner_that_the_pool_does_not_suit_stays_until_it_does)
     stage.settings->version_mask = 0;
     foreign_pool_change_version_mask(stage.pool);
     size_t connections = foreign_pool_counts(stage.pool).connections;
-    assert_stays(&stage, rig, "version bits");
+    assert_stays(&stage, rig, "version rolling");
     assert_in_range(foreign_pool_counts(stage.pool).connections - connections, 0, 1);
     stage.settings->version_mask = 0x1fffe000;
     stage.settings->fault = FOREIGN_REFUSES;

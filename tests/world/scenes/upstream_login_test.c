@@ -320,63 +320,6 @@ WORLD_TEST(miners_follow_a_pool_that_withdraws_and_grants_version_rolling)
     assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.warning")));
 }
 
-WORLD_TEST(pool_without_version_rolling_serves_while_no_other_one_works)
-{
-    struct stage stage = begin(world);
-    stage.settings->version_mask = 0;
-    foreign_pool_stop(stage.second);
-    struct rig *rig = connect_plain(&stage);
-    assert_mines_for(world, rig, stage.first);
-    assert_contains(status_text(&stage, "upstream.warning"), "version rolling");
-    foreign_pool_start(stage.second);
-    assert_mines_for(world, rig, stage.second);
-}
-
-WORLD_TEST(miner_stays_at_one_of_two_pools_without_version_rolling)
-{
-    struct stage stage = begin(world);
-    stage.settings->version_mask = foreign_pool_settings(stage.second)->version_mask = 0;
-    foreign_pool_stop(stage.first);
-    struct rig *rig = connect_plain(&stage);
-    assert_mines_for(world, rig, stage.second);
-    foreign_pool_start(stage.first);
-    world_advance(world, 8 * MINUTE);
-    assert_mines_for(world, rig, stage.second);
-}
-
-WORLD_TEST(miner_that_no_mask_suits_gets_the_largest)
-{
-    struct stage stage = begin(world);
-    stage.settings->version_mask = 0x10000000;
-    foreign_pool_settings(stage.second)->version_mask = 0x18000000;
-    struct rig *rig = connect_rig(stage.node, (struct rig_options){.ignores_version_mask = true});
-    await_rejection(&stage, rig);
-    world_advance(world, 10 * SECOND);
-    assert_true(rig_works_on(rig, foreign_pool_tip(stage.second)));
-    assert_contains(status_text(&stage, "upstream.warning"), "second:3333");
-    foreign_pool_stop(stage.second);
-    world_until(world, rig_works_on(rig, foreign_pool_tip(stage.first)), 5 * SECOND);
-    assert_contains(status_text(&stage, "upstream.warning"), "first:3333");
-}
-
-static void assert_stays_with_its_mask(struct world *world, uint32_t second_mask)
-{
-    struct stage stage = begin(world);
-    stage.settings->version_mask = 0x18000000;
-    foreign_pool_settings(stage.second)->version_mask = second_mask;
-    struct rig *rig = connect_rig(stage.node, (struct rig_options){.ignores_version_mask = true});
-    await_rejection(&stage, rig);
-    world_advance(world, 10 * SECOND);
-    assert_true(rig_works_on(rig, foreign_pool_tip(stage.first)));
-    assert_int_equal(foreign_pool_counts(stage.first).connections, 1);
-}
-
-WORLD_TEST(miner_does_not_change_for_a_mask_that_is_no_larger)
-{
-    assert_stays_with_its_mask(world, 0x18000000);
-    assert_stays_with_its_mask(world_begin_again(world), 0x10000000);
-}
-
 WORLD_TEST(forbidden_bits_that_the_pool_has_granted_since_cause_no_warning)
 {
     struct stage stage = begin(world);
@@ -388,23 +331,40 @@ WORLD_TEST(forbidden_bits_that_the_pool_has_granted_since_cause_no_warning)
     foreign_pool_change_version_mask(stage.first);
     world_advance(world, SECOND);
     rig_send(rig, &share);
-    assert_int_equal(shoal_logged(stage.node, "fall-back pool rejects shares"), 0);
+    assert_int_equal(shoal_logged(stage.node, "does not suit"), 0);
 }
 
-WORLD_TEST(shares_with_forbidden_version_bits_count_against_the_pool_and_not_the_miner)
+static void assert_fails_over(const struct stage *stage, struct rig *rig, const char *why)
+{
+    world_until(stage->world, !rig_is_connected(rig), MINUTE);
+    assert_contains(text_at(shoal_ask(stage->node, "miners"), "refused.0.reason"), why);
+    world_advance(stage->world, 10 * SECOND);
+    assert_false(rig_connect(rig));
+    assert_int_equal(foreign_pool_counts(stage->first).connections, 1);
+}
+
+WORLD_TEST(miner_is_refused_while_no_pool_with_version_rolling_works)
 {
     struct stage stage = begin(world);
     stage.settings->version_mask = 0;
     foreign_pool_stop(stage.second);
-    struct rig *rig = connect_rig(stage.node, (struct rig_options){.ignores_version_mask = true});
-    for (int i = 0; i < 250; i++) {
-        await_rejection(&stage, rig);
-        world_advance(world, 150);
-    }
-    assert_true(rig_is_connected(rig));
-    assert_true(shoal_logged(stage.node, "fall-back pool rejects shares") > 0);
-    assert_int_equal(shoal_logged(stage.node, "rejects most shares: pool does not grant version"),
-                     1);
+    struct rig *rig = connect_rig(stage.node, (struct rig_options){.protocol = RIG_V1});
+    assert_fails_over(&stage, rig, "does not grant version rolling");
+    foreign_pool_start(stage.second);
+    world_advance(world, 2 * MINUTE);
+    assert_true(rig_connect(rig));
+    assert_mines_for(world, rig, stage.second);
+}
+
+WORLD_TEST(miner_that_keeps_to_the_mask_of_no_pool_is_refused)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0x10000000;
+    foreign_pool_settings(stage.second)->version_mask = 0x18000000;
+    struct rig *rig = connect_rig(
+        stage.node, (struct rig_options){.protocol = RIG_V1, .ignores_version_mask = true});
+    await_rejection(&stage, rig);
+    assert_fails_over(&stage, rig, "only with mask 10000000");
 }
 
 #define BIT_28 0x10000000u // regtest signals it from height 144 on

@@ -125,6 +125,11 @@ WORLD_TEST(pool_with_a_short_extranonce_and_a_fixed_version_accepts_the_shares)
     foreign_pool_settings(pools.first)->extranonce2_size = 4;
     foreign_pool_settings(pools.first)->version_mask = 0;
     foreign_pool_stop(pools.second);
+    rig_disconnect(pools.scene.rig);
+    pools.scene.rig = rig_new(
+        pools.scene.node,
+        &(struct rig_options){.name = "ana.cpu", .protocol = RIG_V1, .has_fixed_version = true});
+    assert_true(rig_connect(pools.scene.rig));
     await_job(&pools.scene, pools.first, MINUTE);
     assert_share_is_credited(pools.scene.rig, pools.first);
 }

@@ -1,0 +1,109 @@
+// What miners need of another pool, and the refusal of those that no pool suits. The owner of the
+// feeds compares these needs with each job of a pool before the engine gets it.
+#include <math.h>
+#include <string.h>
+#include "node/base/error.h"
+#include "stratum/engine.h"
+#include "stratum/v2/v2_session.h"
+
+#define REFUSED_MS 120000 // Then the pool is asked again.
+
+bool stratum_is_node(const char *user_agent)
+{
+    return strncmp(user_agent, STRATUM_NODE_AGENT, strlen(STRATUM_NODE_AGENT)) == 0;
+}
+
+// A fixed difficulty is only a wish, but it shows that the device works that low. The operator's
+// minimum limits the node's load, and is no need of the device.
+static double least_difficulty(const struct channel *channel)
+{
+    const struct difficulty_wishes *wishes = &channel->wishes;
+    double least = fmax(wishes->min, channel->session->kind->difficulty_min);
+    return fmax(wishes->fixed > 0 ? fmin(least, wishes->fixed) : least, wishes->easiest);
+}
+
+struct stratum_needs needs_of(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    return (struct stratum_needs){
+        .room_min = extranonce_min(channel),
+        .coinbase_max = channel->is_device_overridden ? 0 : device_coinbase_max(channel),
+        // Devices for slow algorithms roll no version, whatever they negotiate.
+        .version_mask = session->engine->algorithm->is_slow ? 0 : session->version_mask,
+        .difficulty_min = least_difficulty(channel)};
+}
+
+void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *one)
+{
+    if (one->room_min > all->room_min)
+        all->room_min = one->room_min;
+    if (all->coinbase_max == 0 || (one->coinbase_max > 0 && one->coinbase_max < all->coinbase_max))
+        all->coinbase_max = one->coinbase_max;
+    all->version_mask |= one->version_mask;
+    all->difficulty_min = fmax(all->difficulty_min, one->difficulty_min);
+}
+
+static double wished_difficulty(const struct channel *channel)
+{
+    const struct difficulty_wishes *wishes = &channel->wishes;
+    double first = wishes->start > 0 ? wishes->start : wishes->suggested;
+    return fmax(wishes->fixed > 0 ? wishes->fixed : first, least_difficulty(channel));
+}
+
+struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now)
+{
+    struct stratum_demand demand = {.miners = feed->miners_count, .turn_at = MONO_NEVER};
+    double without_wish = 0;
+    for (size_t i = 0; i < feed->miners_count; i++) {
+        const struct channel *channel = feed->miners[i];
+        const struct stratum_needs needs = needs_of(channel);
+        double wished = wished_difficulty(channel);
+        stratum_needs_add(&demand.needs, &needs);
+        demand.difficulty_wished += wished;
+        without_wish += wished > 0 ? 0 : channel->vardiff.difficulty;
+        demand.difficulty_here += channel->vardiff.difficulty;
+        demand.turn_at =
+            mono_min(demand.turn_at, channel->feed == feed ? now.mono : channel->switch_at);
+    }
+    // The wish of one small miner must not make the large ones flood the pool.
+    demand.difficulty_wished += demand.difficulty_wished > 0 ? without_wish : 0;
+    return demand;
+}
+
+void needs_report_wish(const struct channel *channel)
+{
+    const struct stratum_feed_events *events = &channel->assigned->events;
+    if (!channel->is_closed && events->miner_wished != NULL && channel->wishes.suggested > 0)
+        events->miner_wished(events->context);
+}
+
+void needs_refuse(struct channel *channel, enum stratum_lack lack, const char *reason)
+{
+    static const struct {
+        const char *title, *code;
+    } lacks[] = {
+        [STRATUM_LACKS_ROOM] = {"Extranonce too short", V2_EXTRANONCE_TOO_LARGE},
+        [STRATUM_LACKS_VERSION_BITS] = {"Too few version bits", "pool-lacks-version-rolling"},
+        [STRATUM_LACKS_SHORT_COINBASE] = {"Coinbase too long", "coinbase-too-long"},
+        [STRATUM_LACKS_DIFFICULTY] = {"Difficulty too low", "max-target-out-of-range"},
+    };
+    struct error error;
+    assert(lack != STRATUM_LACKS_NOTHING);
+    error_set(&error, "%s: the fall-back %s. Use its backup pool, or add another fall-back pool",
+              lacks[lack].title, reason);
+    // Of the miners that share a host and an agent, only some may have a minimum.
+    if (lack != STRATUM_LACKS_DIFFICULTY || channel->session->kind->difficulty_min > 0)
+        notes_set(channel->session, NOTE_UNSUITED, 1, REFUSED_MS);
+    else
+        notes_set(channel->session, NOTE_MINIMUM_UNMET, 1, REFUSED_MS);
+    device_report(channel, error.text);
+    device_refuse(channel, NULL, error.text, lacks[lack].code);
+}
+
+bool needs_were_unmet(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    return !split_has_work(channel) &&
+           (notes_get(session, NOTE_UNSUITED) != 0 ||
+            (least_difficulty(channel) > 0 && notes_get(session, NOTE_MINIMUM_UNMET) != 0));
+}

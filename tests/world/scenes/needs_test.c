@@ -1,0 +1,232 @@
+// Fall-back and split give a device only terms that it can use.
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/command.h"
+
+#define SPLIT   "upstream-share = 100"
+#define BY_KIND "a channel of Stratum V2 states its own needs"
+#define MINIMUM "md=0.001" // above FOREIGN_POOL_DIFFICULTY
+
+struct stage {
+    struct scene scene;
+    struct world *world;
+    struct shoal *node;
+    struct foreign_pool *pool;
+    struct foreign_settings *settings;
+};
+
+// The node has work, and no miner yet.
+static struct stage begin(struct world *world, const char *configuration)
+{
+    struct stage stage = {
+        .scene = scene_prepare(world), .world = world, .pool = foreign_pool_new(world, "old")};
+    stage.node = stage.scene.node;
+    stage.settings = foreign_pool_settings(stage.pool);
+    shoal_configure(stage.node, "upstream-url = old:3333\n%s", configuration);
+    shoal_start(stage.node);
+    scene_await_work(stage.node);
+    return stage;
+}
+
+static struct rig *add_miner(const struct stage *stage, struct rig_options options)
+{
+    options.name = options.name != NULL ? options.name : "ana.rig";
+    struct rig *rig = rig_new(stage->node, &options);
+    assert_true(rig_connect(rig));
+    world_advance(stage->world, SECOND);
+    return rig;
+}
+
+// No grain of a world is as hard as NiceHash needs.
+static struct rig *add_device(const struct stage *stage, const char *name)
+{
+    struct device_model model = *device_model_get(name);
+    model.difficulty_min = 0;
+    return add_miner(stage, (struct rig_options){.model = &model});
+}
+
+static bool works_for(const struct rig *rig, const struct foreign_pool *pool)
+{
+    return rig_works_on(rig, foreign_pool_tip(pool));
+}
+
+// The miner reconnects as a device does, and can use each job. Returns its new connections.
+static int run(const struct stage *stage, struct rig *rig, int seconds)
+{
+    int count = 0;
+    for (int i = 0; i < seconds; i++) {
+        world_advance(stage->world, SECOND);
+        assert_null(rig_unusable(rig));
+        count += !rig_is_connected(rig) && rig_connect(rig);
+    }
+    return count;
+}
+
+static void assert_stays(const struct stage *stage, struct rig *rig, const char *why)
+{
+    assert_int_equal(run(stage, rig, 5), 0);
+    assert_true(rig_works_on(rig, coin_daemon_tip(stage->scene.daemon).id));
+    assert_contains(text_at(shoal_ask(stage->node, "miners"), "miners.0.split_obstacle"), why);
+    assert_contains(text_at(shoal_ask(stage->node, "status"), "upstream.warning"), why);
+}
+
+WORLD_TEST_V1(split_gives_each_device_enough_extranonce_or_leaves_it_out, BY_KIND)
+{
+    static const char *const names[] = {"S9",       "Avalon",  "NerdQAxe",
+                                        "NiceHash", "unknown", "Braiins Hashpower"};
+    struct stage stage = begin(world, SPLIT);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        size_t least = device_model_get(names[i])->extranonce2_min;
+        stage.settings->extranonce2_size = least;
+        struct rig *rig = add_device(&stage, names[i]);
+        assert_true(rig_connect(rig)); // The node knows the pool by now.
+        assert_stays(&stage, rig, world_text(world, "leaves %zu bytes", least));
+        stage.settings->extranonce2_size = least + 1;
+        assert_in_range(run(&stage, rig, 130), 0, 1);
+        assert_true(works_for(rig, stage.pool));
+        rig_disconnect(rig);
+        world_advance(world, 2 * MINUTE);
+    }
+}
+
+WORLD_TEST(rented_hashrate_keeps_seven_bytes_and_its_connection)
+{
+    static const char *const agents[] = {"", "market/1.0", "NiceHash/1.0.0"};
+    struct stage stage = begin(world, "");
+    struct rig *rigs[3];
+    for (size_t i = 0; i < 3; i++) {
+        rigs[i] =
+            add_miner(&stage, (struct rig_options){.agent = agents[i],
+                                                   .model = device_model_get("Braiins Hashpower")});
+        rig_submit(rigs[i], SHARE_GRAIN);
+    }
+    coin_daemon_stop(stage.scene.daemon);
+    for (size_t i = 0; i < 3; i++) {
+        world_until(world, works_for(rigs[i], stage.pool), 2 * MINUTE);
+        rig_submit(rigs[i], SHARE_FOREIGN);
+    }
+    assert_int_equal(foreign_pool_counts(stage.pool).accepted, 3);
+}
+
+WORLD_TEST_V1(another_node_keeps_eight_bytes, "nodes use Stratum V1")
+{
+    struct stage stage = begin(world, SPLIT);
+    add_device(&stage, "S21");
+    struct rig *node = add_miner(&stage, (struct rig_options){.agent = "shoal/1"});
+    assert_int_equal(rig_take(node, 1).extranonce2_size, 8);
+}
+
+WORLD_TEST(nicehash_is_split_only_at_its_least_difficulty)
+{
+    struct stage stage = begin(world, SPLIT);
+    stage.settings->difficulty = 16384;
+    struct rig *rig =
+        add_miner(&stage, (struct rig_options){.agent = "NiceHash/1.0.0", .has_vardiff = true});
+    assert_stays(&stage, rig, "difficulty 16384, but a miner needs at least 524288");
+    stage.settings->heeds_suggestion = true;
+    world_until(world, works_for(rig, stage.pool), 2 * MINUTE);
+    assert_true(rig_difficulty(rig) > 524287);
+    assert_true(foreign_pool_counts(stage.pool).minimum == 524288);
+    assert_int_equal(foreign_pool_counts(stage.pool).connections, 2);
+    assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.warning")));
+}
+
+WORLD_TEST(miner_leaves_a_pool_that_lowers_its_difficulty_and_others_stay)
+{
+    struct foreign_pool *next = foreign_pool_new(world, "next");
+    struct stage stage = begin(world, "upstream-url = next:3333");
+    stage.settings->difficulty = foreign_pool_settings(next)->difficulty = 1;
+    struct rig *rig = add_miner(&stage, (struct rig_options){.password = MINIMUM});
+    struct rig *other = add_miner(&stage, (struct rig_options){.password = "d=0.001"});
+    coin_daemon_stop(stage.scene.daemon);
+    world_until(world, works_for(rig, stage.pool), 2 * MINUTE);
+    stage.settings->difficulty = FOREIGN_POOL_DIFFICULTY;
+    world_until(world, works_for(rig, next) || rig_difficulty(rig) < 0.0009, MINUTE);
+    assert_true(works_for(rig, next) && works_for(other, stage.pool));
+
+    foreign_pool_settings(next)->difficulty = FOREIGN_POOL_DIFFICULTY;
+    world_until(world, !rig_is_connected(rig), MINUTE);
+    assert_contains(text_at(shoal_ask(stage.node, "miners"), "refused.0.reason"),
+                    "Difficulty too low");
+    world_advance(world, 10 * SECOND);
+    assert_false(rig_connect(rig)); // so that it fails over
+    assert_int_equal(foreign_pool_counts(next).connections, 1);
+    assert_true(rig_connect(other));
+    coin_daemon_start(stage.scene.daemon);
+    world_advance(world, 30 * SECOND);
+    assert_true(rig_connect(rig));
+}
+
+WORLD_TEST_V1(device_leaves_a_pool_whose_coinbase_grows, BY_KIND)
+{
+    struct foreign_pool *next = foreign_pool_new(world, "next");
+    struct stage stage = begin(world, "upstream-url = next:3333");
+    struct rig *rig = add_miner(
+        &stage, (struct rig_options){.model = device_model_get("NerdMiner"), .password = "solo"});
+    coin_daemon_stop(stage.scene.daemon);
+    world_until(world, works_for(rig, stage.pool), 2 * MINUTE);
+    stage.settings->padding = 200;
+    assert_int_equal(run(&stage, rig, 35), 0);
+    assert_true(works_for(rig, next));
+    assert_contains(text_at(shoal_ask(stage.node, "status"), "upstream.warning"), "at most 255");
+}
+
+WORLD_TEST(scrypt_miner_needs_no_version_rolling)
+{
+    struct scene scene = scene_prepare_merged(world);
+    struct foreign_pool *pool = foreign_pool_new(world, "old");
+    foreign_pool_settings(pool)->version_mask = 0;
+    shoal_configure(scene.node, "upstream-url = old:3333\n" SPLIT);
+    scene_start(&scene);
+    world_until(world, works_for(scene.rig, pool), 5 * SECOND);
+}
+
+WORLD_TEST(pool_gets_the_wish_of_a_small_miner_and_then_its_shares)
+{
+    struct stage stage = begin(world, SPLIT);
+    stage.settings->difficulty = 10000;
+    stage.settings->heeds_suggestion = true;
+    struct rig *rig = add_miner(&stage, (struct rig_options){.password = "d=0.000001"});
+    assert_contains(shoal_run(stage.node, "status"), "shares: 0 accepted");
+    assert_contains(shoal_run(stage.node, "status"), "Its difficulty is 10000.");
+    world_advance(world, 30 * SECOND);
+    rig_submit(rig, SHARE_FOREIGN);
+    assert_contains(shoal_run(stage.node, "status"), "shares: 1 accepted");
+
+    add_miner(&stage, (struct rig_options){.password = "d=0.5"}); // It shares the login.
+    world_advance(world, 30 * SECOND);
+    assert_true(foreign_pool_counts(stage.pool).suggested > 0.5);
+}
+
+WORLD_TEST(turn_begins_on_a_new_connection_if_the_idle_one_has_lost_its_difficulty)
+{
+    struct stage stage = begin(world, "upstream-share = 10");
+    stage.settings->difficulty = 1;
+    stage.settings->fades = true;
+    struct rig *rig = add_miner(&stage, (struct rig_options){.password = MINIMUM});
+    int seconds_there = 0;
+    for (int second = 0; second < 1200; second += 2) {
+        world_advance(world, 2 * SECOND);
+        if (!works_for(rig, stage.pool))
+            continue;
+        seconds_there += 2;
+        assert_true(number_at(shoal_ask(stage.node, "status"), "upstream.pools.0.difficulty") >
+                    0.001);
+    }
+    assert_in_range(seconds_there, 116, 120);
+    assert_in_range(foreign_pool_counts(stage.pool).connections, 2, 4);
+}
+
+// The latest job is always one of the wider pool.
+WORLD_TEST_V1(two_pools_with_different_rooms_cause_no_loop_of_reconnections, BY_KIND)
+{
+    struct foreign_pool *wide = foreign_pool_new(world, "wide");
+    struct stage stage = begin(world, "upstream-url = wide:3333\n" SPLIT);
+    stage.settings->extranonce2_size = 4;
+    struct rig *rented = add_device(&stage, "Braiins Hashpower");
+    struct rig *rig = add_device(&stage, "S21");
+    world_until(world, !rig_is_connected(rig), 5 * SECOND);
+    foreign_pool_send_job(wide, false);
+    assert_int_equal(run(&stage, rig, 30), 1);
+    assert_true(works_for(rig, stage.pool) && works_for(rented, wide));
+}
