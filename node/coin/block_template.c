@@ -118,30 +118,27 @@ static uint64_t frame_size(const struct coinbase_needs *needs, uint64_t txs_coun
     return HEADER_SIZE + varint_size(txs_count + 1) + needs->weight / WITNESS_SCALE;
 }
 
-// Leaves the subsidy by the daemon's own rules, which may not be the pool's. False, and no change,
-// if a fee is missing or the fees leave nothing.
-static bool subtract_fees(struct json_value list, uint64_t *value)
+static enum template_result subtract_fee(struct json_value entry, uint64_t *value)
 {
-    uint64_t left = *value;
-    for (struct json_value tx = json_first(list); json_exists(tx); tx = json_next(tx)) {
-        uint64_t fee;
-        if (!json_to_u64(json_get(tx, "fee"), &fee) || fee >= left)
-            return false;
-        left -= fee;
-    }
-    *value = left;
-    return true;
+    uint64_t fee;
+    if (!json_to_u64(json_get(entry, "fee"), &fee))
+        return TEMPLATE_MALFORMED;
+    if (fee > *value)
+        return TEMPLATE_COINBASE_LOW;
+    *value -= fee;
+    return TEMPLATE_OK;
 }
 
-// For a template with unknown fees. A value below the usual subsidy shows a fast block. The latest
-// possible activation gives the least subsidy of those.
-static uint64_t presume_subsidy(const struct template_parse *parse)
+// Leaves the subsidy by the daemon's own rules, which may not be the pool's.
+static enum template_result subtract_fees(struct json_value list, uint64_t *value)
 {
-    int64_t height = parse->made->height;
-    uint64_t usual = chain_subsidy(parse->params, PACE_USUAL, height);
-    if (parse->made->coinbase_value >= usual)
-        return usual;
-    return chain_subsidy(parse->params, (struct pace){.fast_above = height - 1}, height);
+    if (json_is_object(list))
+        return subtract_fee(list, value);
+    enum template_result result = TEMPLATE_OK;
+    for (struct json_value tx = json_first(list); json_exists(tx) && result == TEMPLATE_OK;
+         tx = json_next(tx))
+        result = subtract_fee(tx, value);
+    return result;
 }
 
 // The template does not say which of its sorted transactions spend from which, so none can be
@@ -157,17 +154,12 @@ static enum template_result keep_all_or_none(struct template_parse *parse,
     if (frame_size(needs, 0) > size_max)
         return TEMPLATE_TOO_LARGE;
     uint64_t count = json_size(list);
-    bool is_sifted = json_to_u64(list, &count); // see block_template_sieve.h
+    bool is_sifted = json_to_u64(json_get(list, "count"), &count); // see block_template_sieve.h
     if (is_sifted || count > LIMIT_TEMPLATE_TXS ||
         frame_size(needs, count) + template_txs_size(list) > size_max) {
         made->txs_dropped = (size_t)count;
-        made->oversized_value = made->coinbase_value;
-        if (!is_sifted && subtract_fees(list, &made->coinbase_value))
-            return TEMPLATE_OK;
-        made->memory->is_subsidy_presumed = true;
-        made->coinbase_value = presume_subsidy(parse);
-        parse->field = "coinbasevalue";
-        return made->coinbase_value > made->oversized_value ? TEMPLATE_COINBASE_LOW : TEMPLATE_OK;
+        parse->field = "transactions[].fee";
+        return subtract_fees(list, &made->coinbase_value);
     }
     enum template_result result = read_txs(parse);
     made->txs = made->memory->txs.txs;
@@ -265,19 +257,12 @@ enum template_result block_template_parse(const struct chain_params *params,
     return TEMPLATE_OK;
 }
 
-uint64_t block_template_offered_value(const struct block_template *block_template)
+uint64_t block_template_subsidy(const struct block_template *block_template)
 {
-    return block_template->oversized_value > 0 ? block_template->oversized_value
-                                               : block_template->coinbase_value;
-}
-
-void block_template_set_subsidy(struct block_template *block_template, uint64_t subsidy)
-{
-    // The daemon would refuse more than its fees have left.
-    uint64_t most = block_template->memory->is_subsidy_presumed ? block_template->oversized_value
-                                                                : block_template->coinbase_value;
-    if (block_template->oversized_value > 0 && subsidy <= most)
-        block_template->coinbase_value = subsidy;
+    uint64_t left = block_template->coinbase_value;
+    for (size_t i = 0; i < block_template->txs_count; i++)
+        left -= block_template->txs[i].fee < left ? block_template->txs[i].fee : left;
+    return left;
 }
 
 struct block_template *block_template_new_empty(const struct chain_params *params, struct pace pace,

@@ -41,8 +41,6 @@ struct block_template {
     char longpoll_id[256]; // empty if the daemon sends none or a longer one
     const uint8_t *mweb;   // Litecoin's extension block; NULL if none
     size_t mweb_size;
-    // If sorted transactions were dropped: the daemon's value with their fees; else 0. Not saved.
-    uint64_t oversized_value;
     bool is_provisional; // made by this node, until that of the daemon arrives
     // Node id of the peer that lent it; else zero. A borrowed template has no `txs` and no `mweb`.
     struct hash256 lender;
@@ -77,10 +75,10 @@ struct coinbase_needs {
 // coinbase_value. Litecoin's last transaction and its ancestors are never dropped.
 //
 // Sorted transactions (has_sorted_txs) are all kept, or all dropped if the block would exceed the
-// template's sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE or LIMIT_TEMPLATE_TXS. It then pays the subsidy.
+// template's sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE or LIMIT_TEMPLATE_TXS. Their fees are subtracted.
 //
 // On a chain with fast blocks, only the header of prev tells the subsidy. The caller compares the
-// value with it, and calls block_template_set_subsidy.
+// value with it.
 //
 // Merkle branch and witness commitment are computed for the kept transactions. If none was dropped,
 // default_witness_commitment must be equal. has_witness is set if the segwit rule is active and the
@@ -93,11 +91,8 @@ enum template_result block_template_parse(const struct chain_params *params,
                                           const struct coinbase_needs *needs,
                                           struct block_template **block_template,
                                           const char **field);
-// The value that the daemon has offered, also if its sorted transactions were dropped.
-uint64_t block_template_offered_value(const struct block_template *block_template);
-// Replaces the presumed subsidy of a template whose sorted transactions were dropped. This is the
-// only change to a parsed template, and precedes its use for the pool.
-void block_template_set_subsidy(struct block_template *block_template, uint64_t subsidy);
+// The subsidy by the daemon's own rules: the value less the fees that the template names.
+uint64_t block_template_subsidy(const struct block_template *block_template);
 // Makes a provisional template without transactions, worth the subsidy. header: that of the block,
 // without merkle root and nonce. It has no witness commitment, which BIP 141 leaves optional here.
 // NULL if blocks of this chain need more than a coinbase (MWEB).

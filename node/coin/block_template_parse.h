@@ -15,7 +15,6 @@ struct template_memory {
     size_t references;
     struct template_txs txs;
     uint8_t *mweb;
-    bool is_subsidy_presumed; // sorted transactions were dropped, and their fees are unknown
 };
 
 // A template without values, with its memory and one reference.

@@ -5,6 +5,7 @@
 #include "node/base/limits.h"
 
 #define MEMBER_DEPTH 3 // the reply, its result, and a member of that
+#define FEE_NAME     "\"fee\":"
 
 // The position of the first such character from `at` on, or `end`.
 static size_t find(const char *text, size_t at, size_t end, char wanted)
@@ -38,27 +39,72 @@ static void copy(struct template_sieve *sieve, const char *text, size_t size, st
         write_bytes(body, text, size);
 }
 
+static void extend_pair(struct template_sieve *sieve, const char *text, size_t size)
+{
+    size_t room = sizeof(sieve->pair) - sieve->pair_size, taken = size < room ? size : room;
+    memcpy(sieve->pair + sieve->pair_size, text, taken);
+    sieve->pair_size += taken;
+}
+
+// A pair that is not cut has too few digits for an overflow.
+static void add_fee(struct template_sieve *sieve)
+{
+    size_t at = strlen(FEE_NAME), size = sieve->pair_size;
+    if (size <= at || size == sizeof(sieve->pair) || memcmp(sieve->pair, FEE_NAME, at) != 0)
+        return;
+    uint64_t fee = 0;
+    for (; at < size && sieve->pair[at] >= '0' && sieve->pair[at] <= '9'; at++)
+        fee = fee * 10 + (uint64_t)(sieve->pair[at] - '0');
+    if (at < size || fee > UINT64_MAX - sieve->fees_sats)
+        return;
+    sieve->fees_sats += fee;
+    sieve->fees_count++;
+}
+
+// For each character outside strings, before it changes the depth.
+static void follow_pair(struct template_sieve *sieve, char c)
+{
+    bool ends = sieve->depth == MEMBER_DEPTH + 1 && (c == ',' || c == '}');
+    if (ends)
+        add_fee(sieve);
+    if (ends || sieve->depth <= MEMBER_DEPTH)
+        sieve->pair_size = 0;
+    else if ((uint8_t)c > ' ')
+        extend_pair(sieve, &c, 1);
+}
+
+static void write_summary(const struct template_sieve *sieve, struct buffer *body)
+{
+    write_format(body, "{\"count\":%" PRIu64, sieve->count);
+    if (sieve->fees_count == sieve->count)
+        write_format(body, "," FEE_NAME "%" PRIu64, sieve->fees_sats);
+    write_text(body, "}");
+}
+
 void template_sieve_write(struct template_sieve *sieve, const char *text, size_t size,
                           struct buffer *body)
 {
     size_t copied = 0;
     for (size_t at = 0; at < size;) {
         if (sieve->is_in_text) {
-            at += skip_text(sieve, text + at, size - at);
+            size_t skipped = skip_text(sieve, text + at, size - at);
+            extend_pair(sieve, text + at, skipped);
+            at += skipped;
             continue;
         }
         char c = text[at++];
+        follow_pair(sieve, c);
         bool opens = c == '[' || c == '{', closes = c == ']' || c == '}';
         if (opens && sieve->depth == MEMBER_DEPTH - 1) {
             copy(sieve, text + copied, at - 1 - copied, body);
             copied = at - 1;
             sieve->offset = body->size;
-            sieve->count = 0;
+            sieve->count = sieve->fees_count = sieve->fees_sats = 0;
         } else if (closes && sieve->depth == MEMBER_DEPTH) {
             copy(sieve, text + copied, at - copied, body);
             copied = at;
             if (sieve->is_dropped)
-                write_format(body, "%" PRIu64, sieve->count);
+                write_summary(sieve, body);
             sieve->is_dropped = false;
         }
         sieve->count += opens && sieve->depth == MEMBER_DEPTH;

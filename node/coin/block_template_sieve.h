@@ -2,8 +2,9 @@
 // sorted transactions, a daemon can send hundreds of megabytes. The node cannot use such a list of
 // transactions, but needs the members that follow it for an empty block.
 //
-// The sieve copies JSON text, and replaces an overlong member of the result by the number of its
-// objects. It does not check the text. Used by node/io/daemon; block_template_parse reads the rest.
+// The sieve copies JSON text, and replaces an overlong member of the result by {"count":N,"fee":F}:
+// the number of its objects and the sum of their fees. "fee" is missing unless each object has one.
+// It does not check the text. Used by node/io/daemon; block_template_parse reads the rest.
 #ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_SIEVE_H
 #define SHOAL_NODE_COIN_BLOCK_TEMPLATE_SIEVE_H
 
@@ -19,7 +20,11 @@ struct template_sieve {
     // Of the array or object in the result that is being copied:
     size_t offset; // in the body
     uint64_t count;
+    uint64_t fees_count, fees_sats;
     bool is_dropped;
+    // The beginning of the current "name":value in one of its objects, without white space.
+    char pair[24];
+    size_t pair_size;
 };
 
 // Appends the next part of the answer to `body`. A member is overlong if it would take the body

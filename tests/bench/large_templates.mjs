@@ -37,7 +37,7 @@ function listOf(count, size) {
         const data = `0200000001${i.toString(16).padStart(72, '0')}00ffffffff01${'00'.repeat(8)}` +
             `${scriptSize}${'6a'.repeat(size - 60)}00000000`;
         const txid = reversed(sha256d(Buffer.from(data, 'hex'))).toString('hex');
-        return JSON.stringify({ data, txid, hash: txid, fee: size, sigops: 1 });
+        return JSON.stringify({ data, txid, hash: txid, fee: 0, sigops: 1 });
     }).join());
 }
 

@@ -32,8 +32,7 @@ static enum watch_pace read_pace(const struct backend *backend,
     const struct chain_params *params = backend->config.params;
     if (params->fast_time == 0)
         return WATCH_PACE_OF_POOL;
-    bool pays_less =
-        block_template_offered_value(current) < chain_subsidy(params, PACE_USUAL, current->height);
+    bool pays_less = current->coinbase_value < chain_subsidy(params, PACE_USUAL, current->height);
     bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
     if (current->min_time <= params->fast_time)
         return pays_less || disagrees ? WATCH_PACE_ALREADY_FAST : WATCH_PACE_OF_POOL;

@@ -8,16 +8,16 @@ static bool is_fast_for_either(const struct chain_params *chain,
            newest->coinbase_value < chain_subsidy(chain, PACE_USUAL, newest->height);
 }
 
-// A larger value is no difference, because it cannot be told from fees.
+// A larger value is no difference, because the pool's blocks may have any larger one.
 static bool follows(const struct header_chain *headers, const struct header_node *prev,
                     const struct block_template *newest)
 {
     return newest->bits == header_chain_required_bits(headers, prev, newest->time) &&
-           block_template_offered_value(newest) >= prev->child_subsidy;
+           newest->coinbase_value >= prev->child_subsidy;
 }
 
 void agreement_judge(struct agreement *agreement, const struct node_core *core,
-                     struct backend *backend, struct block_template *newest)
+                     struct backend *backend, const struct block_template *newest)
 {
     const struct chain_params *chain = core->pool->chain;
     if (chain->fast_time == 0 || newest->is_provisional)
@@ -27,10 +27,6 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     if (prev == NULL && !hash_equal(&newest->prev, &agreement->refused_tip))
         return;
     bool is_same = prev != NULL && follows(headers, prev, newest);
-    if (is_same) {
-        block_template_set_subsidy(newest, prev->child_subsidy);
-        is_same = newest->coinbase_value >= prev->child_subsidy; // also without dropped fees
-    }
     bool differs = !is_same && is_fast_for_either(chain, newest);
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)

@@ -22,9 +22,8 @@ struct agreement {
     struct hash256 refused_tip; // the last tip of a daemon with a header that the pool refuses
 };
 
-// Call it with the daemons' newest template of the pool's own coin, before each use of it. It also
-// gives an oversized template its subsidy.
+// Call it with the daemons' newest template of the pool's own coin, before each use of it.
 void agreement_judge(struct agreement *agreement, const struct node_core *core,
-                     struct backend *backend, struct block_template *newest);
+                     struct backend *backend, const struct block_template *newest);
 
 #endif

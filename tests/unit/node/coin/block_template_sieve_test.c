@@ -5,8 +5,12 @@
 
 #define HEAD "{\"result\":{\"capabilities\":[\"proposal\"],\"transactions\":"
 // Brackets and quotes in strings do not count.
-#define TXS  "[{\"data\":\"]}\\\"]\\\\\",\"depends\":[2]},{\"data\":\"{[\"},{\"data\":\"\"}]"
-#define TAIL ",\"height\":7},\"error\":null}"
+#define TXS                                                                                        \
+    "[{\"data\":\"]}\\\"]\\\\\",\"depends\":[2],\"fee\":1000},"                                    \
+    "{ \"fee\" :\n200 ,\"data\":\"{[,\\\"fee\\\":7,\"},"                                           \
+    "{\"fees\":5,\"of\":{\"a\":1,\"fee\":6},\"fee\":30,\"data\":\"\"}]"
+#define SUMMARY "{\"count\":3,\"fee\":1230}"
+#define TAIL    ",\"height\":7},\"error\":null}"
 
 // Sifts HEAD TXS TAIL in parts of `step` bytes, into a body that has `room` bytes left.
 static void assert_sifted(size_t room, size_t step, const char *expected)
@@ -26,13 +30,13 @@ static void assert_sifted(size_t room, size_t step, const char *expected)
     assert_string_equal((const char *)memory + used, expected);
 }
 
-static void overlong_list_becomes_its_count_however_the_answer_is_split(void **state)
+static void overlong_list_becomes_its_summary_however_the_answer_is_split(void **state)
 {
     (void)state;
     for (size_t step = 1; step <= strlen(HEAD TXS TAIL); step++) {
         assert_sifted(strlen(HEAD TXS), step, HEAD TXS TAIL);
-        assert_sifted(strlen(HEAD TXS) - 1, step, HEAD "3" TAIL);
-        assert_sifted(strlen(HEAD) + 5, step, HEAD "3" TAIL);
+        assert_sifted(strlen(HEAD TXS) - 1, step, HEAD SUMMARY TAIL);
+        assert_sifted(strlen(HEAD) + 5, step, HEAD SUMMARY TAIL);
     }
 }
 
@@ -49,9 +53,26 @@ static void list_of_too_many_transactions_becomes_its_count(void **state)
             template_sieve_write(&sieve, ",{}", 3, &body);
         template_sieve_write(&sieve, "]" TAIL, sizeof("]" TAIL), &body);
         if (count > LIMIT_TEMPLATE_TXS)
-            assert_string_equal((const char *)body.data, HEAD "65536" TAIL);
+            assert_string_equal((const char *)body.data, HEAD "{\"count\":65536}" TAIL);
         else
             assert_int_equal(body.size, strlen(HEAD) + 3 * count + sizeof("]" TAIL));
+        buffer_clear(&body);
+    }
+}
+
+static void fee_that_is_no_amount_gives_no_sum(void **state)
+{
+    (void)state;
+    static const char *const fees[] = {"",      "-1",  "1.5",  "1e3",
+                                       "\"1\"", "[1]", "null", "18446744073709551617"};
+    for (size_t i = 0; i < sizeof(fees) / sizeof(*fees); i++) {
+        struct template_sieve sieve = {0};
+        struct buffer body;
+        buffer_init(&body, LIMIT_RPC_REPLY_SIZE);
+        template_sieve_write(&sieve, HEAD "[{\"fee\":", strlen(HEAD "[{\"fee\":"), &body);
+        template_sieve_write(&sieve, fees[i], strlen(fees[i]), &body);
+        template_sieve_write(&sieve, "}", 1, &body);
+        assert_int_equal(sieve.fees_count, 0);
         buffer_clear(&body);
     }
 }
@@ -59,8 +80,9 @@ static void list_of_too_many_transactions_becomes_its_count(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(overlong_list_becomes_its_count_however_the_answer_is_split),
+        cmocka_unit_test(overlong_list_becomes_its_summary_however_the_answer_is_split),
         cmocka_unit_test(list_of_too_many_transactions_becomes_its_count),
+        cmocka_unit_test(fee_that_is_no_amount_gives_no_sum),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -26,6 +26,7 @@ static void assert_mined(const struct source *source, size_t kept, size_t droppe
     assert_int_equal(made->txs_count, kept);
     assert_int_equal(made->txs_dropped, dropped);
     assert_int_equal(made->coinbase_value, dropped > 0 ? SUBSIDY : SUBSIDY + 1000);
+    assert_int_equal(block_template_subsidy(made), SUBSIDY);
     assert_int_equal(made->branch.count == 0, kept == 0);
     assert_false(made->has_witness);
     block_template_release(made);
@@ -44,7 +45,7 @@ static void write_entry(struct buffer *list, uint32_t number, size_t size)
                      script_size >> 16);
     for (size_t i = 0; i < script_size; i++)
         write_bytes(list, "6a", 2);
-    write_text(list, "00000000'}");
+    write_format(list, "00000000','fee':%d}", number == 0 ? 1000 : 0);
 }
 
 static void assert_list_mined(size_t count, size_t size, bool fits)
@@ -98,26 +99,34 @@ static void block_beyond_the_daemons_limit_is_empty(void **state)
     assert_refused(&source, TEMPLATE_MALFORMED, "sizelimit");
 }
 
-static void assert_empty_value(const char *list, uint64_t of_daemon, uint64_t of_pool,
-                               uint64_t paid)
+static struct source oversized(const char *list)
 {
     struct source source = sorted();
     source.sizelimit = "2100";
     source.transactions = list;
+    return source;
+}
+
+static void assert_empty_value(struct source source, uint64_t paid)
+{
     struct block_template *made = parse_good(&source);
-    assert_int_equal(made->coinbase_value, of_daemon);
-    block_template_set_subsidy(made, of_pool);
     assert_int_equal(made->coinbase_value, paid);
     block_template_release(made);
+}
+
+static void assert_bad_fee(struct source source, enum template_result result)
+{
+    assert_refused(&source, result, "transactions[].fee");
 }
 
 static void empty_block_pays_at_most_the_value_without_the_fees(void **state)
 {
     (void)state;
-    assert_empty_value(LIST_1(FIRST("'fee':4500001000")), SUBSIDY / 10, SUBSIDY, SUBSIDY / 10);
-    assert_empty_value(LIST_1(FIRST("'fee':0")), SUBSIDY + 1000, SUBSIDY, SUBSIDY);
-    assert_empty_value(LIST_1(FIRST("'fee':-1")), SUBSIDY, SUBSIDY + 1, SUBSIDY + 1);
-    assert_empty_value(LIST_1(FIRST("'fee':9000000000")), SUBSIDY, SUBSIDY, SUBSIDY);
+    assert_empty_value(oversized(LIST_1(FIRST("'fee':4500001000"))), SUBSIDY / 10);
+    assert_empty_value(oversized("{'count':9,'fee':4750001000}"), SUBSIDY / 20);
+    assert_bad_fee(oversized("{'count':9}"), TEMPLATE_MALFORMED);
+    assert_bad_fee(oversized(LIST_1(FIRST("'fee':-1"))), TEMPLATE_MALFORMED);
+    assert_bad_fee(oversized(LIST_1(FIRST("'fee':9000000000"))), TEMPLATE_COINBASE_LOW);
 }
 
 static void block_that_peers_could_not_receive_is_empty(void **state)
@@ -139,7 +148,7 @@ static void list_that_the_sieve_has_replaced_gives_an_empty_block(void **state)
 {
     (void)state;
     struct source source = sorted();
-    source.transactions = "40";
+    source.transactions = "{'count':40,'fee':1000}";
     assert_mined(&source, 0, 40);
     source.transactions = "null";
     assert_refused(&source, TEMPLATE_MALFORMED, "transactions");

@@ -41,7 +41,8 @@ static void template_gives_an_empty_block_and_a_warning(void **state)
     begin(&harness, &body, "getblocktemplate",
           "{\"result\":{\"version\":536870912,\"previousblockhash\":\"0000000000000000000000000000"
           "000000000000000000000000000000000001\",\"transactions\":[{\"data\":\"",
-          "\"}],\"coinbasevalue\":5000000001,\"mintime\":1,\"sizelimit\":32000000,\"curtime\":2,"
+          "\",\"fee\":1}],\"coinbasevalue\":5000000001,\"mintime\":1,"
+          "\"sizelimit\":32000000,\"curtime\":2,"
           "\"bits\":\"207fffff\",\"height\":11},\"error\":null,\"id\":1}");
     backend_get_view(harness.backend, &view);
     assert_int_equal(view.template_height, 11);

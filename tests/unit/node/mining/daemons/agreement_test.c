@@ -95,8 +95,7 @@ static void daemon_without_the_upgrade_differs_from_the_first_fast_block_on(void
 
     struct block_template *fast = judge(&scene, sharechain_headers(chain));
     assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
-    // Only the fees of dropped transactions make up the pool's subsidy.
-    fast->oversized_value = fast->coinbase_value--;
+    fast->coinbase_value--;
     agreement_judge(&scene.agreement, &scene.core, NULL, fast);
     assert_int_equal(scene.agreement.state, AGREEMENT_DIFFERS);
     block_template_release(fast);
