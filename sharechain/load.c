@@ -2,9 +2,10 @@
 //
 // Proof-of-work hashes are stored beside the shares and are not computed again at the start: they
 // were checked before they were written, and scrypt for a hundred thousand headers takes seconds.
-// Everything else is checked again. If a record is lost, the chain ends before it: the records that
-// depend on it are removed, and sync fetches them again. Shares that a release without fast blocks
-// has accepted from U on are removed in the same way, but are no damage.
+// Everything else is checked again, but only some coinbases of fast blocks (share_check.c). If a
+// record is lost, the chain ends before it: the records that depend on it are removed, and sync
+// fetches them again. Shares that a release without fast blocks has accepted from U on are removed
+// in the same way, but are no damage.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +19,7 @@ struct chain_load {
     size_t shares;            // of this chain and above its root
     size_t dropped;           // of these
     size_t invalid;           // of the dropped ones
-    size_t outdated;          // dropped for the rules of an earlier release; not part of `dropped`
+    struct map *outdated;     // ids of shares with earlier rules, or NULL; not in `dropped`
     uint32_t outdated_height; // their highest link_height
     uint64_t *bodies;         // record numbers from `first_share` on, in ascending order
     size_t bodies_count, bodies_capacity;
@@ -80,15 +81,50 @@ static void pass_bodies(struct chain_load *load, uint64_t share)
     }
 }
 
-// For a share that is not valid. After the first outdated one, any other may depend on it.
-static bool is_outdated(const struct chain_load *load, const struct share *share)
+// For an invalid share. A stored header is invalid only if it has the earlier rules, too.
+static bool has_earlier_rules(const struct sharechain *chain, const struct share *share)
 {
-    const struct header_chain *headers = load->chain->headers;
     struct header header;
     header_decode(share->header, &header);
-    const struct header_node *prev = header_chain_find(headers, &header.prev);
-    return header_chain_has_rechecked(headers) &&
-           (load->outdated > 0 || prev == NULL || pace_is_fast(prev->pace, prev->height + 1));
+    const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
+    if (prev == NULL)
+        return header_chain_verdict(chain->headers, &header.prev) == VERDICT_INVALID;
+    return pace_is_fast(prev->pace, prev->height + 1) &&
+           share->coinbase_value >= chain_subsidy(chain->pool->chain, PACE_USUAL, prev->height + 1);
+}
+
+// A share on a slow block stays valid, but is no link if its body has an outdated grain.
+static bool includes_outdated(const struct chain_load *load, const struct hash256 *id)
+{
+    const struct sharechain *chain = load->chain;
+    const struct candidate *candidate = map_find(chain->candidates, id);
+    const struct body_entry *bytes =
+        candidate == NULL ? NULL : map_find(chain->bodies, &candidate->body_root);
+    struct body body;
+    if (bytes == NULL || bytes->is_bad ||
+        !body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
+        return false;
+    for (size_t i = 0; i < body.count; i++) {
+        struct hash256 grain;
+        body_id_at(&body, i, &grain);
+        if (map_find(load->outdated, &grain) != NULL)
+            return true;
+    }
+    return false;
+}
+
+// The records alone decide, and tidy.c removes the newest first. So a start after a crash comes to
+// the same result.
+static bool is_outdated(const struct chain_load *load, const struct share *share,
+                        enum verdict verdict)
+{
+    if (load->chain->pool->chain->fast_time == 0 || verdict == VERDICT_VALID)
+        return false;
+    if (verdict == VERDICT_INVALID && has_earlier_rules(load->chain, share))
+        return true;
+    const struct hash256 *anchor = &share->info.anchor;
+    return load->outdated != NULL &&
+           (map_find(load->outdated, anchor) != NULL || includes_outdated(load, anchor));
 }
 
 // Returns false if the chain does not need the record.
@@ -114,8 +150,10 @@ static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *
         };
         verdict = sharechain_add_share(chain, &arrival);
     }
-    if (verdict != VERDICT_VALID && is_share && is_outdated(load, &share)) {
-        load->outdated++;
+    if (is_share && is_outdated(load, &share, verdict)) {
+        if (load->outdated == NULL)
+            load->outdated = map_new(chain->env);
+        map_set(load->outdated, &id, load);
         if (share.info.link_height > load->outdated_height)
             load->outdated_height = share.info.link_height;
         return false;
@@ -248,11 +286,11 @@ static void log_lost_shares(const struct chain_load *load)
 static void report_outdated(const struct chain_load *load)
 {
     struct sharechain *chain = load->chain;
-    if (load->outdated == 0 || chain != chain->home->own)
+    if (load->outdated == NULL || chain != chain->home->own)
         return;
     log_event(chain->env->log, LOG_WARN, "sharechain",
               "removed shares that an earlier release accepted after the coin's upgrade",
-              LOG_U64("shares", load->outdated), LOG_U64("height", chain->best->height));
+              LOG_U64("shares", map_count(load->outdated)), LOG_U64("height", chain->best->height));
     if (load->outdated_height > chain->best->height)
         changes_count(chain, load->outdated_height - chain->best->height, true);
 }
@@ -295,6 +333,7 @@ static bool load_records(struct chain_load *load, bool is_first)
         report_outdated(load);
     }
     free(load->bodies);
+    map_free(load->outdated);
     loose_add_credited(chain, 0);
     return is_read;
 }

@@ -62,9 +62,11 @@ static bool add_batch(struct header_chain *chain, struct stored_headers *batch)
     for (size_t i = 0; i < batch->count && verdict != VERDICT_LATER; i++) {
         const uint8_t *bytes = batch->records[i].bytes;
         struct hash256 prev = header_prev_of(bytes);
-        if (!header_chain_has(chain, &prev))
-            continue;
         enum header_form form = batch->records[i].form;
+        // Its verdict tells the load of the shares that this header is not lost.
+        bool is_refused = form == HEADER_FORM_OUTDATED && hash_set_has(&chain->invalid, &prev);
+        if (!is_refused && !header_chain_has(chain, &prev))
+            continue;
         chain->is_restoring = form == HEADER_FORM_WHOLE;
         verdict = header_chain_add(chain, bytes, &header_pow_checked);
         if (form == HEADER_FORM_OUTDATED)

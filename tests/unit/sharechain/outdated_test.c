@@ -59,11 +59,81 @@ static void lost_share_from_before_is_still_damage(void **state)
     pair_close(&pair);
 }
 
+static void crash_before_the_removal_is_no_damage(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct chain_params params;
+    params.fast_time = open_earlier(&pair, &params);
+    port_node_restart(&pair.a);
+    port_node_restart(&pair.a);
+    assert_int_equal(stats_of(&pair.a).links_left, 9);
+    port_node_grow(&pair.a, &block, &pair.clock_s);
+    const struct hash256 tip = tip_of(&pair.a);
+    port_node_restart(&pair.a);
+    assert_tip(&pair.a, &tip);
+    assert_int_equal(pair.a.damage_reports, 0);
+    pair_close(&pair);
+}
+
+// Mines at `b`, whose links end before U.
+static struct hash256 add_at_both(struct pair *pair, const struct header_node *prev,
+                                  enum maker_want want)
+{
+    struct made_share made;
+    const struct maker_spec spec = {
+        .prev = prev->id, .now = {++pair->clock_s * 1000}, .script = maker_script(0), .want = want};
+    assert_true(maker_share(pair->b.chain, &spec, &made));
+    assert_int_equal(maker_add(pair->a.chain, &made, 1), VERDICT_VALID);
+    assert_int_equal(maker_add(pair->b.chain, &made, 1), VERDICT_VALID);
+    const struct hash256 id = made.id;
+    made_share_clear(&made);
+    return id;
+}
+
+static void lost_share_that_follows_outdated_ones_is_damage(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct chain_params params;
+    uint32_t fast_time = open_earlier(&pair, &params);
+    const struct hash256 lost =
+        add_at_both(&pair, header_chain_best(pair.b.chain->headers), MAKER_LINK);
+    add_at_both(&pair, header_chain_best(pair.b.chain->headers), MAKER_LINK);
+    persist_drop(pair.a.chain, map_find(pair.a.chain->entries, &lost));
+    params.fast_time = fast_time;
+    port_node_restart(&pair.a);
+    assert_int_equal(pair.a.damage_reports, 1);
+    pair_close(&pair);
+}
+
+static void slow_links_above_an_outdated_grain_are_no_damage(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct chain_params params;
+    uint32_t fast_time = open_earlier(&pair, &params);
+    const struct header_node *slow = header_chain_best(pair.b.chain->headers);
+    const struct hash256 tip = tip_of(&pair.b);
+    port_node_give_headers(&pair.b, &pair.a);
+    add_at_both(&pair, header_chain_best(pair.b.chain->headers), MAKER_GRAIN);
+    for (size_t i = 0; i < 3; i++)
+        add_at_both(&pair, slow, MAKER_LINK);
+    params.fast_time = fast_time;
+    port_node_restart(&pair.b);
+    assert_tip(&pair.b, &tip);
+    assert_int_equal(pair.b.damage_reports, 0);
+    pair_close(&pair);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(late_update_keeps_all_credits_from_before_and_follows_its_peers),
         cmocka_unit_test(lost_share_from_before_is_still_damage),
+        cmocka_unit_test(crash_before_the_removal_is_no_damage),
+        cmocka_unit_test(lost_share_that_follows_outdated_ones_is_damage),
+        cmocka_unit_test(slow_links_above_an_outdated_grain_are_no_damage),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -120,13 +120,14 @@ static void slow_headers_of_an_earlier_release_end_at_the_activation(void **stat
     struct scene scene;
     scene_open(&scene, "bitcoincash", 0);
     const struct hash256 slow = extend_by(&scene.f, best_of(&scene), 2, 600)->id;
-    extend_by(&scene.f, best_of(&scene), 4000, 600);
+    const struct hash256 last = extend_by(&scene.f, best_of(&scene), 4000, 600)->id;
     assert_true(restart(&scene));
     assert_int_equal(best_of(&scene)->height, U);
     extend_by(&scene.f, best_of(&scene), 10, 60);
     assert_false(restart(&scene));
     assert_int_equal(best_of(&scene)->height, U + 10);
     assert_int_equal(header_chain_verdict(scene.f.chain, &slow), VERDICT_INVALID);
+    assert_int_equal(header_chain_verdict(scene.f.chain, &last), VERDICT_INVALID);
     scene_close(&scene);
 }
 
