@@ -284,13 +284,24 @@ static bool is_coinbase_known(const struct sharechain *chain, const struct copy 
            has_prefix_of(copy->share, prev, mint) && !has_link_work(chain, copy, anchor, prev);
 }
 
+// Each block has its own draw, and those of all fast blocks would make a start take many times as
+// long. Stored shares were checked before they were written, so a load rebuilds only the coinbases
+// up to the first link of each level. These prove the credits of their windows, and end each branch
+// of a release without fast blocks.
+static bool is_spared_by_load(const struct sharechain *chain, const struct link *anchor,
+                              const struct header_node *prev)
+{
+    return chain->is_loading && pace_is_fast(anchor->tip->pace, anchor->tip->height) &&
+           levels_above(header_level(prev), link_tip_level(anchor)) == 0;
+}
+
 // Sets *is_on_trust if the coinbase was accepted unchecked.
 static enum verdict check_coinbase(struct sharechain *chain, const struct copy *copy,
                                    struct link *anchor, const struct header_node *prev,
                                    bool *is_on_trust)
 {
-    *is_on_trust = false;
-    if (is_coinbase_known(chain, copy, anchor, prev))
+    *is_on_trust = is_spared_by_load(chain, anchor, prev);
+    if (*is_on_trust || is_coinbase_known(chain, copy, anchor, prev))
         return VERDICT_VALID;
     struct coinbase_context context = context_of(chain, anchor, prev);
     // While a proven chain is fetched, coinbases that cannot be rebuilt are accepted. Later ones

@@ -226,7 +226,7 @@ struct plan_slot {
     struct payout_plan *aux_plan; // NULL without an auxiliary chain
     bool is_solo, is_aux_solo;    // the plan has no payee: the share's own script receives all
 };
-#define PLAN_SLOTS 32
+#define PLAN_SLOTS 128 // two hours of fast blocks: the usual horizon
 
 // A coinbase prefix. Valid for shares with the same plans, values and commitment, and with the same
 // scripts if these receive everything.

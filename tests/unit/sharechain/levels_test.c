@@ -361,6 +361,58 @@ static void restored_mint_has_the_coinbase_that_its_prev_requires(void **state)
     pair_close(&pair);
 }
 
+static size_t *draws(void)
+{
+    static size_t count;
+    return &count;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(payout_plan_new) __real_payout_plan_new, __wrap_payout_plan_new;
+
+struct payout_plan *__wrap_payout_plan_new(const struct payout_spec *spec,
+                                           const struct payout_weight *weights, size_t count)
+{
+    ++*draws();
+    return __real_payout_plan_new(spec, weights, count);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+static void restart_draws_once_for_each_level(void **state)
+{
+    (void)state;
+    struct pair pair;
+    open_pair(&pair, 3000);
+    activate(&pair);
+    *draws() = 0;
+    port_node_restart(&pair.a);
+    size_t slow = *draws();
+    add_links(&pair, 80, 1);
+    *draws() = 0;
+    port_node_restart(&pair.a);
+    assert_int_equal(*draws(), slow + 8);
+    assert_int_equal(pair.a.damage_reports, 0);
+    *draws() = 0;
+    pair_learn(&pair, &pair.a, &pair.b);
+    assert_true(*draws() >= slow + 80); // shares of peers are all checked
+    pair_close(&pair);
+}
+
+static void grain_that_is_two_hours_late_needs_no_new_draw(void **state)
+{
+    (void)state;
+    struct pair pair;
+    open_pair(&pair, 3000);
+    activate(&pair);
+    struct made_share late = pair_make(&pair, &pair.a, MAKER_GRAIN);
+    add_links(&pair, 120, 1);
+    *draws() = 0;
+    assert_int_equal(maker_add(pair.a.chain, &late, 1), VERDICT_VALID);
+    assert_int_equal(*draws(), 0);
+    made_share_clear(&late);
+    pair_close(&pair);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -373,6 +425,8 @@ int main(void)
         cmocka_unit_test(window_by_work_has_the_k_of_the_header_that_gives_its_bits),
         cmocka_unit_test(chain_is_dead_after_two_windows_of_levels),
         cmocka_unit_test(restored_mint_has_the_coinbase_that_its_prev_requires),
+        cmocka_unit_test(restart_draws_once_for_each_level),
+        cmocka_unit_test(grain_that_is_two_hours_late_needs_no_new_draw),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
