@@ -24,19 +24,20 @@ const struct block_template *watch_template(const struct backend *backend)
     return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
 }
 
-// The value tells the pace, because a fast block pays a tenth. Fees can hide that, so a large value
-// counts only from a daemon that is known to have other rules.
+// The subsidy tells the pace. Only exactly the usual one shows slow blocks: four halvings by height
+// take it below that of fast ones.
 static enum watch_pace read_pace(const struct backend *backend,
                                  const struct block_template *current)
 {
     const struct chain_params *params = backend->config.params;
     if (params->fast_time == 0)
         return WATCH_PACE_OF_POOL;
-    bool pays_less = current->coinbase_value < chain_subsidy(params, PACE_USUAL, current->height);
+    uint64_t subsidy = block_template_subsidy(current);
+    uint64_t usual = chain_subsidy(params, PACE_USUAL, current->height);
     bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
     if (current->min_time <= params->fast_time)
-        return pays_less || disagrees ? WATCH_PACE_ALREADY_FAST : WATCH_PACE_OF_POOL;
-    return disagrees && !pays_less ? WATCH_PACE_STILL_SLOW : WATCH_PACE_OF_POOL;
+        return subsidy < usual || disagrees ? WATCH_PACE_ALREADY_FAST : WATCH_PACE_OF_POOL;
+    return disagrees && subsidy == usual ? WATCH_PACE_STILL_SLOW : WATCH_PACE_OF_POOL;
 }
 
 bool watch_tip(const struct backend *backend, struct watch_tip *tip)
