@@ -44,7 +44,14 @@ static struct block_template *make_empty(const struct node_work *work,
 static bool are_rules_in_doubt(const struct coin_sources *sources, const struct header_node *tip)
 {
     const struct backend *backend = sources->daemons->backend;
+    const struct chain_params *chain = sources->daemons->core->pool->chain;
+    if (chain->fast_time == 0)
+        return false;
     if (sources->agreement.state == AGREEMENT_DIFFERS || backend_has_other_activation(backend))
+        return true;
+    // Fees can hide a smaller subsidy, and a larger one may be halved sooner than the pool's.
+    if (block_template_subsidy(sources->own) !=
+        chain_subsidy(chain, tip->pace, sources->own->height))
         return true;
     if (pace_is_fast(tip->pace, tip->height + 1))
         return !pace_is_fast(tip->pace, sources->own->height);
@@ -98,13 +105,26 @@ static void refuse_tip(struct node_work *work)
     backend_cancel_headers(own->daemons.backend);
 }
 
+// Only the template on a refused tip tells another upgrade from another chain. If it is still to
+// come, it causes the next fetch.
+static bool is_on_other_chain(struct node_work *work)
+{
+    struct coin_sources *sources = &work->coins[COIN_OWN].sources;
+    if (work->core->pool->chain->fast_time == 0)
+        return true;
+    if (sources->own == NULL || !hash_equal(&sources->own->prev, &work->fetched_tip))
+        return false;
+    agreement_judge(&sources->agreement, work->core, NULL, sources->own);
+    return sources->agreement.state != AGREEMENT_DIFFERS;
+}
+
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 {
     struct node_work *work = context;
     enum verdict verdict = sharechain_add_daemon_headers(work->core->sharechain, headers, count);
     if (verdict == VERDICT_INVALID && work->core->pool->chain->fast_time != 0)
         refuse_tip(work);
-    if (verdict == VERDICT_INVALID && !work_disagrees(work) &&
+    if (verdict == VERDICT_INVALID && is_on_other_chain(work) &&
         log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
         log_event(work->core->log, LOG_ERROR, "work",
                   "coin daemon is on a chain that violates the pool's rules",

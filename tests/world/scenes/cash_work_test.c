@@ -14,6 +14,7 @@
 #define OTHER_BITS   0x2000ffffu
 #define DISAGREE     "daemon and this release disagree about the upgrade: update both"
 #define PROVISIONAL  "empty block until the daemon's template"
+#define OTHER_CHAIN  "violates the pool's rules"
 #define VALID        "block checked by the coin daemon: valid"
 
 // With a start after T, block 1 is the last slow one.
@@ -98,6 +99,21 @@ WORLD_TEST(daemon_that_announces_nothing_gets_no_provisional_job_before_the_upgr
     world_advance(world, MINUTE);
     mine(&scene, 1);
     assert_int_equal(shoal_logged(scene.node, PROVISIONAL), 1);
+}
+
+// The daemon has the pool's bits. Its fourth halving takes its subsidy below that of the pool.
+WORLD_TEST(daemon_with_another_subsidy_gets_no_provisional_job_and_accepts_all_blocks)
+{
+    struct scene scene = prepare(world, T + 3600);
+    coin_daemon_set_activation(scene.daemon, 0);
+    coin_daemon_mine(scene.daemon, 597);
+    scene_start(&scene);
+    assert_true(has_reason(scene.node, "daemon"));
+    for (int i = 0; i < 2; i++)
+        assert_int_equal(find_block(world, scene.daemon, scene.rig), SLOW_SUBSIDY / 8);
+    assert_true(has_reason(scene.node, "daemon_disagrees"));
+    assert_true(find_block(world, scene.daemon, scene.rig) < FAST_SUBSIDY);
+    assert_int_equal(shoal_logged(scene.node, PROVISIONAL), 0);
 }
 
 WORLD_TEST(oversized_template_pays_the_subsidy_of_its_level)
@@ -341,6 +357,18 @@ WORLD_TEST(payment_needs_more_than_100_blocks_if_the_upgrade_comes_early)
     assert_string_equal(payment_state(&scene), "in_chain");
 }
 
+// At this height, a slow chain would pay less than the fast one.
+WORLD_TEST(payment_needs_more_than_100_blocks_if_a_fast_daemon_has_other_bits)
+{
+    struct scene scene = prepare(world, T + 3600);
+    coin_daemon_mine(scene.daemon, 600);
+    coin_daemon_set_bits(scene.daemon, OTHER_BITS);
+    scene_start(&scene);
+    assert_int_equal(find_block(world, scene.daemon, scene.rig), FAST_SUBSIDY);
+    mine(&scene, 110);
+    assert_string_equal(payment_state(&scene), "in_chain");
+}
+
 WORLD_TEST(daemon_with_the_rules_of_the_pool_replaces_one_without)
 {
     struct scene scene = prepare(world, T + 3600);
@@ -371,6 +399,16 @@ WORLD_TEST(node_that_starts_unsynced_after_a_postponement_mines_solo)
     shoal_start(late);
     world_until(world, has_reason(late, "daemon_disagrees"), 10 * SECOND);
     assert_int_equal(find_block(world, scene.daemon, rig_start(late, "ben")), SLOW_SUBSIDY);
+    assert_int_equal(shoal_logged(scene.node, OTHER_CHAIN) + shoal_logged(late, OTHER_CHAIN), 0);
+}
+
+WORLD_TEST(other_bits_before_the_upgrade_are_logged_as_another_chain)
+{
+    struct scene scene = prepare(world, T - 86400);
+    postpone(scene.daemon);
+    coin_daemon_mine(scene.daemon, 3);
+    shoal_start(scene.node);
+    world_until(world, shoal_logged(scene.node, OTHER_CHAIN) == 1, 10 * SECOND);
 }
 
 WORLD_TEST(node_without_a_daemon_stops_and_says_why_if_the_upgrade_is_postponed)
