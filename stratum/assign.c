@@ -94,8 +94,9 @@ static struct job *make_job(struct channel *channel, double wanted, double *ceil
                                           .is_solo = slice_solo_of(channel).is_apart,
                                           .hashrate = channel_hashrate(channel),
                                           .difficulty_min = channel->difficulty_min};
-    request.needs_solo =
-        request.is_solo && !channel->is_device_overridden && !device_fits_work(channel, work);
+    request.needs_solo = request.is_solo && !device_fits_work(channel, work);
+    request.is_control = !request.is_solo && watch_wants_control(channel);
+    request.is_solo |= request.is_control;
     if (channel->v2 != NULL)
         v2_group_raise(channel, &request);
     buffer_init_fixed(&own_prefix, own_prefix_bytes, sizeof(own_prefix_bytes));
@@ -161,6 +162,7 @@ static void adopt_job(struct channel *channel, struct job *job, double ceiling)
     vardiff_sent(&channel->vardiff, job->difficulty, ceiling, stratum->now.mono);
     if (job->difficulty < channel->difficulty_min)
         device_report_too_easy(channel, job->difficulty);
+    watch_note_job(channel, job);
     stratum->totals.jobs_sent++;
     channel_reschedule(channel);
 }
@@ -246,16 +248,10 @@ void assign_adjust(struct channel *channel)
         !split_has_work(channel))
         return;
     unfix_flood(channel);
-    switch (vardiff_check(&channel->vardiff, channel->session->engine->now.mono, &wanted)) {
-    case VARDIFF_KEEP:
-        break;
-    case VARDIFF_CHANGE:
-        assign_difficulty(channel, false, wanted);
-        break;
-    case VARDIFF_CHANGE_CLEAN:
-        assign_difficulty(channel, true, wanted);
-        break;
-    }
+    enum vardiff_change change =
+        vardiff_check(&channel->vardiff, channel->session->engine->now.mono, &wanted);
+    if (change != VARDIFF_KEEP && watch_allows_difficulty(channel, &wanted))
+        assign_difficulty(channel, change == VARDIFF_CHANGE_CLEAN, wanted);
 }
 
 // Chooses the starting difficulty: the miner's explicit request, else this worker's last rate, else

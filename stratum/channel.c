@@ -51,6 +51,9 @@ void channel_close(struct channel *channel, enum stratum_close reason)
 {
     struct stratum *stratum = channel->session->engine;
     struct stratum_session_view view;
+    if (reason == STRATUM_CLOSE_DISCONNECTED || reason == STRATUM_CLOSE_RESUMED ||
+        reason == STRATUM_CLOSE_INVALID_SHARES)
+        watch_note_hang_up(channel);
     channel->is_closed = true;
     stratum->channels_authorized -= channel->is_authorized ? 1 : 0;
     feed_leave(channel);
@@ -119,7 +122,7 @@ static struct mono_time next_deadline(const struct channel *channel)
     if (!channel->is_mining || channel->session->queued > 0 || !split_has_work(channel))
         return channel->switch_at;
     return mono_min(mono_min(channel->job_until, channel->switch_at),
-                    vardiff_deadline(&channel->vardiff));
+                    mono_min(vardiff_deadline(&channel->vardiff), watch_deadline(channel)));
 }
 
 void channel_reschedule(struct channel *channel)
@@ -142,6 +145,7 @@ void channel_tick(struct channel *channel)
         return;
     if (now.ms - channel->rate_sent_at.ms >= RATE_REPORT_MS)
         report_worker_rate(channel);
+    watch_tick(channel);
     assign_adjust(channel);
     if (now.ms >= channel->job_until.ms && !channel->is_job_due)
         assign_job(channel, false);

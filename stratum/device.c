@@ -1,6 +1,7 @@
-// Refuses devices whose firmware cannot process a coinbase as large as the pool's present one. They
-// receive the reason and a remedy that the firmware offers, and no work that they would spoil. They
-// are accepted while the coinbase is small enough.
+// Keeps the pool's work from devices that cannot process a coinbase as large as the present one, by
+// the table of miner_kind.c or by a verdict of watch.c. They get the fall-back pool. Without one
+// they are refused, and receive the reason and a remedy that the firmware offers. They are accepted
+// while the coinbase is small enough.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,8 @@
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
 #define REPEAT_MS       600000 // of a log line
 #define RETRY_MS        120000 // refused firmware tries again within a minute
+#define RELIST_MS       60000  // of a device at the fall-back pool
+#define RECALL_MS       120000 // for which the coinbase must fit it; an empty job is shorter
 // Merkle branches of a full block. A job is measured with at least as many, so that a device is not
 // admitted for the empty job of each block and refused for the next one.
 #define BRANCHES_LEAST 12
@@ -39,16 +42,13 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
     return device;
 }
 
-static void record(struct channel *channel, uint32_t coinbase_max, const char *reason)
+// A device that reconnects every minute, or stays at the fall-back pool, is reported once.
+static void record(const struct channel *channel, const struct stratum_refused_device *device)
 {
     struct stratum *stratum = channel->session->engine;
-    struct stratum_refused_device device = device_describe(channel, reason);
-    device.coinbase_max = coinbase_max;
-    // A device that reconnects every minute is reported once.
-    if (refused_ring_add(&session_entrance(channel->session)->refused, &device,
-                         stratum->now.mono) ||
-        channel->session->kind->failover == MINER_FAILS_ON_ERROR)
-        stratum->events.device_refused(stratum->events.context, &device);
+    if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono) ||
+        (channel->session->kind->failover == MINER_FAILS_ON_ERROR && !device->is_diverted))
+        stratum->events.device_refused(stratum->events.context, device);
 }
 
 static bool is_trusted(const struct channel *channel)
@@ -99,10 +99,30 @@ uint32_t device_coinbase_max(const struct channel *channel)
     return coinbase_max_in(channel, channel->feed->work);
 }
 
+uint32_t device_coinbase_allowed(const struct channel *channel)
+{
+    return lower_limit(is_trusted(channel) ? 0 : device_coinbase_max(channel),
+                       watch_coinbase_max(channel));
+}
+
+static bool is_within(const struct channel *channel, const struct workbase *work, uint32_t most)
+{
+    return most == 0 || work == NULL || workbase_coinbase_size(work, channel->is_early) <= most;
+}
+
+static bool fits_table(const struct channel *channel, const struct workbase *work)
+{
+    return is_within(channel, work, coinbase_max_in(channel, work));
+}
+
+static bool fits_verdict(const struct channel *channel, const struct workbase *work)
+{
+    return is_within(channel, work, watch_coinbase_max(channel));
+}
+
 bool device_fits_work(const struct channel *channel, const struct workbase *work)
 {
-    uint32_t most = coinbase_max_in(channel, work);
-    return most == 0 || work == NULL || workbase_coinbase_size(work, channel->is_early) <= most;
+    return (fits_table(channel, work) || is_trusted(channel)) && fits_verdict(channel, work);
 }
 
 bool device_fits(const struct channel *channel)
@@ -136,10 +156,10 @@ static struct remedy find_remedy(const struct channel *channel, size_t size)
 }
 
 // The coinbase of a solo job pays one address.
-static const char *solo_remedy(const struct channel *channel)
+static const char *solo_remedy(const struct channel *channel, const struct workbase *work)
 {
     const struct session *session = channel->session;
-    if (channel->feed != session->engine->own)
+    if (work->feed != session->engine->own)
         return "";
     return session->v2 != NULL ? ", or mine solo: add +solo to the user name"
                                : ", or mine solo: add solo to the password";
@@ -178,35 +198,139 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
     session->dialect->refused(channel, id, reason, code);
 }
 
+static void explain_table(const struct channel *channel, const struct workbase *work,
+                          struct stratum_refused_device *device, struct error *text)
+{
+    const struct miner_kind *kind = channel->session->kind;
+    device->coinbase_size = (uint32_t)workbase_coinbase_size(work, channel->is_early);
+    device->coinbase_max = coinbase_max_in(channel, work);
+    device->is_presumed =
+        kind->coinbase_basis == MINER_PRESUMED && device->coinbase_max != V2_COINBASE_MAX;
+    error_append(text, "the coinbase has %u bytes, %s ", device->coinbase_size, kind->name);
+    if (device->is_presumed)
+        error_append(text, "is presumed to accept at most %u", device->coinbase_max);
+    else
+        error_append(text, "accepts at most %u and would %s", device->coinbase_max,
+                     kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares");
+}
+
+static void explain_verdict(const struct channel *channel, const struct watch_verdict *verdict,
+                            struct stratum_refused_device *device, struct error *text)
+{
+    static const char *const symptoms[STRATUM_SYMPTOMS_COUNT] = {
+        [STRATUM_SYMPTOM_NONE] = "fails",
+        [STRATUM_SYMPTOM_SPOILS] = "sends invalid shares",
+        [STRATUM_SYMPTOM_SILENT] = "sends no shares",
+        [STRATUM_SYMPTOM_DISCONNECTS] = "disconnects"};
+    device->coinbase_size = verdict->size;
+    device->coinbase_good = channel->watch.proven;
+    device->symptom = verdict->symptom;
+    error_append(text, "it %s with a coinbase of %u bytes", symptoms[verdict->symptom],
+                 verdict->size);
+    if (verdict->lacks_control)
+        error_append(text, ", which its firmware probably truncates");
+    if (device->coinbase_good > 0)
+        error_append(text, ", but works with %u bytes", device->coinbase_good);
+}
+
+static void set_reason(struct stratum_refused_device *device, const struct error *text)
+{
+    snprintf(device->reason, sizeof(device->reason), "%.*s", (int)sizeof(device->reason) - 1,
+             text->text);
+}
+
+static struct stratum_refused_device describe_unfit(const struct channel *channel,
+                                                    const struct workbase *work, bool is_diverted)
+{
+    struct stratum_refused_device device = device_describe(channel, "");
+    struct error text;
+    device.is_diverted = is_diverted;
+    if (is_diverted)
+        error_set(&text, "Device moved to the fall-back pool: ");
+    else
+        error_set(&text, "Device refused by pool %s: ", channel->session->engine->config.pool_name);
+    if (fits_verdict(channel, work))
+        explain_table(channel, work, &device, &text);
+    else
+        explain_verdict(channel, &channel->watch.verdict, &device, &text);
+    error_append(&text, ". %s%s", find_remedy(channel, device.coinbase_size).text,
+                 solo_remedy(channel, work));
+    set_reason(&device, &text);
+    return device;
+}
+
+void device_report_namesake(const struct channel *channel, const struct watch_verdict *verdict)
+{
+    struct stratum_refused_device device = device_describe(channel, "");
+    struct error text;
+    error_set(&text, "A device with this name cannot mine here: ");
+    explain_verdict(channel, verdict, &device, &text);
+    error_append(&text, ". Give each device its own worker name to find it");
+    set_reason(&device, &text);
+    record(channel, &device);
+}
+
+// Only the node's own work counts, so that a split does not repeat the log line.
+static void note_override(struct channel *channel, const struct workbase *work)
+{
+    const struct session *session = channel->session;
+    bool was_overridden = channel->is_device_overridden;
+    if (work == NULL || work->feed != session->engine->own)
+        return;
+    channel->is_device_overridden =
+        (was_overridden || !fits_table(channel, work)) && is_trusted(channel);
+    if (was_overridden || !channel->is_device_overridden)
+        return;
+    struct stratum_refused_device device = describe_unfit(channel, work, false);
+    log_event(session->engine->env->log, session_log_level(session, LOG_WARN), "stratum",
+              "device accepted despite its coinbase limit", LOG_TEXT("address", session->peer.text),
+              LOG_TEXT("user_agent", session->user_agent), LOG_TEXT("why", device.reason));
+}
+
+// Keeps a device at the fall-back pool in the list. Returns true if it can have own work again.
+static bool review_diverted(struct channel *channel)
+{
+    const struct stratum *stratum = channel->session->engine;
+    const struct workbase *work = stratum->own->work;
+    int64_t now_ms = stratum->now.mono.ms;
+    if (work == NULL)
+        return false;
+    if (device_fits_work(channel, work))
+        return now_ms - channel->unfit_at.ms >= RECALL_MS ||
+               (is_trusted(channel) && watch_coinbase_max(channel) == 0);
+    if (now_ms / RELIST_MS != channel->unfit_at.ms / RELIST_MS) {
+        struct stratum_refused_device device = describe_unfit(channel, work, true);
+        record(channel, &device);
+    }
+    channel->unfit_at.ms = now_ms;
+    return false;
+}
+
 bool device_check(struct channel *channel, const struct request_id *id)
 {
     const struct stratum *stratum = channel->session->engine;
-    const struct miner_kind *kind = channel->session->kind;
-    bool is_always_solo = channel->solo_percent == 100 && channel->feed == stratum->own;
-    if (device_fits(channel) || channel->is_device_overridden || is_always_solo)
+    const struct workbase *work = channel->feed->work;
+    bool is_own = channel->feed == stratum->own;
+    if (!channel->is_mining) {
+        watch_begin(channel);
+    } else if (channel->is_diverted && review_diverted(channel)) {
+        channel->watch.has_worked = false;
+        split_recall(channel);
+        return false;
+    }
+    if (channel->solo_percent == 100 && is_own)
         return true;
-    size_t size = workbase_coinbase_size(channel->feed->work, channel->is_early);
-    uint32_t coinbase_max = device_coinbase_max(channel);
-    struct remedy remedy = find_remedy(channel, size);
-    struct error error;
-    error_set(&error,
-              "Device refused by pool %s: the coinbase has %zu bytes, %s accepts at most %u and "
-              "would %s. %s%s",
-              stratum->config.pool_name, size, kind->name, coinbase_max,
-              kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares", remedy.text,
-              solo_remedy(channel));
-    if (is_trusted(channel)) {
-        log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
-                  "device accepted despite its coinbase limit",
-                  LOG_TEXT("address", channel->session->peer.text),
-                  LOG_TEXT("user_agent", channel->session->user_agent),
-                  LOG_TEXT("why", error.text));
-        channel->is_device_overridden = true;
+    if (device_fits_work(channel, work)) {
+        note_override(channel, work);
         return true;
     }
-    record(channel, coinbase_max, error.text);
-    device_refuse(channel, id, error.text, remedy.code);
-    return false;
+    bool is_diverted = is_own && split_divert(channel);
+    struct stratum_refused_device device = describe_unfit(channel, work, is_diverted);
+    channel->unfit_at = stratum->now.mono;
+    record(channel, &device);
+    if (!is_diverted)
+        device_refuse(channel, id, device.reason, find_remedy(channel, device.coinbase_size).code);
+    return is_diverted && !channel->is_mining;
 }
 
 // NiceHash leaves a pool without a message if jobs are below its minimum difficulty, and reconnects
@@ -236,18 +360,15 @@ void device_report_too_easy(struct channel *channel, double difficulty)
               LOG_NUMBER("difficulty", difficulty), LOG_TEXT("why", error.text));
 }
 
-void device_refuse_spoiler(struct channel *channel, const struct job *job)
+void device_refuse_broken(struct channel *channel, const struct job *control)
 {
     struct error error;
-    size_t size = job_coinbase_size(job);
-    struct remedy remedy = find_remedy(channel, size);
-    error_set(
-        &error,
-        "Device refused by pool %s: all its shares are invalid. Its firmware probably truncates "
-        "the coinbase of %zu bytes. %s",
-        channel->session->engine->config.pool_name, size, remedy.text);
-    record(channel, 0, error.text);
-    device_refuse(channel, NULL, error.text, remedy.code);
+    error_set(&error,
+              "Device refused by pool %s: all its shares are invalid, even with a coinbase of only "
+              "%zu bytes. Check its mining algorithm and its hardware",
+              channel->session->engine->config.pool_name, job_coinbase_size(control));
+    device_report(channel, error.text);
+    device_refuse(channel, NULL, error.text, "all-shares-invalid");
 }
 
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
@@ -258,9 +379,14 @@ void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor
     size_t left = STRATUM_REFUSED_MAX;
     for (size_t n = 0; n < 2; n++) {
         const struct refused_ring *ring = rings[n];
-        for (size_t i = 0; i < ring->order.count && left > 0; i++, left--)
-            visitor(context,
-                    &ring->entries[ring_from_newest(&ring->order, i, STRATUM_REFUSED_MAX)].device);
+        for (size_t i = 0; i < ring->order.count && left > 0; i++) {
+            const struct refused_entry *entry =
+                &ring->entries[ring_from_newest(&ring->order, i, STRATUM_REFUSED_MAX)];
+            if (entry->is_settled)
+                continue;
+            visitor(context, &entry->device);
+            left--;
+        }
     }
 }
 
@@ -281,12 +407,24 @@ struct refused_entry *device_find_refusal(const struct session *session)
     struct refused_ring *ring = &session_entrance(session)->refused;
     for (size_t i = 0; i < ring->order.count; i++) {
         struct refused_entry *entry = &ring->entries[i];
-        if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS &&
-            is_same_host(entry->device.address, session->peer.text) &&
+        if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS && !entry->is_settled &&
+            !entry->device.is_diverted && is_same_host(entry->device.address, session->peer.text) &&
             strcmp(entry->device.user_agent, session->user_agent) == 0)
             return entry;
     }
     return NULL;
+}
+
+// A probe has no user name by which to find a verdict, so the entry stands for the shortest one.
+bool device_is_still_refused(const struct channel *channel, const struct refused_entry *refusal)
+{
+    const struct stratum *stratum = channel->session->engine;
+    const struct stratum_refused_device *device = &refusal->device;
+    int64_t lasts_ms = device->is_guest ? stratum->config.ban_ms : WATCH_VERDICT_MS;
+    return !device_fits(channel) ||
+           (device->symptom != STRATUM_SYMPTOM_NONE &&
+            stratum->now.wall.ms - device->time.ms < lasts_ms &&
+            !is_within(channel, channel->feed->work, device->coinbase_size - 1));
 }
 
 // Compares user names without workers.
@@ -311,6 +449,20 @@ static struct refused_entry *find(struct refused_ring *ring,
     return NULL;
 }
 
+// The table treats all workers of an entry alike, but a verdict concerns one of them.
+void device_note_working(const struct channel *channel)
+{
+    struct refused_ring *ring = &session_entrance(channel->session)->refused;
+    if (ring->order.count == 0)
+        return;
+    struct stratum_refused_device device = device_describe(channel, "");
+    struct refused_entry *entry = find(ring, &device);
+    if (entry != NULL && entry->device.coinbase_size > 0 &&
+        (entry->device.symptom == STRATUM_SYMPTOM_NONE ||
+         strcmp(entry->device.user, device.user) == 0))
+        entry->is_settled = true;
+}
+
 static struct refused_entry *add(struct refused_ring *ring, struct mono_time now)
 {
     struct refused_entry *entry = &ring->entries[ring_push(&ring->order, STRATUM_REFUSED_MAX)];
@@ -323,11 +475,13 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
 {
     struct refused_entry *entry = find(ring, device);
     // Workers with the same problem are listed under their common name.
-    bool is_shared = entry != NULL && strcmp(entry->device.user, device->user) != 0;
+    bool is_shared =
+        entry != NULL && !entry->is_settled && strcmp(entry->device.user, device->user) != 0;
     if (entry == NULL)
         entry = add(ring, now);
     entry->device = *device;
     entry->refused_at = now;
+    entry->is_settled = false;
     if (is_shared)
         entry->device.user[owner_size(device->user)] = '\0';
     if (now.ms - entry->logged_at.ms < REPEAT_MS ||

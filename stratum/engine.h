@@ -21,6 +21,7 @@
 //   ban.c          offences and limits by address
 //   guests.c       limits for the miners of strangers
 //   device.c       devices that cannot process the coinbase; miner_kind.c lists known firmware
+//   watch.c        finds further ones by their shares; suspects.c remembers them
 //   failover.c     closing so that a refused device changes to its next pool
 // From work to shares, in this order
 //   feed.c         the node's own work, and that of other pools
@@ -54,6 +55,7 @@
 #include "stratum/schedule.h"
 #include "stratum/service.h"
 #include "stratum/stratum.h"
+#include "stratum/suspects.h"
 #include "stratum/login/user_name.h"
 #include "stratum/v2/v2_detect.h"
 
@@ -145,7 +147,6 @@ struct channel {
     bool is_diverted;    // see stratum_diverter
     bool must_reconnect; // at switch_at, to get an extranonce that fits the split
     uint8_t reject_tier;
-    uint8_t spoiled_shares; // consecutive shares since the start, all invalid
     uint32_t answers_held;
 
     bool is_standard;                       // receives merkle roots instead of coinbases
@@ -167,9 +168,11 @@ struct channel {
     double difficulty_min; // wanted, rounded to a value that can be sent; 0: none
     double difficulty_sent;
     struct vardiff vardiff;
+    struct watch watch;
 
     struct mono_time job_until; // when the next one is due
     struct mono_time switch_at; // when its slice of the split ends
+    struct mono_time unfit_at;  // when the own coinbase was last too long for it
     struct mono_time rejects_since;
     struct mono_time rate_sent_at;
     struct wall_time share_at;
@@ -312,6 +315,7 @@ struct refused_ring {
         struct stratum_refused_device device;
         struct mono_time refused_at;
         struct mono_time logged_at;
+        bool is_settled; // the device has worked since, and is not listed
     } entries[STRATUM_REFUSED_MAX];
     struct ring order;
     struct token_bucket log_lines;
@@ -342,6 +346,7 @@ struct entrance {
     struct token_bucket connections;
     struct refused_ring refused;
     struct note notes[NOTE_KINDS_COUNT][NOTES_MAX];
+    struct suspects suspects;
 };
 
 struct guests {
@@ -641,19 +646,28 @@ void device_report_refusal(const struct channel *channel, enum stratum_refusal r
 // dialect.
 void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,
                    const char *code);
-// True if the firmware can process the present coinbase of the channel's feed.
+// True if the firmware can process the present coinbase of the channel's feed. The operator's trust
+// overrides the table, but no verdict of the watch.
 bool device_fits(const struct channel *channel);
 bool device_fits_work(const struct channel *channel, const struct workbase *work);
 // The entry of a device with this host and user agent that was refused a moment ago, or NULL.
 struct refused_entry *device_find_refusal(const struct session *session);
-// Returns false and ends the channel if its device does not fit and the operator does not admit it.
-// Checked for each job. If id is not NULL, the request is answered with the reason.
+// True if that refusal applies to a channel that has not logged in.
+bool device_is_still_refused(const struct channel *channel, const struct refused_entry *refusal);
+// Call it at the login and before each job. A device that does not fit gets the fall-back pool, or
+// is refused; a request with this id is then answered with the reason. Returns false if the login
+// has failed, or the job must not be sent.
 bool device_check(struct channel *channel, const struct request_id *id);
-// Refuses a device whose shares were all invalid from the start: it probably truncates the
-// coinbase.
-void device_refuse_spoiler(struct channel *channel, const struct job *job);
+// Refuses a device whose shares are all invalid, even on this short job.
+void device_refuse_broken(struct channel *channel, const struct job *control);
+// Lists a verdict that may concern another device with the same name, and leaves this one mining.
+void device_report_namesake(const struct channel *channel, const struct watch_verdict *verdict);
+// The device has a valid share on a job of the pool: takes it off the list.
+void device_note_working(const struct channel *channel);
 // Bytes of the largest coinbase that the channel's device accepts; 0: no known limit.
 uint32_t device_coinbase_max(const struct channel *channel);
+// The same with the operator's trust and the verdict of the watch.
+uint32_t device_coinbase_allowed(const struct channel *channel);
 // Reports that jobs of this difficulty are below the miner's minimum.
 void device_report_too_easy(struct channel *channel, double difficulty);
 

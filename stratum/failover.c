@@ -25,11 +25,11 @@ void failover_begin(struct session *session, const char *user)
 bool failover_refuse_probe(struct session *session, const struct request_id *id)
 {
     if (session->kind->failover != MINER_FAILS_ON_CLOSE || session->version_mask != 0 ||
-        session->is_subscribed ||
-        (device_fits(&session->channel) && !needs_were_unmet(&session->channel)))
+        session->is_subscribed)
         return false;
     struct refused_entry *refusal = device_find_refusal(session);
-    if (refusal == NULL)
+    if (refusal == NULL || (!device_is_still_refused(&session->channel, refusal) &&
+                            !needs_were_unmet(&session->channel)))
         return false;
     refusal->refused_at = session->engine->now.mono;
     device_refuse(&session->channel, id, refusal->device.reason, NULL);

@@ -27,7 +27,7 @@ struct stratum_needs needs_of(const struct channel *channel)
     const struct session *session = channel->session;
     return (struct stratum_needs){
         .room_min = extranonce_min(channel),
-        .coinbase_max = channel->is_device_overridden ? 0 : device_coinbase_max(channel),
+        .coinbase_max = device_coinbase_allowed(channel),
         // Devices for slow algorithms roll no version, whatever they negotiate.
         .version_mask = session->engine->algorithm->is_slow ? 0 : session->version_mask,
         .difficulty_min = least_difficulty(channel)};

@@ -109,6 +109,7 @@ static void fill_session(const struct stratum_restore *restoring, struct codec *
     struct codec job;
     saved_session_fields(record, session);
     session->kind = miner_kind_find(session->user_agent, false);
+    session->channel.watch.device = suspects_key(&session->channel);
     for (size_t cursor = 0; codec_next(record, SAVED_JOB, &cursor, &job);)
         restore_job(restoring, &job, &session->channel);
 }
@@ -164,6 +165,21 @@ static void restore_bans(struct stratum *stratum, const struct codec *codec)
     }
 }
 
+static void restore_suspects(struct stratum *stratum, const struct codec *codec)
+{
+    struct codec record;
+    for (size_t cursor = 0; codec_next(codec, SAVED_SUSPECT, &cursor, &record);) {
+        struct suspect_device saved = {.key = 0};
+        bool is_guest = false;
+        saved_suspect_fields(&record, &saved, &is_guest);
+        if (!codec_is_ok(&record))
+            continue;
+        struct suspect_device *suspect = suspects_get(stratum, is_guest, saved.key);
+        saved.order = suspect->order;
+        *suspect = saved;
+    }
+}
+
 static bool make_slots(struct stratum *stratum, uint32_t count)
 {
     if (count == 0)
@@ -199,6 +215,7 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
         .stratum = stratum, .restorer = restorer, .is_serving = outline.is_serving};
     engine_enter(stratum, now);
     restore_bans(stratum, codec);
+    restore_suspects(stratum, codec);
     bool is_whole = make_slots(stratum, outline.slots_count) && restore_records(&restoring, codec);
     settle_works(&restoring);
     offer_restore(stratum);

@@ -119,6 +119,17 @@ static void save_bans(struct stratum *stratum, bool is_guest, struct codec *code
     }
 }
 
+static void save_suspects(struct stratum *stratum, bool is_guest, struct codec *codec)
+{
+    struct suspect_device *suspect =
+        TAILQ_FIRST(&engine_entrance(stratum, is_guest)->suspects.by_age);
+    for (; suspect != NULL; suspect = TAILQ_NEXT(suspect, order)) {
+        struct codec record = codec_begin(codec, SAVED_SUSPECT, CODEC_NAMED);
+        saved_suspect_fields(&record, suspect, &is_guest);
+        codec_end(&record);
+    }
+}
+
 void stratum_save(struct stratum *stratum, const struct stratum_saver *saver, struct codec *codec)
 {
     struct stratum_save saving = {.stratum = stratum, .saver = saver, .codec = codec};
@@ -129,6 +140,8 @@ void stratum_save(struct stratum *stratum, const struct stratum_saver *saver, st
     saved_outline_fields(codec, &outline);
     save_bans(stratum, false, codec);
     save_bans(stratum, true, codec);
+    save_suspects(stratum, false, codec);
+    save_suspects(stratum, true, codec);
     if (stratum->own->work != NULL)
         add_work(&saving, stratum->own->work); // the current one is the first
     for (size_t i = 0; i < stratum->parked_count; i++)

@@ -170,6 +170,57 @@ static void vardiff_fields(struct codec *codec, struct vardiff *vardiff)
     codec_bool(codec, "vardiff.has_shares", &vardiff->has_shares);
 }
 
+static void evidence_fields(struct codec *codec, struct watch_test *test,
+                            struct watch_verdict *verdict)
+{
+    codec_u32(codec, "test.size", &test->size);
+    test->round = (uint8_t)codec_enum(codec, "test.round", test->round, WATCH_ROUNDS);
+    test->symptom =
+        (uint8_t)codec_enum(codec, "test.symptom", test->symptom, STRATUM_SYMPTOMS_COUNT);
+    codec_u8(codec, "test.lapses", &test->lapses);
+    codec_bool(codec, "test.is_control", &test->is_control);
+    codec_mono(codec, "verdict.until", &verdict->until);
+    codec_u32(codec, "verdict.size", &verdict->size);
+    verdict->symptom =
+        (uint8_t)codec_enum(codec, "verdict.symptom", verdict->symptom, STRATUM_SYMPTOMS_COUNT);
+    codec_bool(codec, "verdict.lacks_control", &verdict->lacks_control);
+}
+
+// Nearly all miners have passed their test, and its fields would slow down a large hand-over.
+static void watch_fields(struct codec *codec, struct watch *watch)
+{
+    bool is_open = watch->is_running || watch->is_inherited || watch->test.is_control ||
+                   watch->test.round > 0 || watch->verdict.size > 0;
+    codec_u8(codec, "spoiled_shares", &watch->spoiled);
+    codec_u32(codec, "watch.proven", &watch->proven);
+    codec_bool(codec, "watch.is_open", &is_open);
+    if (!is_open)
+        return;
+    evidence_fields(codec, &watch->test, &watch->verdict);
+    codec_mono(codec, "watch.turn_begun", &watch->turn_begun);
+    codec_mono(codec, "watch.counted_at", &watch->counted_at);
+    codec_u32(codec, "watch.spent_ms", &watch->spent_ms);
+    codec_u32(codec, "watch.control_ms", &watch->control_ms);
+    codec_u8(codec, "watch.shares", &watch->shares);
+    codec_u8(codec, "watch.unanswered", &watch->unanswered);
+    codec_bool(codec, "watch.is_running", &watch->is_running);
+    codec_bool(codec, "watch.is_inherited", &watch->is_inherited);
+    codec_bool(codec, "watch.lacks_control", &watch->lacks_control);
+}
+
+void saved_suspect_fields(struct codec *codec, struct suspect_device *suspect, bool *is_guest)
+{
+    codec_bool(codec, "is_guest", is_guest);
+    codec_u64(codec, "key", &suspect->key);
+    codec_mono(codec, "noted_at", &suspect->noted_at);
+    evidence_fields(codec, &suspect->test, &suspect->verdict);
+    codec_mono(codec, "test_until", &suspect->test_until);
+    codec_mono(codec, "working_until", &suspect->working_until);
+    codec_u32(codec, "working", &suspect->working);
+    codec_u32(codec, "proven", &suspect->proven);
+    codec_u32(codec, "verdicts", &suspect->verdicts);
+}
+
 // Jobs of other pools end with this process, so the next one owes their miners a clean job.
 static void owed_job_fields(struct codec *codec, struct channel *channel)
 {
@@ -196,7 +247,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_bool(codec, "is_too_easy", &channel->is_too_easy);
     owed_job_fields(codec, channel);
     codec_u8(codec, "reject_tier", &channel->reject_tier);
-    codec_u8(codec, "spoiled_shares", &channel->spoiled_shares);
+    watch_fields(codec, &channel->watch);
     codec_bytes(codec, "number", channel->number, sizeof(channel->number));
     extranonce_fields(codec, &channel->extranonce);
     codec_bool(codec, "is_early", &channel->is_early);

@@ -72,7 +72,7 @@ static enum obstacle find_obstacle(const struct channel *channel)
         return OBSTACLE_GUEST;
     if (channel->assigned == stratum->own || work == NULL)
         return OBSTACLE_NONE;
-    if (!device_fits_work(channel, work) && !channel->is_device_overridden)
+    if (!device_fits_work(channel, work))
         return OBSTACLE_COINBASE;
     if (extranonce_can_alternate(channel, workbase_extranonce_size(work)))
         return OBSTACLE_NONE;

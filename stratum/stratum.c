@@ -94,6 +94,8 @@ void stratum_free(struct stratum *stratum)
     free(stratum->offers.queue.items);
     map_free(stratum->by_resume_key);
     free(stratum->answers.items);
+    suspects_expire(&stratum->entrance.suspects, MONO_NEVER);
+    suspects_expire(&stratum->guests.entrance.suspects, MONO_NEVER);
     ban_table_free(stratum->entrance.bans);
     ban_table_free(stratum->guests.entrance.bans);
     schedule_clear(&stratum->schedule);
@@ -205,6 +207,8 @@ static void keep_house(struct stratum *stratum)
     resume_expire(stratum, false);
     ban_sweep(stratum->entrance.bans, stratum->now.mono);
     ban_sweep(stratum->guests.entrance.bans, stratum->now.mono);
+    suspects_expire(&stratum->entrance.suspects, stratum->now.mono);
+    suspects_expire(&stratum->guests.entrance.suspects, stratum->now.mono);
     assign_rebalance(stratum);
 }
 

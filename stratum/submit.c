@@ -10,9 +10,7 @@
 #include "node/coin/pow/target.h"
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
-#define SPOILED_SHARES_MAX   8
-#define SPOILED_SHIFT        16  // a hash that misses by this many bits is that of another header
-#define COINBASE_SURE        500 // no device truncates a coinbase as small as this
+#define SPOILED_SHIFT        16   // a hash that misses by this many bits is that of another header
 #define REJECTS_RESEND_MS    60000
 #define REJECTS_RECONNECT_MS 120000
 #define REJECTS_DROP_MS      180000
@@ -256,18 +254,11 @@ void submit_reject(struct channel *channel, const struct submit *submit,
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
 // close to the target.
-static void watch_for_spoiler(struct channel *channel, const struct submit *submit,
-                              const struct hash256 *hash)
+static enum watch_share classify_miss(const struct job *job, const struct hash256 *hash)
 {
     struct u256 value = target_of_hash(hash);
     value = u256_shift_right(&value, SPOILED_SHIFT);
-    if (channel->shares[STRATUM_ACCEPTED] > 0 || channel->is_standard ||
-        job_coinbase_size(submit->job) <= COINBASE_SURE ||
-        u256_compare(&value, &submit->job->target) <= 0)
-        return;
-    channel->spoiled_shares++;
-    if (channel->spoiled_shares >= SPOILED_SHARES_MAX && channel->is_mining)
-        device_refuse_spoiler(channel, submit->job);
+    return u256_compare(&value, &job->target) > 0 ? WATCH_SPOILED : WATCH_MISSED;
 }
 
 static void describe_share(const struct channel *channel, const struct submit *submit,
@@ -317,7 +308,6 @@ static void accept_work(struct stratum *stratum, struct channel *channel, const 
     channel->work_accepted += hashes;
     channel->share_at = stratum->now.wall;
     channel->rejects_since = MONO_NEVER;
-    channel->spoiled_shares = 0;
     guests_note_share(channel->session);
     // Credited shares never count as a flood, also if another pool credits them.
     if (is_credited)
@@ -405,15 +395,18 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
     count(stratum, channel, submit, &checked);
     if (is_good)
         accept_work(stratum, channel, job, &checked, share.is_grain);
+    enum watch_share seen = difficulty > 0 ? WATCH_VALID : classify_miss(job, hash);
     if (channel != NULL && is_good) {
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
     } else if (channel != NULL) {
-        answer_rejected(channel, &submit->answer, share.verdict, is_forbidden);
-        watch_for_spoiler(channel, submit, hash);
+        answer_rejected(channel, &submit->answer, share.verdict,
+                        is_forbidden || (seen == WATCH_SPOILED && watch_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)
             replace_full_job(channel, job);
     }
+    if (channel != NULL)
+        watch_note_share(channel, job, seen);
     engine_release_job(stratum, job);
 }
 

@@ -146,13 +146,16 @@ static void write_target(struct channel *channel, const struct job *job)
     v2_session_write(channel->session, &target);
 }
 
-// A group's miners can be on different feeds while some of them change.
-static bool has_one_feed(const struct channel *channel)
+// A group's miners can be on different feeds while some of them change. A control is for one miner,
+// and one with a verdict needs a check of its own before each job.
+static bool can_share_jobs(const struct channel *channel)
 {
     const struct session *session = channel->session;
     for (size_t i = 0; i < session->channels_count; i++) {
         const struct channel *other = session->channels[i];
-        if (other->v2->group == channel->v2->group && other->feed != channel->feed)
+        if (other->v2->group == channel->v2->group &&
+            (other->feed != channel->feed || other->is_diverted || watch_wants_control(other) ||
+             watch_coinbase_max(other) > 0))
             return false;
     }
     return true;
@@ -225,7 +228,7 @@ static void write_job(struct channel *channel, struct job *job, bool is_clean)
     struct v2_channel *v2 = channel->v2;
     // Another difficulty within a block concerns one channel only.
     bool is_for_all = !channel->is_standard && !v2->is_opening &&
-                      (!can_follow(v2, job) || has_target(channel, job)) && has_one_feed(channel);
+                      (!can_follow(v2, job) || has_target(channel, job)) && can_share_jobs(channel);
     bool is_future = !continue_block(channel, is_for_all, job);
     uint32_t receiver = is_for_all && share_job(channel, job) ? v2->group : v2->number;
     if (v2->is_opening)

@@ -53,7 +53,7 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     }
     const struct payee paid = jobs_payee(base, request->payee);
     bool is_denied = request->is_solo && !work->plan.allows_solo;
-    work->has_denied_solo |= is_denied;
+    work->has_denied_solo |= is_denied && !request->is_control;
     if (is_denied && request->needs_solo)
         return false;
     // A daemon with other rules may have fast blocks before the pool.

@@ -13,3 +13,6 @@ target_link_options(stratum_memory_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_sources(stratum_options_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/sim/random.c)
 target_link_options(stratum_site_test PRIVATE -Wl,--wrap=vardiff_estimate,--wrap=qsort)
 target_compile_options(stratum_vardiff_test PRIVATE -O2) # its model miners take most of the time
+target_sources(stratum_watch_test PRIVATE farm.c ${CMAKE_SOURCE_DIR}/tests/sim/random.c
+  ${CMAKE_SOURCE_DIR}/tests/support/deaf_stratum.c)
+target_link_options(stratum_watch_test PRIVATE -Wl,--wrap=job_header,--wrap=sha256d_80)

@@ -209,7 +209,7 @@ static void nerdqaxe_fails_over_while_it_is_refused(void **state)
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
         struct device device = {pool_with(3000), agents[i], RIG_ADDRESS, 0, 0};
         assert_true(nerdqaxe_fails_over(&device, "add solo to the password"));
-        assert_listed(device.rig, "NerdAxe family accepts at most 2250");
+        assert_listed(device.rig, "NerdAxe family is presumed to accept at most 2250");
         device.user = RIG_ADDRESS "+solo";
         assert_false(nerdqaxe_fails_over(&device, ""));
         assert_true(has_job(rig_take(device.rig, device.session)));
@@ -262,12 +262,13 @@ static void line_for_a_bitaxe_fits_its_buffer(void **state)
         struct rig *rig = pool_with(200);
         struct device device = {rig, .session = rig_miner_open(rig, BITAXE_2_16).session};
         size_t longest = 0;
-        for (size_t size = 7300; !is_closed_soon(&device); size += 10) {
+        for (size_t size = 7300; rig->refused_count == 0; size += 10) {
             rig_work_sized(rig, 0x22, true, size, branches);
             const char *text = rig_take(rig, device.session);
             longest = has_job(text) ? strlen(text) : longest;
             assert_true(longest <= 16384);
         }
+        assert_true(is_closed_soon(&device));
         assert_true(longest > 16384 - 100);
         rig_free(rig);
     }

@@ -17,8 +17,8 @@ static struct rig *large_pool(void)
 }
 
 #define DEVICE_TEXT                                                                                \
-    "Device refused by pool shoal: the coinbase has 2274 bytes, Antminer (stock) accepts at most " \
-    "755 and would send invalid shares. Use other firmware, or a pool with fewer outputs, or "     \
+    "Device refused by pool shoal: the coinbase has 2274 bytes, Antminer (stock) is presumed to "  \
+    "accept at most 755. Use other firmware, or a pool with fewer outputs, or "                    \
     "mine solo: add solo to the password"
 #define SHOWN "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" DEVICE_TEXT "\"]}\n"
 
@@ -193,8 +193,7 @@ static void refused_device_on_another_port_is_the_same_device(void **state)
     rig_free(rig);
 }
 
-// An unknown device that truncates the coinbase: it hashes other headers, so its shares are
-// invalid.
+// The shares of this device are invalid on controls, too, so the coinbase is not the cause.
 static void device_whose_shares_are_all_garbage_is_found_out(void **state)
 {
     (void)state;
@@ -205,14 +204,13 @@ static void device_whose_shares_are_all_garbage_is_found_out(void **state)
     struct rig_miner miner = rig_miner_open(rig, "new firmware/1");
     rig_work_sized(rig, 0x22, true, 2000, 3);
     rig_miner_read(&miner);
-    for (uint32_t i = 0; i < 8; i++) {
-        assert_int_equal(rig->refused_count, 0);
+    for (uint32_t i = 0; i < 10; i++) {
+        rig_run_ms(rig, 1000);
+        assert_null(strstr(rig_miner_read(&miner), "client.show_message"));
         struct rig_solution solution = {.time = miner.job.time, .nonce = i};
         rig_miner_submit(&miner, &solution);
     }
-    assert_int_equal(rig->refused_count, 1);
-    assert_non_null(strstr(rig_take(rig, miner.session), "client.show_message"));
-    assert_non_null(strstr(rig->refused.reason, "truncates the coinbase of 2048 bytes"));
+    assert_non_null(strstr(rig_take(rig, miner.session), "invalid, even with a coinbase of only"));
     rig_run_ms(rig, 3000);
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
     rig_free(rig);

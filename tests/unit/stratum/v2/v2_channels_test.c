@@ -238,6 +238,45 @@ static void growing_coinbase_ends_extended_channels_only(void **state)
     free_scene(&scene);
 }
 
+static void apply_all(struct scene *scene)
+{
+    for (const struct v2_message *message; (message = rig_v2_next(scene->v2)) != NULL;) {
+        if (message->type == V2_SUBMIT_SUCCESS)
+            continue;
+        rig_v2_apply(&scene->first, message);
+        rig_v2_apply(&scene->second, message);
+    }
+}
+
+static bool mines_solo(struct scene *scene, struct rig_v2_channel *channel)
+{
+    struct v2_message share = rig_v2_mine(channel, NUMBER);
+    size_t count = scene->rig->shares_count;
+    rig_v2_send(scene->v2, &share);
+    assert_int_equal(scene->rig->shares_count, count + 1);
+    return scene->rig->shares[count].commitment.is_solo;
+}
+
+static void control_is_only_for_the_silent_member_of_a_group(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    rig->prefix_size = 2000;
+    rig->network_target = rig_target(rig, NUMBER);
+    rig_work(rig, 0x22, true);
+    struct scene scene = open_pair(rig, EXTENDED, EXTENDED);
+    send_share(&scene, &scene.first);
+    rig_run_ms(rig, 31000);
+    rig_work(rig, 0x33, true);
+    apply_all(&scene);
+    assert_false(mines_solo(&scene, &scene.first));
+    assert_true(mines_solo(&scene, &scene.second));
+    rig_run_ms(rig, 100);
+    apply_all(&scene);
+    assert_false(mines_solo(&scene, &scene.second));
+    free_scene(&scene);
+}
+
 static void job_of_a_group_suits_its_largest_miner(void **state)
 {
     (void)state;
@@ -505,6 +544,7 @@ int main(void)
         cmocka_unit_test(operator_disconnects_one_miner_of_several),
         cmocka_unit_test(miner_with_only_invalid_shares_loses_its_channel),
         cmocka_unit_test(growing_coinbase_ends_extended_channels_only),
+        cmocka_unit_test(control_is_only_for_the_silent_member_of_a_group),
         cmocka_unit_test(job_of_a_group_suits_its_largest_miner),
         cmocka_unit_test(channels_count_as_connections),
         cmocka_unit_test(proxy_keeps_its_place_on_a_full_node),
