@@ -3,6 +3,7 @@
 #include "node/base/memory.h"
 #include "stratum/save.h"
 #include "stratum/save_fields.h"
+#include "stratum/v2/v2_session.h"
 
 #define WORKS_MAX 4096
 
@@ -94,6 +95,8 @@ static void restore_job(const struct stratum_restore *restoring, struct codec *r
                                         .payee = &saved.paid->payee,
                                         .known = channel->paid,
                                         .extranonce = saved.extranonce,
+                                        .number = channel->number,
+                                        .is_complete = channel->is_standard,
                                         .is_early = saved.is_early,
                                         .difficulty = saved.difficulty,
                                         .target = saved.target};
@@ -103,15 +106,49 @@ static void restore_job(const struct stratum_restore *restoring, struct codec *r
     channel->jobs[channel->jobs_count++] = job;
 }
 
+// What follows from the saved fields, and the jobs.
+static void complete_channel(const struct stratum_restore *restoring, const struct codec *record,
+                             struct channel *channel)
+{
+    struct codec job;
+    channel->watch.device = suspects_key(channel);
+    for (size_t cursor = 0; codec_next(record, SAVED_JOB, &cursor, &job);)
+        restore_job(restoring, &job, channel);
+}
+
 static void fill_session(const struct stratum_restore *restoring, struct codec *record,
                          struct session *session)
 {
-    struct codec job;
     saved_session_fields(record, session);
     session->kind = miner_kind_find(session->user_agent, false);
-    session->channel.watch.device = suspects_key(&session->channel);
-    for (size_t cursor = 0; codec_next(record, SAVED_JOB, &cursor, &job);)
-        restore_job(restoring, &job, &session->channel);
+    complete_channel(restoring, record, &session->channel);
+}
+
+static bool restore_channel(const struct stratum_restore *restoring, struct codec *record,
+                            struct session *session)
+{
+    struct channel *channel = v2_channel_new(session);
+    saved_v2_channel_fields(record, channel);
+    v2_channel_attach(channel);
+    if (!channel->is_standard)
+        session->kind = miner_kind_find_extended(session->user_agent, channel->v2->rolled_min);
+    complete_channel(restoring, record, channel);
+    session->engine->channels_authorized += channel->is_authorized ? 1 : 0;
+    channel_reschedule(channel);
+    return codec_is_ok(record);
+}
+
+static bool fill_v2(const struct stratum_restore *restoring, struct codec *record,
+                    struct session *session)
+{
+    struct codec channel;
+    v2_session_begin(session, &(struct v2_noise_keys){0}); // the record has the keys
+    saved_session_fields(record, session);
+    session->kind = miner_kind_find(session->user_agent, true);
+    bool is_whole = codec_is_ok(record);
+    for (size_t cursor = 0; is_whole && codec_next(record, SAVED_CHANNEL, &cursor, &channel);)
+        is_whole = restore_channel(restoring, &channel, session);
+    return is_whole;
 }
 
 // Makes session_open choose the id that the session had.
@@ -135,7 +172,11 @@ static bool restore_session(const struct stratum_restore *restoring, struct code
         return false;
     struct session *session = session_open(stratum, &peer);
     resume_remove(session);
-    fill_session(restoring, record, session);
+    struct codec v2 = codec_begin(record, SAVED_V2, CODEC_NAMED);
+    if (codec_is_ok(&v2))
+        codec_require(record, fill_v2(restoring, &v2, session));
+    else
+        fill_session(restoring, record, session);
     resume_add(session);
     if (session->channel.shares[STRATUM_ACCEPTED] > 0)
         guests_note_share(session);
@@ -222,4 +263,13 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     saved_engine_fields(codec, stratum); // last: opening sessions counts, too
     engine_leave(stratum);
     return is_whole && codec_is_ok(codec);
+}
+
+struct stratum_restored stratum_find_restored(const struct stratum *stratum, uint64_t id)
+{
+    const struct session *session = engine_session(stratum, id);
+    if (session == NULL)
+        return (struct stratum_restored){.is_guest = false};
+    return (struct stratum_restored){.is_guest = session->peer.is_guest,
+                                     .may_begin_tls = session->protocol == SESSION_UNKNOWN};
 }

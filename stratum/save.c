@@ -61,11 +61,15 @@ static void add_works_of(struct stratum_save *saving, const struct session *sess
 {
     for (size_t i = 0; i < session->channel.jobs_count; i++)
         add_work(saving, session->channel.jobs[i]->work);
+    for (size_t i = 0; i < session->channels_count; i++) {
+        for (size_t j = 0; j < session->channels[i]->jobs_count; j++)
+            add_work(saving, session->channels[i]->jobs[j]->work);
+    }
 }
 
-static void save_job(struct stratum_save *saving, struct codec *session, struct job *job)
+static void save_job(struct stratum_save *saving, struct codec *parent, struct job *job)
 {
-    struct codec record = codec_begin(session, SAVED_JOB, CODEC_NAMED);
+    struct codec record = codec_begin(parent, SAVED_JOB, CODEC_NAMED);
     struct saved_job parts = {.work = work_index(saving, job->work)};
     if (job->own_prefix != NULL) {
         const struct coinbase_prefix *prefix = &job->own_prefix->prefix;
@@ -77,10 +81,32 @@ static void save_job(struct stratum_save *saving, struct codec *session, struct 
     codec_end(&record);
 }
 
+static void save_channel(struct stratum_save *saving, struct codec *parent, struct channel *channel)
+{
+    struct codec record = codec_begin(parent, SAVED_CHANNEL, CODEC_NAMED);
+    saved_v2_channel_fields(&record, channel);
+    for (size_t i = 0; i < channel->jobs_count; i++)
+        save_job(saving, &record, channel->jobs[i]);
+    codec_end(&record);
+}
+
+static void save_v2(struct stratum_save *saving, struct codec *parent, struct session *session)
+{
+    saved_expired_fields(parent, session);
+    struct codec record = codec_begin(parent, SAVED_V2, CODEC_NAMED);
+    saved_session_fields(&record, session);
+    for (size_t i = 0; i < session->channels_count; i++)
+        save_channel(saving, &record, session->channels[i]);
+    codec_end(&record);
+}
+
 static void save_session(struct stratum_save *saving, struct session *session, const char *name)
 {
     struct codec record = codec_begin(saving->codec, name, CODEC_NAMED);
-    saved_session_fields(&record, session);
+    if (session->v2 != NULL)
+        save_v2(saving, &record, session);
+    else
+        saved_session_fields(&record, session);
     for (size_t i = 0; i < session->channel.jobs_count; i++)
         save_job(saving, &record, session->channel.jobs[i]);
     codec_end(&record);
@@ -88,8 +114,8 @@ static void save_session(struct stratum_save *saving, struct session *session, c
 
 static bool is_passed_on(const struct stratum_save *saving, const struct session *session)
 {
-    return (session->protocol == SESSION_V1 || session->protocol == SESSION_UNKNOWN) &&
-           session->unread == NULL && session->hashes_pending == 0 && session->withheld == NULL &&
+    return session->protocol != SESSION_GREETED && session->unread == NULL &&
+           session->hashes_pending == 0 && session->withheld == NULL &&
            saving->saver->is_passed_on(saving->saver->context, session->id);
 }
 

@@ -2,7 +2,8 @@
 // works, jobs, sessions, difficulties, bans and totals. Answers and hashes that wait must have been
 // sent before. The monotonic clock is that of the machine, so all times stay valid.
 //
-// Connections of Stratum V1 continue. Those of V2 end: their clients open new channels.
+// The state has the keys of connections with Stratum V2, so it must never reach a disk. Only one of
+// the two engines may send afterwards, or they would use a nonce twice.
 #ifndef SHOAL_STRATUM_SAVE_H
 #define SHOAL_STRATUM_SAVE_H
 
@@ -29,5 +30,12 @@ struct stratum_restorer {
 // except work_released. Returns false if the state is damaged; free the engine then.
 bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *restorer,
                      struct codec *codec, struct now now);
+
+// What the transport must know to continue the connection of a restored session.
+struct stratum_restored {
+    bool is_guest;
+    bool may_begin_tls; // no protocol has begun; a frame of Stratum V2 can look like TLS
+};
+struct stratum_restored stratum_find_restored(const struct stratum *stratum, uint64_t id);
 
 #endif

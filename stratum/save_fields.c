@@ -2,6 +2,7 @@
 
 #include <string.h>
 #include "node/base/memory.h"
+#include "stratum/v2/v2_session.h"
 
 void saved_outline_fields(struct codec *codec, struct saved_outline *outline)
 {
@@ -277,6 +278,35 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     users_field(codec, &channel->users, channel->session->engine->duplicates_seed);
 }
 
+// After a job of another pool, the next one needs a SetNewPrevHash.
+static void era_field(struct codec *codec, struct channel *channel)
+{
+    uint64_t era = channel->feed == channel->session->engine->own ? channel->v2->era : 0;
+    codec_u64(codec, "v2.era", &era);
+    if (codec_is_reading(codec))
+        channel->v2->era = era;
+}
+
+void saved_v2_channel_fields(struct codec *codec, struct channel *channel)
+{
+    struct v2_channel *v2 = channel->v2;
+    codec_u64(codec, "id", &channel->id.number);
+    codec_bool(codec, "is_standard", &channel->is_standard);
+    codec_u32(codec, "v2.number", &v2->number);
+    codec_u32(codec, "v2.group", &v2->group);
+    codec_u32(codec, "v2.request", &v2->request);
+    codec_bool(codec, "v2.is_opening", &v2->is_opening);
+    codec_u8(codec, "v2.rolled_min", &v2->rolled_min);
+    codec_u256(codec, "v2.max_target", &v2->max_target);
+    codec_u256(codec, "v2.target", &v2->target);
+    era_field(codec, channel);
+    codec_u32(codec, "v2.time", &v2->time);
+    codec_u32(codec, "v2.bits", &v2->bits);
+    codec_u32(codec, "v2.last_share", &v2->last_share);
+    codec_double(codec, "v2.difficulty", &v2->difficulty);
+    channel_fields(codec, channel);
+}
+
 void saved_origin_fields(struct codec *codec, uint64_t *id, struct stratum_peer *peer)
 {
     codec_u64(codec, "id", id);
@@ -305,6 +335,39 @@ static void partial_field(struct codec *codec, struct session *session)
     }
 }
 
+// With the part of a frame that has arrived.
+static void frame_reader_fields(struct codec *codec, struct v2_frame_reader *reader)
+{
+    struct bytes_view sealed = {reader->sealed.data, reader->sealed.size};
+    codec_bytes(codec, "reader.key", reader->cipher.key, sizeof(reader->cipher.key));
+    codec_u64(codec, "reader.count", &reader->cipher.count);
+    codec_bool(codec, "reader.has_header", &reader->has_header);
+    codec_u16(codec, "reader.extension", &reader->frame.extension);
+    codec_bool(codec, "reader.has_channel", &reader->frame.has_channel);
+    codec_u8(codec, "reader.type", &reader->frame.type);
+    codec_u32(codec, "reader.size", &reader->frame.size);
+    codec_view(codec, "reader.sealed", &sealed);
+    if (codec_is_reading(codec) && sealed.size > 0)
+        write_bytes(&reader->sealed, sealed.data, sealed.size);
+    codec_require(codec, reader->frame.size <= reader->payload_max && !reader->sealed.failed);
+}
+
+static void v2_session_fields(struct codec *codec, struct v2_session *v2)
+{
+    codec_bytes(codec, "cipher.key", v2->cipher.key, sizeof(v2->cipher.key));
+    codec_u64(codec, "cipher.count", &v2->cipher.count);
+    frame_reader_fields(codec, &v2->reader);
+    codec_u32(codec, "next_number", &v2->next_number);
+    codec_bool(codec, "is_set_up", &v2->is_set_up);
+    codec_bool(codec, "wants_standard_jobs", &v2->wants_standard_jobs);
+}
+
+void saved_expired_fields(struct codec *codec, struct session *session)
+{
+    saved_origin_fields(codec, &session->id, &session->peer);
+    codec_mono(codec, "line_awaited", &(struct mono_time){0});
+}
+
 void saved_session_fields(struct codec *codec, struct session *session)
 {
     saved_origin_fields(codec, &session->id, &session->peer);
@@ -322,7 +385,10 @@ void saved_session_fields(struct codec *codec, struct session *session)
     lines_fields(codec, &session->lines);
     codec_u32(codec, "version_sent", &session->version_sent);
     codec_bool(codec, "takes_extranonce", &session->takes_extranonce);
-    channel_fields(codec, &session->channel);
+    if (session->v2 != NULL)
+        v2_session_fields(codec, session->v2);
+    else
+        channel_fields(codec, &session->channel);
     partial_field(codec, session);
 }
 

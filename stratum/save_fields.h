@@ -15,7 +15,11 @@
 #define SAVED_LOST    "lost" // a session without its connection
 // Inside a work.
 #define SAVED_OWNER "owner"
-// Inside a session, newest first.
+// Inside a session of Stratum V2: all but its origin. See saved_expired_fields.
+#define SAVED_V2 "v2"
+// Inside that, by number.
+#define SAVED_CHANNEL "channel"
+// Inside a session of Stratum V1 or a channel, newest first.
 #define SAVED_JOB "job"
 
 // What restoring needs before the first session.
@@ -43,8 +47,13 @@ void saved_suspect_fields(struct codec *codec, struct suspect_device *suspect, b
 void saved_work_fields(struct codec *codec, struct workbase *work, struct bytes_view *prefix);
 // The id and address alone, which opening a session needs.
 void saved_origin_fields(struct codec *codec, uint64_t *id, struct stratum_peer *peer);
-// A session with its channel of Stratum V1, without jobs.
+// A session with its channel of Stratum V1 or its ciphers of V2, without jobs.
 void saved_session_fields(struct codec *codec, struct session *session);
+// Only written. A release that does not know SAVED_V2 reads a session whose time for a first line
+// is over. It closes the connection, and the miner makes a new one.
+void saved_expired_fields(struct codec *codec, struct session *session);
+// A channel of Stratum V2, without jobs.
+void saved_v2_channel_fields(struct codec *codec, struct channel *channel);
 void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *parts);
 // The shares that a job has received.
 void saved_seen_field(struct codec *codec, struct duplicates *seen, uint64_t seed);

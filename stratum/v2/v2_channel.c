@@ -55,6 +55,16 @@ static bool may_add(const struct session *session)
     return false;
 }
 
+void v2_channel_attach(struct channel *channel)
+{
+    struct session *session = channel->session;
+    size_t count = session->channels_count++;
+    if (count > 0)
+        session_count_further(session, true);
+    session->channels = memory_resize(session->channels, count + 1, sizeof(struct channel *));
+    session->channels[count] = channel;
+}
+
 static void detach(struct session *session, const struct channel *channel)
 {
     size_t i = 0;
@@ -100,6 +110,15 @@ struct whole {
     struct v2_channel v2;
 };
 
+struct channel *v2_channel_new(struct session *session)
+{
+    struct whole *whole = memory_new(1, sizeof(*whole));
+    struct channel *channel = &whole->channel;
+    channel_open(channel, session, session_next_channel(session));
+    channel->v2 = &whole->v2;
+    return channel;
+}
+
 static void set_max_target(struct channel *channel, const struct u256 *target)
 {
     const struct stratum *stratum = channel->session->engine;
@@ -109,21 +128,18 @@ static void set_max_target(struct channel *channel, const struct u256 *target)
     channel->wishes.easiest = is_any ? 0 : difficulty;
 }
 
-static struct channel *new_channel(struct session *session, const struct v2_message *message)
+static struct channel *read_request(struct session *session, const struct v2_message *message)
 {
     const struct v2_open_channel *open = &message->open_channel;
-    struct whole *whole = memory_new(1, sizeof(*whole));
-    struct channel *channel = &whole->channel;
-    channel_open(channel, session, session_next_channel(session));
+    struct channel *channel = v2_channel_new(session);
     channel->is_standard = message->type == V2_OPEN_STANDARD_CHANNEL;
     // Devices limit the bytes before the extranonce.
     channel->is_early = !channel->is_standard && session->engine->config.pool_version >= 2;
     channel->rolls_seven = !channel->is_early && open->min_extranonce_size <= LATE_EXTRANONCE2;
-    whole->v2 = (struct v2_channel){.number = session->v2->next_number++,
-                                    .is_opening = true,
-                                    .request = open->request_id,
-                                    .rolled_min = (uint8_t)open->min_extranonce_size};
-    channel->v2 = &whole->v2;
+    *channel->v2 = (struct v2_channel){.number = session->v2->next_number++,
+                                       .is_opening = true,
+                                       .request = open->request_id,
+                                       .rolled_min = (uint8_t)open->min_extranonce_size};
     extranonce_begin(channel);
     set_max_target(channel, &open->max_target);
     return channel;
@@ -172,13 +188,9 @@ void v2_channel_open(struct session *session, const struct v2_message *message)
     if (message->type == V2_OPEN_EXTENDED_CHANNEL)
         session->kind = miner_kind_find_extended(session->user_agent,
                                                  message->open_channel.min_extranonce_size);
-    struct channel *channel = new_channel(session, message);
+    struct channel *channel = read_request(session, message);
     if (log_in(channel, &message->open_channel)) {
-        size_t count = session->channels_count++;
-        if (count > 0)
-            session_count_further(session, true);
-        session->channels = memory_resize(session->channels, count + 1, sizeof(struct channel *));
-        session->channels[count] = channel;
+        v2_channel_attach(channel);
         login_begin(channel); // the first job completes the answer
     } else {
         schedule_remove(&session->engine->channels_schedule, &channel->node);

@@ -31,6 +31,9 @@ typedef void v2_handler(struct session *session, const struct v2_message *messag
 
 // v2_channel.c
 v2_handler v2_channel_open, v2_channel_update, v2_channel_close;
+struct channel *v2_channel_new(struct session *session);
+// Adds a new channel to those of its session.
+void v2_channel_attach(struct channel *channel);
 // Answers a request to open a channel.
 void v2_channel_write_error(struct session *session, uint32_t request, const char *code);
 struct channel *v2_channel_find(const struct session *session, uint32_t number); // NULL: unknown

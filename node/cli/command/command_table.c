@@ -260,7 +260,7 @@ const struct command command_table[] = {
     {"upgrade", COMMAND_GROUP_OPERATE, "",
      "switch to the installed version without disconnecting miners",
      .description = "If the new program does not become ready, the running one continues. "
-                    "Miners with TLS or Stratum V2 reconnect.",
+                    "Miners with TLS reconnect.",
      .keys = COMMAND_KEYS_DATA, .run = command_upgrade},
     {"drain", COMMAND_GROUP_OPERATE, "",
      "send all miners to their backup pool and accept no new ones",

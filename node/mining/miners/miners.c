@@ -18,6 +18,7 @@
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/work/work.h"
+#include "stratum/save.h"
 #include "stratum/v2/v2_detect.h"
 
 // A listener passes so many connections beyond the limit to the engine, which counts and logs their
@@ -414,13 +415,11 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     *socket = (struct miner_socket){
         .miners = miners, .connection = connection, .session = passed->session};
     add_socket(socket);
-    // A guest must not get a chance to begin TLS.
-    struct stratum_session_view miner = {.is_guest = false};
-    stratum_find_session(miners->stratum, stratum_v1_channel(passed->session),
-                         net_loop_now(miners->core->loop), &miner);
-    if (miner.is_guest)
+    struct stratum_restored session = stratum_find_restored(miners->stratum, passed->session);
+    if (session.is_guest)
         (void)net_connection_demote(connection); // it has its descriptor already
-    net_connection_begin(connection, miner.is_guest ? &connection_events : &first_events, socket);
+    net_connection_begin(connection, session.may_begin_tls ? &first_events : &connection_events,
+                         socket);
     return true;
 }
 

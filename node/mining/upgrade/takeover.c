@@ -10,6 +10,7 @@
 //   opened.
 // - "go" does not arrive within GO_MS.
 #include "node/mining/upgrade/takeover.h"
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -63,6 +64,7 @@ void takeover_free(struct takeover *takeover)
     if (takeover == NULL)
         return;
     close(takeover->predecessor.socket);
+    sodium_memzero(takeover->state.data, takeover->state.size);
     buffer_clear(&takeover->state);
     free(takeover->connections.items);
     free(takeover);

@@ -3,6 +3,7 @@
 // runs in a single call, so that nothing changes between saving the state and the end of the
 // process.
 #include "node/mining/upgrade/upgrade.h"
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -216,6 +217,7 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     bool is_sent =
         !state.failed && send_state(socket, &state) && send_connections(socket, &hand_over);
     free(hand_over.connections.items);
+    sodium_memzero(state.data, state.size);
     buffer_clear(&state);
     return is_sent;
 }

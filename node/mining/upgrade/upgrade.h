@@ -38,8 +38,8 @@
 // old one is gone. In both cases no node runs until it is started again from its store.
 //
 // Invariants:
-// - Until "go", the new process neither reads from miners nor writes to the store. So the old one
-//   can always continue unchanged.
+// - Until "go", the new process exchanges nothing with miners and does not write to the store. So
+//   the old one can always continue unchanged.
 // - The store's file does not change while the new process reads it, and the share-chain keeps its
 //   root during the whole attempt.
 // - No share is being checked when the state is saved, and none is read afterwards.

@@ -43,7 +43,7 @@ void rig_v2_free(struct rig_v2 *v2)
     free(v2);
 }
 
-void rig_v2_send(struct rig_v2 *v2, const struct v2_message *message)
+struct buffer rig_v2_seal(struct rig_v2 *v2, const struct v2_message *message)
 {
     struct buffer payload, out;
     struct v2_frame frame;
@@ -54,8 +54,14 @@ void rig_v2_send(struct rig_v2 *v2, const struct v2_message *message)
     frame.payload = payload.data;
     frame.size = (uint32_t)payload.size;
     assert_true(v2_frame_seal(&v2->cipher, &frame, &out));
-    rig_send_bytes(v2->rig, v2->session, out.data, out.size);
     buffer_clear(&payload);
+    return out;
+}
+
+void rig_v2_send(struct rig_v2 *v2, const struct v2_message *message)
+{
+    struct buffer out = rig_v2_seal(v2, message);
+    rig_send_bytes(v2->rig, v2->session, out.data, out.size);
     buffer_clear(&out);
 }
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "stratum/save.h"
-#include "tests/unit/stratum/rig.h"
+#include "tests/unit/stratum/rig_v2.h"
 
 static void share_for_an_earlier_job_counts_once(void **state)
 {
@@ -170,6 +170,95 @@ static void banned_address_stays_banned(void **state)
     rig_free(rig);
 }
 
+static void expect_accepted(struct rig_v2 *v2, const struct v2_message *share)
+{
+    rig_v2_send(v2, share);
+    rig_v2_expect_acknowledged(v2, share->submit.channel_id, share->submit.sequence_number, 1);
+}
+
+static void channels_keep_their_ids_jobs_and_shares(void **state)
+{
+    (void)state;
+    const enum v2_message_type types[] = {V2_OPEN_STANDARD_CHANNEL, V2_OPEN_EXTENDED_CHANNEL};
+    struct rig *rig = rig_calm();
+    struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
+    for (uint32_t i = 0; i < 2; i++) {
+        struct rig_v2_channel channel = rig_v2_channel(v2, types[i], RIG_ADDRESS ".a+team=red");
+        struct stratum_session_view before = rig_view_channel(rig, rig->authorized_channel);
+        struct v2_message first = rig_v2_mine(&channel, 2e-7);
+        assert_int_equal(channel.id, i + 1);
+        expect_accepted(v2, &first);
+        rig_pass_on(rig, NULL);
+        rig_pass_on(rig, NULL);
+        assert_false(stratum_find_restored(rig->stratum, v2->session).may_begin_tls);
+        rig_v2_expect_nothing(v2);
+        struct v2_message second = rig_v2_mine(&channel, 2e-7);
+        expect_accepted(v2, &second);
+        rig_v2_expect_rejected(v2, &first, "duplicate-share");
+        struct stratum_session_view after = rig_view_channel(rig, before.channel);
+        assert_string_equal(after.kind, before.kind);
+        assert_int_equal(after.coinbase_max, before.coinbase_max);
+        assert_string_equal(after.team, "red");
+        assert_int_equal(after.shares[STRATUM_ACCEPTED], 2);
+        assert_int_equal(rig_totals(rig).sessions, i + 1);
+        assert_int_equal(rig_totals(rig).sessions_authorized, i + 1);
+    }
+    stratum_disconnected(rig->stratum, v2->session, rig->now);
+    assert_int_equal(rig_totals(rig).sessions, 0);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static void group_gets_one_job_that_continues_its_block(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
+    uint32_t group = rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS).group;
+    rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS);
+    rig_pass_on(rig, NULL);
+    rig_work(rig, 0x11, false);
+    assert_int_equal(rig_v2_expect(v2, V2_NEW_EXTENDED_JOB)->new_extended_job.channel_id, group);
+    rig_v2_expect_nothing(v2);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static void frame_is_completed_wherever_it_is_cut(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
+    struct rig_v2_channel channel = rig_v2_channel(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    struct v2_message share = rig_v2_mine(&channel, 2e-7);
+    struct buffer sealed = rig_v2_seal(v2, &share);
+    for (size_t i = 0; i < sealed.size; i++) {
+        rig_pass_on(rig, NULL);
+        rig_send_bytes(rig, v2->session, sealed.data + i, 1);
+    }
+    rig_v2_expect_acknowledged(v2, channel.id, share.submit.sequence_number, 1);
+    buffer_clear(&sealed);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static void idle_proxy_stays_and_a_waiting_channel_opens(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
+    rig_pass_on(rig, NULL);
+    rig_run_ms(rig, 60000);
+    stratum_hold(rig->stratum, "no template", rig->now);
+    rig_v2_request(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS);
+    rig_pass_on(rig, NULL);
+    rig_v2_expect_nothing(v2);
+    rig_work(rig, 0x22, true);
+    rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -181,6 +270,10 @@ int main(void)
         cmocka_unit_test(state_of_a_later_version_is_understood),
         cmocka_unit_test(work_that_cannot_be_restored_ends_its_jobs_only),
         cmocka_unit_test(banned_address_stays_banned),
+        cmocka_unit_test(channels_keep_their_ids_jobs_and_shares),
+        cmocka_unit_test(group_gets_one_job_that_continues_its_block),
+        cmocka_unit_test(frame_is_completed_wherever_it_is_cut),
+        cmocka_unit_test(idle_proxy_stays_and_a_waiting_channel_opens),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -72,7 +72,5 @@ WORLD_TEST(channels_mine_on_after_a_live_upgrade)
     start_rigs(&scene, NULL, rigs);
     assert_true(shoal_upgrade(scene.node));
     world_advance(world, 8 * SECOND);
-    for (size_t i = 0; i < RIGS; i++)
-        assert_true(rig_connect(rigs[i])); // connections of Stratum V2 are not handed over
     assert_mine_after_a_link(&scene, rigs);
 }

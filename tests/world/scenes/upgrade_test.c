@@ -77,18 +77,6 @@ WORLD_TEST(job_of_the_old_process_finds_a_block_and_the_new_one_follows_the_daem
     world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 10 * SECOND);
 }
 
-// The keys of an encrypted connection do not pass to the new process.
-WORLD_TEST(miner_with_stratum_v2_connects_again)
-{
-    struct scene scene = scene_begin(world);
-    struct rig *rig = rig_start_with(scene.node, "ben", RIG_V2_STANDARD, NULL);
-    assert_true(shoal_upgrade(scene.node));
-    world_until(world, !rig_is_connected(rig), SECOND);
-    assert_true(rig_connect(rig));
-    world_until(world, rig_has_job(rig), SECOND);
-    rig_submit(rig, SHARE_GRAIN);
-}
-
 // The old process holds these in memory, and must commit them before it hands over.
 WORLD_TEST(shares_that_arrive_while_the_new_process_loads_are_kept)
 {

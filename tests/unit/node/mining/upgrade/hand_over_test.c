@@ -134,9 +134,9 @@ static struct saved_field *split(struct bytes_view record, size_t *count)
 
 static bool is_record(const struct saved_field *field)
 {
-    static const char *const names[] = {"node",         "stratum", "connection", "ban",
-                                        "work",         "owner",   "mint",       "template",
-                                        "aux_template", "session", "lost",       "job"};
+    static const char *const names[] = {"node",  "stratum", "connection", "ban",          "work",
+                                        "owner", "mint",    "template",   "aux_template", "session",
+                                        "lost",  "job",     "v2",         "channel"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         if (strcmp(field->name, names[i]) == 0)
             return field->value.size > sizeof(uint64_t); // else the index of a work, or an id
@@ -262,7 +262,7 @@ static void assert_sessions(const struct successor *successor)
 }
 
 // Miners of Stratum V1 for the pool and solo, one that has left, and half a line. The miner of
-// Stratum V2 connects again, so only the totals have it.
+// Stratum V2 is only in the totals of a release that does not hand it over.
 static void node_with_miners_is_taken_over_whole(void **state)
 {
     struct successor *successor = successor_new(*state, "mining");
@@ -270,9 +270,11 @@ static void node_with_miners_is_taken_over_whole(void **state)
     stratum_totals(successor->stratum, frozen_at(successor), &totals);
     assert_false(successor->facts.is_drained || successor->facts.is_idle || totals.is_paused);
     assert_int_equal(totals.connections, 5);
-    assert_int_equal(totals.sessions, 3);
+    bool has_v2 = memmem(successor->received.data, successor->received.size, "v2.number",
+                         strlen("v2.number")) != NULL;
+    assert_int_equal(totals.sessions, has_v2 ? 4 : 3);
     assert_int_equal(totals.sessions_parked, 1);
-    assert_int_equal(successor->connections.count, 3);
+    assert_int_equal(successor->connections.count, totals.sessions);
     assert_true(ip_is_loopback(&successor->connections.items[0].peer.ip));
     assert_true(stratum_is_banned(successor->stratum, &(struct ip){IP_V4, {192, 0, 2, 66}},
                                   frozen_at(successor)));
