@@ -86,7 +86,9 @@ def count_program(case: xml.etree.ElementTree.Element) -> Result:
         failed = [f"{program}: {cause or 'failed'}"]
     elif not outcomes:
         passed = [program]
-    return Result(len(passed), len(failed), failed, skips, frozenset(passed))
+    # world_NAME.standard and world_NAME.extended repeat the functions of world_NAME.
+    names = frozenset(name.replace(program, program.partition(".")[0], 1) for name in passed)
+    return Result(len(passed), len(failed), failed, skips, names)
 
 
 def count_ctest(log: pathlib.Path, is_good: bool) -> Result:

@@ -25,6 +25,22 @@ set_target_properties(world_test world_search
 # A scene spends its time in the world and the nodes, so its own code needs no optimisation.
 set_source_files_properties(${scenes} PROPERTIES COMPILE_OPTIONS "${TEST_OPTIONS}")
 
+# Each scene also runs with both kinds of channel of Stratum V2, as world_NAME.KIND. These scenes do
+# so in the tier of their label, the others only with `ctest -C all`, as in `tests/run --all`.
+set(usual_v2_scenes actions options power shares upgrade)
+function(add_v2_scene name kind)
+  set(test world_${name}.${kind})
+  if(name IN_LIST usual_v2_scenes)
+    add_test(NAME ${test} COMMAND world_test ${name})
+    shoal_label_test(${test} world_test)
+  else()
+    add_test(NAME ${test} COMMAND world_test ${name} CONFIGURATIONS all)
+    set_tests_properties(${test} PROPERTIES LABELS v2)
+    shoal_test_needs(${test} world_test)
+  endif()
+  set_tests_properties(${test} PROPERTIES ENVIRONMENT WORLD_STRATUM=${kind})
+endfunction()
+
 foreach(scene IN LISTS scenes)
   get_filename_component(name ${scene} NAME)
   string(REPLACE _test.c "" name ${name})
@@ -32,6 +48,8 @@ foreach(scene IN LISTS scenes)
   # Scenes are the longest tests. With a cost, ctest starts them before the short ones.
   set_tests_properties(world_${name} PROPERTIES COST 100)
   shoal_label_test(world_${name} world_test)
+  add_v2_scene(${name} standard)
+  add_v2_scene(${name} extended)
 endforeach()
 
 add_test(NAME world_repeats COMMAND sh -c [[

@@ -17,7 +17,8 @@
 // as long as its shares are SHARE_MS apart.
 #define FIXED_DIFFICULTY "d=0.000000001"
 #define SHARE_MS         100
-#define NONCES_AT_ONCE   256 // of SHA-256d
+#define NONCES_AT_ONCE   256                // of SHA-256d
+#define V2_LOGIN_MS      (20 * WORLD_DELAY) // it has four round trips
 #define HASHES_MAX       1e9
 
 #define DIFFICULTY_ROUNDING 0.9999 // a difficulty is sent with few digits
@@ -192,12 +193,19 @@ void rig_dial(struct rig *rig)
     rig->connection = net_connect(rig->loop, &options, &events, rig);
 }
 
+// In Stratum V2, a refusal comes at once, but the answer to a valid login only with the first job.
+static bool has_login_ended(const struct rig *rig, int64_t dialed_ms)
+{
+    if (rig->connection == NULL || miner_client_state(rig->client) == CLIENT_MINING)
+        return true;
+    return rig->settings.pools.list[0].is_v2 && world_elapsed(rig->world) > dialed_ms + V2_LOGIN_MS;
+}
+
 bool rig_connect(struct rig *rig)
 {
+    int64_t dialed_ms = world_elapsed(rig->world);
     rig_dial(rig);
-    world_until(rig->world,
-                rig->connection == NULL || miner_client_state(rig->client) == CLIENT_MINING,
-                MINUTE);
+    world_until(rig->world, has_login_ended(rig, dialed_ms), MINUTE);
     return rig_is_connected(rig);
 }
 
@@ -245,14 +253,21 @@ static void follow_model(struct rig *rig, const struct rig_options *options)
     rig->settings.wants_extranonce = !rig->model.keeps_extranonce;
 }
 
+// The port for peers serves guests only with Stratum V1.
+static enum rig_protocol choose_protocol(const struct rig_options *options)
+{
+    if (options->protocol != RIG_ANY)
+        return options->protocol;
+    return options->port == SHOAL_PEER_PORT ? RIG_V1 : rig_protocol_of_run();
+}
+
 struct rig *rig_new(struct shoal *node, const struct rig_options *options)
 {
     struct world *world = shoal_world(node);
     const struct pool *pool = shoal_pool(node);
     const char *worker = options->name + strcspn(options->name, ".");
     uint32_t version_mask = options->version_mask != 0 ? options->version_mask : 0x1fffe000;
-    enum rig_protocol protocol =
-        options->protocol != RIG_ANY ? options->protocol : rig_protocol_of_run();
+    enum rig_protocol protocol = choose_protocol(options);
     struct rig *rig = memory_new(1, sizeof *rig);
     rig->world = world;
     rig->port = options->port != 0 ? options->port : SHOAL_STRATUM_PORT;
@@ -571,6 +586,20 @@ static bool report_hit(struct rig *rig, const struct client_task *task, struct s
     return true;
 }
 
+static const char *v1_number_of(const char *code)
+{
+    static const char *const numbers[][2] = {{"invalid-job-id", "21 "},
+                                             {"stale-share", "21 "},
+                                             {"duplicate-share", "22 "},
+                                             {"difficulty-too-low", "23 "},
+                                             {"invalid-share", "20 "}};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
+        if (strcmp(code, numbers[i][0]) == 0)
+            return numbers[i][1];
+    }
+    return "";
+}
+
 const char *rig_send(struct rig *rig, const struct rig_share *share)
 {
     struct client_task task = share->task;
@@ -584,8 +613,8 @@ const char *rig_send(struct rig *rig, const struct rig_share *share)
         return "not sent";
     if (rig->stats.accepted > 0)
         return "accepted";
-    return world_text(rig->world, "%s",
-                      rig->stats.rejected > 0 ? rig->stats.reasons[0].text : rig->error);
+    const char *reason = rig->stats.rejected > 0 ? rig->stats.reasons[0].text : rig->error;
+    return world_text(rig->world, "%s%s", v1_number_of(reason), reason);
 }
 
 const char *rig_submit(struct rig *rig, enum rig_share_kind kind)

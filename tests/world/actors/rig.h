@@ -117,7 +117,8 @@ struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
 struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits);
 // Advances until the share is answered and its effects have reached daemons and miners, a tenth of
 // a second at least. Returns "accepted", or the node's reason, such as "22 Duplicate share";
-// "not sent" if its model is silent on the current job.
+// "not sent" if its model is silent on the current job. The usual codes of Stratum V2 get the same
+// numbers: "22 duplicate-share".
 const char *rig_send(struct rig *rig, const struct rig_share *share);
 // Finds and sends a share, and fails the test unless the node accepts it. Returns its id.
 const char *rig_submit(struct rig *rig, enum rig_share_kind kind);

@@ -117,7 +117,8 @@ WORLD_TEST(seed_that_was_away_from_the_start_is_used_within_a_minute_of_its_retu
     world_until(world, loans_is_current(&scene, home), MINUTE);
 }
 
-WORLD_TEST(restart_of_a_lender_gives_a_clean_job_and_does_not_bar_it)
+WORLD_TEST_V1(restart_of_a_lender_gives_a_clean_job_and_does_not_bar_it,
+              "only V1 marks a job of the same block as clean")
 {
     struct scene scene = scene_prepare_merged(world);
     coin_daemon_fill(scene.daemon, 2, 200);

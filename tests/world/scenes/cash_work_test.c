@@ -188,7 +188,8 @@ WORLD_TEST(fast_share_ten_minutes_ahead_is_refused_and_its_block_submitted)
 {
     struct scene scene = begin_fast(world);
     assert_true(shoal_upgrade(scene.node));
-    assert_contains(send_block_ahead(&scene, scene.rig, 650), "ntime out of range");
+    assert_contains(send_block_ahead(&scene, scene.rig, 650),
+                    rig_protocol_of_run() == RIG_V1 ? "ntime out of range" : "invalid-share");
     mine(&scene, 11);
     for (enum rig_protocol protocol = RIG_V1; protocol <= RIG_V2_EXTENDED; protocol++) {
         struct rig *rig =

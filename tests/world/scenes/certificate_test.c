@@ -195,7 +195,8 @@ WORLD_TEST(expiry_is_notified_in_time_and_a_renewal_ends_it)
     world_until(world, inbox_count(hook, "Stratum V2 is current") == 1, 2 * MINUTE);
 }
 
-WORLD_TEST(node_starts_with_a_certificate_outside_its_time)
+WORLD_TEST_V1(node_starts_with_a_certificate_outside_its_time,
+              "miners of V2 refuse such a certificate")
 {
     struct scene scene = prepare(world);
     struct shoal *node = scene.node;

@@ -221,8 +221,9 @@ WORLD_TEST(late_template_does_not_interrupt_the_miners)
 
     coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
     world_advance(world, SECOND);
-    assert_true(rig_job(scene.rig)->branches_count > 0);
     assert_int_equal(rig_interruptions(scene.rig), before + 1);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    assert_true(coin_daemon_tip(scene.daemon).transactions > 1);
 }
 
 WORLD_TEST(reorganisation_orphans_blocks_and_mining_continues_on_the_new_branch)

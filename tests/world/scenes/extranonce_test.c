@@ -96,7 +96,7 @@ WORLD_TEST(channel_that_cannot_fit_the_preferred_pool_works_for_the_next)
     assert_int_equal(foreign_pool_counts(wide).connections, 1);
 }
 
-WORLD_TEST(nerdminer_gets_two_bytes_behind_a_pool_with_four_bytes)
+WORLD_TEST_V1(nerdminer_gets_two_bytes_behind_a_pool_with_four_bytes, "a NerdMiner has no V2")
 {
     struct scene scene = scene_prepare(world);
     struct foreign_pool *pool = pool_leaving(world, "other", 4);

@@ -68,7 +68,8 @@ WORLD_TEST(small_miners_take_turns_when_there_are_more_than_outputs)
     assert_true(paid_count > scene.pool.outputs);
 }
 
-WORLD_TEST(long_coinbase_suits_a_bitaxe_and_an_old_antminer_is_told_why_not)
+WORLD_TEST_V1(long_coinbase_suits_a_bitaxe_and_an_old_antminer_is_told_why_not,
+              "V2 carries only the code of a refusal")
 {
     struct scene scene = begin_crowded(world);
     struct rig *bitaxe =

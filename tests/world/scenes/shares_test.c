@@ -165,13 +165,15 @@ static void assert_device_finds_a_block(struct world *world, uint8_t version, co
     struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ben", .agent = agent});
     assert_true(rig_connect(rig));
     world_until(world, rig_has_job(rig), SECOND);
-    assert_memory_equal(rig_job(rig)->coinbase2, after, 1);
-    assert_in_range(rig_job(rig)->coinbase2_size, 4, after_size_max);
+    if (!rig_job(rig)->has_root) { // a standard channel gets no coinbase
+        assert_memory_equal(rig_job(rig)->coinbase2, after, 1);
+        assert_in_range(rig_job(rig)->coinbase2_size, 4, after_size_max);
+    }
     rig_submit(rig, SHARE_BLOCK);
     assert_true(coin_daemon_paid(scene.daemon, 1, rig_address(rig)) > 0);
 }
 
-WORLD_TEST(nerdminer_has_only_the_locktime_after_its_extranonce)
+WORLD_TEST_V1(nerdminer_has_only_the_locktime_after_its_extranonce, "a NerdMiner has no V2")
 {
     assert_device_finds_a_block(world, 2, "NerdMinerV2/V1.7.0", "\x00", 4);
 }

@@ -53,7 +53,7 @@ WORLD_TEST(miners_keep_their_connections_jobs_and_counts_over_two_upgrades)
         assert_string_equal(rig_send(rigs[209], &sent), "accepted");
         assert_true(shoal_upgrade(scene.node));
         assert_string_equal(rig_send(rigs[0], &early), "accepted");
-        assert_contains(rig_send(rigs[209], &sent), "Duplicate");
+        assert_contains(rig_send(rigs[209], &sent), "22 ");
         struct json_value status = shoal_ask(scene.node, "status");
         assert_int_equal(integer_at(status, "started_at"), started_at);
         assert_int_equal(integer_at(status, "stratum.sessions_authorized"), 211);

@@ -3,7 +3,8 @@
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
 
-#define FAILED "fall-back pool failed"
+#define FAILED  "fall-back pool failed"
+#define NO_MASK "in V2, miner and node agree on no version mask"
 
 struct stage {
     struct world *world;
@@ -257,14 +258,14 @@ static void assert_only_rolling_miners_leave(const struct stage *stage)
     assert_contains(status_text(stage, "upstream.warning"), "first:3333: pool does not grant");
 }
 
-WORLD_TEST(pool_that_refuses_version_rolling_gets_only_miners_that_do_not_roll)
+WORLD_TEST_V1(pool_that_refuses_version_rolling_gets_only_miners_that_do_not_roll, NO_MASK)
 {
     struct stage stage = begin(world);
     stage.settings->version_mask = 0;
     assert_only_rolling_miners_leave(&stage);
 }
 
-WORLD_TEST(pool_that_ignores_version_rolling_gets_only_miners_that_do_not_roll)
+WORLD_TEST_V1(pool_that_ignores_version_rolling_gets_only_miners_that_do_not_roll, NO_MASK)
 {
     struct stage stage = begin(world);
     stage.settings->ignores_configure = true;
@@ -282,7 +283,7 @@ static void await_rejection(const struct stage *stage, struct rig *rig)
     }
 }
 
-WORLD_TEST(smaller_version_mask_suits_only_miners_that_keep_to_it)
+WORLD_TEST_V1(smaller_version_mask_suits_only_miners_that_keep_to_it, NO_MASK)
 {
     struct stage stage = begin(world);
     stage.settings->version_mask = 0x1fff0000;
@@ -375,7 +376,7 @@ static void assert_bit_28_stays_set(struct world *world, bool replaces_version)
     const uint32_t others = 0x1fffe000 & ~BIT_28;
     const struct rig_options miners[] = {
         {.name = "ana.cpu", .has_fixed_version = true},
-        {.name = "ana.asic"},
+        {.name = "ana.asic", .protocol = RIG_V1}, // obeys a mask
         {.name = "ana.bitaxe", .version_mask = others, .ignores_version_mask = true},
         {.name = "ben.standard", .version_mask = others, .protocol = RIG_V2_STANDARD},
         {.name = "ben.extended", .version_mask = others, .protocol = RIG_V2_EXTENDED}};
@@ -400,7 +401,7 @@ WORLD_TEST(version_bit_of_a_job_stays_set_at_a_pool_that_replaces)
     assert_bit_28_stays_set(world, true);
 }
 
-WORLD_TEST(miner_follows_a_version_bit_that_comes_and_goes)
+WORLD_TEST_V1(miner_follows_a_version_bit_that_comes_and_goes, NO_MASK)
 {
     struct stage stage = begin(world);
     struct rig *rig = connect_plain(&stage);
@@ -425,7 +426,7 @@ static const char *await_cleared_bit(const struct stage *stage, struct rig *rig)
     }
 }
 
-WORLD_TEST(miner_that_clears_a_version_bit_of_the_job_gets_the_next_pool)
+WORLD_TEST_V1(miner_that_clears_a_version_bit_of_the_job_gets_the_next_pool, NO_MASK)
 {
     const uint32_t mask = BIT_28 | 0x2000;
     const struct rig_options miners[] = {

@@ -54,7 +54,8 @@ static int64_t mine_with_wrong_clock(const struct site *site, int64_t ahead_ms)
     world_advance(site->scene.world, 2 * MINUTE);
     if (ahead_ms < 0)
         return 0;
-    rig_submit(rig_start(site->scene.node, "ana.rig"), SHARE_PLAIN);
+    // A miner of Stratum V2 would refuse the certificate, which has the wrong date.
+    rig_submit(rig_start_with(site->scene.node, "ana.rig", RIG_V1, NULL), SHARE_PLAIN);
     world_advance(site->scene.world, 2 * MINUTE);
     return 1;
 }
