@@ -607,6 +607,32 @@ static void owner_of_a_feed_gets_a_suggestion_that_follows_the_login(void **stat
     rig_free(rig);
 }
 
+static bool is_probe_refused(struct rig *rig)
+{
+    uint64_t probe = rig_connect(rig, "192.0.2.8");
+    rig_send(rig, probe,
+             "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"bitaxe/v2.16\"]}");
+    return strstr(rig_take(rig, probe), "Extranonce too short") != NULL;
+}
+
+static void bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_has_work(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
+    rig_miner_begin(&miner, "bitaxe/v2.16", RIG_ADDRESS, NULL);
+    stratum_hold(rig->stratum, "no daemon", rig->now);
+    rig_feed_open(&pool, rig, 2);
+    rig_feed_assign(&miner, &pool);
+    stratum_feed_refuse(rig->stratum, pool.feed, STRATUM_LACKS_ROOM, "pool leaves 2", rig->now);
+    assert_true(is_probe_refused(rig));
+    rig_work(rig, 0x12, true);
+    assert_false(is_probe_refused(rig));
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
 static void drain_outlasts_new_work(void **state)
 {
     (void)state;
@@ -641,6 +667,8 @@ int main(void)
         cmocka_unit_test(work_on_another_block_is_clean_without_the_mark),
         cmocka_unit_test(only_present_miners_move_and_no_more_than_asked),
         cmocka_unit_test(owner_of_a_feed_gets_a_suggestion_that_follows_the_login),
+        cmocka_unit_test(
+            bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_has_work),
         cmocka_unit_test(drain_outlasts_new_work),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -230,3 +230,78 @@ WORLD_TEST_V1(two_pools_with_different_rooms_cause_no_loop_of_reconnections, BY_
     assert_int_equal(run(&stage, rig, 30), 1);
     assert_true(works_for(rig, stage.pool) && works_for(rented, wide));
 }
+
+// Makes the pool's coinbase too long for a NerdMiner. The scene's rig stays connected.
+static void grow_pool(struct stage *stage)
+{
+    stage->scene.rig = rig_start(stage->node, "owner");
+    for (int i = 0; i < 6; i++) {
+        struct rig *rig = rig_start(stage->node, world_text(stage->world, "payee%d", i));
+        rig_submit(rig, SHARE_GRAIN);
+        rig_disconnect(rig);
+    }
+    rig_submit(stage->scene.rig, SHARE_LINK);
+    scene_share_payouts(&stage->scene);
+}
+
+static void reload(const struct stage *stage, const char *configuration)
+{
+    shoal_configure(stage->node, "%s", configuration);
+    shoal_reload(stage->node);
+}
+
+WORLD_TEST_V1(diverted_device_stays_at_its_pool_whatever_the_others_do, BY_KIND)
+{
+    struct stage stage = begin(world, "upstream-back = 10");
+    stage.settings->extranonce2_size = 6;
+    grow_pool(&stage);
+    struct rig *rig = add_device(&stage, "NerdMiner");
+    assert_int_equal(run(&stage, rig, 10), 1);
+    assert_true(works_for(rig, stage.pool));
+    assert_int_equal(rig_take(add_device(&stage, "unknown"), 1).extranonce2_size, 7);
+    assert_int_equal(integer_at(shoal_ask(stage.node, "status"), "upstream.miners"), 0);
+
+    uint64_t interruptions = rig_interruptions(rig);
+    reload(&stage, "upstream-share = 1");
+    world_advance(world, 10 * SECOND);
+    reload(&stage, "upstream-share = 0");
+    coin_daemon_stop(stage.scene.daemon);
+    world_until(world, works_for(stage.scene.rig, stage.pool), 2 * MINUTE);
+    coin_daemon_start(stage.scene.daemon);
+    world_until(world, !works_for(stage.scene.rig, stage.pool), 2 * MINUTE);
+    assert_int_equal(rig_interruptions(rig), interruptions);
+    rig_submit(rig, SHARE_FOREIGN);
+    assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
+}
+
+static void assert_refused_within(const struct stage *stage, struct rig *rig, int64_t ms)
+{
+    world_until(stage->world, !rig_is_connected(rig), ms);
+    assert_false(rig_connect(rig));
+    assert_null(rig_unusable(rig));
+    assert_contains(text_at(shoal_ask(stage->node, "miners"), "refused.0.reason"),
+                    "Device refused");
+}
+
+WORLD_TEST_V1(diverted_device_is_refused_when_its_pool_fails_changes_or_is_removed, BY_KIND)
+{
+    struct stage stage = begin(world, "");
+    grow_pool(&stage);
+    struct rig *rig = add_device(&stage, "NerdMiner");
+    foreign_pool_stop(stage.pool);
+    assert_refused_within(&stage, rig, 70 * SECOND);
+    foreign_pool_start(stage.pool);
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(run(&stage, rig, 5), 1);
+    assert_true(works_for(rig, stage.pool));
+
+    stage.settings->padding = 200;
+    assert_refused_within(&stage, rig, MINUTE);
+    stage.settings->padding = 0;
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(run(&stage, rig, 5), 1);
+    assert_true(works_for(rig, stage.pool));
+
+    reload(&stage, "upstream-url =");
+    assert_refused_within(&stage, rig, 5 * SECOND);
+}

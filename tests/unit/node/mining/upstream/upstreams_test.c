@@ -245,7 +245,8 @@ static uint64_t open_miner_at(struct site *site, const char *user, const char *a
 {
     char line[256];
     uint64_t session = rig_connect(site->rig, address);
-    rig_send(site->rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
+    rig_send(site->rig, session,
+             "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"cpuminer\"]}");
     rig_send(site->rig, session, "{\"id\":2,\"method\":\"mining.extranonce.subscribe\"}");
     snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
              user);
