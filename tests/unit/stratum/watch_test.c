@@ -403,7 +403,7 @@ int main(int argc, char **argv)
 {
     struct extent extent = {.seeds = 5, .devices = 30, .ms = 8 * HOUR};
     if (argc > 1 && strcmp(argv[1], "--week") == 0)
-        extent = (struct extent){.seeds = 5, .devices = 1000, .ms = 7 * (24 * HOUR)};
+        extent = (struct extent){.seeds = 1000, .devices = 1000, .ms = 7 * (24 * HOUR)};
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_prestate(each_fault_is_named_within_five_minutes_while_the_pool_grows,
                                   &extent),

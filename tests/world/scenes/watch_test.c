@@ -134,6 +134,35 @@ WORLD_TEST_V1(failing_devices_get_the_fall_back_pool_until_their_next_test,
     assert_true(rig_is_connected(site.rigs[OVERFLOW_SILENT]));
 }
 
+WORLD_TEST_V1(shares_for_the_pool_of_a_split_do_not_hide_a_failure,
+              "a standard channel gets no control")
+{
+    struct site site = {.scene = scene_begin(world), .other = foreign_pool_new(world, "other")};
+    struct shoal *node = site.scene.node;
+    struct device_model model = *device_model_get("S21 Pro");
+    model.coinbase_max = HIDDEN_LIMIT;
+    add_payees(&site.scene, 0, 40);
+    shoal_configure(node, "upstream-url = %s\nupstream-share = 80", foreign_pool_url(site.other));
+    shoal_reload(node);
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = "ben", .model = &model});
+    assert_true(rig_connect(rig));
+    for (int64_t ms = 0; shoal_logged(node, "it sends no shares") == 0; ms += SHARE_MS) {
+        assert_true(ms < 2 * HOUR);
+        world_advance(world, SHARE_MS);
+        if (!is_away(&site, rig)) {
+            struct rig_share share = rig_find_difficulty(rig, rig_difficulty(rig));
+            rig_send(rig, &share);
+        } else if (ms % (4 * MINUTE) == 0) {
+            rig_submit(rig, SHARE_FOREIGN);
+        }
+    }
+    assert_true(foreign_pool_credited(site.other, rig_user(rig)) > 0);
+    for (int i = 0; i < 12; i++) {
+        world_advance(world, MINUTE);
+        assert_true(is_away(&site, rig));
+    }
+}
+
 WORLD_TEST_V1(block_on_a_control_pays_its_finder, "a standard channel gets no control")
 {
     struct scene scene = scene_begin(world);
