@@ -15,14 +15,6 @@
 #define RETRY_MS        120000 // refused firmware tries again within a minute
 #define RELIST_MS       60000  // of a device at the fall-back pool
 #define RECALL_MS       120000 // for which the coinbase must fit it; an empty job is shorter
-// Merkle branches of a full block. A job is measured with at least as many, so that a device is not
-// admitted for the empty job of each block and refused for the next one.
-#define BRANCHES_LEAST 12
-// Bytes of a job beside its coinbase and branches, and those of each branch.
-#define V1_JOB_SIZE    192
-#define V1_BRANCH_SIZE 67
-#define V2_JOB_SIZE    23
-#define V2_BRANCH_SIZE 32
 
 static const struct token_limit log_limit = {.count = 1, .per_ms = 60000, .burst = 20};
 
@@ -55,25 +47,17 @@ static bool is_trusted(const struct channel *channel)
 {
     const struct stratum_config *config = &channel->session->engine->config;
     for (size_t i = 0; i < config->devices_trusted_count; i++) {
-        const char *pattern = config->devices_trusted[i];
-        if (strcmp(pattern, "*") == 0 ||
-            (pattern[0] != '\0' &&
-             miner_kind_matches(MINER_PREFIX, pattern, channel->session->user_agent)))
+        if (miner_kind_is_overridden(config->devices_trusted[i], channel->session->user_agent))
             return true;
     }
     return false;
 }
 
-// The largest coinbase with which a job fits into a message of this size.
-static uint32_t message_room(const struct channel *channel, const struct workbase *work,
-                             uint32_t message_max)
+// The largest coinbase with which a job fits into a message of the firmware.
+static uint32_t message_room(const struct channel *channel, const struct workbase *work)
 {
-    uint32_t branches = work != NULL && work->branch.count > BRANCHES_LEAST
-                            ? (uint32_t)work->branch.count
-                            : BRANCHES_LEAST;
-    uint32_t sent = channel->session->v2 != NULL
-                        ? message_max - V2_JOB_SIZE - branches * V2_BRANCH_SIZE
-                        : (message_max - V1_JOB_SIZE - branches * V1_BRANCH_SIZE) / 2; // in hex
+    uint32_t sent =
+        miner_kind_message_room(channel->session->kind, work != NULL ? work->branch.count : 0);
     return sent + channel->extranonce.fixed + channel->extranonce.rolled;
 }
 
@@ -90,7 +74,7 @@ static uint32_t coinbase_max_in(const struct channel *channel, const struct work
         return 0;
     uint32_t most = miner_kind_coinbase_max(kind, channel->is_early);
     if (kind->message_max > 0)
-        most = lower_limit(most, message_room(channel, work, kind->message_max));
+        most = lower_limit(most, message_room(channel, work));
     return channel->session->v2 != NULL ? lower_limit(most, V2_COINBASE_MAX) : most;
 }
 

@@ -21,6 +21,14 @@
     .is_v2 = true, .message_max = (size), DROPS_LONG_JOBS, .failover = MINER_FAILS_ON_CLOSE
 
 #define AFTER_EXTRANONCE 16 // bytes of a coinbase from a late extranonce on
+// Merkle branches of a full block. A job is measured with at least as many, so that a device is not
+// admitted for the empty job of each block and refused for the next one.
+#define BRANCHES_LEAST 12
+// Bytes of a job beside its coinbase and branches, and those of each branch.
+#define V1_JOB_SIZE    192
+#define V1_BRANCH_SIZE 67
+#define V2_JOB_SIZE    23
+#define V2_BRANCH_SIZE 32
 
 // The first matching row applies, so specific patterns come first.
 // Forks add to the name ("ckpool-lhr/1.0.0") and keep the limits, so a pattern ends with a slash
@@ -199,4 +207,17 @@ uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early)
 {
     return is_early || kind->before_max == 0 ? kind->coinbase_max
                                              : kind->before_max + AFTER_EXTRANONCE;
+}
+
+uint32_t miner_kind_message_room(const struct miner_kind *kind, size_t branches)
+{
+    uint32_t count = branches > BRANCHES_LEAST ? (uint32_t)branches : BRANCHES_LEAST;
+    return kind->is_v2 ? kind->message_max - V2_JOB_SIZE - count * V2_BRANCH_SIZE
+                       : (kind->message_max - V1_JOB_SIZE - count * V1_BRANCH_SIZE) / 2; // in hex
+}
+
+bool miner_kind_is_overridden(const char *entry, const char *user_agent)
+{
+    return strcmp(entry, "*") == 0 ||
+           (entry[0] != '\0' && miner_kind_matches(MINER_PREFIX, entry, user_agent));
 }

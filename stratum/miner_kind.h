@@ -78,7 +78,11 @@ const struct miner_kind *miner_kind_find_extended(const char *user_agent, uint16
 // Bytes of the largest coinbase that the firmware accepts with the extranonce in this place; 0: no
 // known limit. `message_max` is not considered.
 uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early);
-// True if a pattern of a row or of the operator's list matches this user agent.
+// Bytes of a coinbase, without its extranonce, that fit `message_max` beside these merkle branches.
+uint32_t miner_kind_message_room(const struct miner_kind *kind, size_t branches);
+// True if this entry of stratum-device-override applies to the user agent.
+bool miner_kind_is_overridden(const char *entry, const char *user_agent);
+// True if the pattern matches this user agent.
 bool miner_kind_matches(enum miner_match match, const char *pattern, const char *user_agent);
 
 #endif

@@ -62,6 +62,7 @@ add_subdirectory(chain_data chain_data-build)
 add_subdirectory(e2e)
 add_subdirectory(bench)
 add_subdirectory(wire)
+add_subdirectory(docs)
 add_subdirectory(fuzz)
 
 # tests/run has a step for each of these.

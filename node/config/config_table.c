@@ -208,8 +208,9 @@ static const struct config_row rows[] = {
      .help = "Version bits that miners may roll (BIP 320)", .reload = CONFIG_AT_ONCE},
     {"stratum-device-override", "stratum", CONFIG_TEXTS, FIELD(stratum_device_override), "",
      NO_RANGE, .value_name = "TEXT", .range = "the first characters of a user agent, or *",
-     .help = "Accept devices whose user agent begins with TEXT, even if their firmware is known to "
-             "reject this pool's coinbase; * accepts all devices. Repeat for several",
+     .help = "Accept devices whose user agent begins with TEXT, even if the coinbase exceeds "
+             "the limit of their kind; * accepts all. One that then fails is still refused. Repeat "
+             "for several",
      .reload = CONFIG_AT_ONCE},
     {"stratum-public", "stratum", CONFIG_SWITCH, FIELD(stratum_public), "0", NO_RANGE,
      .value_name = "0|1", .range = "0 or 1",

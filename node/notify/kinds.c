@@ -244,6 +244,8 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_DAEMON_WARNING] = "The coin daemons report no warning",
         [PROBLEM_MINERS_REFUSED] = "The node has room for your miners again",
         [PROBLEM_BOOK_FULL] = "The node can list all workers again",
+        [PROBLEM_DEVICE_FAILS] = "No miner has failed on a long coinbase lately",
+        [PROBLEM_DEVICE_LIMIT] = "No miner is kept out by its coinbase limit",
         [PROBLEM_RECEIVER] = "Notifications arrive again",
     };
     return news[kind] != NULL ? news[kind] : "The problem is over";

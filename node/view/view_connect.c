@@ -8,9 +8,9 @@
 #include "node/io/net/interfaces.h"
 #include "node/mining/miners/miners_tls.h"
 #include "node/view/view_borrowing.h"
+#include "node/view/view_misfit.h"
 #include "node/view/view_state.h"
 
-#define REFUSAL_SHOWN_MS 900000 // a refused miner tries again within ten minutes
 static_assert(VIEW_CERTIFICATE_SIZE >= MINERS_TLS_PEM_SIZE, "the certificate must fit");
 
 // False without a valid address. The text is never repeated: it may be a private key.
@@ -129,7 +129,7 @@ static void add_refusal(void *context, const struct stratum_refused_device *devi
                        address_typed_decode(page->chain, device->user, &payout, &ignored) &&
                        script_equal(&payout, &page->payout),
     };
-    if (page->now.wall.ms - device->time.ms > REFUSAL_SHOWN_MS ||
+    if (page->now.wall.ms - device->time.ms > VIEW_REFUSAL_LASTS_MS ||
         !(row.is_private || row.has_address || is_of_client(&row.ip, &page->question->client)))
         return;
     // Keeps the newest ones, and prefers those with the address.
@@ -149,7 +149,7 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         return;
     for (size_t i = 0; i < page->refusals_count; i++) {
         struct view_refusal *refusal = &page->refusals[i];
-        if (session->connected_at.ms < refusal->device.time.ms ||
+        if (refusal->device.is_diverted || session->connected_at.ms < refusal->device.time.ms ||
             strcmp(session->user_agent, refusal->device.user_agent) != 0)
             continue;
         struct ip ip = ip_of(session->peer->text);

@@ -42,6 +42,8 @@ static const struct {
     [PROBLEM_DAEMON_WARNING] = {.code = "daemon_warning"},
     [PROBLEM_MINERS_REFUSED] = {.code = "miners_refused"},
     [PROBLEM_BOOK_FULL] = {.code = "workers"},
+    [PROBLEM_DEVICE_FAILS] = {.code = "device_fails"},
+    [PROBLEM_DEVICE_LIMIT] = {.code = "device_limit"},
     [PROBLEM_UNTRUSTED_LENDER] = {.code = "untrusted_lender", .aux_code = "aux_untrusted_lender"},
     [PROBLEM_LENDER_LOST] = {.code = "lender_lost"},
     [PROBLEM_BORROWING] = {.code = "borrowing", .aux_code = "aux_borrowing"},

@@ -42,6 +42,8 @@ enum problem_kind {
     PROBLEM_DAEMON_WARNING, // any other that a daemon reports
     PROBLEM_MINERS_REFUSED, // a limit keeps out miners of the owner
     PROBLEM_BOOK_FULL,
+    PROBLEM_DEVICE_FAILS, // the node has seen a device fail on a long coinbase
+    PROBLEM_DEVICE_LIMIT, // the coinbase is longer than the limit of a device's kind
     PROBLEM_UNTRUSTED_LENDER,
     PROBLEM_LENDER_LOST, // the node mines empty blocks although it trusts a lender
     PROBLEM_BORROWING,

@@ -503,7 +503,8 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
-    if (problem_is_loan_undecided(view, kind, coin) || problem_is_activation_undecided(view, kind))
+    if (problem_is_loan_undecided(view, kind, coin) ||
+        problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
         return true;
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
@@ -628,6 +629,7 @@ static void find_all(struct problem_search *search)
     problem_find_coin_upgrade(search, &daemons);
     find_daemon_warnings(search);
     problem_find_limits(search);
+    problem_find_devices(search);
     problem_find_lost_proxy(search);
     for_each_coin(search, problem_find_borrowing);
 }
@@ -650,6 +652,12 @@ void view_each_problem(const struct view *view, view_problem_visit *visit, void 
 void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context)
 {
     run((struct problem_search){.view = view, .visit = visit, .context = context}, find_verdicts);
+}
+
+void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context)
+{
+    run((struct problem_search){.view = view, .visit = visit, .context = context},
+        problem_find_devices);
 }
 
 struct banner {

@@ -29,6 +29,8 @@ typedef void view_problem_visit(void *context, const struct view_problem *proble
 void view_each_problem(const struct view *view, view_problem_visit *visit, void *context);
 // The same for the verdicts of daemons only (view_problem_is_verdict).
 void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context);
+// The same for devices for which the coinbase is too long.
+void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context);
 // Visits the most important problem, with a sentence on where miners work meanwhile. False if there
 // is none. names_seeds: the reader may see the addresses of seeds that fail.
 bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *visit,

@@ -27,6 +27,10 @@ const char *problem_coin_title(const struct problem_search *search, enum coin co
 
 // view_problems_blocks.c
 void problem_find_failed_blocks(struct problem_search *search, enum coin coin);
+// view_problems_devices.c
+void problem_find_devices(struct problem_search *search);
+// True until refused devices have had the time to return: a restart forgets them.
+bool problem_is_device_undecided(const struct view *view, enum problem_kind kind);
 // view_problems_loans.c
 void problem_find_no_lender(struct problem_search *search, enum coin coin);
 void problem_find_borrowing(struct problem_search *search, enum coin coin);

@@ -132,13 +132,18 @@ function ruleAlarms({ banner, network }) {
         [{ tone: 'warn', title: 'Update this node', text: sentence(warning) }];
 }
 
+/** @param {Api['Status']} status */
+function listedProblems(status) {
+    return [...status.block_problems, ...status.device_problems];
+}
+
 /**
- * Blocks that a daemon has refused. No other problem may hide them.
+ * Blocks that a daemon has refused, and devices that cannot work. No other problem may hide them.
  * @param {Api['Status']} status
  * @returns {Banner[]}
  */
-function blockAlarms({ block_problems: problems }) {
-    return problems.map(({ code, level, text, advice }) => {
+function listedAlarms(status) {
+    return listedProblems(status).map(({ code, level, text, advice }) => {
         const [title, ...rest] = text.split(/(?<=\.) /);
         return { tone: level === 'error' ? 'bad' : 'warn', title, text: [...rest, advice].join(' '),
                  link: /block_(rejected|lost)$/.test(code) ?
@@ -199,7 +204,7 @@ function ownBanner(status, hasDaemonAlarm, hasAuxAlarm) {
     const isElsewhere = Boolean(upstream?.pool || job?.is_alone);
     if (banner === null || isAboutPause(status) || isAboutAlone(status) ||
         /borrowing$|no_lender$/.test(banner.code) || (banner.code === 'aux_daemon' && hasAuxAlarm) ||
-        status.block_problems.some(({ code }) => code === banner.code) ||
+        listedProblems(status).some(({ code }) => code === banner.code) ||
         (banner.code === 'daemon' && !isElsewhere && daemons.ready === 0 && hasDaemonAlarm))
         return [];
     return [{ tone: banner.level === 'error' ? 'bad' : 'warn', title: banner.text,
@@ -236,12 +241,12 @@ export function alarmsOf({ isLost, status, daemons }) {
                               REPAIRS.daemon);
     const auxLost = daemonAlarms(daemons.aux_daemons ?? [], AUX_MONEY.chain(),
                                  meaningOfAuxLoss(status), REPAIRS.aux_daemon);
-    const blocks = blockAlarms(status);
+    const listed = listedAlarms(status);
     return [...(status.stratum.is_paused ? [pauseAlarm(status)] : []),
-            ...blocks.filter(({ tone }) => tone === 'bad'),
+            ...listed.filter(({ tone }) => tone === 'bad'),
             ...ownBanner(status, lost.length > 0, auxLost.length > 0), ...lost, ...auxLost,
             ...borrowingBanners(status, 'seeking'),
-            ...blocks.filter(({ tone }) => tone !== 'bad'), ...ruleAlarms(status),
+            ...listed.filter(({ tone }) => tone !== 'bad'), ...ruleAlarms(status),
             ...daemonWarnings(status)];
 }
 

@@ -26,6 +26,7 @@
  * @property {number} withSegwit - On a coin with segwit, whose payouts are the longest.
  * @property {number} withoutSegwit
  * @property {Protocol} [protocol] - The only one that has the limit.
+ * @property {boolean} [isPresumed]
  */
 /**
  * @typedef {object} Device
@@ -157,7 +158,8 @@ const DEVICES = [
       limit: { subject: 'A NerdMiner is', withSegwit: 2, withoutSegwit: 3 },
       settings: nerdMinerSettings },
     { id: 'antminer', name: 'Antminer S', algorithm: 'sha256d', protocols: ['v1'],
-      limit: { subject: 'Models before the S21 are', withSegwit: 13, withoutSegwit: 18 },
+      limit: { subject: 'An S11 to S19 with stock firmware is', withSegwit: 13, withoutSegwit: 18,
+               isPresumed: true },
       settings: urlSettings },
     { id: 'antminer-l', name: 'Antminer L', algorithm: 'scrypt', protocols: ['v1'],
       settings: urlSettings },
@@ -193,6 +195,7 @@ export function limitAdvice({ limit }, protocol, hasSegwit) {
         return [];
     return [`${limit.subject} refused while the pool pays more than about ` +
                 `${hasSegwit ? limit.withSegwit : limit.withoutSegwit} addresses.`,
+            ...(limit.isPresumed ? ['That limit is only presumed, so you can try it anyway.'] : []),
             limit.protocol === undefined ? 'Solo always works.' : 'Stratum V1 fits more.'];
 }
 

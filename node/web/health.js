@@ -142,7 +142,8 @@ function troubledRows({ workers }) {
 
 /** @param {Shown} documents @returns {Api['Miners']['refused']} The newest first. */
 export function recentRefusals({ miners, status }) {
-    return (miners?.refused ?? []).filter(({ at }) => status.now - at < REFUSED_S);
+    return (miners?.refused ?? [])
+        .filter(({ at, is_overridden: isTried }) => status.now - at < REFUSED_S && !isTried);
 }
 
 /** @param {Shown} documents @returns {Fact[]} */

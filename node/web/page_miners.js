@@ -105,14 +105,39 @@ const addressColumns = [
         main: ago(miner.last_share_at ?? 0, miner.now), time: miner.last_share_at }) },
 ];
 
-/** @type {Column<Api['Miners']['refused'][number] & Now>[]} */
+/** @typedef {Api['Miners']['refused'][number] & Now & { isAdmin: boolean }} Refusal */
+
+/** @param {Refusal} device @returns {Cell} */
+function reasonCell({ reason, cause, user_agent: agent, is_overridden: isTried, isAdmin }) {
+    if (isTried)
+        return { main: 'The node now tries this device anyway, and watches its shares.',
+                 note: 'To undo that, open “Devices to try” in Settings.' };
+    const main = messageWords(sentence(reason));
+    if (cause !== 'presumed_limit')
+        return { main };
+    const note = 'This limit is only presumed: the device may work.';
+    if (!isAdmin)
+        return { main, note: `${note} Sign in as an admin to try it anyway.` };
+    return { main, note,
+             actions: [{ action: 'try', label: 'Try it anyway', about: agent, data: agent }] };
+}
+
+/** @param {() => void} onDone @returns {Deed} */
+function tryDeed(onDone) {
+    return { question: (agent) => `Give work to “${agent}” and other devices of this model? The ` +
+                 'node tells you within minutes if one fails. Some firmware then needs a restart.',
+             path: () => 'settings/tried-devices', body: (add) => ({ mode: 'save', add }),
+             done: 'Saved. The device is admitted with its next connection or job.', onDone };
+}
+
+/** @type {Column<Refusal>[]} */
 const refusedColumns = [
     { label: 'Refused miner', kind: 'wide', cell: (device) => ({
-        main: device.user_agent || device.device, note: device.user || device.peer }) },
+        main: device.user_agent || device.device, note: device.user || (device.peer ?? '') }) },
     { label: 'When', kind: 'text', cell: (device) => ({
-        main: ago(device.at, device.now), time: device.at }) },
-    { label: 'Why', kind: 'wide',
-      cell: (device) => ({ main: messageWords(sentence(device.reason)) }) },
+        main: ago(device.at, device.now), time: device.at,
+        note: device.is_diverted && !device.is_overridden ? 'moved to the fall-back pool' : '' }) },
+    { label: 'Why', kind: 'wide', cell: reasonCell },
 ];
 
 // Workers: the page address stores the choices: "#/miners?state=away&prefix=hall1-".
@@ -268,12 +293,12 @@ function withNow(rows, now) {
 /**
  * @param {{ miners: TablePlace<any>, refused: TablePlace<any> }} places
  * @param {Api['Miners']} miners
- * @param {Now & Rights} options
+ * @param {Now & Rights & { isAdmin: boolean }} options
  */
-function showMiners(places, miners, { now, mayAct }) {
+function showMiners(places, miners, { now, mayAct, isAdmin }) {
     const rows = withNow(miners.miners, now).map((miner) => ({ ...miner, mayAct }));
     fillPlace(places.miners, rows, { key: (miner) => miner.session, empty: '' });
-    fillPlace(places.refused, withNow(miners.refused, now), {
+    fillPlace(places.refused, withNow(miners.refused, now).map((one) => ({ ...one, isAdmin })), {
         key: (device) => device.i, empty: '' });
 }
 
@@ -305,7 +330,7 @@ export const miners = {
         byAddress.card.open = context.places.has('addresses');
         const connections = makeConnections(context);
         const refused = makeCard('refused', 'Refused miners',
-            'These miners cannot work here. Each row gives the reason.');
+            'These miners got no work for this pool. Each row gives the reason.');
         const bans = makeBans();
         const connect = makeConnect();
         const outcome = makeOutcome();
@@ -320,7 +345,7 @@ export const miners = {
         const onDone = () => context.renew('workers', 'miners', 'addresses');
         followActions(root, outcome, context.csrf, {
             ...banDeeds('miners', onDone), remove: removalDeed(onDone),
-            disconnect: disconnectDeed(onDone) });
+            disconnect: disconnectDeed(onDone), try: tryDeed(() => context.renew()) });
         return (documents) => {
             const now = context.now();
             const mayAct = hasRole(context.role(), 'operator');
@@ -338,11 +363,15 @@ export const miners = {
                 fillPager(pager, context.places, documents.addresses.next);
             }
             refused.card.hidden = (documents.miners?.refused.length ?? 0) === 0;
+            // The banner leads here, and a long list of workers would hide the card.
+            if (documents.status.device_problems.length > 0 && outcome.nextSibling === refused.card)
+                workers.card.before(refused.card, outcome);
             fillBans(bans, documents.miners?.bans ?? [], { now, mayAct });
             if (documents.miners === null)
                 return;
             setText(connections.note, count(documents.miners.total));
-            showMiners(places, documents.miners, { now, mayAct });
+            showMiners(places, documents.miners,
+                       { now, mayAct, isAdmin: hasRole(context.role(), 'admin') });
             fillPager(connections.pager, context.places, documents.miners.next);
         };
     },

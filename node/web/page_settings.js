@@ -19,7 +19,7 @@ const BAN_DURATIONS = [['3600', '1 hour'], ['86400', '1 day'], ['604800', '1 wee
                        ['2592000', '30 days'], ['31536000', '1 year']];
 // The cards by their names in the page address. All but the account are folded.
 const GROUPS = {
-    Mining: ['daemon', 'aux-daemon', 'templates', 'fall-back', 'prices'],
+    Mining: ['daemon', 'aux-daemon', 'templates', 'fall-back', 'tried-devices', 'prices'],
     Pool: ['pool', 'seeds', 'proxy', 'invitation', 'public'],
     Node: ['notifications', 'ports', 'hosts', 'backup', 'deeds', 'config'],
     Access: ['accounts', 'tokens', 'audit'],

@@ -64,6 +64,8 @@ const REMEDIES = [
     ['Run "shoal undrain" or restart the node', 'Use “Node control”', '#/settings/deeds'],
     ['"shoal miners"', 'the page Workers', '#/miners'],
     ['"shoal workers"', 'the page Workers', '#/miners'],
+    ['use "Try it anyway" on the Workers page, or set stratum-device-override',
+     'use “Try it anyway” there', '#/miners'],
     ['upstream-url', 'the fall-back pools', '#/settings/upstream-url'],
     ['upstream-user', 'the user name for these pools', '#/settings/upstream-user'],
     ['run "shoal certificate install"', 'install it at the node', '#/manual/authority-key'],

@@ -182,6 +182,22 @@ const hosts = {
                  stratum_address: 'HOST, HOST:PORT or :PORT. Empty: the host of this page.' } }),
 };
 
+/** @type {CardKind} */
+const triedDevices = {
+    name: 'tried-devices',
+    fields: [{ key: 'stratum-device-override', name: 'agents', type: 'lines',
+               label: 'Beginnings of user agents, one in each line' }],
+    state({ config }) {
+        const agents = lines(valueOf(config, 'stratum-device-override'));
+        return {
+            title: 'Devices to try', note: agents === '' ? 'none' : '',
+            lead: 'These devices get work even if the coinbase may be too long for them. The ' +
+                'node watches their shares, and tells you if one fails.',
+            values: { agents },
+            hints: { agents: 'For example Antminer S19, or * for all. Remove a line to undo it.' } };
+    },
+};
+
 // In the order of the first start.
 export const KINDS = [daemon, auxDaemon, proxy, pool, seeds, templates, fallBack, account, ports,
-                      prices, hosts, publicNode];
+                      prices, hosts, publicNode, triedDevices];

@@ -58,7 +58,7 @@ static const struct key_row rows[] = {
     {"window_blocks", KEY_NUMBER, FIELD(window_blocks), "1008", 1, 100000, "1 to 100000",
      "maximum length of the payout window, in blocks"},
     {"outputs", KEY_NUMBER, FIELD(outputs), "48", 1, 1000, "1 to 1000",
-     "maximum number of payouts in one block; 13 works with every device, 48 with newer ones"},
+     "maximum number of payouts in one block; older Antminers may accept only 13"},
     {"min_payout", KEY_NUMBER, FIELD(min_payout), "50000", 1, 10000000000, "1 to 10000000000",
      "smallest planned payout, in satoshi"},
     {"genesis_time", KEY_NUMBER, FIELD(genesis_time), "", 0, UINT32_MAX, "0 to 4294967295",

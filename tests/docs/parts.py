@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 
 import api_reference
+import devices
 import metrics
 
 PART = re.compile(r"<!-- (?P<name>\w+): begin -->\n(?P<old>.*?)<!-- (?P=name): end -->", re.DOTALL)
@@ -25,6 +26,7 @@ def api(_help_of: Help) -> str:
 PARTS: dict[str, Callable[[Help], str]] = {
     "configuration": configuration,
     "api": api,
+    "devices": lambda _help_of: devices.markdown(),
     "metrics": lambda _help_of: metrics.of_node(),
     "worker_metrics": lambda _help_of: metrics.of_workers(),
 }

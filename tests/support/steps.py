@@ -81,7 +81,7 @@ E2E_PACKAGES = ["web", "e2e", "browser"]
 # Each of the two lanes of a tier begins with the steps that use one core, and ends with those that
 # use all, so that no core is idle at the end.
 DEFAULT = [
-    Step("build", [], build("dev", *PROGRAMS, "vectors", "sim"), count_one,
+    Step("build", [], build("dev", *PROGRAMS, "vectors", "sim", "device_table"), count_one,
          packages=["build", "test"]),
     Step("vectors", ["build"], vectors("dev"), is_patient=True),
     Step("sim-search", ["build"], sim("--scenario", "search-short"), is_patient=True),

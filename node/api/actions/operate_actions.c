@@ -29,6 +29,7 @@ static const struct operate_action *const actions[] = {
     &operate_settings_prices,
     &operate_settings_hosts,
     &operate_settings_public,
+    &operate_settings_tried_devices,
     &operate_settings_proxy,
 };
 

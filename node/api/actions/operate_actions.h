@@ -14,7 +14,7 @@ extern const struct operate_action operate_settings, operate_settings_daemon,
     operate_settings_aux_daemon, operate_settings_templates, operate_settings_pool,
     operate_settings_seeds, operate_settings_ports, operate_settings_fall_back,
     operate_settings_prices, operate_settings_hosts, operate_settings_public,
-    operate_settings_proxy;
+    operate_settings_tried_devices, operate_settings_proxy;
 
 // Applies the keys that differ from the running configuration, as a reload does. `certificate` is
 // needed if a key of the dashboard differs. Sets `problem` if a part keeps its old values.

@@ -284,6 +284,9 @@ static const struct api_parameter prices_parameters[] = {
 static const struct api_parameter hosts_parameters[] = {
     MODE, TEXT("http_hosts", "Values of http-host. The host of this request must stay valid."),
     TEXT("stratum_address", "Value of stratum-address.")};
+static const struct api_parameter tried_devices_parameters[] = {
+    MODE, TEXT("agents", "Values of stratum-device-override, separated by commas or line breaks."),
+    TEXT("add", "A user agent. Its part before the version is added to these values.")};
 
 const struct operate_action operate_settings_daemon =
     CARD("daemon", settings_daemon, daemon_parameters, "Test or change the coin daemon.");
@@ -314,3 +317,6 @@ const struct operate_action operate_settings_prices =
     CARD("prices", settings_prices, prices_parameters, "Test or change prices and `devices`.");
 const struct operate_action operate_settings_hosts =
     CARD("hosts", settings_hosts, hosts_parameters, "Test or change the node's host names.");
+const struct operate_action operate_settings_tried_devices =
+    CARD("tried-devices", settings_tried_devices, tried_devices_parameters,
+         "Change the devices that are admitted despite the coinbase limit of their kind.");

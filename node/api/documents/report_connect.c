@@ -14,6 +14,10 @@ static const struct column refusal_columns[] = {
            "True if the user name begins with `address`."),
     COLUMN("device", view_refusal, device.kind, TEXT,
            "Kind of device, recognised by its user agent."),
+    COLUMN("is_presumed", view_refusal, device.is_presumed, BOOL,
+           "True if only a presumed limit of its coinbase keeps it out."),
+    COLUMN("is_diverted", view_refusal, device.is_diverted, BOOL,
+           "True if it mines for a fall-back pool instead."),
     COLUMN("reason", view_refusal, device.reason, TEXT, "Message that the miner received."),
 };
 static const struct schema refusal_schema = SCHEMA(view_refusal, refusal_columns);

@@ -1,6 +1,7 @@
 // The document "miners": connected miners, refused devices and banned addresses.
 #include <stdlib.h>
 #include "node/api/documents/report_parts.h"
+#include "node/view/view_misfit.h"
 #include "node/view/view_stratum.h"
 
 static const struct column session_columns[] = {
@@ -108,6 +109,7 @@ static void put_sessions(struct sink *sink, const void *parent)
 
 struct refusal_row {
     struct stratum_refused_device device;
+    struct view_misfit misfit;
     bool is_private, has_aux;
 };
 
@@ -126,7 +128,20 @@ static const struct column refusal_columns[] = {
     COLUMN("user_agent", refusal_row, device.user_agent, TEXT,
            "Software that the miner reports; empty if it reports none."),
     COLUMN("coinbase_max", refusal_row, device.coinbase_max, COUNT,
-           "Largest coinbase for the device, in bytes; 0: not the reason."),
+           "Largest coinbase for the device, in bytes; 0: unknown, or not the reason."),
+    COLUMN("cause", refusal_row, misfit.cause, TEXT,
+           "Why the coinbase is too long for it: a limit of its kind, or what the node has seen it "
+           "do. null: the coinbase is not the reason.",
+           .words = VIEW_MISFIT_CAUSES, .null = IF_UNSET),
+    COLUMN("coinbase_size", refusal_row, device.coinbase_size, COUNT,
+           "Bytes of the coinbase that is too long; null: not the reason.", .null = IF_ZERO),
+    COLUMN("coinbase_good", refusal_row, device.coinbase_good, COUNT,
+           "Bytes of the longest coinbase that gave a valid share; null: not known.",
+           .null = IF_ZERO),
+    COLUMN("is_diverted", refusal_row, device.is_diverted, BOOL,
+           "True if it mines for a fall-back pool instead."),
+    COLUMN("is_overridden", refusal_row, misfit.is_overridden, BOOL,
+           "True if the operator has lifted the limit of its kind since."),
     COLUMN("reason", refusal_row, device.reason, TEXT, "Message that the miner received."),
 };
 static const struct schema refusal_schema = SCHEMA(refusal_row, refusal_columns);
@@ -139,7 +154,9 @@ struct refusal_visit {
 static void put_refusal(void *context, const struct stratum_refused_device *device)
 {
     struct refusal_visit *visit = context;
+    const struct report_sources *sources = visit->sink->context;
     visit->row.device = *device;
+    visit->row.misfit = view_misfit(sources->view, device);
     SINK_PUT(visit->sink, &visit->row);
 }
 

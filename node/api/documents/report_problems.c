@@ -79,3 +79,10 @@ void report_put_block_problems(struct sink *sink, const void *parent)
     (void)parent;
     view_each_verdict(sources->view, put_problem, sink);
 }
+
+void report_put_device_problems(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    (void)parent;
+    view_each_device_problem(sources->view, put_problem, sink);
+}

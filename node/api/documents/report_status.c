@@ -291,6 +291,8 @@ static const struct column status_columns[] = {
     LIST("block_problems", report_put_block_problems, report_banner_schema,
          "Refusals of the self-check, and blocks rejected in the last day. The banner may be one "
          "of them."),
+    LIST("device_problems", report_put_device_problems, report_banner_schema,
+         "Own miners for which the coinbase is too long. The banner may be one of these problems."),
     NESTED("pool", status_page, pool, pool_schema, NULL),
     NESTED("tip", status_page, tip, tip_schema, "Newest link of the share-chain."),
     COLUMN("pool_hashrate", status_page, pool_hashrate, ESTIMATE,

@@ -41,6 +41,7 @@ static const struct {
     {"peer-public", {NULL}},
     {"upnp", {NULL}},
     {"stratum-public", {NULL}},
+    {"stratum-device-override", {NULL}},
     {"upstream-url", {"upstream-password"}},
     {"upstream-user", {NULL}},
     {"upstream-password", {NULL}},

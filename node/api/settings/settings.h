@@ -32,7 +32,7 @@ struct settings_card {
 };
 extern const struct settings_card settings_daemon, settings_aux_daemon, settings_templates,
     settings_proxy, settings_pool, settings_seeds, settings_ports, settings_public,
-    settings_fall_back, settings_prices, settings_hosts;
+    settings_fall_back, settings_prices, settings_hosts, settings_tried_devices;
 
 struct settings_problem {
     const char *card; // its name; "" if the problem is one of the whole change

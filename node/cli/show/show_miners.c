@@ -93,6 +93,16 @@ struct text_table *show_miners_table(struct json_value document)
     return show_list_table(show_schema("miners", "miners"), miners_layout, &rows);
 }
 
+static void show_outcome(struct json_value refusal, struct show_out *out)
+{
+    if (show_get_bool(refusal, "is_overridden"))
+        show_line(out, "", "The node now tries this device anyway.");
+    else if (json_text_equals(json_get(refusal, "cause"), "presumed_limit"))
+        show_line(out, "",
+                  "To try it anyway, add the beginning of \"%s\" to stratum-device-override.",
+                  show_get_text(refusal, "user_agent").value);
+}
+
 // Not a table: it would cut off the end of the reason, which says what to do.
 void show_refused(struct json_value document, struct show_out *out)
 {
@@ -102,10 +112,12 @@ void show_refused(struct json_value document, struct show_out *out)
         write_text(out->text, "\n");
     for (struct json_value v = json_first(refused); json_exists(v); v = json_next(v)) {
         struct show_text user = show_get_text(v, "user"), peer = show_get_text(v, "peer");
-        show_line(out, "refused", "%s%s%s, %s%s%s", show_get_text(v, "device").value,
+        const char *label = show_get_bool(v, "is_diverted") ? "fall-back" : "refused";
+        show_line(out, label, "%s%s%s, %s%s%s", show_get_text(v, "device").value,
                   user.value[0] == '\0' ? "" : " as ", user.value, show_get_ago(v, "at", now).value,
                   peer.value[0] == '\0' ? "" : ", from ", peer.value);
         show_problem_of(out, "", "", v, "reason");
+        show_outcome(v, out);
     }
 }
 

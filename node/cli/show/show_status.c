@@ -18,10 +18,10 @@ static void show_banner(struct json_value document, struct show_out *out)
 }
 
 // No other problem may hide these. The banner may have shown one of them.
-static void show_block_problems(struct json_value document, struct show_out *out)
+static void show_problems(struct json_value document, const char *list, struct show_out *out)
 {
     struct show_text shown = show_get_text(json_get(document, "banner"), "code");
-    struct json_value problem = json_first(json_get(document, "block_problems"));
+    struct json_value problem = json_first(json_get(document, list));
     for (; json_exists(problem); problem = json_next(problem)) {
         if (json_text_equals(json_get(problem, "code"), shown.value))
             continue;
@@ -400,7 +400,8 @@ static void show_pool(struct json_value document, struct show_out *out)
 void show_overview(struct json_value document, struct show_out *out)
 {
     show_banner(document, out);
-    show_block_problems(document, out);
+    show_problems(document, "block_problems", out);
+    show_problems(document, "device_problems", out);
     show_borrowing(document, "borrowing", "no_lender", out);
     show_borrowing(document, "aux_borrowing", "aux_no_lender", out);
     show_receivers(document, out);

@@ -217,6 +217,7 @@ static void visit_settings(struct tour *tour)
     visit(tour, "post /settings/templates", NULL, "{\"lend\":\"1\"}");
     visit(tour, "post /settings/prices", NULL, "{\"coin_price\":\"2\"}");
     visit(tour, "post /settings/proxy", NULL, "{\"mode\":\"test\",\"use\":\"0\"}");
+    visit(tour, "post /settings/tried-devices", NULL, "{\"mode\":\"test\",\"add\":\"NiceHash\"}");
     visit(tour, "post /settings/public", NULL, "{\"mode\":\"test\",\"public\":\"1\"}");
     visit(tour, "post /settings/hosts", NULL, "{\"stratum_address\":\"node\"}");
 }

@@ -1,0 +1,97 @@
+// The problems of an owner with devices for which the coinbase is too long. A limit of the table
+// and a failure that the node has seen are two problems, so that a device that is always refused
+// does not hide the news of one that stops working.
+#include <string.h>
+#include "node/view/view_misfit.h"
+#include "node/view/view_problems_search.h"
+#include "node/view/view_stratum.h"
+
+struct misfits {
+    const struct view *view;
+    enum problem_kind kind;
+    size_t count;
+    bool has_refused, has_presumed;
+    struct stratum_refused_device newest;
+};
+
+static void add_misfit(void *context, const struct stratum_refused_device *device)
+{
+    struct misfits *misfits = context;
+    struct view_misfit misfit = view_misfit(misfits->view, device);
+    enum problem_kind kind =
+        device->symptom == STRATUM_SYMPTOM_NONE ? PROBLEM_DEVICE_LIMIT : PROBLEM_DEVICE_FAILS;
+    if (misfit.cause == NULL || misfit.is_overridden || device->is_guest || kind != misfits->kind ||
+        view_now(misfits->view).wall.ms - device->time.ms > VIEW_REFUSAL_LASTS_MS)
+        return;
+    if (misfits->count++ == 0)
+        misfits->newest = *device;
+    misfits->has_refused |= !device->is_diverted;
+    misfits->has_presumed |= device->is_presumed;
+}
+
+// The address would fill half of a notification.
+static void write_device(struct buffer *text, const struct stratum_refused_device *device)
+{
+    const char *worker = device->user + strcspn(device->user, "._");
+    write_format(text, "The %s device", device->kind);
+    if (worker[0] != '\0' && worker[1] != '\0')
+        write_format(text, " \"%s\"", worker + 1);
+}
+
+static void write_limit(struct buffer *text, const struct stratum_refused_device *device)
+{
+    write_format(text, "The coinbase %s too long for a miner. ",
+                 device->is_presumed ? "may be" : "is");
+    write_device(text, device);
+    write_format(text, " %s at most %u bytes, and the coinbase has %u.",
+                 device->is_presumed ? "is presumed to accept" : "accepts", device->coinbase_max,
+                 device->coinbase_size);
+}
+
+static void write_failure(struct buffer *text, const struct stratum_refused_device *device)
+{
+    static const char *const symptoms[STRATUM_SYMPTOMS_COUNT] = {
+        [STRATUM_SYMPTOM_SPOILS] = "sends invalid shares",
+        [STRATUM_SYMPTOM_SILENT] = "sends no shares",
+        [STRATUM_SYMPTOM_DISCONNECTS] = "disconnects"};
+    write_text(text, "A miner fails on a long coinbase. ");
+    write_device(text, device);
+    write_format(text, " %s at %u bytes", symptoms[device->symptom], device->coinbase_size);
+    if (device->coinbase_good > 0)
+        write_format(text, ", and works at %u", device->coinbase_good);
+    write_text(text, ".");
+}
+
+static void find(struct problem_search *search, enum problem_kind kind)
+{
+    struct misfits misfits = {.view = search->view, .kind = kind};
+    view_each_refused(search->view, add_misfit, &misfits);
+    if (misfits.count == 0)
+        return;
+    if (kind == PROBLEM_DEVICE_LIMIT)
+        write_limit(&search->text, &misfits.newest);
+    else
+        write_failure(&search->text, &misfits.newest);
+    write_text(&search->text, misfits.newest.is_diverted
+                                  ? " The device mines for a fall-back pool instead."
+                                  : " The device earns nothing here.");
+    if (misfits.count > 1)
+        write_text(&search->text, " Other devices are affected, too.");
+    write_text(&search->advice, "See \"shoal miners\" for the remedy.");
+    if (misfits.has_presumed)
+        write_text(&search->advice, " A presumed limit may be too low: use \"Try it anyway\" on "
+                                    "the Workers page, or set stratum-device-override.");
+    problem_add(search, (struct view_problem){.kind = kind, .is_error = misfits.has_refused});
+}
+
+void problem_find_devices(struct problem_search *search)
+{
+    find(search, PROBLEM_DEVICE_FAILS);
+    find(search, PROBLEM_DEVICE_LIMIT);
+}
+
+bool problem_is_device_undecided(const struct view *view, enum problem_kind kind)
+{
+    return (kind == PROBLEM_DEVICE_FAILS || kind == PROBLEM_DEVICE_LIMIT) &&
+           view_now(view).mono.ms - view->core->started.mono.ms < VIEW_REFUSAL_LASTS_MS;
+}

@@ -1,0 +1,212 @@
+// What an owner sees of a device for which the coinbase is too long, and "Try it anyway".
+#include <string.h>
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+#define PAYEES   24
+#define S19      "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024"
+#define NOTIFIED "notify = http://hook/\nnotify-away = 1\n"
+#define ONLY_V1  "stock firmware has no Stratum V2"
+
+static struct scene begin_crowded(struct world *world, const char *settings)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "%s", settings);
+    scene_start(&scene);
+    for (int i = 0; i < PAYEES; i++)
+        rig_submit(rig_start(scene.node, world_text(world, "payee%d", i)), SHARE_GRAIN);
+    rig_submit(scene.rig, SHARE_LINK);
+    scene_share_payouts(&scene);
+    return scene;
+}
+
+static struct rig *device_of(const struct scene *scene, const char *agent)
+{
+    return rig_new(scene->node, &(struct rig_options){.name = "ben.attic", .agent = agent});
+}
+
+static struct answer change(const struct scene *scene, const char *member, const char *value)
+{
+    return client_post(client_with_role(scene->node, "admin"), "settings/tried-devices",
+                       world_text(scene->world, "{'%s':'%s'}", member, value));
+}
+
+static struct json_value refusal(const struct scene *scene)
+{
+    return value_at(shoal_ask(scene->node, "miners"), "refused.0");
+}
+
+static size_t count_problems(const struct scene *scene)
+{
+    return count_at(shoal_ask(scene->node, "status"), "device_problems");
+}
+
+static const char *problem(const struct scene *scene, const char *member)
+{
+    return text_at(value_at(shoal_ask(scene->node, "status"), "device_problems.0"), member);
+}
+
+static const char *entries(const struct scene *scene)
+{
+    struct json_value value = json_first(value_at(shoal_ask(scene->node, "config"), "values"));
+    while (strcmp(text_at(value, "name"), "stratum-device-override") != 0)
+        value = json_next(value);
+    return text_at(value, "value");
+}
+
+WORLD_TEST_V1(current_antminers_luxos_and_the_s9_mine_on_a_long_coinbase, ONLY_V1)
+{
+    static const char *const models[] = {"S9", "S21", "S21 Pro", "S21+", "S21 XP", "T21", "LuxOS"};
+    struct scene scene = begin_crowded(world, "");
+    for (size_t i = 0; i < sizeof(models) / sizeof(models[0]); i++) {
+        struct rig *rig = device_of(&scene, device_model_get(models[i])->agent);
+        assert_true(rig_connect(rig));
+        world_until(world, rig_has_job(rig), SECOND);
+        assert_true(rig_coinbase_size(rig) > 755);
+        rig_submit(rig, SHARE_GRAIN);
+    }
+    assert_int_equal(count_problems(&scene), 0);
+}
+
+WORLD_TEST_V1(presumed_limit_is_told_with_both_sizes_and_outlasts_a_restart, ONLY_V1)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_crowded(world, NOTIFIED);
+    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_string_equal(text_at(refusal(&scene), "cause"), "presumed_limit");
+    const char *sizes =
+        world_text(world, "presumed to accept at most 755 bytes, and the coinbase has %d",
+                   (int)integer_at(refusal(&scene), "coinbase_size"));
+    assert_contains(problem(&scene, "text"), sizes);
+    assert_contains(problem(&scene, "text"), "\"attic\"");
+    assert_contains(problem(&scene, "advice"), "Try it anyway");
+    assert_string_equal(problem(&scene, "level"), "error");
+    assert_contains(shoal_run(scene.node, "miners"), "To try it anyway");
+    world_until(world, inbox_count(hook, sizes) == 1, MINUTE);
+
+    shoal_run(scene.node, "drain"); // which takes the banner
+    assert_contains(shoal_run(scene.node, "status"), "may be too long for a miner");
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(inbox_count(hook, "No miner is kept out"), 0);
+    world_until(world, inbox_count(hook, "No miner is kept out") == 1, 10 * MINUTE);
+}
+
+WORLD_TEST_V1(read_limit_offers_no_trial_and_a_guest_is_no_problem, ONLY_V1)
+{
+    struct scene scene = begin_crowded(world, "stratum-public = 1");
+    assert_false(rig_connect(rig_new(
+        scene.node, &(struct rig_options){.name = "eve", .agent = S19, .port = SHOAL_PEER_PORT})));
+    assert_false(
+        rig_connect(rig_new(scene.node, &(struct rig_options){.name = "ben", .address = "typo"})));
+    assert_false(json_is_present(value_at(refusal(&scene), "cause")));
+    assert_int_equal(count_problems(&scene), 0);
+
+    assert_false(rig_connect(device_of(&scene, "NerdMinerV2/V1.7.0")));
+    assert_string_equal(text_at(refusal(&scene), "cause"), "known_limit");
+    assert_null(strstr(problem(&scene, "advice"), "Try it anyway"));
+    world_advance(world, 16 * MINUTE);
+    assert_int_equal(count_problems(&scene), 0);
+}
+
+WORLD_TEST_V1(trial_needs_an_admin_begins_at_once_persists_and_can_be_undone, ONLY_V1)
+{
+    struct scene scene = begin_crowded(world, "");
+    struct rig *rig = device_of(&scene, S19);
+    assert_false(rig_connect(rig));
+    struct client *staff = client_with_role(scene.node, "operator");
+    assert_int_equal(client_post(staff, "settings/tried-devices", "{'add':'" S19 "'}").status, 403);
+    assert_false(rig_connect(rig));
+
+    assert_false(truth_at(change(&scene, "add", S19).json, "restarts"));
+    assert_true(truth_at(refusal(&scene), "is_overridden"));
+    assert_int_equal(count_problems(&scene), 0);
+    assert_true(rig_connect(rig));
+    assert_false(rig_connect(device_of(&scene, "Antminer S19k Pro/Tue Jun 24")));
+
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    scene_await_work(scene.node);
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), SECOND);
+    assert_true(rig_coinbase_size(rig) > 755);
+
+    assert_int_equal(change(&scene, "agents", "").status, 200);
+    world_until(world, !rig_is_connected(rig), MINUTE);
+    assert_string_equal(problem(&scene, "code"), "device_limit");
+}
+
+WORLD_TEST_V1(tried_device_leaves_the_fall_back_pool_and_returns_there_if_it_fails, ONLY_V1)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct foreign_pool *other = foreign_pool_new(world, "old");
+    struct scene scene = begin_crowded(world, NOTIFIED "upstream-url = old:3333");
+    struct device_model model = *device_model_get("S19");
+    model.overflow = OVERFLOW_SPOILS;
+    struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ben", .model = &model});
+    assert_true(rig_connect(rig));
+    world_until(world, rig_works_on(rig, foreign_pool_tip(other)), MINUTE);
+    assert_true(truth_at(refusal(&scene), "is_diverted"));
+    assert_true(truth_at(shoal_ask(scene.node, "connect"), "refused.0.is_diverted"));
+    assert_string_equal(problem(&scene, "level"), "warning");
+
+    assert_int_equal(change(&scene, "add", model.agent).status, 200);
+    world_until(world, rig_coinbase_size(rig) > 755, MINUTE);
+    size_t failing = rig_coinbase_size(rig), working = 0;
+    for (int i = 0; i < 75 && count_problems(&scene) == 0; i++) {
+        struct rig_share share = rig_find(rig, SHARE_PLAIN);
+        size_t size = rig_coinbase_size(rig);
+        if (strcmp(rig_send(rig, &share), "accepted") == 0)
+            working = size;
+        world_advance(world, 4 * SECOND);
+    }
+    assert_string_equal(text_at(refusal(&scene), "cause"), "invalid_shares");
+    assert_int_equal(integer_at(refusal(&scene), "coinbase_size"), failing);
+    assert_int_equal(integer_at(refusal(&scene), "coinbase_good"), working);
+    assert_false(truth_at(refusal(&scene), "is_overridden"));
+    const char *told = world_text(
+        world, "invalid shares at %zu bytes, and works at %zu. The device mines for a fall-back",
+        failing, working);
+    world_until(world, inbox_count(hook, told) == 1, MINUTE);
+    world_advance(world, 20 * MINUTE);
+    assert_contains(problem(&scene, "text"), told);
+}
+
+WORLD_TEST_V1(any_user_agent_gives_one_entry_or_the_reason_why_not, "it has no miner")
+{
+    static const char *const unnamed[] = {
+        "", "*", "*;bosminer-plus", ",bosminer-plus", " bosminer-plus", "\\u0027bosminer-plus"};
+    struct scene scene = scene_begin(world);
+    for (size_t i = 0; i < sizeof(unnamed) / sizeof(unnamed[0]); i++)
+        assert_contains(change(&scene, "add", unnamed[i]).text, "does not begin with a name");
+    assert_int_equal(change(&scene, "add", "x\\nproxy = y").status, 400);
+    assert_int_equal(change(&scene, "add", world_text(world, "%02000d", 1)).status, 400);
+    assert_string_equal(entries(&scene), "");
+
+    change(&scene, "add", "Antminer S19,*");
+    change(&scene, "add", "ANTMINER S19 XP/2");
+    change(&scene, "add", "bmminer\\u0022 # x");
+    change(&scene, "add", "NerdOCTAXE-?\?/BM1370");
+    change(&scene, "add", "<b>%s\\u0027s = $x");
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_string_equal(entries(&scene), "Antminer S19, bmminer, NerdOCTAXE-??, <b>%s's = $x");
+
+    change(&scene, "agents", " a 1\\r\\n\\n \\nb,c,d,e,f,g,h,");
+    assert_contains(change(&scene, "add", "NiceHash/1.0.0").text, "room for 8 entries");
+    assert_string_equal(entries(&scene), "a 1, b, c, d, e, f, g, h");
+}
+
+WORLD_TEST_V1(list_of_the_configuration_file_is_not_changed, "it has no miner")
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-device-override = NiceHash");
+    scene_start(&scene);
+    struct answer answer = change(&scene, "add", S19);
+    assert_int_equal(answer.status, 409);
+    assert_contains(answer.text, "sets stratum-device-override");
+}
