@@ -21,8 +21,8 @@ list(APPEND files ${script_modules})
 
 # The pages of the manual that an owner needs, in the order of their contents.
 set(manual_pages start install daemons joining tor bitcoin-cash dogecoin payments miners dashboard
-  notifications configuration operating choice-of-work fall-back pausing troubleshooting commands
-  large-sites authority-key notify-program databases glossary)
+  notifications configuration operating choice-of-work fall-back pausing renting troubleshooting
+  commands large-sites authority-key notify-program databases glossary)
 list(TRANSFORM manual_pages REPLACE ".+" "${CMAKE_SOURCE_DIR}/docs/\\0.md")
 set(manual ${CMAKE_CURRENT_BINARY_DIR}/manual.md)
 add_custom_command(
