@@ -122,6 +122,7 @@ ALL = [
          is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
+    ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),
     ctest("asan-slow", "asan-build", "asan", "-L", "slow"),
     Step("e2e-slow", ["tools-build"], [[E2E, "--build", "build", "--slow"]],
          packages=[*E2E_PACKAGES, "proxy", "tor"], npm=["tests/e2e"]),
