@@ -296,7 +296,11 @@ static char *tell(struct world *world, bool is_merged, uint64_t late_seed)
     for (size_t i = 0; i < 2; i++) {
         assert_int_equal(shoal_logged(nodes[i], "peer banned"), 0);
         fprintf(story.outcome, "errors logged: %zu\n", shoal_logged(nodes[i], "Z error "));
-        shoal_stop(nodes[i]);
+        // Both at once, or a ping at a random time decides whether one remembers the other.
+        shoal_terminate(nodes[i]);
+    }
+    for (size_t i = 0; i < 2; i++) {
+        world_until(world, !shoal_is_running(nodes[i]), MINUTE);
         note_records(&story, nodes[i]);
     }
     assert_int_equal(fclose(story.outcome), 0);
