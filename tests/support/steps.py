@@ -120,6 +120,8 @@ ALL = [
     Step("search-all", ["unit-build"], [[SEARCH, "--last-seed", "1000"]], is_patient=True),
     Step("search-fast", ["unit-build"], [[SEARCH, "--fast-blocks", "during", "--last-seed", "50"]],
          is_patient=True),
+    Step("watch-week", ["unit-build"], [["build/tests/unit/stratum_watch_test", "--week"]],
+         count_one, is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),
