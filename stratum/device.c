@@ -175,7 +175,6 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
     struct session *session = channel->session;
     if (session->channels_count == 0) { // else the dialect ends the channel
         channel_set_authorized(channel, false);
-        channel->is_mining = false;
         session->close_reason = STRATUM_CLOSE_DEVICE_REFUSED;
         failover_begin(session, channel->user.size > 0 ? channel->user.text : session->peer.text);
     }

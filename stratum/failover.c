@@ -4,8 +4,9 @@
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
-#define CLOSE_MS    500 // some firmware reconnects without a pause
-#define WITHHOLD_MS 500 // for requests that were sent together to arrive
+#define CLOSE_MS     500 // some firmware reconnects without a pause
+#define WITHHOLD_MS  500 // for requests that were sent together to arrive
+#define LOGGED_IN_MS 3000
 
 void failover_begin(struct session *session, const char *user)
 {
@@ -16,6 +17,10 @@ void failover_begin(struct session *session, const char *user)
         session->is_failing_over
             ? CLOSE_MS
             : ban_user_backoff_ms(session_entrance(session)->bans, user, stratum->now.mono);
+    // A miner that has logged in gets no error, and would stay for all that time without income.
+    if (session->channel.is_mining && wait_ms > LOGGED_IN_MS)
+        wait_ms = LOGGED_IN_MS;
+    session->channel.is_mining = false;
     session->authorize_by = mono_after(stratum->now.mono, wait_ms);
     session_reschedule(session);
 }

@@ -181,6 +181,24 @@ static void bitaxe_fails_over_while_its_user_name_is_wrong(void **state)
     }
 }
 
+// Each refusal of a name doubles the time for which its connection stays open.
+static void miner_that_is_refused_after_its_login_is_closed_within_seconds(void **state)
+{
+    (void)state;
+    struct device device = {pool_with(200), "Antminer S19/x", RIG_ADDRESS, 0, 0};
+    for (uint8_t block = 0x22; block < 0x2a; block += 2) {
+        rig_work_sized(device.rig, block, true, 200, FULL_BLOCK);
+        begin(&device);
+        subscribe(&device);
+        authorize(&device);
+        assert_true(has_job(rig_take(device.rig, device.session)));
+        rig_work_sized(device.rig, block + 1, true, TOO_LARGE, FULL_BLOCK);
+        rig_run_ms(device.rig, 3000);
+        assert_true(is_closed_soon(&device));
+    }
+    rig_free(device.rig);
+}
+
 // NerdQAxe connects every ten seconds. Each line of JSON makes it leave its backup pool, and it
 // goes there only after thirty seconds.
 static bool nerdqaxe_fails_over(struct device *device, const char *told)
@@ -435,6 +453,7 @@ int main(void)
         cmocka_unit_test(bitaxe_fails_over_while_the_coinbase_is_too_large),
         cmocka_unit_test(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase),
         cmocka_unit_test(bitaxe_fails_over_while_its_user_name_is_wrong),
+        cmocka_unit_test(miner_that_is_refused_after_its_login_is_closed_within_seconds),
         cmocka_unit_test(nerdqaxe_fails_over_while_it_is_refused),
         cmocka_unit_test(client_that_waits_for_each_answer_receives_it),
         cmocka_unit_test(client_whose_withheld_answers_overflow_is_disconnected),
