@@ -122,6 +122,8 @@ ALL = [
          is_patient=True),
     Step("watch-week", ["unit-build"], [["build/tests/unit/stratum_watch_test", "--week"]],
          count_one, is_patient=True),
+    Step("search-devices", ["unit-build"], [[SEARCH, "--devices", "real", "--last-seed", "200"]],
+         is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),

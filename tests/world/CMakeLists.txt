@@ -89,3 +89,13 @@ endforeach()
 add_test(NAME world_search_fast COMMAND world_search --fast-blocks during --seed 29)
 set_tests_properties(world_search_fast PROPERTIES COST 100)
 shoal_label_test(world_search_fast world_search)
+
+# Kept seeds with real devices.
+foreach(seed
+  9  # A device that is refused after its login stays connected without work for ten minutes.
+  11 # Rented hashrate gets too short an extranonce. A device is tried anyway.
+)
+  add_test(NAME world_search_devices_${seed} COMMAND world_search --devices real --seed ${seed})
+  set_tests_properties(world_search_devices_${seed} PROPERTIES COST 100)
+  shoal_label_test(world_search_devices_${seed} world_search)
+endforeach()

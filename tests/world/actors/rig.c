@@ -21,7 +21,7 @@
 #define V2_LOGIN_MS      (20 * WORLD_DELAY) // it has four round trips
 #define HASHES_MAX       1e9
 
-#define DIFFICULTY_ROUNDING 0.9999 // a difficulty is sent with few digits
+#define DIFFICULTY_ROUNDING 0.99 // a difficulty below 1 is sent with three digits
 
 struct rig {
     struct world *world;

@@ -31,6 +31,15 @@
 // upstream.md, "Connections"
 #define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
 #define DELAY_FALL_BACK_SILENT (10 * MINUTE) // a pool keeps the connection, and sends no job
+// upstream.md, "Diverted miners"
+#define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused
+
+// jobs.md, "The watch"
+#define DELAY_VERDICT       (5 * MINUTE) // until a device that fails on the coinbase is named
+#define DELAY_VERDICT_LASTS HOUR
+#define DELAY_CONTROL       (30 * SECOND) // a solo job for a device that has sent no share
+// miners.md, "Device limits"
+#define DELAY_DEVICE_PROBLEM (15 * MINUTE) // after the last refusal
 
 // joining.md, "Alone means solo"
 #define DELAY_ALONE (2 * MINUTE)

@@ -79,6 +79,14 @@ static void upgrade(struct stage *stage, struct site *site, const struct plan_ev
         shoal_ask(site->node, "upgrade");
 }
 
+static void apply_settings(struct stage *stage, struct site *site)
+{
+    site->changed_ms = stage_now(stage);
+    stage_configure(stage, site);
+    if (shoal_is_running(site->node))
+        shoal_reload(site->node);
+}
+
 static void reload(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     struct plan_settings *settings = &site->settings;
@@ -94,10 +102,15 @@ static void reload(struct stage *stage, struct site *site, const struct plan_eve
         settings->lenders = settings->lenders == 0 ? ~(1u << site->number) : 0;
     if (settings->fall_backs == 0)
         settings->split_percent = 0;
-    site->changed_ms = stage_now(stage);
-    stage_configure(stage, site);
-    if (shoal_is_running(site->node))
-        shoal_reload(site->node);
+    apply_settings(stage, site);
+}
+
+static void set_split(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    site->settings.split_percent = event->way == 0 ? 50 : 90;
+    if (site->settings.fall_backs == 0)
+        site->settings.fall_backs = 1;
+    apply_settings(stage, site);
 }
 
 static void back_up(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -119,6 +132,10 @@ static void restore(struct stage *stage, struct site *site, const struct plan_ev
     end_node(stage, site, event);
     shoal_run(site->node, "restore %s --replace", site->backup.path);
     stage_write_setup(stage, site); // the backup has added the keys of its time
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site == site)
+            stage->devices[i].tried_ms = 0;
+    }
     site->restored = site->backup;
     forget(stage, site, site->backup.at_ms);
     start_node(stage, site, event);
@@ -140,6 +157,20 @@ static const char *request_for_own_pool(const struct stage *stage, const struct 
     return world_text(stage->world, "{'pool':'%s','first_node':true}", lines);
 }
 
+// NULL if the node makes no token.
+static struct client *sign_in(const struct site *site)
+{
+    struct json_value token = json_get(
+        shoal_ask(site->node,
+                  "{\"command\":\"tokens/create\",\"label\":\"owner\",\"role\":\"admin\"}"),
+        "token");
+    if (!json_is_present(token))
+        return NULL;
+    struct client *owner = client_new(site->node, "owner");
+    client_set_token(owner, text_at(token, ""));
+    return owner;
+}
+
 // Settings may refuse the change, as during an upgrade. The node then stays where it is.
 static void change_pool(struct stage *stage, struct site *site, const struct plan_event *event)
 {
@@ -148,14 +179,9 @@ static void change_pool(struct stage *stage, struct site *site, const struct pla
     if (!shoal_is_running(site->node) || site->is_elsewhere == leaves)
         return;
     hash_to_hex(&stage->pool.id, id);
-    struct json_value token = json_get(
-        shoal_ask(site->node,
-                  "{\"command\":\"tokens/create\",\"label\":\"owner\",\"role\":\"admin\"}"),
-        "token");
-    if (!json_is_present(token))
+    struct client *owner = sign_in(site);
+    if (owner == NULL)
         return;
-    struct client *owner = client_new(site->node, "owner");
-    client_set_token(owner, text_at(token, ""));
     struct answer answer = client_post(owner, "settings/pool",
                                        leaves ? request_for_own_pool(stage, site)
                                               : world_text(stage->world, "{'pool':'%.16s'}", id));
@@ -240,6 +266,14 @@ static void fail_fall_back(struct stage *stage, struct site *site, const struct 
         foreign_pool_start(pool);
 }
 
+static void change_terms(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    static const size_t sizes[] = {3, 4, 8};
+    (void)site;
+    foreign_pool_settings(stage->fall_backs[event->part])->extranonce2_size = sizes[event->way];
+    foreign_pool_change_extranonce(stage->fall_backs[event->part]);
+}
+
 static struct device *device_of(struct stage *stage, const struct site *site, unsigned part)
 {
     struct device *device = stage->devices;
@@ -292,8 +326,39 @@ static void send_guests(struct stage *stage, struct site *site, const struct pla
     }
 }
 
+static void grow(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)site, (void)event;
+    hashing_add_newcomer(stage);
+}
+
+// The choice applies to all devices of the site that have this user agent.
+static void try_anyway(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    const struct device *tried = device_of(stage, site, event->part);
+    struct client *owner = shoal_is_running(site->node) ? sign_in(site) : NULL;
+    if (owner == NULL)
+        return;
+    struct answer answer =
+        client_post(owner, "settings/tried-devices",
+                    world_text(stage->world, "{'add':'%s'}", tried->model.agent));
+    if (answer.status != 200)
+        return;
+    site->changed_ms = stage_now(stage);
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site == site && stage->devices[i].kind == tried->kind)
+            stage->devices[i].tried_ms = stage_now(stage);
+    }
+}
+
+static void disturb(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    device_of(stage, site, event->part)->disturbed_ms = stage_now(stage);
+}
+
 static void disconnect(struct stage *stage, struct site *site, const struct plan_event *event)
 {
+    disturb(stage, site, event);
     rig_disconnect(device_of(stage, site, event->part)->rig);
 }
 
@@ -397,6 +462,20 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                           .end = move_activation,
                           .ways = {"has an activation half a year later",
                                    "has an activation ten minutes earlier"}},
+    [POOL_GROWS] = {.is_shared = true,
+                    .lasts_max_ms = STAGE_NEWCOMERS_MAX / 2 * STAGE_STEP_MS,
+                    .each_step = grow,
+                    .ways = {"gains 18 miners"}},
+    [SPLIT_IS_SET] = {.begin = set_split, .ways = {"sets a split of 50", "sets a split of 90"}},
+    [FALL_BACK_CHANGES_TERMS] = {.is_shared = true,
+                                 .part = PART_FALL_BACK,
+                                 .begin = change_terms,
+                                 .ways = {"leaves 3 bytes", "leaves 4 bytes", "leaves 8 bytes"}},
+    [DEVICE_PAUSES] = {.part = PART_DEVICE,
+                       .lasts_max_ms = 20 * MINUTE,
+                       .each_step = disturb,
+                       .ways = {"stays connected without hashing"}},
+    [DEVICE_IS_TRIED] = {.part = PART_DEVICE, .begin = try_anyway, .ways = {"is tried anyway"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

@@ -1,4 +1,5 @@
 #include "tests/world/search/hashing.h"
+#include <math.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
@@ -12,6 +13,12 @@
 // On a regtest every link is a block, and the pool must not outgrow the coin's network.
 #define REGTEST_LINK_STEPS (2 * BLOCK_STEPS)
 #define DIAL_STEPS         2
+#define STEP_HASHES        (STAGE_SHARE_HASHES * STAGE_STEP_MS / (4.0 * SECOND)) // of a real device
+// Targets of a pool with real devices.
+#define LIGHT_GRAIN_BITS   0x2007fff8u
+#define HEAVY_GRAIN_BITS   0x2001fffeu
+#define ANY_BITS           0x207fffffu
+#define NEWCOMERS_PER_LINK 9 // grains need a link, also if no device works here
 
 static uint32_t bits_of(const struct stage *stage, enum coin coin)
 {
@@ -40,7 +47,34 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
         find->aux_height > 0 &&
         find->aux_height == coin_daemon_height(stage->networks[COIN_AUX]) + 1;
     find->is_for_pool = !device->is_solo && !device->site->is_elsewhere && json_is_present(job) &&
-                        !truth_at(job, "is_alone");
+                        !truth_at(job, "is_alone") &&
+                        !stage_has_control(device, integer_at(job, "outputs"));
+}
+
+static bool is_hashing(const struct stage *stage, const struct device *device)
+{
+    return rig_has_job(device->rig) &&
+           stage_find_event(stage, DEVICE_PAUSES, device->site->number, device->part) == NULL;
+}
+
+// True if the node accepts it.
+static bool send_share(struct stage *stage, struct device *device, const struct rig_share *share)
+{
+    int64_t at_ms = stage_now(stage);
+    bool is_valid = rig_lack(device->rig) == RIG_LACKS_NOTHING &&
+                    hash_equal(&rig_job(device->rig)->prev, stage_tip(stage->networks[COIN_OWN]));
+    const char *answer = rig_send(device->rig, share);
+    if (strcmp(answer, "accepted") == 0) {
+        device->shared_ms = at_ms;
+        return true;
+    }
+    // A refused device stays connected for some seconds. The rules judge the refusal itself.
+    if (device->kind != NULL && strstr(answer, "Unauthorized") != NULL &&
+        json_exists(stage_find_refusal(device)))
+        rig_disconnect(device->rig);
+    if (is_valid && rig_has_job(device->rig) && rig_interruptions(device->rig) == share->task.epoch)
+        device->refusal = answer;
+    return false;
 }
 
 static void submit(struct stage *stage, struct device *device, uint32_t met_bits,
@@ -50,28 +84,72 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
         return;
     struct json_value job = json_get(shoal_ask(device->site->node, "status"), "job");
     world_advance(stage->world, 0); // a job that is under way arrives
-    if (!rig_has_job(device->rig))
+    if (!is_hashing(stage, device))
         return;
     bool is_here = rig_job(device->rig)->bits != FOREIGN_POOL_BITS;
     struct find find = {.device = device,
                         .at_ms = stage_now(stage),
                         .share = rig_find_bits(device->rig, met_bits, missed_bits)};
     describe(stage, job, &find);
-    const char *answer = rig_send(device->rig, &find.share);
-    if (strcmp(answer, "accepted") != 0) {
-        if (find.is_on_tip[COIN_OWN] && rig_has_job(device->rig) &&
-            rig_interruptions(device->rig) == find.share.task.epoch)
-            device->refusal = answer;
-        return;
-    }
-    device->shared_ms = find.at_ms;
-    if (!is_here)
+    if (!send_share(stage, device, &find.share) || !is_here)
         return;
     if (device->known_ms == 0)
         device->known_ms = find.at_ms;
     stage->finds =
         memory_grow(stage->finds, stage->finds_count, &stage->finds_capacity, sizeof(find));
     stage->finds[stage->finds_count++] = find;
+}
+
+static double share_hashes(const struct device *device)
+{
+    return ldexp(rig_difficulty(device->rig), 32);
+}
+
+static bool has_room_below(const struct device *device, uint32_t bits)
+{
+    struct u256 target;
+    assert_true(target_expand(bits, &target));
+    return target_to_difficulty(&target, pow_algorithm(POW_SHA256D)) >
+           1.2 * rig_difficulty(device->rig);
+}
+
+// Each share is the least that the job allows, which keeps the share-chain small.
+static void hash_steadily(struct stage *stage, struct device *device)
+{
+    uint32_t link_bits = stage->pool.easiest_bits;
+    device->hashes = is_hashing(stage, device) ? device->hashes + STEP_HASHES : 0;
+    while (is_hashing(stage, device) && device->hashes >= share_hashes(device)) {
+        device->hashes = fmin(device->hashes - share_hashes(device), STEP_HASHES);
+        if (!has_room_below(device, link_bits)) {
+            submit(stage, device, link_bits, bits_of(stage, COIN_OWN));
+            continue;
+        }
+        uint32_t missed_bits =
+            has_room_below(device, LIGHT_GRAIN_BITS) ? LIGHT_GRAIN_BITS : link_bits;
+        const struct rig_share share = rig_find_bits(device->rig, ANY_BITS, missed_bits);
+        (void)send_share(stage, device, &share);
+    }
+}
+
+void hashing_add_newcomer(struct stage *stage)
+{
+    assert_true(stage->newcomers_count < STAGE_NEWCOMERS_MAX);
+    const struct rig_options options = {
+        .name = world_text(stage->world, "newcomer%zu", stage->newcomers_count),
+        .port = SHOAL_PEER_PORT,
+        .protocol = RIG_V1};
+    struct rig *rig = rig_new(stage->sites[0].node, &options);
+    stage->newcomers[stage->newcomers_count++] = rig;
+    rig_dial(rig);
+    world_advance(stage->world, SECOND / 10);
+    if (rig_has_job(rig)) {
+        uint32_t link_bits = stage->pool.easiest_bits;
+        const struct rig_share share = stage->newcomers_count % NEWCOMERS_PER_LINK == 0
+                                           ? rig_find_bits(rig, link_bits, bits_of(stage, COIN_OWN))
+                                           : rig_find_bits(rig, HEAVY_GRAIN_BITS, link_bits);
+        (void)rig_send(rig, &share);
+    }
+    rig_disconnect(rig);
 }
 
 // The smaller of two canonical bits is the harder target.
@@ -119,6 +197,8 @@ void hashing_step(struct stage *stage, uint64_t step)
         struct device *device = &stage->devices[i];
         if (!rig_is_connected(device->rig) && step % DIAL_STEPS == 0)
             rig_dial(device->rig);
+        if (device->kind != NULL)
+            hash_steadily(stage, device);
         if (step % steps == 0 && step / steps % stage->devices_count == i)
             submit(stage, device, stage->pool.easiest_bits, bits_of(stage, stage->coins - 1));
     }

@@ -1,5 +1,6 @@
 // The mining that goes on in every story. The coins' networks find blocks, and devices reconnect
-// and send shares for whatever job they have. Only the hashes of these finds are calculated.
+// and send shares for whatever job they have. Only the hashes of these finds are calculated. A
+// real device also sends 15 small shares a minute, by which a node can tell that it works.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_HASHING_H
 #define SHOAL_TESTS_WORLD_SEARCH_HASHING_H
 
@@ -12,6 +13,8 @@ enum { PAUSE_OF_OWN_COIN, PAUSE_OF_BOTH_COINS };
 void hashing_step(struct stage *stage, uint64_t step);
 // The device finds a hash that is a block of each coin, if it has a job.
 void hashing_find_block(struct stage *stage, struct device *device);
+// One more address sends a share at site 0, if that node has work for it.
+void hashing_add_newcomer(struct stage *stage);
 // True while the coin's network finds no block.
 bool hashing_is_paused(const struct stage *stage, enum coin coin);
 

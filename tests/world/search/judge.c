@@ -6,8 +6,9 @@
 
 #define DOUBLINGS_MAX 4
 
-static const struct judge_rule *const rules[] = {
-    &rule_work, &rule_blocks, &rule_problems, &rule_figures, &rule_tax, &rule_backup, &rule_news};
+static const struct judge_rule *const rules[] = {&rule_needs,    &rule_work,    &rule_blocks,
+                                                 &rule_problems, &rule_figures, &rule_tax,
+                                                 &rule_backup,   &rule_news};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -115,6 +116,21 @@ const struct chain_params *judge_chain(const struct judge *judge, enum coin coin
 const char *judge_address(const struct device *device, enum coin coin)
 {
     return coin == COIN_AUX ? rig_aux_address(device->rig) : rig_address(device->rig);
+}
+
+size_t judge_miners_count(const struct judge *judge)
+{
+    return judge->stage->devices_count + judge->stage->newcomers_count;
+}
+
+struct judge_miner judge_miner(const struct judge *judge, size_t i, enum coin coin)
+{
+    const struct stage *stage = judge->stage;
+    if (i < stage->devices_count)
+        return (struct judge_miner){stage->devices[i].site,
+                                    judge_address(&stage->devices[i], coin)};
+    return (struct judge_miner){&stage->sites[0],
+                                rig_address(stage->newcomers[i - stage->devices_count])};
 }
 
 const struct block_entry *judge_find_block(const struct coin_daemon *daemon,

@@ -38,8 +38,8 @@ struct judge_rule {
     void (*look)(struct judge *judge, void *memory);
 };
 
-extern const struct judge_rule rule_work, rule_blocks, rule_problems, rule_figures, rule_tax,
-    rule_backup, rule_news;
+extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
+    rule_tax, rule_backup, rule_news;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
@@ -60,6 +60,13 @@ const char *judge_banner(const struct judge *judge, const struct site *site, con
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
 const struct chain_params *judge_chain(const struct judge *judge, enum coin coin);
 const char *judge_address(const struct device *device, enum coin coin);
+// All that a block may pay: the devices by their numbers, and then the newcomers.
+struct judge_miner {
+    const struct site *site;
+    const char *address;
+};
+size_t judge_miners_count(const struct judge *judge);
+struct judge_miner judge_miner(const struct judge *judge, size_t i, enum coin coin);
 // The block of this coin that the find has made, in any branch of the daemon; NULL if there is
 // none.
 const struct block_entry *judge_find_block(const struct coin_daemon *daemon,

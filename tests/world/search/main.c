@@ -15,7 +15,7 @@
 
 struct wishes {
     uint64_t seed, last_seed, jobs;
-    const char *cuts, *activation;
+    const char *cuts, *activation, *devices;
     bool shrinks;
 };
 
@@ -27,6 +27,8 @@ static const struct option options[] = {
     {"fast-blocks", OPTION_CHOICE, offsetof(struct wishes, activation), 0, 0, "never",
      "never|during|before", NULL,
      "Stories on Bitcoin Cash, whose blocks become fast in them or before them."},
+    {"devices", OPTION_CHOICE, offsetof(struct wishes, devices), 0, 0, "plain", "plain|real", NULL,
+     "Real devices have needs, and mine in a growing pool on Bitcoin."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
      "Seeds that run at once; 0: one for each core."},
     {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
@@ -42,10 +44,12 @@ static const struct option_set option_set = {
 
 static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
 {
+    struct plan_origin origin = {seed, ACTIVATION_NEVER, strcmp(wishes->devices, "real") == 0};
     if (strcmp(wishes->activation, "during") == 0)
-        return (struct plan_origin){seed, ACTIVATION_DURING};
-    bool is_before = strcmp(wishes->activation, "before") == 0;
-    return (struct plan_origin){seed, is_before ? ACTIVATION_BEFORE : ACTIVATION_NEVER};
+        origin.activation = ACTIVATION_DURING;
+    if (strcmp(wishes->activation, "before") == 0)
+        origin.activation = ACTIVATION_BEFORE;
+    return origin;
 }
 
 static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
@@ -62,8 +66,8 @@ static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --seed %" PRIu64 " --cuts %" PRIx64 "\n",
-           wishes->activation, seed, cuts);
+    printf("  world_search --fast-blocks %s --devices %s --seed %" PRIu64 " --cuts %" PRIx64 "\n",
+           wishes->activation, wishes->devices, seed, cuts);
     story_print(&plan);
 }
 
@@ -96,6 +100,10 @@ int main(int argc, char **argv)
     enum options_result result = options_parse(&option_set, argc, argv, &wishes, &error);
     if (result != OPTIONS_OK)
         return options_end(&option_set, result, error.text);
+    const struct plan_origin origin = origin_of(&wishes, wishes.seed);
+    if (origin.has_real_devices && origin.activation != ACTIVATION_NEVER)
+        return options_end(&option_set, OPTIONS_BAD,
+                           "--devices real is for Bitcoin: leave out --fast-blocks");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

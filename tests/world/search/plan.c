@@ -8,6 +8,7 @@
 #define EVENTS_MIN 10
 #define EVENTS_MAX (PLAN_EVENTS_MAX - PLAN_MOVE_EVENTS)
 #define STARTS_MS  (30 * MINUTE) // all events begin within this time
+#define PAYOUT_MS  (15 * MINUTE) // six blocks, until a new miner is in the coinbase
 
 static unsigned below(struct seeded *rng, int64_t bound)
 {
@@ -179,6 +180,80 @@ static void draw_activation(struct seeded *rng, struct plan *plan, unsigned site
         plan->events[EVENTS_MAX - 1] = event;
 }
 
+static void draw_real_device(struct seeded *rng, struct plan_device *device)
+{
+    if (chance(rng, 35))
+        device->protocol = RIG_V1;
+    do
+        device->kind = &device_kinds[below(rng, (int64_t)device_kinds_count)];
+    while (device->protocol != RIG_V1 && !device->kind->has_v2);
+    const struct device_model *model = device_model_get(device->kind->model);
+    device->keeps_extranonce |= model->keeps_extranonce;
+    device->has_vardiff = !device->is_solo && model->difficulty_min == 0 && chance(rng, 30);
+    if (device->kind->is_closed && chance(rng, 50)) {
+        device->coinbase_max = 500 + below(rng, 600);
+        device->overflow = below(rng, DEVICE_OVERFLOWS);
+    }
+}
+
+// Only a presumed limit makes an owner try a device.
+static bool aim_at_presumed_limit(const struct plan *plan, struct plan_event *event)
+{
+    for (unsigned i = 0; i < PLAN_SITES_MAX * PLAN_DEVICES_MAX; i++) {
+        const struct plan_device *device = &plan->sites[event->site].devices[event->part];
+        if (device->is_present && device->kind->is_closed && device->kind->listed_coinbase_max > 0)
+            return true;
+        event->part = (event->part + 1) % PLAN_DEVICES_MAX;
+        event->site = (event->site + (event->part == 0)) % PLAN_SITES_MAX;
+    }
+    return false;
+}
+
+// They take the places of the last events before the move.
+static void draw_device_events(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    static const struct {
+        enum plan_event_kind kind;
+        unsigned percent;
+    } draws[] = {{POOL_GROWS, 100},   {POOL_GROWS, 70},
+                 {SPLIT_IS_SET, 50},  {FALL_BACK_CHANGES_TERMS, 40},
+                 {DEVICE_PAUSES, 60}, {DEVICE_IS_TRIED, 80}};
+    for (size_t i = 0; i < sizeof(draws) / sizeof(draws[0]); i++) {
+        struct plan_event event = {.is_present = true, .kind = draws[i].kind};
+        const struct event_type *type = event_type(event.kind);
+        event.way = below(rng, event_ways(event.kind));
+        event.site = type->is_shared ? 0 : below(rng, sites);
+        event.part = draw_part(rng, plan, type->part);
+        event.at_ms = draw_start(rng, plan, EVENTS_MIN);
+        event.lasts_ms = draw_length(rng, type->lasts_max_ms);
+        if (event.kind == POOL_GROWS) {
+            event.at_ms = (i == 0 ? event.at_ms / 2 : event.at_ms) - PAYOUT_MS;
+            event.lasts_ms = type->lasts_max_ms;
+        }
+        if (event.kind == DEVICE_IS_TRIED && !aim_at_presumed_limit(plan, &event))
+            continue;
+        if (chance(rng, draws[i].percent) && can_add(plan, &event, EVENTS_MAX))
+            plan->events[EVENTS_MAX - 1 - i] = event;
+    }
+}
+
+static void draw_real_devices(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    static const size_t sizes[] = {2, 3, 4, 6, 8, 8, 8};
+    static const double factors[] = {0.5, 1, 16};
+    plan->has_real_devices = true;
+    plan->pool = plan->pool == PLAN_PUBLIC ? PLAN_CLUB : plan->pool;
+    plan->age_ms = PAYOUT_MS + MINUTE;
+    for (size_t i = 0; i < PLAN_FALL_BACKS; i++) {
+        plan->terms[i].extranonce2_size = PICK(rng, sizes);
+        plan->terms[i].difficulty_factor = PICK(rng, factors);
+        plan->terms[i].padding = chance(rng, 30) ? 200 : 0; // too much for a NerdMiner only
+    }
+    for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX; i++)
+        draw_real_device(rng, &plan->sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
+    draw_device_events(rng, plan, sites);
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -186,10 +261,13 @@ struct plan plan_draw(struct plan_origin origin)
     static const enum plan_pool pools[] = {PLAN_CLUB, PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC};
     static const unsigned counts[] = {1, 2, 2, 2, 3, 3, 3, 3, 4};
     struct seeded rng = {origin.seed};
-    struct plan plan = {.seed = origin.seed, .activation = origin.activation};
+    struct plan plan = {
+        .seed = origin.seed, .activation = origin.activation, .terms = {{8, 1, 0}, {8, 1, 0}}};
     plan.coin = PICK(&rng, coins);
     if (plan.activation != ACTIVATION_NEVER)
         plan.coin = PLAN_CASH;
+    if (origin.has_real_devices)
+        plan.coin = PLAN_BITCOIN;
     plan.pool = PICK(&rng, pools);
     if (chance(&rng, 50))
         plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
@@ -201,6 +279,8 @@ struct plan plan_draw(struct plan_origin origin)
         draw_move(&rng, &plan, sites);
     if (plan.activation != ACTIVATION_NEVER)
         draw_activation(&rng, &plan, sites);
+    if (origin.has_real_devices)
+        draw_real_devices(&rng, &plan, sites);
     return plan;
 }
 

@@ -6,6 +6,7 @@
 
 #include "node/base/coin.h"
 #include "tests/world/actors/rig.h"
+#include "tests/world/search/kinds.h"
 
 #define PLAN_SITES_MAX   4
 #define PLAN_DEVICES_MAX 2 // of a site
@@ -19,10 +20,13 @@ enum plan_pool { PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC };
 // When the blocks of Bitcoin Cash become fast: not in this story, during it, or before it.
 enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE };
 
-// All that a plan is drawn from. With an activation, the coin is always Bitcoin Cash.
+// All that a plan is drawn from. With an activation, the coin is always Bitcoin Cash. Real devices
+// mine in a club or private pool on Bitcoin: only that test chain has room for shares below a
+// grain.
 struct plan_origin {
     uint64_t seed;
     enum plan_activation activation;
+    bool has_real_devices;
 };
 
 // The part of a node's configuration that a reload can change.
@@ -38,6 +42,18 @@ struct plan_settings {
 struct plan_device {
     bool is_present, is_solo, keeps_extranonce;
     enum rig_protocol protocol;
+    const struct device_kind *kind; // NULL: a plain one, which can use any job
+    bool has_vardiff;
+    // Of a kind with closed firmware.
+    size_t coinbase_max; // 0: none
+    enum device_overflow overflow;
+};
+
+// What a fall-back pool offers at first.
+struct plan_terms {
+    size_t extranonce2_size;
+    double difficulty_factor; // times the difficulty that devices ask for
+    size_t padding;           // of its coinbase
 };
 
 // Site 0 is always present and reachable. It is the first node and the seed of the others.
@@ -67,6 +83,11 @@ enum plan_event_kind {
     DEVICE_RECONNECTS,
     DEVICE_FINDS_BLOCK,
     DAEMON_DISAGREES,
+    POOL_GROWS,
+    SPLIT_IS_SET,
+    FALL_BACK_CHANGES_TERMS,
+    DEVICE_PAUSES,
+    DEVICE_IS_TRIED,
     PLAN_EVENT_KINDS
 };
 
@@ -77,7 +98,7 @@ struct plan_event {
     // Its subject. A member that the kind does not use is 0.
     unsigned site;
     unsigned part; // a coin, a device or a fall-back pool
-    int64_t at_ms; // after the pool has reached its age
+    int64_t at_ms; // after the pool has reached its age; growth can begin before
     int64_t lasts_ms;
 };
 
@@ -88,6 +109,8 @@ struct plan {
     int64_t age_ms; // of undisturbed mining before the events
     enum plan_activation activation;
     int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
+    bool has_real_devices;
+    struct plan_terms terms[PLAN_FALL_BACKS];
     struct plan_site sites[PLAN_SITES_MAX];
     struct plan_event events[PLAN_EVENTS_MAX]; // the last ones are those of a move
 };

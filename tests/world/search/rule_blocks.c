@@ -107,10 +107,9 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
     const struct coin_daemon *network = stage->networks[coin];
     const struct chain *chain = coin_daemon_chain(network);
     int64_t paid_sats = 0;
-    for (size_t i = 0; i < stage->devices_count; i++) {
-        const struct device *device = &stage->devices[i];
-        if (!find->device->is_solo || device == find->device)
-            paid_sats += coin_daemon_paid(network, height, judge_address(device, coin));
+    for (size_t i = 0; i < judge_miners_count(judge); i++) {
+        if (!find->device->is_solo || i == find->device->number)
+            paid_sats += coin_daemon_paid(network, height, judge_miner(judge, i, coin).address);
     }
     // A solo job has the value of the daemon's template, even if that daemon is wrong.
     bool may_be_less = find->has_other_rules && !find->is_for_pool;

@@ -96,14 +96,15 @@ static void read_site(struct judge *judge, const struct site *site, struct devic
     const struct stage *stage = judge->stage;
     struct json_value status = shoal_ask(site->node, "status");
     double here = number_at(status, "stratum.hashrate_here"), sum = 0, elsewhere = 0;
-    for (size_t i = 0; i < stage->devices_count; i++) {
-        if (stage->devices[i].site != site)
+    for (size_t i = 0; i < judge_miners_count(judge); i++) {
+        const struct judge_miner miner = judge_miner(judge, i, COIN_OWN);
+        if (miner.site != site)
             continue;
         struct json_value page =
-            shoal_ask(site->node, "{\"command\":\"address\",\"address\":\"%s\"}",
-                      rig_address(stage->devices[i].rig));
+            shoal_ask(site->node, "{\"command\":\"address\",\"address\":\"%s\"}", miner.address);
         double rate = number_or(page, "hashrate_10m", 0);
-        read_address(page, status, &all[i]);
+        if (i < stage->devices_count)
+            read_address(page, status, &all[i]);
         sum += rate;
         if (rate > 0)
             elsewhere += rate * number_or(page, "earnings.split_hashrate", NAN) /

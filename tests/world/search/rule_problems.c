@@ -19,9 +19,10 @@ enum cause {
     CAUSE_ACTIVATION, // its daemon has another one
     CAUSE_UPGRADE,    // the same, or fast blocks are due and it has no template
     CAUSE_NO_WORK,
-    CAUSE_AWAY,    // the devices may be at a fall-back pool
-    CAUSE_SPLIT,   // a device cannot take part in it
-    CAUSE_REFUSAL, // by a fall-back pool
+    CAUSE_AWAY,     // the devices may be at a fall-back pool
+    CAUSE_SPLIT,    // a device cannot take part in it
+    CAUSE_REFUSAL,  // by a fall-back pool
+    CAUSE_COINBASE, // it is too long for a device
     CAUSE_PEER,
     CAUSE_DISK,
     CAUSE_DRAIN,
@@ -51,6 +52,8 @@ static const struct {
     {"upstream", CAUSE_AWAY, false},
     {"split", CAUSE_SPLIT, false},
     {"upstream_rejects", CAUSE_REFUSAL, false},
+    {"device_limit", CAUSE_COINBASE, false},
+    {"device_fails", CAUSE_COINBASE, false},
     {"network", CAUSE_PEER, false},
     {"solo", CAUSE_PEER, false},
     {"disk", CAUSE_DISK, false},
@@ -68,6 +71,7 @@ struct site_problems {
     size_t messages_count;            // that the judge has read
     bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
     struct spell is_untold[TROUBLES_COUNT];
+    bool has_open_device_message; // it stays valid while a restarted node tests the device again
     unsigned uncredited;
 };
 
@@ -85,15 +89,6 @@ static size_t kind_of(const char *code, enum coin *coin)
            strcmp(code + (*coin == COIN_AUX ? strlen("aux_") : 0), kinds[kind].code) != 0)
         kind++;
     return kind;
-}
-
-// fall-back.md, "Split": a device with a fixed extranonce may be left out until it reconnects.
-static bool may_miss_split(const struct judge *judge, const struct device *device)
-{
-    const struct plan_device *drawn =
-        &judge->stage->plan->sites[device->site->number].devices[device->part];
-    return drawn->keeps_extranonce || drawn->protocol == RIG_V2_EXTENDED ||
-           !sources_have_fall_back(&judge->sources, device, DELAY_FALL_BACK_RETRY);
 }
 
 static void update_causes(const struct judge *judge, const struct site *site,
@@ -122,8 +117,12 @@ static void update_causes(const struct judge *judge, const struct site *site,
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site != site)
             continue;
+        const struct spell *misfit = &judge->sources.devices[i].may_not_fit;
+        causes[CAUSE_COINBASE] |=
+            misfit->since_ms > 0 && spell_is_recent(misfit, DELAY_DEVICE_PROBLEM);
         causes[CAUSE_SPLIT] |=
-            site->settings.split_percent > 0 && may_miss_split(judge, &stage->devices[i]);
+            site->settings.split_percent > 0 &&
+            !sources_have_fall_back(&judge->sources, &stage->devices[i], DELAY_FALL_BACK_RETRY);
         for (size_t pool = 0; pool < site->settings.fall_backs; pool++)
             causes[CAUSE_REFUSAL] |= !judge->sources.serves[i][pool].is_on;
     }
@@ -179,9 +178,16 @@ static void read_inbox(struct judge *judge, const struct site *site, struct site
         return;
     struct json_value message = json_first(inbox_messages(site->inbox, ""));
     for (size_t i = 0; json_exists(message); i++, message = json_next(message)) {
-        if (i >= problems->messages_count &&
-            json_text_equals(value_at(message, "body.event"), "problem"))
-            read_message(judge, site, problems, json_get(message, "body"));
+        struct json_value body = json_get(message, "body");
+        bool begins = json_text_equals(json_get(body, "event"), "problem");
+        if (i < problems->messages_count ||
+            (!begins && !json_text_equals(json_get(body, "event"), "solved")))
+            continue;
+        if (strstr(text_at(body, "message"), "coinbase") != NULL ||
+            strstr(text_at(body, "code"), "device_") != NULL)
+            problems->has_open_device_message = begins;
+        if (begins)
+            read_message(judge, site, problems, body);
     }
     problems->messages_count = inbox_attempts(site->inbox);
 }
@@ -256,6 +262,10 @@ static void read_health(struct judge *judge, const struct site *site,
         shown[TROUBLE_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_OWN);
         shown[TROUBLE_AUX_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_AUX);
         shown[TROUBLE_DISK] |= cause == CAUSE_DISK;
+    }
+    if (json_size(json_get(judge->statuses[site->number], "device_problems")) > 0) {
+        shown[TROUBLE_LOSS] = true; // beside the banner
+        problems->is_notified[TROUBLE_LOSS] |= problems->has_open_device_message;
     }
     // A node whose devices hash on a dead tip must not pass for healthy.
     for (size_t i = 0; i < stage->devices_count; i++) {

@@ -78,7 +78,6 @@ static bool must_know_loss(const struct tax_check *check, const struct hash256 *
 
 static void check_row(const struct tax_check *check, const char *row)
 {
-    const struct stage *stage = check->judge->stage;
     const struct coin_daemon *daemon = check->site->daemons[check->coin];
     const char *fault = "no chain pays it to a device of this node";
     char text[ID_SIZE] = "";
@@ -89,12 +88,12 @@ static void check_row(const struct tax_check *check, const char *row)
     for (size_t i = 0; block == NULL && stage_chain_of(check->site, check->coin, i) != NULL; i++)
         block = chain_find(stage_chain_of(check->site, check->coin, i), &id);
     int64_t sats = (int64_t)(strtod(find_cell(row, CELL_AMOUNT), NULL) * 1e8 + 0.5);
-    for (size_t i = 0; block != NULL && i < stage->devices_count; i++) {
-        const struct device *device = &stage->devices[i];
-        const char *address = judge_address(device, check->coin);
+    for (size_t i = 0; block != NULL && i < judge_miners_count(check->judge); i++) {
+        const struct judge_miner miner = judge_miner(check->judge, i, check->coin);
+        const char *address = miner.address;
         // A note names each Dogecoin address whose miner is unknown.
         if (cell_is(row, CELL_ADDRESS, address) &&
-            (device->site == check->site || strstr(check->file.error, address) != NULL) &&
+            (miner.site == check->site || strstr(check->file.error, address) != NULL) &&
             coin_daemon_paid_by(daemon, block, address) == sats)
             fault = count_rows(check, block, address) > 1 ? "it is there twice" : NULL;
     }

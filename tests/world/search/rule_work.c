@@ -23,15 +23,23 @@ static void check_job(struct judge *judge, const struct device *device, int64_t 
 {
     const struct site_sources *own = &judge->sources.sites[device->site->number];
     enum judge_job job = judge->jobs[device->number];
-    bool has_source = own->has_work.is_on ||
-                      sources_have_fall_back(&judge->sources, device, DELAY_FALL_BACK_RETRY);
+    const struct device_sources *fit = &judge->sources.devices[device->number];
+    bool has_own = own->has_work.is_on && !fit->may_not_fit.is_on;
+    bool was_unserved =
+        fit->may_not_fit.is_on &&
+        !sources_have_fall_back(&judge->sources, device,
+                                fit->may_not_fit.seen_ms - fit->may_not_fit.since_ms +
+                                    DELAY_FALL_BACK_RETRY);
+    int64_t retry_ms = DELAY_FALL_BACK_RETRY + (was_unserved ? DELAY_DIVERSION : 0);
+    bool has_source = has_own || sources_have_fall_back(&judge->sources, device, retry_ms);
     bool is_lost =
         job == JOB_NONE || (job == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on);
-    if (is_overdue(debt_ms, has_source && is_lost, STAGE_STEP_MS))
+    // rule_needs.c limits the time that a device loses by a long coinbase.
+    if (is_overdue(debt_ms, has_source && is_lost && !fit->overflows.is_on, STAGE_STEP_MS))
         judge_fail(
             judge, job == JOB_NONE ? "no job" : "wasted job",
             "device %s earns nothing, although %s has work. Its error: \"%s\". The banner: \"%s\"",
-            device->name, own->has_work.is_on ? "a daemon or lender" : "a fall-back pool",
+            device->name, has_own ? "a daemon or lender" : "a fall-back pool",
             rig_error(device->rig), judge_banner(judge, device->site, "text"));
 }
 
@@ -61,7 +69,8 @@ static void check_return(struct judge *judge, const struct device *device,
         judge->stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, DELAY_ALONE);
     spell_set(is_kept_away,
               judge->jobs[device->number] == JOB_ELSEWHERE && own->has_work.is_on && split < 100 &&
-                  (split > 0 || !is_alone),
+                  (split > 0 || !is_alone) &&
+                  !judge->sources.devices[device->number].may_not_fit.is_on,
               stage_now(judge->stage));
     if (spell_has_lasted(is_kept_away, judge_return_ms(judge, site) + SWITCH_MS +
                                            (split > 0 ? DELAY_SPLIT_TURN : 0)))

@@ -76,6 +76,8 @@ static bool apply_cut(struct plan *plan, unsigned cut)
     if (cut != CUT_AGE)
         return cut_site(plan, (cut - FIRST_SITE_CUT) % PLAN_SITES_MAX,
                         (cut - FIRST_SITE_CUT) / PLAN_SITES_MAX);
+    if (plan->has_real_devices) // their pool grows in that time
+        return false;
     bool was_old = plan->age_ms > 0;
     plan->activation_ms -= plan->age_ms;
     plan->age_ms = 0;

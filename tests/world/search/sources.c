@@ -1,6 +1,13 @@
 #include "tests/world/search/sources.h"
+#include <string.h>
 #include "tests/world/search/delays.h"
 #include "tests/world/search/events.h"
+
+// Bytes of a coinbase beside its payouts.
+#define COINBASE_REST_MIN 140
+#define COINBASE_REST_MAX 215
+
+#define FOREIGN_COINBASE_SIZE 75 // at least, without padding
 
 // The highest auxiliary tip that the shares of other nodes have named since this time.
 static int64_t aux_height_named(const struct stage *stage, const struct site *site,
@@ -207,6 +214,7 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
         has_peer |= are_peers(sources, site, &stage->sites[i]);
     spell_set(&own->has_peer, has_peer, stage_now(stage));
     (void)json_to_bool(value_at(status, "network.may_mint"), &has_joined);
+    (void)json_to_i64(value_at(status, "job.outputs"), &own->payouts);
     bool needs_no_peer =
         stage->plan->pool == PLAN_PUBLIC || site->number == 0 || site->is_elsewhere;
     bool lacks_aux = settings->has_daemon[COIN_AUX] && settings->requires_aux &&
@@ -215,6 +223,48 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
               own->coins[COIN_OWN].is_good.is_on && !lacks_aux && !site->is_drained &&
                   (needs_no_peer || has_joined || spell_has_lasted(&own->has_peer, DELAY_ALONE)),
               stage_now(stage));
+}
+
+size_t sources_listed_limit(const struct device *device)
+{
+    return device->kind == NULL || device->tried_ms != 0 ? 0 : device->kind->listed_coinbase_max;
+}
+
+static bool exceeds(size_t size, size_t limit)
+{
+    return limit != 0 && size > limit;
+}
+
+static void update_device(struct sources *sources, const struct stage *stage,
+                          const struct device *device)
+{
+    struct device_sources *own = &sources->devices[device->number];
+    int64_t payouts = sources->sites[device->site->number].payouts;
+    bool sees_payouts = !device->is_solo && device->protocol != RIG_V2_STANDARD;
+    size_t size = sees_payouts ? (size_t)payouts * STAGE_PAYOUT_SIZE : 0;
+    size_t listed = sources_listed_limit(device), limit = device->model.coinbase_max;
+    own->exceeds_listed_limit = exceeds(size + COINBASE_REST_MIN, listed);
+    own->exceeds_true_limit = exceeds(size + COINBASE_REST_MIN, limit);
+    spell_set(&own->may_not_fit,
+              exceeds(size + COINBASE_REST_MAX, listed) || exceeds(size + COINBASE_REST_MAX, limit),
+              stage_now(stage));
+    spell_set(&own->overflows,
+              rig_lack(device->rig) == RIG_LACKS_SHORT_COINBASE &&
+                  (rig_has_job(device->rig) || strstr(rig_error(device->rig), "restarted") != NULL),
+              stage_now(stage));
+    own->has_control = stage_has_control(device, payouts);
+}
+
+// fall-back.md, "Switching". In Stratum V1, the node keeps one byte of the extranonce.
+static bool suits(const struct foreign_settings *terms, const struct device *device)
+{
+    size_t needed = device->protocol == RIG_V2_EXTENDED ? device->model.extranonce2_min : 0;
+    if (device->protocol == RIG_V1 && device->kind != NULL)
+        needed = 1 + device->kind->listed_extranonce2_min;
+    if (device->protocol != RIG_V2_STANDARD &&
+        exceeds(FOREIGN_COINBASE_SIZE + terms->padding, sources_listed_limit(device)))
+        return false;
+    return terms->extranonce2_size >= needed && terms->difficulty >= device->model.difficulty_min;
 }
 
 static void update_fall_back(struct sources *sources, const struct stage *stage, unsigned pool)
@@ -227,8 +277,10 @@ static void update_fall_back(struct sources *sources, const struct stage *stage,
         bool is_refused = pool == 0 && stage_find_event(stage, FALL_BACK_REFUSES_NAME, site->number,
                                                         stage->devices[i].part) != NULL;
         spell_set(&sources->serves[i][pool],
-                  failure == NULL && !is_refused && pool < site->settings.fall_backs &&
-                      sources->sites[site->number].runs.is_on && !site->is_drained,
+                  failure == NULL && !is_refused &&
+                      suits(foreign_pool_settings(stage->fall_backs[pool]), &stage->devices[i]) &&
+                      pool < site->settings.fall_backs && sources->sites[site->number].runs.is_on &&
+                      !site->is_drained,
                   stage_now(stage));
     }
 }
@@ -255,6 +307,8 @@ void sources_update(struct sources *sources, const struct stage *stage,
             update_loan(sources, stage, site, coin);
         update_work(sources, stage, site, statuses[site->number]);
     }
+    for (size_t i = 0; i < stage->devices_count; i++)
+        update_device(sources, stage, &stage->devices[i]);
     for (unsigned pool = 0; pool < PLAN_FALL_BACKS; pool++)
         update_fall_back(sources, stage, pool);
     sources->finds_count = stage->finds_count;

@@ -40,19 +40,31 @@ struct site_sources {
     struct spell has_peer;
     struct coin_sources coins[COINS_COUNT];
     struct spell has_work; // the node can make good jobs for its devices
+    int64_t payouts;       // of its last job
+};
+
+// How the coinbase of its site suits a device. The payouts give its size only within some bytes.
+struct device_sources {
+    struct spell may_not_fit;                      // so the node may keep the device out
+    bool exceeds_listed_limit, exceeds_true_limit; // surely
+    struct spell overflows; // it has a job that is too long, or has hung up on one
+    bool has_control;
 };
 
 struct sources {
     struct site_sources sites[PLAN_SITES_MAX];               // by the number of the site
     struct spell serves[STAGE_DEVICES_MAX][PLAN_FALL_BACKS]; // the pool is good for the device
+    struct device_sources devices[STAGE_DEVICES_MAX];
     struct spell hangs[PLAN_FALL_BACKS];
     size_t finds_count; // that it has seen
 };
 
-// `statuses` has the last status of each node. Only the newest block that it has heard of, and
-// whether it has joined its pool, come from there.
+// `statuses` has the last status of each node. Only the newest block that it has heard of, its
+// number of payouts, and whether it has joined its pool, come from there.
 void sources_update(struct sources *sources, const struct stage *stage,
                     const struct json_value *statuses);
+// The coinbase limit by which the node must keep the device out; 0: none.
+size_t sources_listed_limit(const struct device *device);
 // True if a fall-back pool has been good for the device for this long.
 bool sources_have_fall_back(const struct sources *sources, const struct device *device, int64_t ms);
 // True if the device has a job of a fall-back pool that works, or that the node may take to work.

@@ -14,6 +14,7 @@
 #define SCRYPT_BLOCK_BITS  0x200fffffu // 16
 #define SHA256D_BLOCK_BITS 0x1f3fffffu // 1024
 #define DIFFICULTY_MIN     1e-9
+#define SOLO_COINBASE_MAX  255
 #define SECRET             "5ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4"
 
 static struct coin_daemon *add_daemon(const struct stage *stage, const char *owner, enum coin coin)
@@ -104,13 +105,30 @@ void stage_write_setup(const struct stage *stage, const struct site *site)
         private_file_write(world_text(world, "%s/setup.conf", data), text, strlen(text), &error));
 }
 
-// Of all jobs. Each share is a link, so that the hashrate by shares agrees with that by credits.
+// Each share of a plain device is a link, so that its hashrate by shares agrees with that by
+// credits.
 static double difficulty(const struct stage *stage)
 {
     struct u256 target;
+    if (stage->plan->has_real_devices)
+        return ldexp(STAGE_SHARE_HASHES, -32);
     assert_true(target_expand(stage->pool.easiest_bits, &target));
     return fmax(target_to_difficulty(&target, pow_algorithm(stage->pool.chain->pow)),
                 DIFFICULTY_MIN);
+}
+
+// No story can hash at a marketplace's true minimum, so it needs the difficulty that it asks for.
+static struct device_model model_of(const struct stage *stage, const struct plan_device *drawn)
+{
+    if (drawn->kind == NULL)
+        return (struct device_model){.name = "plain"};
+    struct device_model model = *device_model_get(drawn->kind->model);
+    if (drawn->kind->is_closed) {
+        model.coinbase_max = drawn->coinbase_max;
+        model.overflow = drawn->overflow;
+    }
+    model.difficulty_min = fmin(model.difficulty_min, difficulty(stage));
+    return model;
 }
 
 static void add_device(struct stage *stage, struct site *site, unsigned part)
@@ -118,21 +136,28 @@ static void add_device(struct stage *stage, struct site *site, unsigned part)
     const struct plan_device *drawn = &stage->plan->sites[site->number].devices[part];
     if (!drawn->is_present)
         return;
+    const struct device_model model = model_of(stage, drawn);
+    // The node rounds a wish to three digits, which must not lift it above a fall-back pool's.
+    double wish = difficulty(stage) * (drawn->kind != NULL ? 0.998 : 1);
     // Its host is the node's, which no router separates from it.
     const struct rig_options options = {
         .name = world_text(stage->world, "%s%u.rig", site->name, part + 1),
         .host = site->name,
         .protocol = drawn->protocol,
-        .password =
-            world_text(stage->world, "d=%.12f%s", difficulty(stage), drawn->is_solo ? ",solo" : ""),
-        .keeps_extranonce = drawn->keeps_extranonce};
+        .password = world_text(stage->world, "d=%.12f%s", wish, drawn->is_solo ? ",solo" : ""),
+        .keeps_extranonce = drawn->keeps_extranonce,
+        .has_vardiff = drawn->has_vardiff,
+        .model = &model};
     stage->devices[stage->devices_count] =
         (struct device){.number = (unsigned)stage->devices_count,
                         .part = part,
                         .name = world_text(stage->world, "%.2s", options.name),
                         .site = site,
                         .rig = rig_new(site->node, &options),
-                        .is_solo = drawn->is_solo};
+                        .is_solo = drawn->is_solo,
+                        .protocol = drawn->protocol,
+                        .kind = drawn->kind,
+                        .model = model};
     stage->devices_count++;
 }
 
@@ -192,8 +217,11 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
     add_pool(stage);
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++) {
         stage->fall_backs[i] = foreign_pool_new(world, world_text(world, "fall-back-%zu", i + 1));
-        foreign_pool_settings(stage->fall_backs[i])->pow = stage->pool.chain->pow;
-        foreign_pool_settings(stage->fall_backs[i])->difficulty = difficulty(stage);
+        struct foreign_settings *settings = foreign_pool_settings(stage->fall_backs[i]);
+        settings->pow = stage->pool.chain->pow;
+        settings->difficulty = difficulty(stage) * plan->terms[i].difficulty_factor;
+        settings->extranonce2_size = plan->terms[i].extranonce2_size;
+        settings->padding = plan->terms[i].padding;
     }
     for (unsigned number = 0; number < PLAN_SITES_MAX; number++) {
         if (plan->sites[number].is_present)
@@ -226,6 +254,24 @@ const struct chain *stage_chain_of(const struct site *site, enum coin coin, size
 struct pace stage_pace(const struct coin_daemon *daemon)
 {
     return (struct pace){coin_daemon_last_slow(daemon)};
+}
+
+bool stage_has_control(const struct device *device, int64_t payouts)
+{
+    size_t size = rig_coinbase_size(device->rig);
+    return device->kind != NULL && !device->is_solo && rig_has_job(device->rig) &&
+           rig_job(device->rig)->bits != FOREIGN_POOL_BITS && size > 0 &&
+           size <= SOLO_COINBASE_MAX && (int64_t)size < payouts * STAGE_PAYOUT_SIZE;
+}
+
+struct json_value stage_find_refusal(const struct device *device)
+{
+    const char *address = rig_address(device->rig);
+    struct json_value row =
+        json_first(json_get(shoal_ask(device->site->node, "miners"), "refused"));
+    while (json_exists(row) && strncmp(text_at(row, "user"), address, strlen(address)) != 0)
+        row = json_next(row);
+    return row;
 }
 
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,

@@ -9,9 +9,12 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/search/plan.h"
 
-#define STAGE_STEP_MS     (5 * SECOND) // between two looks of the judge
-#define STAGE_DEVICES_MAX (PLAN_SITES_MAX * PLAN_DEVICES_MAX)
-#define STAGE_PLACES      6 // for miners at each node; as many guests come
+#define STAGE_STEP_MS       (5 * SECOND) // between two looks of the judge
+#define STAGE_DEVICES_MAX   (PLAN_SITES_MAX * PLAN_DEVICES_MAX)
+#define STAGE_PLACES        6  // for miners at each node; as many guests come
+#define STAGE_NEWCOMERS_MAX 36 // with the devices, they fit into a message of Stratum V2 of 2 KiB
+#define STAGE_PAYOUT_SIZE   31 // bytes in the coinbase, for each address of a story on Bitcoin
+#define STAGE_SHARE_HASHES  16 // of the difficulty that a real device asks for
 
 struct site_backup {
     const char *path; // NULL: none
@@ -52,7 +55,13 @@ struct device {
     struct site *site;
     struct rig *rig;
     bool is_solo;
-    int64_t shared_ms;   // when the node last accepted a share
+    enum rig_protocol protocol;
+    const struct device_kind *kind; // NULL: a plain one
+    struct device_model model;      // its true needs
+    double hashes;                  // that a real one has done since its last share
+    int64_t tried_ms;               // when its owner chose "Try it anyway"; 0: that is not in force
+    int64_t disturbed_ms;           // when an event last paused or disconnected it
+    int64_t shared_ms;              // when the node last accepted a share
     int64_t known_ms;    // of its first share that the node cannot have forgotten; 0: none
     const char *refusal; // of a valid share for a job that it still has; NULL: none
 };
@@ -84,6 +93,9 @@ struct stage {
     struct site sites[PLAN_SITES_MAX]; // the present ones
     struct device devices[STAGE_DEVICES_MAX];
     size_t sites_count, devices_count;
+    // Guests of site 0, who send one share each to be paid.
+    struct rig *newcomers[STAGE_NEWCOMERS_MAX];
+    size_t newcomers_count;
     struct find *finds;
     size_t finds_count, finds_capacity;
     enum event_phase phases[PLAN_EVENTS_MAX];
@@ -102,6 +114,10 @@ const struct hash256 *stage_tip(const struct coin_daemon *daemon);
 const struct chain *stage_chain_of(const struct site *site, enum coin coin, size_t i);
 // Where the blocks of its best chain become fast.
 struct pace stage_pace(const struct coin_daemon *daemon);
+// True if the device has a job that is too short for this many payouts, and has not asked for that.
+bool stage_has_control(const struct device *device, int64_t payouts);
+// The device's row in the list of refused miners of its running node; absent if it has none.
+struct json_value stage_find_refusal(const struct device *device);
 // The event of this kind that the subject is in; NULL if there is none.
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
                                           unsigned site, unsigned part);

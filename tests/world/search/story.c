@@ -17,6 +17,17 @@ static void print_if(bool is_true, const char *text)
         printf(", %s", text);
 }
 
+static void print_kind(const struct plan_device *device)
+{
+    static const char *const overflows[] = {[OVERFLOW_SPOILS] = "spoils shares",
+                                            [OVERFLOW_SILENT] = "is silent",
+                                            [OVERFLOW_DISCONNECTS] = "disconnects"};
+    printf(", %s", device->kind->model);
+    print_if(device->has_vardiff, "variable difficulty");
+    if (device->coinbase_max > 0)
+        printf(", %s above %zu bytes", overflows[device->overflow], device->coinbase_max);
+}
+
 static void print_site(const struct plan *plan, unsigned number)
 {
     static const char *const protocols[] = {
@@ -44,6 +55,8 @@ static void print_site(const struct plan *plan, unsigned number)
         printf("; device %c%u: %s", 'a' + number, i + 1, protocols[device->protocol]);
         print_if(device->is_solo, "solo");
         print_if(device->keeps_extranonce, "fixed extranonce");
+        if (device->kind != NULL)
+            print_kind(device);
     }
     printf("\n");
 }
@@ -54,6 +67,8 @@ static void print_subject(const struct plan_event *event)
     const char *coin = event->part == COIN_AUX ? "Dogecoin" : "coin";
     if (type->part == PART_FALL_BACK)
         printf("fall-back pool %u", event->part + 1);
+    else if (event->kind == POOL_GROWS)
+        printf("the pool");
     else if (type->is_shared)
         printf("the %s network", coin);
     else if (type->part == PART_DEVICE)
@@ -79,6 +94,10 @@ void story_print(const struct plan *plan)
     if (plan->activation != ACTIVATION_NEVER)
         printf("  blocks are fast from a median time of %s on\n",
                story_time(plan->activation_ms > 0 ? plan->activation_ms : 0).text);
+    for (unsigned i = 0; i < PLAN_FALL_BACKS && plan->has_real_devices; i++)
+        printf("  fall-back pool %u: leaves %zu bytes, %g times the difficulty%s\n", i + 1,
+               plan->terms[i].extranonce2_size, plan->terms[i].difficulty_factor,
+               plan->terms[i].padding > 0 ? ", long coinbase" : "");
     for (unsigned i = 0; i < PLAN_SITES_MAX; i++) {
         if (plan->sites[i].is_present)
             print_site(plan, i);

@@ -1,0 +1,21 @@
+// The kinds of real devices that a story draws: a model of the rig, and what the manual presumes
+// of it. The two differ where firmware is closed, and a node can act only on the second.
+#ifndef SHOAL_TESTS_WORLD_SEARCH_KINDS_H
+#define SHOAL_TESTS_WORLD_SEARCH_KINDS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct device_kind {
+    const char *model;
+    // miners.md, "Device limits". 0: the coinbase of a story stays below any limit that it lists.
+    size_t listed_coinbase_max;
+    size_t listed_extranonce2_min;
+    bool is_closed; // its true coinbase limit is unknown, so a story draws one
+    bool has_v2;
+};
+
+extern const struct device_kind device_kinds[];
+extern const size_t device_kinds_count;
+
+#endif
