@@ -38,7 +38,7 @@
 #define DELAY_VERDICT       (5 * MINUTE) // until a device that fails on the coinbase is named
 #define DELAY_VERDICT_LASTS HOUR
 #define DELAY_CONTROL       (30 * SECOND) // a solo job for a device that has sent no share
-// miners.md, "Device limits"
+// miners.md, "When the coinbase is too long"
 #define DELAY_DEVICE_PROBLEM (15 * MINUTE) // after the last refusal
 
 // joining.md, "Alone means solo"

@@ -160,7 +160,7 @@ static void read_message(struct judge *judge, const struct site *site,
 {
     const char *code = text_at(body, "code"), *text = text_at(body, "message");
     bool names_source = strstr(text, "daemon") != NULL || strstr(text, "template") != NULL ||
-                        strstr(text, "empty block") != NULL;
+                        strstr(text, "empty block") != NULL || strstr(text, "mines empty") != NULL;
     check_cause(judge, site, problems, code, text_at(body, "title"));
     if (strstr(code, "block_") != NULL) // such a message has no other problem
         return;
