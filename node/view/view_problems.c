@@ -629,9 +629,9 @@ static void find_all(struct problem_search *search)
     problem_find_coin_upgrade(search, &daemons);
     find_daemon_warnings(search);
     problem_find_limits(search);
-    problem_find_devices(search);
     problem_find_lost_proxy(search);
     for_each_coin(search, problem_find_borrowing);
+    problem_find_devices(search); // last: they can last for months, and have their own list
 }
 
 static void run(struct problem_search search, void (*find)(struct problem_search *))

@@ -34,8 +34,8 @@ static void put_problem(void *sink, const struct view_problem *problem)
     SINK_PUT(sink, &row);
 }
 
-// Only operators get the name of the receiver.
-static void visit_receivers(const struct report_sources *sources, enum api_role role,
+// Only operators get the name of the receiver. Returns false if none fails.
+static bool visit_receivers(const struct report_sources *sources, enum api_role role,
                             view_problem_visit *visit, void *context)
 {
     struct notify_failure failure;
@@ -45,12 +45,13 @@ static void visit_receivers(const struct report_sources *sources, enum api_role 
         .advice = "Mining is not affected. Operators see the receiver and the reason in the "
                   "settings and in \"shoal status\"."};
     if (sources->notify == NULL || !notify_find_failure(sources->notify, 0, &failure))
-        return;
+        return false;
     if (role >= API_OPERATOR) {
         problem.text = failure.text;
         problem.advice = failure.advice;
     }
     visit(context, &problem);
+    return true;
 }
 
 void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
@@ -60,10 +61,25 @@ void report_each_problem(const struct report_sources *sources, view_problem_visi
     visit_receivers(sources, API_PUBLIC, visit, context);
 }
 
+struct banner_visit {
+    struct sink *sink;
+    enum api_role role;
+};
+
+// The problems of devices have their own list, so they must not hide a failing receiver.
+static void put_banner(void *context, const struct view_problem *problem)
+{
+    const struct banner_visit *visit = context;
+    bool is_listed = problem->kind == PROBLEM_DEVICE_FAILS || problem->kind == PROBLEM_DEVICE_LIMIT;
+    if (!is_listed || !visit_receivers(visit->sink->context, visit->role, put_problem, visit->sink))
+        put_problem(visit->sink, problem);
+}
+
 void report_put_banner_for(struct sink *sink, enum api_role role)
 {
     const struct report_sources *sources = sink->context;
-    if (!view_banner(sources->view, role >= API_VIEWER, put_problem, sink))
+    struct banner_visit visit = {sink, role};
+    if (!view_banner(sources->view, role >= API_VIEWER, put_banner, &visit))
         visit_receivers(sources, role, put_problem, sink);
 }
 
