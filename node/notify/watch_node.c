@@ -38,7 +38,8 @@ static struct watched_problem *find(struct watch_node *watch, const char *code)
 static bool has_happened_again(const struct watched_problem *problem,
                                const struct watch_problem *seen, const struct look *look)
 {
-    return seen->happened_at.ms != 0 && seen->happened_at.ms != problem->began_at.ms &&
+    bool is_new = seen->happened_at.ms != 0 && seen->happened_at.ms != problem->began_at.ms;
+    return (is_new || seen->affected > problem->affected) &&
            has_lasted(problem, wait_ms_of(look), look->now);
 }
 
@@ -53,6 +54,8 @@ void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
         *problem = (struct watched_problem){.began_at = look->now.wall};
         snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
     }
+    if (problem->affected == 0)
+        problem->affected = seen->affected;
     if (problem->is_notified && has_happened_again(problem, seen, look)) {
         problem->is_notified = false;
         problem->since = look->now.mono;
@@ -64,6 +67,8 @@ void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
         snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
         if (seen->happened_at.ms != 0)
             problem->began_at = seen->happened_at;
+        if (seen->affected > problem->affected)
+            problem->affected = seen->affected;
     }
     problem->is_urgent = seen->is_urgent;
     problem->effect = seen->effect;
@@ -203,7 +208,8 @@ static void see_problem(void *context, const struct view_problem *problem)
         .advice = problem->advice,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
         .is_urgent = view_problem_is_verdict(problem->kind),
-        .happened_at = problem->happened_at};
+        .happened_at = problem->happened_at,
+        .affected = problem->affected};
     watch_node_see(check->watch, &seen, check->look);
 }
 

@@ -20,6 +20,7 @@ struct watch_problem {
     const char *effect; // code of another problem that the text names; NULL: none. It is static
     bool is_urgent;     // it is reported at once, in a message of its own
     struct wall_time happened_at; // as in struct view_problem: each new time is reported again
+    size_t affected;              // so is each new maximum of this
 };
 
 struct watched_problem {
@@ -30,6 +31,7 @@ struct watched_problem {
     bool is_there, is_notified;
     bool is_urgent;     // not stored: the next look says it again
     const char *effect; // not stored either
+    size_t affected;    // the maximum that is no news; not stored. 0: not known
     bool is_seen;       // in the present look
 };
 

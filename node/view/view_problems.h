@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEMS_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEMS_H
 
+#include <stddef.h>
 #include <stdint.h>
 #include "node/view/view.h"
 #include "node/view/view_problem_kinds.h"
@@ -21,6 +22,7 @@ struct view_problem {
     // For a problem that is an incident and not a state: the time of the newest one. For one
     // that gets worse in steps: the time of the last step. Each is notified. Else 0.
     struct wall_time happened_at;
+    size_t affected; // devices; each new maximum is notified. 0: not counted
 };
 // The texts are valid during the call.
 typedef void view_problem_visit(void *context, const struct view_problem *problem);

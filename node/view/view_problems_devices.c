@@ -81,7 +81,10 @@ static void find(struct problem_search *search, enum problem_kind kind)
     if (misfits.has_presumed)
         write_text(&search->advice, " A presumed limit may be too low: use \"Try it anyway\" on "
                                     "the Workers page, or set stratum-device-override.");
-    problem_add(search, (struct view_problem){.kind = kind, .is_error = misfits.has_refused});
+    // After a restart, the known devices return one by one.
+    size_t affected = problem_is_device_undecided(search->view, kind) ? 0 : misfits.count;
+    problem_add(search, (struct view_problem){
+                            .kind = kind, .is_error = misfits.has_refused, .affected = affected});
 }
 
 void problem_find_devices(struct problem_search *search)
