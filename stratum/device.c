@@ -301,8 +301,11 @@ bool device_check(struct channel *channel, const struct request_id *id)
         split_recall(channel);
         return false;
     }
-    if (channel->solo_percent == 100 && is_own)
+    if (channel->solo_percent == 100 && is_own) {
+        if (!channel->is_mining)
+            device_note_working(channel); // solo is a remedy that its refusal names
         return true;
+    }
     if (device_fits_work(channel, work)) {
         note_override(channel, work);
         return true;
