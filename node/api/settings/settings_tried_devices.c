@@ -12,6 +12,13 @@ static bool add_entry(struct settings_change *change, const char *member, struct
 {
     if (entry.size >= CONFIG_TEXT_SIZE)
         return settings_fail(change, member, "This text is too long for a user agent.");
+    // No user agent has these, and a quote could end the value in the file.
+    for (size_t i = 0; i < entry.size; i++) {
+        if (entry.at[i] == '"' || entry.at[i] == '\\' || (unsigned char)entry.at[i] > '~')
+            return settings_fail(change, member,
+                                 "An entry has a quote, a backslash or a character outside ASCII. "
+                                 "Enter the user agent as the Workers page shows it.");
+    }
     if (list->count == CONFIG_LIST_MAX)
         return settings_refuse(change, 400, member,
                                "The list \"Devices to try\" in Settings has room for %d entries. "
