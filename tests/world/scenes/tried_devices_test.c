@@ -210,3 +210,53 @@ WORLD_TEST_V1(list_of_the_configuration_file_is_not_changed, "it has no miner")
     assert_int_equal(answer.status, 409);
     assert_contains(answer.text, "sets stratum-device-override");
 }
+
+WORLD_TEST_V1(typed_entry_that_no_user_agent_can_match_is_refused, "it has no miner")
+{
+    struct scene scene = scene_begin(world);
+    assert_contains(change(&scene, "agents", "\\u0022bmminer\\u0022 # attic\\nNiceHash").text,
+                    "as the Workers page shows it");
+    assert_int_equal(change(&scene, "agents", "NerdOCTAXE-\\u03b3").status, 400);
+    assert_int_equal(change(&scene, "agents", "\\u201cbmminer\\u201d\\n26 ;bos #1").status, 200);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_string_equal(entries(&scene), "bmminer, 26 ;bos #1");
+}
+
+WORLD_TEST_V1(unfit_device_leaves_the_banner_to_any_other_problem, ONLY_V1)
+{
+    inbox_set(inbox_new(world, "hook"), INBOX_REFUSES);
+    struct scene scene = begin_crowded(world, NOTIFIED);
+    assert_false(rig_connect(device_of(&scene, S19)));
+    world_advance(world, 10 * MINUTE);
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "notify");
+    assert_int_equal(count_problems(&scene), 1);
+}
+
+WORLD_TEST_V1(further_unfit_device_is_notified_once, ONLY_V1)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_crowded(world, NOTIFIED);
+    struct rig *rigs[] = {device_of(&scene, S19), device_of(&scene, "NerdMinerV2/V1.7.0")};
+    world_advance(world, 15 * MINUTE);
+    for (size_t i = 0; i < 8; i++) {
+        if (i == 4) {
+            shoal_stop(scene.node);
+            shoal_start(scene.node);
+            scene_await_work(scene.node);
+        }
+        assert_false(rig_connect(rigs[i % 2]));
+        world_advance(world, 5 * MINUTE);
+        assert_int_equal(inbox_count(hook, "device_limit"), i == 0 ? 1 : 2);
+    }
+    assert_int_equal(inbox_count(hook, "The NerdMiner device"), 1);
+}
+
+WORLD_TEST_V1(problem_ends_when_the_device_follows_the_advice_to_mine_solo, ONLY_V1)
+{
+    struct scene scene = begin_crowded(world, "");
+    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_true(rig_connect(rig_new(
+        scene.node, &(struct rig_options){.name = "ben.attic", .agent = S19, .password = "solo"})));
+    assert_int_equal(count_problems(&scene), 0);
+}
