@@ -231,6 +231,14 @@ struct block_template *block_template_new(void)
     return made;
 }
 
+void block_template_sum_fees(struct block_template *made)
+{
+    uint64_t left = made->coinbase_value;
+    for (size_t i = 0; i < made->txs_count; i++)
+        left -= made->txs[i].fee < left ? made->txs[i].fee : left;
+    made->memory->fees_sats = made->coinbase_value - left;
+}
+
 enum template_result block_template_parse(const struct chain_params *params,
                                           struct json_value result,
                                           const struct coinbase_needs *needs,
@@ -253,16 +261,14 @@ enum template_result block_template_parse(const struct chain_params *params,
     }
     free(parse.made->memory->txs.ids);
     parse.made->memory->txs.ids = NULL;
+    block_template_sum_fees(parse.made);
     *block_template = parse.made;
     return TEMPLATE_OK;
 }
 
 uint64_t block_template_subsidy(const struct block_template *block_template)
 {
-    uint64_t left = block_template->coinbase_value;
-    for (size_t i = 0; i < block_template->txs_count; i++)
-        left -= block_template->txs[i].fee < left ? block_template->txs[i].fee : left;
-    return left;
+    return block_template->coinbase_value - block_template->memory->fees_sats;
 }
 
 struct block_template *block_template_new_empty(const struct chain_params *params, struct pace pace,

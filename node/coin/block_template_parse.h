@@ -15,10 +15,13 @@ struct template_memory {
     size_t references;
     struct template_txs txs;
     uint8_t *mweb;
+    uint64_t fees_sats; // of the kept transactions; at most the coinbase value
 };
 
 // A template without values, with its memory and one reference.
 struct block_template *block_template_new(void);
+// Call once the transactions are chosen. The subsidy is read in every turn of the event loop.
+void block_template_sum_fees(struct block_template *made);
 
 struct template_parse {
     const struct chain_params *params;

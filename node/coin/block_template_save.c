@@ -53,6 +53,7 @@ static void txs_field(struct codec *codec, struct block_template *made)
         read_txs(&list, &made->memory->txs);
         made->txs = made->memory->txs.txs;
         made->txs_count = made->memory->txs.count;
+        block_template_sum_fees(made);
     } else {
         for (size_t i = 0; i < made->txs_count; i++)
             tx_fields(&list, &made->txs[i]);

@@ -162,6 +162,25 @@ static void transaction_with_a_witness_is_of_another_coin(void **state)
     assert_refused(&source, TEMPLATE_RULES_UNKNOWN, "transactions");
 }
 
+static void subsidy_needs_no_walk_and_survives_an_upgrade(void **state)
+{
+    (void)state;
+    struct source source = sorted();
+    struct block_template *made = parse_good(&source);
+    struct buffer saved;
+    buffer_init(&saved, SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_NAMED, &saved);
+    block_template_save(made, &codec);
+    codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
+    struct block_template *again = block_template_restore(&codec);
+    made->txs[0].fee = again->txs[0].fee = 0; // a walk would see this
+    assert_int_equal(block_template_subsidy(made), SUBSIDY);
+    assert_int_equal(block_template_subsidy(again), SUBSIDY);
+    block_template_release(made);
+    block_template_release(again);
+    buffer_clear(&saved);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -172,6 +191,7 @@ int main(void)
         cmocka_unit_test(block_with_too_many_transactions_is_empty),
         cmocka_unit_test(list_that_the_sieve_has_replaced_gives_an_empty_block),
         cmocka_unit_test(transaction_with_a_witness_is_of_another_coin),
+        cmocka_unit_test(subsidy_needs_no_walk_and_survives_an_upgrade),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
