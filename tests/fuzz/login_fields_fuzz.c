@@ -50,6 +50,22 @@ static void check_solo(const struct line_value *field, const struct aux_chain *a
     assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
 }
 
+// A suspected cut may refuse a login, but never admits a bad one or changes who is paid.
+static void check_cut(const struct line_value *user, const struct line_value *password,
+                      const struct aux_chain *aux, const struct login_fields *whole)
+{
+    const struct login_cut likely = {.size = 1, .is_likely = true};
+    struct login_fields cut;
+    login_fields_parse_cut(user, password, aux, (struct login_cuts){likely, likely}, &cut);
+    check_shown(cut.ignored);
+    if (cut.fault != LOGIN_FIELDS_OK)
+        return;
+    assert(whole->fault == LOGIN_FIELDS_OK);
+    assert(strstr(cut.ignored, "(user name may be cut off)") != NULL);
+    assert(strcmp(cut.name.text, whole->name.text) == 0 && strcmp(cut.aux, whole->aux) == 0);
+    assert(cut.options.solo_percent == whole->options.solo_percent);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     if (size == 0)
@@ -68,6 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         if (login.fault == LOGIN_FIELDS_OK)
             check_canonical(&login.options);
         check_solo(&user, chains[i]);
+        check_cut(&user, &password, chains[i], &login);
     }
     return 0;
 }
