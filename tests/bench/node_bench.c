@@ -282,6 +282,8 @@ static int measure_all(struct bench *bench, const char *folder)
 {
     struct scene scene;
     scene_open(&scene, folder);
+    // Most miners here send no shares. At this rate, they get no control within SECONDS_MAX.
+    scene.flags = (const char *const[]){"--stratum-shares-per-minute", "1", NULL};
     measure_start(bench, &scene);
     process_pin(scene.node_pid, true);
     process_pin(scene.echo_pid, true);
