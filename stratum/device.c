@@ -409,6 +409,7 @@ bool device_is_still_refused(const struct channel *channel, const struct refused
     int64_t lasts_ms = device->is_guest ? stratum->config.ban_ms : WATCH_VERDICT_MS;
     return !device_fits(channel) ||
            (device->symptom != STRATUM_SYMPTOM_NONE &&
+            !suspects_is_ambiguous(channel, device->coinbase_size) &&
             stratum->now.wall.ms - device->time.ms < lasts_ms &&
             !is_within(channel, channel->feed->work, device->coinbase_size - 1));
 }

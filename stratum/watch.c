@@ -9,6 +9,7 @@
 #define SILENCE_MS     30000
 #define IDLE_MAX_MS    120000 // between the controls of a miner that answers none
 #define SLOW_MAX_MS    960000 // longest wait for one share
+#define PROBE_MS       5000   // firmware that only checks its login hangs up within this time
 #define BRISK_RATE     2      // shares per second that need no hurry
 #define HURRY_FACTOR   4
 #define LONG_FACTOR    2 // a long turn lasts so many times the control before it
@@ -116,22 +117,50 @@ static void give_verdict(struct channel *channel, struct watch_verdict verdict)
 
 void watch_begin(struct channel *channel)
 {
-    channel->watch = (struct watch){.device = suspects_key(channel), .turn_begun = now_of(channel)};
+    channel->watch = (struct watch){.device = suspects_key(channel), .turn_begun = channel->opened};
     if (!channel->is_standard)
         suspects_recall(channel);
 }
 
+static bool can_get_easier(const struct vardiff *vardiff)
+{
+    return !vardiff->is_fixed && vardiff->difficulty > vardiff->floor;
+}
+
+// Whole connections of such a device may pass without a share, and each would begin a test.
+static bool is_probably_slow(const struct channel *channel)
+{
+    return !can_get_easier(&channel->vardiff) &&
+           suspects_is_ambiguous(channel, channel->watch.test.size);
+}
+
+// A control has no grains that limit its difficulty, so a miner that leaves for this would pass it.
+static bool has_too_easy_job(const struct channel *channel)
+{
+    double least = fmin(channel->difficulty_min, channel->session->kind->difficulty_min);
+    return channel->difficulty_sent < least;
+}
+
+// True if the connection has had only one turn, and for longer than a probe stays.
+static bool has_stayed_in_first_turn(const struct channel *channel)
+{
+    return channel->watch.turn_begun.ms == channel->opened.ms &&
+           now_of(channel).ms - channel->opened.ms > PROBE_MS;
+}
+
 // The hang-up of a device that has crashed may show only when the control is written to it. So one
-// before the control's first share belongs to the long turn.
+// before the control's first share belongs to the long turn, if the connection has had one.
 void watch_note_hang_up(struct channel *channel)
 {
     struct watch *watch = &channel->watch;
     if (!channel->is_mining || !(watch->is_running || watch->test.is_control))
         return;
-    if (watch->test.is_control && watch->shares > 0) {
+    if (watch->test.is_control && (watch->shares > 0 || has_stayed_in_first_turn(channel))) {
         end_test(channel);
         return;
     }
+    if (is_probably_slow(channel) || has_too_easy_job(channel))
+        return;
     // The node sends a miner away that keeps hashing a stale job.
     bool is_sent_away = channel->rejects_since.ms != MONO_NEVER.ms && channel->reject_tier > 0;
     // A single hang-up is too common to be worth a control.
@@ -259,10 +288,13 @@ static bool is_maybe_idle(const struct watch *watch)
 }
 
 // The silence that is normal for a miner whose difficulty cannot fall.
-static double slow_silence_ms(const struct vardiff *vardiff)
+static double slow_silence_ms(const struct channel *channel)
 {
-    if (!vardiff->is_fixed && vardiff->difficulty > vardiff->floor)
+    const struct vardiff *vardiff = &channel->vardiff;
+    if (can_get_easier(vardiff))
         return 0;
+    if (is_probably_slow(channel))
+        return SLOW_MAX_MS;
     return fmin(SILENCE_MS * USUAL_RATE / vardiff->rate_expected, SLOW_MAX_MS);
 }
 
@@ -278,7 +310,7 @@ static double turn_ms(const struct channel *channel)
     }
     if (test->round == 0)
         return fmax(scale * (double)backoff_after(watch->unanswered + 1u, long_ms, IDLE_MAX_MS),
-                    slow_silence_ms(&channel->vardiff));
+                    slow_silence_ms(channel));
     return fmax(scale * long_ms, LONG_FACTOR * (double)watch->control_ms);
 }
 

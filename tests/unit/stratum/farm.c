@@ -136,6 +136,8 @@ static bool on_job(void *context, const struct stratum_job_request *request,
     commitment->is_solo = request->is_solo && !farm->denies_solo;
     if (commitment->is_solo)
         write_bytes(own_prefix, prefix, FARM_COINBASE(1) - AFTER_PREFIX);
+    else
+        commitment->grain_target = farm->grain_target;
     return true;
 }
 

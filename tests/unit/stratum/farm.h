@@ -72,6 +72,7 @@ struct farm {
     struct now now;
     unsigned payouts;
     bool denies_solo;
+    struct u256 grain_target; // limits the difficulty of the pool's jobs; 0: nothing does
     struct mono_time work_at;
     uint32_t height;
     struct schedule schedule;

@@ -2,7 +2,9 @@
 // model is tried with 1,000 seeds.
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
+#include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 #include "tests/unit/stratum/farm.h"
 #include <cmocka.h>
@@ -193,6 +195,63 @@ static void device_that_wakes_during_a_control_loses_one_share(void **state)
     farm_free(farm);
 }
 
+// Its share takes half an hour, so most of its connections end without one.
+static void slow_device_that_reconnects_is_not_kept_on_controls(void **state)
+{
+    (void)state;
+    static const int lifetimes_s[] = {25, 55, 130, 900};
+    for (size_t i = 0; i < sizeof(lifetimes_s) / sizeof(*lifetimes_s); i++) {
+        struct farm *farm = farm_new(i, 48);
+        struct farm_device *device = farm_add(farm, (struct farm_model){.password = "d=100000000"});
+        unsigned solo_s = 0, all_s = 0;
+        for (int s = 1; s <= 24 * HOUR / SECOND; s++) {
+            farm_run(farm, SECOND);
+            all_s += device->job.size > 0;
+            solo_s += device->job.size == FARM_COINBASE(1);
+            if (s % lifetimes_s[i] == 0)
+                farm_hang_up(farm, device);
+        }
+        assert_true(solo_s < all_s / 10);
+        assert_int_equal(farm->reports, 0);
+        farm_free(farm);
+    }
+}
+
+// NiceHash leaves if the grains are too easy for it, but stays on a control, which has no grains.
+static void hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase(void **state)
+{
+    (void)state;
+    static const char *const trusted[] = {"NiceHash"};
+    struct farm *farm = farm_new(1, 48);
+    struct farm_model model = faulty(FARM_HANGS_UP);
+    model.agent = "NiceHash/1.0.0";
+    model.hashrate = 5e15;
+    farm->stratum->config.devices_trusted = trusted;
+    farm->stratum->config.devices_trusted_count = 1;
+    farm->grain_target = target_from_difficulty(1000, farm->stratum->algorithm);
+    farm_add(farm, model);
+    farm_run(farm, 2 * NAMED_MS);
+    assert_int_equal(farm->reports, 0);
+    assert_int_equal(farm_listed(farm), 1);
+    farm->grain_target = target_from_difficulty(1e9, farm->stratum->algorithm);
+    await_report(farm, FARM_HANGS_UP, NAMED_MS);
+    farm_free(farm);
+}
+
+static void device_without_shares_leaves_the_control_that_it_inherits(void **state)
+{
+    (void)state;
+    struct farm *farm = farm_new(1, 48);
+    struct farm_device *device = farm_add(farm, (struct farm_model){.password = "d=100000"});
+    farm_pause(farm, device, true);
+    for (int i = 1; i <= 9; i++) {
+        farm_run(farm, 25 * SECOND);
+        assert_int_equal(device->job.size, FARM_COINBASE(i % 3 == 0 ? 1 : 48));
+        farm_hang_up(farm, device);
+    }
+    farm_free(farm);
+}
+
 static void verdict_meets_each_login_until_it_expires_and_then_lasts_longer(void **state)
 {
     (void)state;
@@ -358,7 +417,9 @@ static bool is_probe_refused(struct farm *farm)
     static const char line[] =
         "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"" BITAXE "\"]}\n";
     struct farm_device *device = farm->devices;
-    struct stratum_peer peer = {.text = "198.18.0.1"};
+    struct stratum_peer peer = {.text = "198.18.0.1", .is_guest = device->model.is_guest};
+    if (device->model.is_on_loopback)
+        snprintf(peer.text, sizeof(peer.text), "127.0.0.1");
     unsigned before = device->refusals;
     assert_true(ip_parse(peer.text, &peer.ip));
     farm_hang_up(farm, device);
@@ -380,6 +441,21 @@ static void probe_without_a_login_meets_the_verdict(void **state)
     assert_int_equal(farm->report.symptom, STRATUM_SYMPTOM_SILENT);
     assert_true(is_probe_refused(farm));
     farm_set_payouts(farm, 5);
+    assert_false(is_probe_refused(farm));
+    farm_free(farm);
+}
+
+static void verdict_on_a_guest_behind_a_proxy_meets_no_probe(void **state)
+{
+    (void)state;
+    struct farm *farm = farm_new(1, 48);
+    farm->stratum->config.pool_version = 2;
+    struct farm_model model = faulty(FARM_STOPS);
+    model.agent = BITAXE;
+    model.is_guest = model.is_on_loopback = true;
+    farm_add(farm, model);
+    farm_run(farm, 3 * MINUTE);
+    assert_int_equal(farm->report.symptom, STRATUM_SYMPTOM_SILENT);
     assert_false(is_probe_refused(farm));
     farm_free(farm);
 }
@@ -412,6 +488,9 @@ int main(int argc, char **argv)
         cmocka_unit_test_prestate(healthy_devices_are_never_refused_and_lose_next_to_nothing,
                                   &extent),
         cmocka_unit_test(device_that_wakes_during_a_control_loses_one_share),
+        cmocka_unit_test(slow_device_that_reconnects_is_not_kept_on_controls),
+        cmocka_unit_test(hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase),
+        cmocka_unit_test(device_without_shares_leaves_the_control_that_it_inherits),
         cmocka_unit_test(verdict_meets_each_login_until_it_expires_and_then_lasts_longer),
         cmocka_unit_test(verdict_ends_with_other_firmware),
         cmocka_unit_test(verdict_ends_when_the_coinbase_is_clearly_shorter),
@@ -422,6 +501,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(trusted_device_passes_the_table_and_stays_watched),
         cmocka_unit_test(node_without_solo_jobs_blames_only_invalid_shares),
         cmocka_unit_test(probe_without_a_login_meets_the_verdict),
+        cmocka_unit_test(verdict_on_a_guest_behind_a_proxy_meets_no_probe),
         cmocka_unit_test(test_continues_through_live_upgrades),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
