@@ -145,7 +145,8 @@ static const struct miner_kind kinds[] = {
     // Braiins Hashpower divides seven bytes among its machines, and is presumed to send no agent.
     {"unknown",            MINER_EXACT,    "",              PRESUMED(0),     PRESUMED(7), 8,
      0, LATE, PROXY, .devices = "no user agent, as presumed for Braiins Hashpower"},
-    {"unknown",            MINER_PREFIX,   "",              PRESUMED(0),     PRESUMED(4), 8,
+    // No firmware above needs more than three bytes. Four would rule out every pool that leaves 4.
+    {"unknown",            MINER_PREFIX,   "",              PRESUMED(0),     PRESUMED(3), 8,
      0, LATE, PROXY, .devices = "all others"},
 };
 // clang-format on

@@ -51,7 +51,7 @@ static const struct {
     {"cgminer/4.11.1", "cgminer", 6200, R, 3, R},
     {"bfgminer/5.5.0", "bfgminer", 0, P, 2, P},
     {"cpuminer/2.5.1", "cpuminer", 0, R, 1, R},
-    {"MRR-Hash/1.0.0", "unknown", 0, P, 4, P},
+    {"MRR-Hash/1.0.0", "unknown", 0, P, 3, P},
     {"", "unknown", 0, P, 7, P},
 };
 

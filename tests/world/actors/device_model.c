@@ -29,7 +29,7 @@ static const struct device_model models[] = {
     {"NiceHash",   "NiceHash/1.0.0",             500, OVERFLOW_DISCONNECTS, 4,
      .difficulty_min = 524288},
     {"Braiins Hashpower", "", .extranonce2_min = 7, KEEPS},
-    {"unknown",    "newminer/1.0", .extranonce2_min = 4},
+    {"unknown",    "newminer/1.0", .extranonce2_min = 3},
 };
 // clang-format on
 

@@ -12,6 +12,6 @@ const struct device_kind device_kinds[] = {
     {"NerdMiner", 255, 2, .is_closed = false},
     {"NiceHash", 500, 4, .is_closed = true},
     {"Braiins Hashpower", 0, 7, .is_closed = true},
-    {"unknown", 0, 4, .is_closed = true, .has_v2 = true},
+    {"unknown", 0, 3, .is_closed = true, .has_v2 = true},
 };
 const size_t device_kinds_count = sizeof(device_kinds) / sizeof(device_kinds[0]);
