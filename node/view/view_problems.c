@@ -371,14 +371,21 @@ static void find_upstream(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM, .names_upstream = true});
 }
 
-static void find_idle_split(struct problem_search *search)
+static void find_failing_split(struct problem_search *search)
 {
-    if (!view_split_is_idle(search->view))
+    struct feeds_view feeds;
+    feeds_view(search->mining->miners.feeds, &feeds);
+    if (feeds.split_left_out == 0)
         return;
-    write_text(&search->text, "The split has stopped: no fall-back pool has work for the miners.");
+    if (feeds.is_split_idle)
+        write_text(&search->text,
+                   "The split has stopped: no fall-back pool has work for the miners.");
+    else
+        write_format(&search->text, "The split leaves out %zu %s.", feeds.split_left_out,
+                     feeds.split_left_out == 1 ? "miner" : "miners");
     write_text(&search->advice,
-               "This pool gets all their work, and the split resumes by itself. If "
-               "the failure lasts, check upstream-url and upstream-user.");
+               "This pool gets all their work until a fall-back pool can serve them. See "
+               "\"shoal miners\" for the reason, and check upstream-url and upstream-user.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
 }
 
@@ -617,7 +624,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, problem_find_no_lender);
     find_rejecting_upstream(search);
     find_upstream(search);
-    find_idle_split(search);
+    find_failing_split(search);
     find_solo(search);
     find_denied_solo(search);
     if (has_begun)

@@ -27,13 +27,6 @@ bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
     return false;
 }
 
-bool view_split_is_idle(const struct view *view)
-{
-    struct feeds_view feeds;
-    feeds_view(view->mining->miners.feeds, &feeds);
-    return feeds.is_split_idle;
-}
-
 const char *view_pause_effect(const struct view *view)
 {
     struct feeds_view feeds;

@@ -41,8 +41,6 @@ bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE]);
 // there is none. The reason is printable ASCII, and short.
 bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
                              const char **reason);
-// True if a split has had no work from any fall-back pool for a minute.
-bool view_split_is_idle(const struct view *view);
 // What miners do while they are not served, as a sentence.
 const char *view_pause_effect(const struct view *view);
 

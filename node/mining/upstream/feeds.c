@@ -154,7 +154,7 @@ static void give_up_idle(struct feeds *feeds, enum stratum_group group,
 {
     if (!feeds->groups[group].is_away || !has_only_pools(feeds, group))
         return;
-    if (upstreams_has_idle_miners(feeds->upstreams, group)) { // guests do not count
+    if (upstreams_count_idle(feeds->upstreams, group) > 0) { // guests do not count
         feeds->have_pools_failed = !is_any_pool_alive(pools);
         upstreams_set_probing(feeds->upstreams, feeds->have_pools_failed);
     }
@@ -326,9 +326,9 @@ void feeds_view(const struct feeds *feeds, struct feeds_view *view)
         bool is_split = use_of(feeds, group) == UPSTREAMS_SPLIT && feeds->groups[group].has_work;
         view->is_away |= feeds->groups[group].is_away;
         view->miners += is_split ? 0 : pools.group_miners[group];
-        view->is_split_idle |=
-            is_split && !pools.is_serving && upstreams_has_idle_miners(feeds->upstreams, group);
+        view->split_left_out += is_split ? upstreams_count_idle(feeds->upstreams, group) : 0;
     }
+    view->is_split_idle = view->split_left_out > 0 && !pools.is_serving;
     for (size_t i = 0; i < pools.pools_count && pools.is_serving; i++) {
         if (pools.pools[i].is_current)
             view->pool = pools.pools[i].url;

@@ -39,7 +39,8 @@ struct feeds_view {
     const char *pool;       // its URL; "" if none provides work
     size_t miners;          // that work for other pools for this reason, and not by a split
     unsigned split_percent; // as configured
-    bool is_split_idle;     // the split has had no work from any pool for a minute
+    size_t split_left_out;  // miners for which it has had no work from any pool for a minute
+    bool is_split_idle;     // there are such miners, and no pool serves any other
     bool is_name_refused;   // a miner needs a pool, and has none because its user name is refused
     int64_t back_ms;        // until they return; -1: unknown
     bool is_waiting;        // miners stay connected without work, and a pool is to give them some

@@ -258,15 +258,16 @@ size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group g
     return count;
 }
 
-bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_group group)
+size_t upstreams_count_idle(const struct upstreams *upstreams, enum stratum_group group)
 {
+    size_t count = 0;
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
         if (moves_with(&login, group) && login.is_idle &&
             !pool_logins_profile(upstreams->logins, i)->is_guest)
-            return true;
+            count += login.miners;
     }
-    return false;
+    return count;
 }
 
 void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group)

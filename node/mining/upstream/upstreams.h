@@ -62,9 +62,9 @@ bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group
 // their number.
 size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
                                bool only_unserved);
-// True if miners have had no work from any pool for a minute.
-bool upstreams_has_idle_miners(const struct upstreams *upstreams, enum stratum_group group);
-// Disconnects those miners, so that they fail over.
+// The number of the owner's miners that have had no work from any pool for a minute.
+size_t upstreams_count_idle(const struct upstreams *upstreams, enum stratum_group group);
+// Disconnects those miners and such guests, so that they fail over.
 void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group);
 
 enum upstreams_use {

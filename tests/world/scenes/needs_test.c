@@ -89,6 +89,36 @@ WORLD_TEST_V1(split_gives_each_device_enough_extranonce_or_leaves_it_out, BY_KIN
     }
 }
 
+WORLD_TEST_V1(unknown_device_falls_back_to_a_pool_that_leaves_four_bytes, BY_KIND)
+{
+    struct stage stage = begin(world, "");
+    stage.settings->extranonce2_size = 4;
+    struct rig *rig =
+        add_miner(&stage, (struct rig_options){.agent = "newminer/1.0", .keeps_extranonce = true});
+    coin_daemon_stop(stage.scene.daemon);
+    assert_int_equal(run(&stage, rig, 90), 1);
+    rig_submit(rig, SHARE_FOREIGN);
+    assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
+}
+
+WORLD_TEST(split_that_leaves_some_miners_out_is_a_problem_until_it_takes_them)
+{
+    struct stage stage = begin(world, SPLIT);
+    add_miner(&stage, (struct rig_options){.name = "ben.rig"});
+    add_miner(&stage, (struct rig_options){.password = MINIMUM});
+    struct rig *rig = add_miner(&stage, (struct rig_options){.password = MINIMUM});
+    for (int i = 0; i < 4; i++) { // also after the pool has been asked again
+        world_advance(world, 65 * SECOND);
+        struct json_value status = shoal_ask(stage.node, "status");
+        assert_string_equal(text_at(status, "banner.code"), "split");
+        assert_string_equal(text_at(status, "banner.text"), "The split leaves out 2 miners.");
+    }
+    stage.settings->heeds_suggestion = true;
+    world_until(world, works_for(rig, stage.pool), 3 * MINUTE);
+    world_advance(world, 5 * SECOND);
+    assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "banner")));
+}
+
 WORLD_TEST(rented_hashrate_keeps_seven_bytes_and_its_connection)
 {
     static const char *const agents[] = {"", "market/1.0", "NiceHash/1.0.0"};
@@ -270,6 +300,17 @@ WORLD_TEST_V1(diverted_device_stays_at_its_pool_whatever_the_others_do, BY_KIND)
     coin_daemon_start(stage.scene.daemon);
     world_until(world, !works_for(stage.scene.rig, stage.pool), 2 * MINUTE);
     assert_int_equal(rig_interruptions(rig), interruptions);
+    rig_submit(rig, SHARE_FOREIGN);
+    assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
+}
+
+WORLD_TEST_V1(diverted_device_keeps_its_connection_over_a_live_upgrade, BY_KIND)
+{
+    struct stage stage = begin(world, "");
+    grow_pool(&stage);
+    struct rig *rig = add_device(&stage, "NerdMiner");
+    assert_true(shoal_upgrade(stage.node));
+    assert_int_equal(run(&stage, rig, 10), 0);
     rig_submit(rig, SHARE_FOREIGN);
     assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
 }
