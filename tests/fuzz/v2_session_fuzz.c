@@ -1,10 +1,11 @@
 // Miners of Stratum V2 whose steps follow from the bytes: messages in any order, damaged, repeated
-// and for other channels, mixed with new work, time, saved shares, late hashes, slow transports and
-// actions of the operator, also inside events. The clients check what they receive, and after each
-// step the engine's counters agree with its sessions.
+// and for other channels, mixed with new work, time, saved shares, late hashes, slow transports,
+// live upgrades and actions of the operator, also inside events. The clients check what they
+// receive, and after each step the engine's counters agree with its sessions.
 #include <assert.h>
 #include <string.h>
 #include "node/base/log.h"
+#include "stratum/save.h"
 #include "tests/fuzz/v2_client.h"
 #include "tests/support/deaf_stratum.h"
 
@@ -22,7 +23,8 @@ struct fuzzed_server {
     struct env env;
     struct stratum *stratum;
     struct now now;
-    bool is_slow; // the algorithm
+    uint8_t options; // of the engine
+    bool is_slow;    // the algorithm
     struct v2_client clients[CLIENTS];
     bool is_paused[CLIENTS]; // the engine does not read from it
     uint64_t hellos[CLIENTS];
@@ -36,6 +38,7 @@ struct fuzzed_server {
     unsigned depth;
     uint8_t own_head[OWN_HEAD];
     bool has_own_head;
+    bool is_handing_over;
     uint8_t prefix[PREFIX_MAX];
 };
 
@@ -68,7 +71,7 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
 {
     struct fuzzed_server *fuzzed = context;
     struct v2_client *client = find_client(fuzzed, session);
-    assert(client != NULL && size > 0);
+    assert(client != NULL && size > 0 && !fuzzed->is_handing_over);
     v2_client_receive(client, bytes, size);
     return fuzzed->queued;
 }
@@ -156,8 +159,9 @@ static void on_session_closed(void *context, const struct stratum_session_view *
     step_inside(fuzzed);
 }
 
-static struct stratum *make_engine(struct fuzzed_server *fuzzed, uint8_t options)
+static struct stratum *make_engine(struct fuzzed_server *fuzzed)
 {
+    uint8_t options = fuzzed->options;
     struct stratum_events events = deaf_stratum_events();
     events.context = fuzzed;
     events.send = on_send;
@@ -273,6 +277,62 @@ static void disconnect_client(struct fuzzed_server *fuzzed, size_t i)
         return;
     v2_client_close(&fuzzed->clients[i]);
     stratum_disconnected(fuzzed->stratum, session, fuzzed->now);
+}
+
+static void save_owner(void *context, void *owner, struct codec *codec)
+{
+    (void)context;
+    (void)owner;
+    (void)codec;
+}
+
+static void *restore_owner(void *context, struct codec *codec)
+{
+    struct fuzzed_server *fuzzed = context;
+    (void)codec;
+    fuzzed->works++;
+    return fuzzed;
+}
+
+static bool is_passed_on(void *context, uint64_t session)
+{
+    return find_client(context, session) != NULL;
+}
+
+// Finishes what the node awaits before a live upgrade, and ends what it cannot hand over.
+static void settle(struct fuzzed_server *fuzzed)
+{
+    fuzzed->event_steps = 0;
+    fuzzed->queued = 0;
+    for (size_t i = 0; i < CLIENTS; i++) {
+        if (fuzzed->clients[i].hello_left > 0)
+            disconnect_client(fuzzed, i);
+        stratum_drained(fuzzed->stratum, fuzzed->clients[i].session, fuzzed->now);
+    }
+    while (fuzzed->tokens_count > 0)
+        answer_hash(fuzzed);
+    stratum_release(fuzzed->stratum, UINT64_MAX, fuzzed->now);
+}
+
+// Neither engine may send during the hand-over, or a failed upgrade would use a nonce twice.
+static void upgrade(struct fuzzed_server *fuzzed)
+{
+    struct buffer state;
+    if (fuzzed->depth > 1)
+        return;
+    settle(fuzzed);
+    fuzzed->is_handing_over = true;
+    buffer_init(&state, SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_NAMED, &state);
+    stratum_save(fuzzed->stratum, &(struct stratum_saver){fuzzed, save_owner, is_passed_on},
+                 &codec);
+    stratum_free(fuzzed->stratum);
+    fuzzed->stratum = make_engine(fuzzed);
+    codec = codec_reader(CODEC_NAMED, state.data, state.size);
+    const struct stratum_restorer restorer = {fuzzed, restore_owner};
+    assert(stratum_restore(fuzzed->stratum, &restorer, &codec, fuzzed->now));
+    buffer_clear(&state);
+    fuzzed->is_handing_over = false;
 }
 
 static struct v2_bytes choose_user(struct fuzzed_server *fuzzed)
@@ -392,6 +452,8 @@ static bool send_damaged(struct fuzzed_server *fuzzed, struct v2_client *client,
     size_t i = (size_t)(client - fuzzed->clients);
     uint64_t session = client->session;
     stratum_receive(fuzzed->stratum, session, out.data, first, fuzzed->now);
+    if (damage >= 0xf0)
+        upgrade(fuzzed);
     if (!fuzzed->is_paused[i] && first < out.size && client->session == session)
         stratum_receive(fuzzed->stratum, session, out.data + first, out.size - first, fuzzed->now);
     buffer_clear(&out);
@@ -491,6 +553,9 @@ static void step(struct fuzzed_server *fuzzed)
     case 13:
         fuzzed->has_own_head = !fuzzed->has_own_head;
         break;
+    case 23:
+        upgrade(fuzzed);
+        break;
     default:
         send_message(fuzzed, i);
     }
@@ -511,7 +576,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                     .now = {{1000}, {1700000000000}}};
     fuzzed.prefix[SCRIPT_SIG] = 20;
     fuzzed.own_head[SCRIPT_SIG] = OWN_HEAD - SCRIPT_SIG - 1;
-    fuzzed.stratum = make_engine(&fuzzed, read_u8(&fuzzed.input));
+    fuzzed.options = read_u8(&fuzzed.input);
+    fuzzed.stratum = make_engine(&fuzzed);
     assert(fuzzed.stratum != NULL);
     set_work(&fuzzed);
     while (fuzzed.input.left > 0) {
@@ -521,9 +587,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     fuzzed.event_steps = 0;
     for (size_t i = 0; i < CLIENTS; i++)
         disconnect_client(&fuzzed, i);
-    while (fuzzed.tokens_count > 0)
-        answer_hash(&fuzzed);
-    stratum_release(fuzzed.stratum, UINT64_MAX, fuzzed.now);
+    settle(&fuzzed);
     check_counters(&fuzzed);
     assert(fuzzed.authorized == fuzzed.authorized_closed);
     stratum_free(fuzzed.stratum);
