@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/notify/message.h"
 #include "node/view/view_problems.h"
 
 // A problem that is not urgent is reported after this time, and so is the end of any problem.
@@ -76,10 +77,10 @@ void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
     set_there(problem, true, look->now);
 }
 
-static void append(char out[2 * WATCH_TEXT_SIZE], const char *text)
+static void append(char out[MESSAGE_TEXT_SIZE], const char *text)
 {
     size_t size = strlen(out);
-    snprintf(out + size, 2 * WATCH_TEXT_SIZE - size, "%s%s", size == 0 ? "" : " ", text);
+    snprintf(out + size, MESSAGE_TEXT_SIZE - size, "%s%s", size == 0 ? "" : " ", text);
 }
 
 // News: a problem that is there and was not reported, or the reverse.
@@ -100,17 +101,18 @@ static bool is_due(const struct watch_node *watch, bool is_there, int64_t wait_m
 }
 
 // Reports the news in one message: that of `only`, or with NULL of all problems that are not
-// urgent. Later problems are often effects of the first one, so only that one gives advice.
+// urgent. Later problems are often effects of the first one, so only that one gives advice. They
+// follow that advice, whose words refer to its own problem.
 static void notify(struct watch_node *watch, const struct watched_problem *only, bool is_there,
                    struct now now)
 {
-    char text[2 * WATCH_TEXT_SIZE] = "";
+    char rest[MESSAGE_TEXT_SIZE] = "";
     const struct watched_problem *first = NULL;
     for (size_t i = 0; i < watch->count; i++) {
         struct watched_problem *problem = &watch->problems[i];
         if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
             continue;
-        append(text, problem->text);
+        append(rest, first == NULL ? problem->advice : problem->text);
         first = first == NULL ? problem : first;
         problem->is_notified = is_there;
     }
@@ -123,8 +125,8 @@ static void notify(struct watch_node *watch, const struct watched_problem *only,
         .facts = &fact,
         .count = 1,
         .code = first->code,
-        .text = text,
-        .advice = first->advice,
+        .text = first->text,
+        .advice = rest,
     };
     watch->happened(watch->context, &event);
 }

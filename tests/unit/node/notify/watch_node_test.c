@@ -50,8 +50,8 @@ static void lasting_problem_is_reported_with_its_effects(void **state)
     farm.problems[0] = &no_daemon;
     farm.problems[1] = &paused;
     pass(&farm, &watch, HOUR_MS);
-    assert_string_equal(farm.events[0].text, "No daemon 1.5. Paused 1.5.");
-    assert_string_equal(farm.events[0].advice, "Repair it.");
+    assert_string_equal(farm.events[0].text, "No daemon 1.5.");
+    assert_string_equal(farm.events[0].advice, "Repair it. Paused 1.5.");
     farm_expect(&farm, "problem", 1);
     farm.problems[0] = farm.problems[1] = NULL;
     pass(&farm, &watch, HOUR_MS);
