@@ -91,6 +91,12 @@ static size_t kind_of(const char *code, enum coin *coin)
     return kind;
 }
 
+static bool may_be_listed_unfit(const struct judge *judge, size_t device)
+{
+    const struct spell *misfit = &judge->sources.devices[device].may_not_fit;
+    return misfit->since_ms > 0 && spell_is_recent(misfit, DELAY_DEVICE_PROBLEM);
+}
+
 static void update_causes(const struct judge *judge, const struct site *site,
                           struct problems_memory *memory)
 {
@@ -117,9 +123,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site != site)
             continue;
-        const struct spell *misfit = &judge->sources.devices[i].may_not_fit;
-        causes[CAUSE_COINBASE] |=
-            misfit->since_ms > 0 && spell_is_recent(misfit, DELAY_DEVICE_PROBLEM);
+        causes[CAUSE_COINBASE] |= may_be_listed_unfit(judge, i);
         causes[CAUSE_SPLIT] |=
             site->settings.split_percent > 0 &&
             !sources_have_fall_back(&judge->sources, &stage->devices[i], DELAY_FALL_BACK_RETRY);
@@ -194,12 +198,12 @@ static void read_inbox(struct judge *judge, const struct site *site, struct site
 
 // A loss of work or credit that any problem may report; NULL if there is none.
 static const char *find_loss(const struct judge *judge, const struct site *site,
-                             const struct site_problems *problems)
+                             const struct site_problems *problems, bool skips_unfit)
 {
     const struct stage *stage = judge->stage;
     const struct site_sources *own = &judge->sources.sites[site->number];
     for (size_t i = 0; i < stage->devices_count; i++) {
-        if (stage->devices[i].site != site)
+        if (stage->devices[i].site != site || (skips_unfit && may_be_listed_unfit(judge, i)))
             continue;
         if (judge->jobs[i] == JOB_NONE ||
             (judge->jobs[i] == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on))
@@ -224,7 +228,7 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
                                 const struct site_problems *problems, enum trouble trouble)
 {
     if (trouble == TROUBLE_LOSS)
-        return find_loss(judge, site, problems);
+        return find_loss(judge, site, problems, false);
     if (trouble == TROUBLE_DISK) {
         bool has_unsaved = integer_at(judge->statuses[site->number], "store.pending_bytes") > 0;
         return problems->causes[COIN_OWN][CAUSE_DISK].is_on && has_unsaved ? "its disk is full"
@@ -263,7 +267,9 @@ static void read_health(struct judge *judge, const struct site *site,
         shown[TROUBLE_AUX_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_AUX);
         shown[TROUBLE_DISK] |= cause == CAUSE_DISK;
     }
-    if (json_size(json_get(judge->statuses[site->number], "device_problems")) > 0) {
+    // The problem of an unfit device explains no other loss.
+    if (json_size(json_get(judge->statuses[site->number], "device_problems")) > 0 &&
+        find_loss(judge, site, problems, true) == NULL) {
         shown[TROUBLE_LOSS] = true; // beside the banner
         problems->is_notified[TROUBLE_LOSS] |= problems->has_open_device_message;
     }
