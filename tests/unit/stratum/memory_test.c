@@ -85,7 +85,8 @@ static void early_extranonce_needs_no_more_memory(void **state)
         costs[version - 1] = cost_of_session(rig, "bitaxe/BM1370/v2.14.2");
         rig_free(rig);
     }
-    assert_int_equal(costs[0], costs[1]);
+    // malloc sometimes reuses a larger block. A real difference is at least its step of 16 bytes.
+    assert_in_range(costs[1], costs[0] - 8, costs[0] + 8);
 }
 
 static void idle_session_with_prefixes_of_its_own_stays_within_it_too(void **state)
