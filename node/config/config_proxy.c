@@ -19,8 +19,8 @@ bool config_proxy_is_from_copy(const struct config *config)
     return config->proxy[0] != '\0' && config_proxy_source(config) == CONFIG_LAYER_DEFAULT;
 }
 
-// An error of the disk does not count. A user who may not enter the directory can run commands, but
-// no node.
+// After an error of the disk, the file may still exist, and the node must not start without its
+// proxy. EACCES is safe: a user who may not enter the directory cannot start a node there.
 static bool is_absent(const char *path)
 {
     struct stat status;
