@@ -447,7 +447,7 @@ static void small_file_is_not_compacted_although_it_is_mostly_free(void **state)
     struct sample *sample = *state;
     sample_open(sample);
     sample_put(sample->store, 0, OLD_END);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     sample_remove(sample->store, 0, OLD_END);
     sample_close(sample);
     struct lmdb_committer *file = open_file(sample);

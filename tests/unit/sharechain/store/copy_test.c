@@ -10,12 +10,12 @@
 #include <cmocka.h>
 #include "tests/support/raw_store.h"
 #include "tests/support/seeded.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
 
 #define KEYS           2000u
 #define VALUE_SIZE_MAX 2000u
 #define PUTS_BEFORE    6000u
-#define SETTLE_MS      60000
 
 struct test {
     struct test_folder folder;
@@ -184,12 +184,12 @@ static void puts_before_a_copy_do_not_count_as_changes_during_it(void **state)
     static const uint8_t value[1 << 20];
     struct buffer part;
     while (!store_hold(test->store, true))
-        assert_true(store_settle(test->store, 60000));
+        assert_true(store_settle(test->store, SETTLE_MS));
     for (uint32_t key = 0; key < 65; key++)
         store_put(test->store, STORE_WORKERS, &key, sizeof key, value, sizeof value);
     struct store_copy *copy = store_copy_begin(test->store);
     store_hold(test->store, false);
-    assert_true(store_settle(test->store, 60000));
+    assert_true(store_settle(test->store, SETTLE_MS));
     buffer_init(&part, SIZE_MAX);
     assert_int_equal(store_copy_next(copy, &part), STORE_COPY_MORE);
     buffer_clear(&part);

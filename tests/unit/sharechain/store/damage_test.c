@@ -38,9 +38,9 @@ static struct buffer make_file(struct sample *sample)
 {
     sample_open(sample);
     sample_put(sample->store, 0, END);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     sample_remove(sample->store, 0, FIRST);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     sample_put(sample->store, END - 1, END);
     sample_close(sample);
     return sample_read_file(sample);
@@ -122,7 +122,7 @@ static void intact_file_is_never_reported(void **state)
             store_put(sample->store, STORE_META, key, sizeof key, value,
                       (size_t)seeded_below(&seeded, sizeof value));
         }
-        assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+        assert_true(store_settle(sample->store, SETTLE_MS));
         assert_false(store_next_notice(sample->store, &notice));
         sample_close(sample);
         sample_open(sample);
@@ -331,7 +331,7 @@ static void commit_to_a_file_damaged_while_running_rescues_it_first(void **state
         else
             break_leaf(sample, &file, SHARE);
         sample_put(sample->store, FIRST, END);
-        assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+        assert_true(store_settle(sample->store, SETTLE_MS));
         sample_await_notice(sample, STORE_REPAIRED);
         check_afterwards(sample, COUNT);
     }

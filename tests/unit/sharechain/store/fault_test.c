@@ -18,9 +18,8 @@
 #include <unistd.h>
 #include "tests/support/count_entry.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
-
-#define SETTLE_MS 30000
 
 #define ROOTS_SIZE 8192 // LMDB's two root pages are the first of the file
 

@@ -16,9 +16,8 @@
 #include <unistd.h>
 #include "tests/support/count_entry.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
-
-#define SETTLE_MS 30000
 
 static int set_up(void **state)
 {
@@ -450,7 +449,7 @@ static void every_commit_is_told_once(void **state)
     assert_false(store_next_commit(store, &commit));
     for (unsigned n = 0; n < 3; n++) {
         put_number(store, STORE_SHARES, n, 100);
-        assert_true(store_settle(store, 60000));
+        assert_true(store_settle(store, SETTLE_MS));
         assert_true(store_next_commit(store, &commit));
         assert_int_equal(commit.bytes, 8 + 100);
         assert_in_range(commit.duration_us, 1, 60000000);
@@ -459,7 +458,7 @@ static void every_commit_is_told_once(void **state)
     // Commits that are not read for a while: the oldest are dropped.
     for (unsigned n = 0; n < STORE_COMMITS_KEPT + 2; n++) {
         put_number(store, STORE_SHARES, n, n);
-        assert_true(store_settle(store, 60000));
+        assert_true(store_settle(store, SETTLE_MS));
     }
     for (unsigned n = 2; n < STORE_COMMITS_KEPT + 2; n++) {
         assert_true(store_next_commit(store, &commit));

@@ -49,7 +49,7 @@ static struct history make_history(struct sample *sample, unsigned earlier)
     sample_open(sample);
     for (unsigned i = 0; i <= earlier; i++) {
         sample_put(sample->store, 0, i < earlier ? 1 : MIDDLE);
-        assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+        assert_true(store_settle(sample->store, SETTLE_MS));
     }
     struct buffer before = sample_read_file(sample);
     sample_remove(sample->store, 0, FIRST);
@@ -157,7 +157,7 @@ static void commit_that_the_disk_drops_while_running_is_reported(void **state)
     memcpy(history.newer, history.replaced, META_SIZE);
     sample_write_file(sample, history.file.data, history.file.size);
     sample_put(sample->store, END, END + 1);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     assert_true(has_warned(sample));
     buffer_clear(&history.file);
 }

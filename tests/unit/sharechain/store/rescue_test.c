@@ -70,7 +70,7 @@ static void open_filled(struct sample *sample)
 {
     sample_open(sample);
     sample_put(sample->store, 0, END);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
 }
 
 static uint8_t *root_of(const struct image *image, unsigned tree)
@@ -142,7 +142,7 @@ static void rescue_prefers_the_record_of_the_tree_to_an_old_copy(void **state)
     struct sample *sample = *state;
     open_filled(sample);
     store_put(sample->store, STORE_SHARES, "k", 1, "o", 1);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     store_put(sample->store, STORE_SHARES, "k", 1, "n", 1);
     lose_free_pages_and_a_leaf(sample);
     assert_int_equal(value_of_k(sample->store, STORE_SHARES), 'n');
@@ -153,7 +153,7 @@ static void removed_record_of_an_intact_table_does_not_return(void **state)
     struct sample *sample = *state;
     open_filled(sample);
     store_put(sample->store, STORE_BLOCKS, "k", 1, "o", 1);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     store_remove(sample->store, STORE_BLOCKS, "k", 1);
     lose_free_pages_and_a_leaf(sample);
     assert_int_equal(value_of_k(sample->store, STORE_BLOCKS), 0);
@@ -165,7 +165,7 @@ static void removed_record_in_the_free_space_of_a_leaf_does_not_return(void **st
     struct sample *sample = *state;
     open_filled(sample);
     store_put(sample->store, STORE_SHARES, "k", 1, "o", 1);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     store_remove(sample->store, STORE_SHARES, "k", 1);
     struct image image = close_and_read(sample);
     memset(root_of(&image, STORE_SHARES), 0, PAGE);

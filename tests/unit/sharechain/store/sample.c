@@ -88,7 +88,7 @@ void sample_open(struct sample *sample)
 
 void sample_close(struct sample *sample)
 {
-    (void)store_settle(sample->store, SAMPLE_SETTLE_MS); // store_close waits only seconds
+    (void)store_settle(sample->store, SETTLE_MS); // store_close waits only seconds
     bool is_settled = store_close(sample->store);
     sample->store = NULL; // also if the test fails here: its tear-down closes what is left
     assert_true(is_settled);

@@ -5,9 +5,8 @@
 
 #include <pthread.h>
 #include "sharechain/store/store.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
-
-#define SAMPLE_SETTLE_MS 60000
 
 struct sample {
     struct test_folder folder;

@@ -153,7 +153,7 @@ static void seal_damaged_while_running_is_written_again(void **state)
     sample_write_file(sample, file.data, file.size);
     buffer_clear(&file);
     sample_put(sample->store, 1, 2);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     struct store_notice notice;
     assert_true(store_next_notice(sample->store, &notice));
     assert_string_equal(notice.lost, "no known record");

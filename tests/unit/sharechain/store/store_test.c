@@ -7,9 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 #include "tests/support/raw_store.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
-
-#define SETTLE_MS 30000
 
 struct fixture {
     struct store *store;

@@ -11,9 +11,8 @@
 #include <cmocka.h>
 #include "sharechain/store/store.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
-
-#define SETTLE_MS 30000
 
 static int set_up(void **state)
 {

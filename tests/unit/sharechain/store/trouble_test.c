@@ -107,7 +107,7 @@ static void commit_that_hangs_is_reported_and_finishes_when_the_disk_responds(vo
     assert_int_equal(health, STORE_DISK_ERROR);
     assert_non_null(strstr(error.text, "does not respond"));
     assert_false(is_held);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     assert_int_equal(store_durable(sample->store), 1);
     assert_int_equal(store_health(sample->store), STORE_HEALTHY);
 }
@@ -192,7 +192,7 @@ static void repair_says_that_it_needs_space_and_then_that_it_runs(void **state)
     store_health_text(sample->store, &error);
     sem_post(&fake_system()->released);
     assert_non_null(strstr(error.text, "is being repaired"));
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
@@ -424,7 +424,7 @@ static void copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed(vo
     expect_health(sample->store, STORE_DISK_FULL, "is full");
     unsigned when_full = count_empty_parts(sample->store);
     fake_system()->sync_error = 0;
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     store_hold(sample->store, true);
     sample_put(sample->store, 0, 1);
     assert_in_range(when_hanging, 14, 15);
@@ -518,7 +518,7 @@ static void copy_that_misses_commits_between_two_parts_is_given_up(void **state)
     assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_MORE);
     for (unsigned i = 0; i < 65; i++)
         store_put(sample->store, STORE_BLOCKS, "k", 1, value, sizeof value);
-    assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+    assert_true(store_settle(sample->store, SETTLE_MS));
     assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_SLOW);
     store_copy_end(copy);
 }
@@ -678,7 +678,7 @@ static void commit_is_limited_in_bytes_and_in_entries(void **state)
         for (uint32_t i = 0; i < count; i++)
             store_put(sample->store, STORE_BLOCKS, "k", 1, value, count == 5 ? sizeof value : 0);
         (void)store_hold(sample->store, false);
-        assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+        assert_true(store_settle(sample->store, SETTLE_MS));
         assert_true(store_next_commit(sample->store, &commit));
         assert_true(store_next_commit(sample->store, &commit));
         assert_int_equal(commit.bytes, count == 5 ? 1 + sizeof value : 1);
@@ -737,7 +737,7 @@ static void copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_u
         for (uint8_t key = 1; changes == 0 && key <= 4; key++)
             store_put(sample->store, STORE_META, &key, 1, value, sizeof value);
         sample_remove(sample->store, changes, changes + 1);
-        assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+        assert_true(store_settle(sample->store, SETTLE_MS));
         changes++;
     }
     assert_int_equal(result, STORE_COPY_LAST);

@@ -15,6 +15,7 @@
 #include "node/config/config_table.h"
 #include "sharechain/store/copy.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -49,7 +50,7 @@ static int set_up(void **state)
     assert_non_null(node->store);
     for (uint32_t i = 0; i < RECORDS; i++)
         store_put(node->store, STORE_SHARES, &i, sizeof(i), record, sizeof(record));
-    assert_true(store_settle(node->store, 60000));
+    assert_true(store_settle(node->store, SETTLE_MS));
     idle_node_sources(node);
     test->copy = store_memory_new();
     buffer_init(&test->answer, ANSWER_MAX);
@@ -190,7 +191,7 @@ static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **
     char path[TEST_PATH_SIZE];
     store_put(store, STORE_BLOCKS, "k", 1, value, sizeof(value));
     do
-        assert_true(store_settle(store, 60000));
+        assert_true(store_settle(store, SETTLE_MS));
     while (!store_hold(store, true));
     int file = open(test_folder_file(&test->chain, "store.mdb", path), O_RDWR | O_CLOEXEC);
     size_t size = (size_t)lseek(file, 0, SEEK_END);
