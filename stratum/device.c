@@ -149,24 +149,25 @@ static const char *solo_remedy(const struct channel *channel, const struct workb
                                : ", or mine solo: add solo to the password";
 }
 
-static void report(const struct channel *channel, const char *reason, const char *limit)
+static void report(const struct channel *channel, struct stratum_refused_device device,
+                   const char *limit)
 {
     struct stratum *stratum = channel->session->engine;
-    struct stratum_refused_device device = device_describe(channel, reason);
     if (refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono))
         log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
                   "channel refused", LOG_TEXT("address", channel->session->peer.text),
-                  LOG_TEXT("why", reason), LOG_TEXT("limit", limit));
+                  LOG_TEXT("why", device.reason), LOG_TEXT("limit", limit));
 }
 
 void device_report(const struct channel *channel, const char *reason)
 {
-    report(channel, reason, "");
+    report(channel, device_describe(channel, reason), "");
 }
 
 void device_report_refusal(const struct channel *channel, enum stratum_refusal refusal)
 {
-    report(channel, stratum_refusal_text(refusal), stratum_refusal_limit(refusal));
+    report(channel, device_describe(channel, stratum_refusal_text(refusal)),
+           stratum_refusal_limit(refusal));
 }
 
 void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,
@@ -181,14 +182,29 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
     session->dialect->refused(channel, id, reason, code);
 }
 
+static void set_limit(struct stratum_refused_device *device, const struct miner_kind *kind,
+                      size_t size, uint32_t most)
+{
+    device->coinbase_size = (uint32_t)size;
+    device->coinbase_max = most;
+    device->is_presumed = kind->coinbase_basis == MINER_PRESUMED && most != V2_COINBASE_MAX;
+}
+
+void device_report_foreign_coinbase(const struct channel *channel, size_t size, const char *reason)
+{
+    struct stratum_refused_device device = device_describe(channel, reason);
+    uint32_t most = device_coinbase_allowed(channel);
+    if (most != watch_coinbase_max(channel))
+        set_limit(&device, channel->session->kind, size, most);
+    report(channel, device, "");
+}
+
 static void explain_table(const struct channel *channel, const struct workbase *work,
                           struct stratum_refused_device *device, struct error *text)
 {
     const struct miner_kind *kind = channel->session->kind;
-    device->coinbase_size = (uint32_t)workbase_coinbase_size(work, channel->is_early);
-    device->coinbase_max = coinbase_max_in(channel, work);
-    device->is_presumed =
-        kind->coinbase_basis == MINER_PRESUMED && device->coinbase_max != V2_COINBASE_MAX;
+    set_limit(device, kind, workbase_coinbase_size(work, channel->is_early),
+              coinbase_max_in(channel, work));
     error_append(text, "the coinbase has %u bytes, %s ", device->coinbase_size, kind->name);
     if (device->is_presumed)
         error_append(text, "is presumed to accept at most %u", device->coinbase_max);

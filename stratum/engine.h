@@ -528,7 +528,8 @@ struct stratum_needs needs_of(const struct channel *channel);
 // Tells the owner of the channel's feed about a suggested difficulty.
 void needs_report_wish(const struct channel *channel);
 // Ends a channel that no pool suits, and lists it as refused. See stratum_feed_refuse.
-void needs_refuse(struct channel *channel, enum stratum_lack lack, const char *reason);
+void needs_refuse(struct channel *channel, enum stratum_lack lack, size_t coinbase_size,
+                  const char *reason);
 // True if the miner has no work, and needs_refuse has ended one like it a moment ago.
 bool needs_were_unmet(const struct channel *channel);
 
@@ -642,6 +643,8 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
 void device_report(const struct channel *channel, const char *reason);
 // The same for a channel above a limit; the log names the key that raises it.
 void device_report_refusal(const struct channel *channel, enum stratum_refusal refusal);
+// The same for the coinbase of another pool. A limit of the table is listed with both sizes.
+void device_report_foreign_coinbase(const struct channel *channel, size_t size, const char *reason);
 // Ends the channel so that its miner fails over. The parameters are those of `refused` in struct
 // dialect.
 void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,

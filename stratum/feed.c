@@ -215,14 +215,14 @@ void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed,
 }
 
 void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, enum stratum_lack lack,
-                         const char *reason, struct now now)
+                         size_t coinbase_size, const char *reason, struct now now)
 {
     engine_enter(stratum, now);
     while (feed->miners_count > 0) {
         struct channel *channel = feed->miners[feed->miners_count - 1];
         feed_move(channel, stratum->own);
         if (!split_has_work(channel) && !channel->is_diverted)
-            needs_refuse(channel, lack, reason);
+            needs_refuse(channel, lack, coinbase_size, reason);
     }
     engine_leave(stratum);
 }

@@ -77,7 +77,8 @@ void needs_report_wish(const struct channel *channel)
         events->miner_wished(events->context);
 }
 
-void needs_refuse(struct channel *channel, enum stratum_lack lack, const char *reason)
+void needs_refuse(struct channel *channel, enum stratum_lack lack, size_t coinbase_size,
+                  const char *reason)
 {
     static const struct {
         const char *title, *code;
@@ -96,7 +97,10 @@ void needs_refuse(struct channel *channel, enum stratum_lack lack, const char *r
         notes_set(channel->session, NOTE_UNSUITED, 1, REFUSED_MS);
     else
         notes_set(channel->session, NOTE_MINIMUM_UNMET, 1, REFUSED_MS);
-    device_report(channel, error.text);
+    if (lack == STRATUM_LACKS_SHORT_COINBASE)
+        device_report_foreign_coinbase(channel, coinbase_size, error.text);
+    else
+        device_report(channel, error.text);
     device_refuse(channel, NULL, error.text, lacks[lack].code);
 }
 

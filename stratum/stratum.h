@@ -457,9 +457,10 @@ struct stratum_demand {
 // Visits all miners of the feed.
 struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now);
 // No pool suits the miners of this feed. They return to the node's own work if there is some; else
-// they are refused. `reason` begins with "pool", and is ASCII without quotes.
+// they are refused. `coinbase_size` is that of the pool with this lack. `reason` begins with
+// "pool", and is ASCII without quotes.
 void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, enum stratum_lack lack,
-                         const char *reason, struct now now);
+                         size_t coinbase_size, const char *reason, struct now now);
 
 // A miner that cannot use the node's own work is *diverted*: it waits for another feed, and has
 // only the jobs of that one. Back on the node's own feed, it is judged anew.

@@ -843,7 +843,7 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
 
 // Finds the need for which the login skips a pool, and warns of it.
 static enum stratum_lack explain_lack(struct pool_logins *logins, const struct pool_login *login,
-                                      struct error *reason)
+                                      struct pool_terms *terms, struct error *reason)
 {
     const struct pool_needs needs = needs_of(logins, login);
     for (size_t i = 0; i < logins->pools->count; i++) {
@@ -853,11 +853,12 @@ static enum stratum_lack explain_lack(struct pool_logins *logins, const struct p
             continue;
         warnings_terms(&pool->warnings, login->profile.credentials.user, lack, reason->text,
                        now_of(logins));
+        *terms = pool->terms;
         return lack;
     }
-    return login->unsuitable == 0
-               ? STRATUM_LACKS_NOTHING
-               : terms_find_lack(&login->unsuitable_terms, &needs.miners, needs.rolled, reason);
+    *terms = login->unsuitable_terms;
+    return login->unsuitable == 0 ? STRATUM_LACKS_NOTHING
+                                  : terms_find_lack(terms, &needs.miners, needs.rolled, reason);
 }
 
 // Miners that no working pool suits are refused, without a connection to any pool, unless they have
@@ -865,8 +866,9 @@ static enum stratum_lack explain_lack(struct pool_logins *logins, const struct p
 static void handle_unserved(struct pool_logins *logins, struct pool_login *login, struct now now)
 {
     struct error reason;
+    struct pool_terms terms;
     login->served_until = mono_min(login->served_until, now.mono);
-    enum stratum_lack lack = explain_lack(logins, login, &reason);
+    enum stratum_lack lack = explain_lack(logins, login, &terms, &reason);
     error_clear(&login->obstacle);
     if (lack == STRATUM_LACKS_NOTHING)
         return;
@@ -874,7 +876,8 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
     if (login->profile.is_diverted)
         stratum_feed_end_diversion(logins->options->stratum, login->waiting, now);
     else if (use_of(logins, login) == UPSTREAMS_FALL_BACK)
-        stratum_feed_refuse(logins->options->stratum, login->waiting, lack, reason.text, now);
+        stratum_feed_refuse(logins->options->stratum, login->waiting, lack, terms.coinbase_size,
+                            reason.text, now);
 }
 
 // When diverted miners have waited too long for work; MONO_NEVER for other logins.

@@ -280,6 +280,25 @@ static void reload(const struct stage *stage, const char *configuration)
     shoal_reload(stage->node);
 }
 
+WORLD_TEST_V1(presumed_limit_that_rules_out_the_fall_back_pool_can_be_tried, BY_KIND)
+{
+    struct stage stage = begin(world, "");
+    stage.settings->padding = 200;
+    struct rig *rig =
+        add_miner(&stage, (struct rig_options){.agent = "SparkMiner/2.9", .password = "solo"});
+    coin_daemon_stop(stage.scene.daemon);
+    world_until(world, !rig_is_connected(rig), 2 * MINUTE);
+    struct json_value refused = value_at(shoal_ask(stage.node, "miners"), "refused.0");
+    assert_string_equal(text_at(refused, "cause"), "presumed_limit");
+    assert_int_equal(integer_at(refused, "coinbase_max"), 255);
+    assert_in_range(integer_at(refused, "coinbase_size"), 256, 400);
+
+    reload(&stage, "stratum-device-override = SparkMiner");
+    run(&stage, rig, 130);
+    rig_submit(rig, SHARE_FOREIGN);
+    assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
+}
+
 WORLD_TEST_V1(diverted_device_stays_at_its_pool_whatever_the_others_do, BY_KIND)
 {
     struct stage stage = begin(world, "upstream-back = 10");
