@@ -17,7 +17,7 @@ import { BitcoinCashd, Devchain } from './lib/daemons.mjs';
 import { OpenCoins, TX_SIZE } from './lib/open_coins.mjs';
 import { subsidy } from './lib/payout.mjs';
 import { BIN, freePort } from './lib/processes.mjs';
-import { Rig, steadyPool } from './lib/rig.mjs';
+import { FOR_RESTING_RIGS, Rig, steadyPool } from './lib/rig.mjs';
 import { Run } from './lib/run.mjs';
 import { Node } from './lib/shoal.mjs';
 import { V2Miner } from './lib/stratum_v2.mjs';
@@ -39,7 +39,7 @@ class CashRun extends Run {
         run.coins = await OpenCoins.begin(daemon, outsider('outside the pool').address);
         run.pool = await steadyPool(`${daemon.name}-pool`, daemon,
                                     { 'easiest-bits': '200fffff', 'window-multiple': 1e9 });
-        daemon.flags['stratum-difficulty-min'] = 1e-9;
+        Object.assign(daemon.flags, FOR_RESTING_RIGS, { 'stratum-difficulty-min': 1e-9 });
         const cluster = new Cluster(daemon.name, daemon, run.pool);
         await cluster.start(NODES);
         run.nodes = cluster.nodes;

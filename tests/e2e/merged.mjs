@@ -12,7 +12,7 @@ import { auxBlocksAbove, computePayouts, ownBlocksAbove } from './lib/merged.mjs
 import { epochOf, expand, windowOf } from './lib/payout.mjs';
 import { heldShares, linksOf } from './lib/referee.mjs';
 import { folder } from './lib/processes.mjs';
-import { Rig, steadyPool } from './lib/rig.mjs';
+import { FOR_RESTING_RIGS, Rig, steadyPool } from './lib/rig.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from './lib/checks.mjs';
 
 const PLACES = 48;
@@ -59,12 +59,12 @@ class Merged {
             'aux-chain': this.aux.chain, 'easiest-bits': '200fffff', outputs: PLACES,
             'window-multiple': 1000000 });
         this.cluster = new Cluster('merged', this.daemon, this.pool);
-        const aux = { 'aux-daemon': this.aux.url, ...this.aux.flags };
+        const aux = { 'aux-daemon': this.aux.url, ...this.aux.flags, ...FOR_RESTING_RIGS };
         await this.cluster.add(aux);
         [this.first] = this.cluster.nodes;
         await this.first.start();
         this.cluster.seed = (await this.first.report('dht')).own.seed;
-        for (const options of [aux, {}])
+        for (const options of [aux, FOR_RESTING_RIGS])
             (await this.cluster.add(options)).launch();
         this.nodes = this.cluster.nodes;
         await Promise.all(this.nodes.map((node) => node.waitForJob()));
