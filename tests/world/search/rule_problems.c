@@ -91,10 +91,15 @@ static size_t kind_of(const char *code, enum coin *coin)
     return kind;
 }
 
+static bool may_be_listed(const struct spell *misfit)
+{
+    return misfit->since_ms > 0 && spell_is_recent(misfit, DELAY_DEVICE_PROBLEM);
+}
+
 static bool may_be_listed_unfit(const struct judge *judge, size_t device)
 {
-    const struct spell *misfit = &judge->sources.devices[device].may_not_fit;
-    return misfit->since_ms > 0 && spell_is_recent(misfit, DELAY_DEVICE_PROBLEM);
+    const struct device_sources *own = &judge->sources.devices[device];
+    return may_be_listed(&own->may_not_fit) || may_be_listed(&own->is_unfit_for_fall_back);
 }
 
 static void update_causes(const struct judge *judge, const struct site *site,

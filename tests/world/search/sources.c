@@ -235,6 +235,12 @@ static bool exceeds(size_t size, size_t limit)
     return limit != 0 && size > limit;
 }
 
+static bool is_too_long(const struct foreign_settings *terms, const struct device *device)
+{
+    return device->protocol != RIG_V2_STANDARD &&
+           exceeds(FOREIGN_COINBASE_SIZE + terms->padding, sources_listed_limit(device));
+}
+
 static void update_device(struct sources *sources, const struct stage *stage,
                           const struct device *device)
 {
@@ -253,6 +259,11 @@ static void update_device(struct sources *sources, const struct stage *stage,
                   (rig_has_job(device->rig) || strstr(rig_error(device->rig), "restarted") != NULL),
               stage_now(stage));
     own->has_control = stage_has_control(device, payouts);
+    bool is_unfit = false;
+    for (size_t pool = 0; pool < device->site->settings.fall_backs; pool++)
+        is_unfit |= is_too_long(foreign_pool_settings(stage->fall_backs[pool]), device);
+    spell_set(&own->is_unfit_for_fall_back, is_unfit && !rig_has_job(device->rig),
+              stage_now(stage));
 }
 
 // fall-back.md, "Switching". In Stratum V1, the node keeps one byte of the extranonce.
@@ -261,8 +272,7 @@ static bool suits(const struct foreign_settings *terms, const struct device *dev
     size_t needed = device->protocol == RIG_V2_EXTENDED ? device->model.extranonce2_min : 0;
     if (device->protocol == RIG_V1 && device->kind != NULL)
         needed = 1 + device->kind->listed_extranonce2_min;
-    if (device->protocol != RIG_V2_STANDARD &&
-        exceeds(FOREIGN_COINBASE_SIZE + terms->padding, sources_listed_limit(device)))
+    if (is_too_long(terms, device))
         return false;
     return terms->extranonce2_size >= needed && terms->difficulty >= device->model.difficulty_min;
 }

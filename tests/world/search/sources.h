@@ -48,6 +48,8 @@ struct device_sources {
     struct spell may_not_fit;                      // so the node may keep the device out
     bool exceeds_listed_limit, exceeds_true_limit; // surely
     struct spell overflows; // it has a job that is too long, or has hung up on one
+    // It has no job, and the coinbase of a fall-back pool is too long for it.
+    struct spell is_unfit_for_fall_back;
     bool has_control;
 };
 
