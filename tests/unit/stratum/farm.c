@@ -19,6 +19,7 @@
 
 static const uint8_t prefix[4096] = {[RIG_SCRIPT_SIG_AT] = 20};
 
+// The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
 void __wrap_job_header(const struct job *job, const struct job_solution *solution, uint8_t *header);
 void __wrap_job_header(const struct job *job, const struct job_solution *solution, uint8_t *header)
 {
@@ -32,6 +33,7 @@ void __wrap_sha256d_80(const uint8_t *header, struct hash256 *hash)
 {
     *hash = (struct hash256){.bytes = {[20] = 1, [31] = header[0]}};
 }
+// NOLINTEND(bugprone-reserved-identifier)
 
 static struct mono_time after_chance(struct farm *farm, struct mono_time from, double mean_ms)
 {
