@@ -27,6 +27,7 @@ struct map {
     struct hash256 *keys; // the same; NULL if the values begin with them
     uint32_t slots_count; // a power of two
     uint32_t count;
+    bool is_numbered; // only the first 8 bytes of a key count
 };
 
 struct map *map_new_of_keyed(const struct env *env)
@@ -36,6 +37,13 @@ struct map *map_new_of_keyed(const struct env *env)
     map->slots_count = SLOTS_FIRST;
     map->slots = memory_new(SLOTS_FIRST, sizeof *map->slots);
     map->values = memory_new(SLOTS_FIRST / 2, sizeof *map->values);
+    return map;
+}
+
+struct map *map_new_of_numbered(const struct env *env)
+{
+    struct map *map = map_new_of_keyed(env);
+    map->is_numbered = true;
     return map;
 }
 
@@ -62,28 +70,43 @@ size_t map_count(const struct map *map)
     return map->count;
 }
 
-static const struct hash256 *key_at(const struct map *map, size_t position)
+static const void *key_at(const struct map *map, size_t position)
 {
     return map->keys != NULL ? &map->keys[position - 1] : map->values[position - 1];
 }
 
-static uint32_t hash_of(const struct map *map, const struct hash256 *key)
+static size_t key_size(const struct map *map)
+{
+    return map->is_numbered ? sizeof(uint64_t) : sizeof(struct hash256);
+}
+
+static bool is_same(const struct map *map, const void *a, const void *b)
+{
+    return map->is_numbered ? memcmp(a, b, sizeof(uint64_t)) == 0 : hash_equal(a, b);
+}
+
+uint64_t map_number_of(const struct map *map, const void *bytes, size_t size)
 {
     unsigned char out[crypto_shorthash_BYTES];
-    crypto_shorthash(out, key->bytes, sizeof key->bytes, map->hash_key);
-    uint32_t hash;
-    memcpy(&hash, out, sizeof hash);
-    return hash;
+    crypto_shorthash(out, bytes, size, map->hash_key);
+    uint64_t number;
+    memcpy(&number, out, sizeof number);
+    return number;
+}
+
+static uint32_t hash_of(const struct map *map, const void *key)
+{
+    return (uint32_t)map_number_of(map, key, key_size(map));
 }
 
 // Returns the slot of the key, or the empty slot where it belongs.
-static uint32_t find_slot(const struct map *map, const struct hash256 *key, uint32_t hash)
+static uint32_t find_slot(const struct map *map, const void *key, uint32_t hash)
 {
     uint32_t mask = map->slots_count - 1;
     uint32_t i = hash & mask;
     for (; map->slots[i].position != 0; i = (i + 1) & mask) {
         const struct slot *slot = &map->slots[i];
-        if (slot->hash == hash && hash_equal(key_at(map, slot->position), key))
+        if (slot->hash == hash && is_same(map, key_at(map, slot->position), key))
             return i;
     }
     return i;
@@ -162,11 +185,11 @@ void *map_remove(struct map *map, const struct hash256 *key)
         return NULL;
     void *value = map->values[position - 1];
     if (position != map->count) {
-        const struct hash256 *last = key_at(map, map->count);
+        const void *last = key_at(map, map->count);
         map->slots[find_slot(map, last, hash_of(map, last))].position = position;
         map->values[position - 1] = map->values[map->count - 1];
         if (map->keys != NULL)
-            map->keys[position - 1] = *last;
+            map->keys[position - 1] = map->keys[map->count - 1];
     }
     map->count--;
     close_gap(map, i);
@@ -204,7 +227,8 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
     size_t position = *cursor == 0 ? map->count : *cursor - 1;
     if (position == 0)
         return false;
-    *key = *key_at(map, position);
+    *key = key_of(0);
+    memcpy(key, key_at(map, position), key_size(map));
     *value = map->values[position - 1];
     *cursor = position;
     return true;

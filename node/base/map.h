@@ -17,6 +17,8 @@ struct map *map_new(const struct env *env);
 // A map whose values begin with their keys, which it does not copy: a third of the memory. A value
 // must be removed before it is freed.
 struct map *map_new_of_keyed(const struct env *env);
+// The same for values that begin with their number, a uint64_t.
+struct map *map_new_of_numbered(const struct env *env);
 void map_free(struct map *map);
 size_t map_count(const struct map *map);
 // NULL if the key is absent.
@@ -30,6 +32,9 @@ void *map_remove(struct map *map, const struct hash256 *key);
 void *map_find_number(const struct map *map, uint64_t key);
 void *map_set_number(struct map *map, uint64_t key, void *value);
 void *map_remove_number(struct map *map, uint64_t key);
+// A number for these bytes. It depends on the map's random key, so two inputs get the same one only
+// with a chance of 2^-64.
+uint64_t map_number_of(const struct map *map, const void *bytes, size_t size);
 
 // Iterates over all entries in arbitrary order; start with cursor 0. During the iteration the map
 // must not change, except that the entry just returned may be removed or replaced.
