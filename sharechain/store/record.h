@@ -24,8 +24,10 @@ enum record_kind {
     RECORD_MINER_BAN,       // the same
     RECORD_UPSTREAM_ROOM,   // mining/upstream/pool_logins.c
     RECORD_ADDRESS,         // books/miners/miner_book_store.c
-    RECORD_WORKER_HISTORY,  // the same
     RECORD_WORKER_FIGURES,  // the same
+    RECORD_WORKER_CHART,    // books/miners/work_chart.h
+    RECORD_WORKER_HISTORY,  // the same
+    RECORD_WORK_LOG,        // books/miners/work_log.h
     RECORD_WORK_DAY,        // books/miners/work_records.h
     RECORD_WORK_REST,       // the same
     RECORD_STANDINGS,       // books/standings/standings_store.c
