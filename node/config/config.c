@@ -612,6 +612,11 @@ void config_copy_key(struct config *to, const struct config *from, const char *k
     to->given[config_row_index(row)] = from->given[config_row_index(row)];
 }
 
+bool config_is_name_public(const struct config *config)
+{
+    return !config->stratum_public && config->proxy[0] == '\0' && config->http_host.count == 0;
+}
+
 void config_copy_part(struct config *to, const struct config *from, enum config_reload part)
 {
     const struct config_row *row;

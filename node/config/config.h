@@ -15,11 +15,12 @@
 #include "node/base/log.h"
 #include "node/base/limits.h"
 
-#define CONFIG_TEXT_SIZE    1024
-#define CONFIG_LIST_MAX     8
-#define CONFIG_NOTIFY_MAX   100 // the longest list
-#define CONFIG_WARNINGS_MAX 4
-#define CONFIG_ROWS_MAX     80
+#define CONFIG_TEXT_SIZE      1024
+#define CONFIG_LIST_MAX       8
+#define CONFIG_NOTIFY_MAX     100 // the longest list
+#define CONFIG_WARNINGS_MAX   4
+#define CONFIG_ROWS_MAX       80
+#define CONFIG_NODE_NAME_SIZE 64
 // In upstream_user and upstream_password
 #define UPSTREAM_ADDRESS     "{address}"
 #define UPSTREAM_WORKER      "{worker}"
@@ -77,12 +78,13 @@ struct config_warnings {
 
 // Checked values from all sources.
 struct config {
-    char config_file[CONFIG_TEXT_SIZE]; // "" if none
-    char pool[CONFIG_TEXT_SIZE];        // the pool file
-    char data[CONFIG_TEXT_SIZE];        // the data directory
-    struct config_list seed;            // "host:port/key"
-    bool is_first_node;                 // first node of its pool (--first-node)
-    char secret[65];                    // 64 hex digits, or ""
+    char config_file[CONFIG_TEXT_SIZE];    // "" if none
+    char pool[CONFIG_TEXT_SIZE];           // the pool file
+    char data[CONFIG_TEXT_SIZE];           // the data directory
+    char node_name[CONFIG_NODE_NAME_SIZE]; // "" if not set
+    struct config_list seed;               // "host:port/key"
+    bool is_first_node;                    // first node of its pool (--first-node)
+    char secret[65];                       // 64 hex digits, or ""
     bool setup; // serve a page for the first start while pool or daemon are missing
     char setup_code[65];
     char proxy[CONFIG_TEXT_SIZE]; // proxy_url.h; "" for none. It switches off keys: config_proxy.c
@@ -127,6 +129,7 @@ struct config {
     char currency[16];
     struct config_receivers notify; // receivers of notifications (receiver.h)
     double notify_away_minutes;
+    char notify_secret[65];          // 64 hex digits; "": the one in the store
     char notify_program[512];        // an absolute path; "" for none
     char otlp_url[CONFIG_TEXT_SIZE]; // of a collector of traces, with its whole path; "" for none
     enum log_level log_level;
@@ -145,6 +148,9 @@ bool config_read_partly(int argc, const char *const *argv, struct config *config
 // True if the pool is set, and a daemon or a way to mine without one, so that a first start in a
 // browser has nothing to ask.
 bool config_is_complete(const struct config *config);
+// Whether visitors without a role, and owners of miners, may see the node's name. Operators often
+// choose a host name, so it is hidden if the node has guests or may hide its IP address.
+bool config_is_name_public(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/configuration.md contains it.
 void config_write_help(struct buffer *out, size_t width);
 // All values as an INI file, without secrets.

@@ -1,5 +1,6 @@
 #include "node/config/config_table.h"
 #include <assert.h>
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -64,6 +65,12 @@ static const struct config_row rows[] = {
      .range = "a writable directory",
      .help = "Directory for the share-chain, found blocks, accounts and the control socket. Each "
              "node needs its own"},
+    {"node-name", "", CONFIG_LABEL, FIELD(node_name), "", NO_RANGE, .value_name = "NAME",
+     .range = "at most 63 letters from A to Z, digits, dots, hyphens and underscores",
+     .help =
+         "Name of this node in notifications, metrics and exports, for sites with several nodes. "
+         "Without it, the name is the beginning of the node id, and notifications have none",
+     .reload = CONFIG_AT_ONCE},
     {"seed", "", CONFIG_SEEDS, FIELD(seed), "", NO_RANGE, .value_name = "HOST[:PORT][/KEY]",
      .range = "HOST, HOST:PORT, or HOST:PORT/KEY as \"shoal dht\" prints it on a running node",
      .help = "Bootstrap node to join the pool through; the default port is 8400. Repeat for "
@@ -326,6 +333,13 @@ static const struct config_row rows[] = {
          "Time without work after which a worker is reported. Problems of the node are reported "
          "after a tenth of it",
      .reload = CONFIG_AT_ONCE},
+    {"notify-secret", "notify", CONFIG_KEY, FIELD(notify_secret), "", NO_RANGE, .value_name = "HEX",
+     .range = "64 hex digits, as \"shoal notify-secret\" prints them",
+     .help =
+         "Secret from which the ntfy topics of owners are derived. Give all nodes of a site the "
+         "one that \"shoal notify-secret\" prints on the first. Without it, each node has a "
+         "random one",
+     .reload = CONFIG_AT_ONCE},
     {"notify-program", "notify", CONFIG_PATH, FIELD(notify_program), "", NO_RANGE,
      .is_program = true, .value_name = "FILE",
      .range = "the absolute path of a program, without arguments",
@@ -449,6 +463,13 @@ static bool set_text(char *field, size_t size, const char *value, struct error *
     memset(field, 0, size);
     memcpy(field, value, value_size);
     return true;
+}
+
+static bool is_label(const char *value)
+{
+    while (isalnum((unsigned char)*value) || *value == '.' || *value == '-' || *value == '_')
+        value++;
+    return *value == '\0';
 }
 
 static bool set_path(char *field, size_t size, const char *value, struct error *wrong)
@@ -590,6 +611,8 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
     case CONFIG_TEXT:
     case CONFIG_SECRET:
         return set_text(field, row->size, value, wrong);
+    case CONFIG_LABEL:
+        return is_label(value) && set_text(field, row->size, value, wrong);
     case CONFIG_KEY:
         return set_key(field, row->size, value, wrong);
     case CONFIG_PATH:

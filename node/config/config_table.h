@@ -10,6 +10,7 @@
 
 enum config_kind {
     CONFIG_TEXT,
+    CONFIG_LABEL,      // letters, digits and ._-, which no format must escape; may be empty
     CONFIG_SECRET,     // text, never shown
     CONFIG_KEY,        // 64 hex digits, never shown; may be empty
     CONFIG_PATH,       // a leading ~/ is the home directory

@@ -42,6 +42,7 @@ void config_row_write(const struct config_row *row, const struct config *config,
     const void *field = (const uint8_t *)config + row->offset;
     switch (row->kind) {
     case CONFIG_TEXT:
+    case CONFIG_LABEL:
     case CONFIG_PATH:
     case CONFIG_ADDRESS:
     case CONFIG_CONTACT:

@@ -149,6 +149,17 @@ static void find_click(const struct notify_delivery *to, char out[RECEIVER_PART_
         find_dashboard(to->means->config, out);
 }
 
+// Only a configured name: a single node needs none, and its id would tell the receiver's server
+// which peer it is.
+static const char *find_node_name(const struct notify_delivery *to)
+{
+    const struct config *config = to->means->config;
+    if (config == NULL || config->node_name[0] == '\0')
+        return NULL;
+    return to->receiver.audience[0] == '\0' || config_is_name_public(config) ? config->node_name
+                                                                             : NULL;
+}
+
 // A program may pause a machine. If the node crashed before it had stored that it has reported the
 // trouble, it would never report the end, and the machine would stay paused.
 static bool awaits_commit(const struct notify_delivery *to, struct now now)
@@ -173,6 +184,7 @@ void delivery_send(struct notify_delivery *to, struct now now)
         .topic = waiting->topic[0] != '\0' ? waiting->topic : to->receiver.to,
         .click = click,
         .pool = to->means->options->pool->name,
+        .node = find_node_name(to),
         .number = waiting->number,
         .now = now,
     };

@@ -29,6 +29,8 @@ static void write_plain(const struct format_options *options, const struct notif
     int64_t late_ms = options->now.wall.ms - message->at.ms;
     write_format(out, "%s%s%s", has_title ? message->title : "",
                  has_title && message->text[0] != '\0' ? "\n" : "", message->text);
+    if (options->node != NULL)
+        write_format(out, "\nNode: %s", options->node);
     if (late_ms < LATE_MS)
         return;
     char delay[UNITS_TEXT_SIZE];
@@ -74,6 +76,7 @@ static void write_facts(const struct format_options *options, const struct notif
     json_write_u64(writer, "number", options->number);
     json_write_i64(writer, "at", wall_seconds(message->at));
     json_write_text(writer, "pool", options->pool);
+    json_write_text(writer, "node", options->node);
     json_write_text(writer, "address", message->address[0] == '\0' ? NULL : message->address);
     json_write_text(writer, "code", message->code[0] == '\0' ? NULL : message->code);
     const char *name = message->workers;

@@ -21,6 +21,7 @@ struct format_options {
     const char *topic; // of ntfy
     const char *click; // of ntfy: address of the dashboard without its last slash; NULL or "": none
     const char *pool;  // name of the pool
+    const char *node;  // name of the node; NULL: none
     uint64_t number;   // of the message: a repeated one has the same
     struct now now;    // a late message says so
 };

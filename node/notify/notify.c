@@ -14,6 +14,7 @@
 #include "node/base/memory.h"
 #include "node/base/token_bucket.h"
 #include "node/books/payments/ledger_block.h"
+#include "node/config/config_check.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_problem_kinds.h"
 
@@ -50,7 +51,7 @@ struct notify {
     struct token_bucket guests_budget;
     int64_t away_ms;
     struct mono_time look_at;
-    uint8_t secret[32]; // of the owners' topics
+    uint8_t secret[NOTIFY_SECRET_SIZE]; // of the owners' topics, unless one is configured
 };
 
 static struct now now_of(const struct notify *notify)
@@ -76,13 +77,21 @@ static bool open_secret(struct notify *notify)
     return true;
 }
 
-// Nothing but this node can compute the topic of an address, and the topic does not reveal it.
+void notify_copy_secret(const struct notify *notify, uint8_t out[NOTIFY_SECRET_SIZE])
+{
+    const struct config *config = notify->means.config;
+    if (config == NULL || !config_parse_secret(config->notify_secret, out))
+        memcpy(out, notify->secret, NOTIFY_SECRET_SIZE);
+}
+
+// The topic of an address cannot be computed without the secret, and does not reveal the address.
 static void topic_of(const struct notify *notify, const struct script *payout, char out[TOPIC_SIZE])
 {
-    uint8_t hash[16];
+    uint8_t hash[16], secret[NOTIFY_SECRET_SIZE];
     char hex[2 * sizeof(hash) + 1];
-    crypto_generichash(hash, sizeof(hash), payout->bytes, payout->size, notify->secret,
-                       sizeof(notify->secret));
+    notify_copy_secret(notify, secret);
+    crypto_generichash(hash, sizeof(hash), payout->bytes, payout->size, secret, sizeof(secret));
+    explicit_bzero(secret, sizeof(secret));
     hex_encode(hash, sizeof(hash), hex);
     snprintf(out, TOPIC_SIZE, "shoal-%s", hex);
 }

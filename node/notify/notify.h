@@ -32,7 +32,7 @@ struct notify;
 struct notify *notify_new(const struct notify_options *options, struct error *error);
 void notify_free(struct notify *notify); // NULL is allowed
 // Applies the keys `notify`, `notify-program` and `notify-away`. config stays borrowed, for the
-// dashboard's address.
+// dashboard's address, the node's name and the secret of topics.
 void notify_configure(struct notify *notify, const struct config *config);
 
 // Receivers added by operators, which are saved. The text is that of the key `notify`. False with a
@@ -67,5 +67,8 @@ bool notify_find_failure(const struct notify *notify, size_t i, struct notify_fa
 void notify_put_receivers(const struct notify *notify, struct sink *sink);
 // The page of ntfy with the messages of a payout address. False if the operator offers none.
 bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600]);
+#define NOTIFY_SECRET_SIZE 32
+// The secret of these topics: the configured one, else the node's own. The caller wipes it.
+void notify_copy_secret(const struct notify *notify, uint8_t out[NOTIFY_SECRET_SIZE]);
 
 #endif

@@ -1,7 +1,12 @@
 #include "node/view/view_node.h"
+#include <string.h>
 #include <unistd.h>
+#include "node/base/hex.h"
 #include "node/mining/upgrade/upgrade.h"
+#include "node/view/view_network.h"
 #include "node/view/view_state.h"
+
+#define NAME_ID_BYTES 4
 
 struct view_node view_node(const struct view *view)
 {
@@ -14,6 +19,20 @@ struct view_node view_node(const struct view *view)
         .shares_found = view->mining->own_shares.count,
         .links_found = view->mining->own_shares.links,
     };
+}
+
+void view_node_name(const struct view *view, bool is_private, char out[CONFIG_NODE_NAME_SIZE])
+{
+    out[0] = '\0';
+    if (!is_private && !config_is_name_public(view->config))
+        return;
+    memcpy(out, view->config->node_name, CONFIG_NODE_NAME_SIZE);
+    if (out[0] != '\0')
+        return;
+    struct view_discovery own;
+    view_discovery(view, true, &own);
+    if (own.has_identity)
+        hex_encode(own.identity->id.hash.bytes, NAME_ID_BYTES, out);
 }
 
 int64_t view_clock_ahead_s(const struct view *view)

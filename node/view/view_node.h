@@ -1,8 +1,10 @@
-// The node as a process: its start, its clock, its last live upgrade, and how long its steps take.
+// The node as a process: its name, its start, its clock, its last live upgrade, and how long its
+// steps take.
 #ifndef SHOAL_NODE_VIEW_VIEW_NODE_H
 #define SHOAL_NODE_VIEW_VIEW_NODE_H
 
 #include "node/base/metrics.h"
+#include "node/config/config.h"
 #include "node/view/view.h"
 
 struct view_node {
@@ -12,6 +14,10 @@ struct view_node {
     uint64_t shares_found, links_found; // by its miners since the start
 };
 struct view_node view_node(const struct view *view);
+
+// The configured name, else the beginning of the node id. Empty if the reader may not see it, and
+// while a node without a name creates its identity. is_private: the reader has a role.
+void view_node_name(const struct view *view, bool is_private, char out[CONFIG_NODE_NAME_SIZE]);
 
 // The error of this machine's clock; below 0: it is behind; 0: none is found.
 int64_t view_clock_ahead_s(const struct view *view);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/api/routing/route.h"
 #include "node/api/documents/report_parts.h"
+#include "node/view/view_node.h"
 #include "node/coin/address_typed.h"
 #include "node/io/pool/pool_coins.h"
 
@@ -117,6 +118,17 @@ bool report_coin(const struct report_sources *sources, struct report_call *call,
 bool report_is_private(const struct report_call *call)
 {
     return call->role >= API_VIEWER;
+}
+
+void report_this_node(const struct report_sources *sources, const struct report_call *call,
+                      char out[REPORT_THIS_NODE_SIZE])
+{
+    char name[CONFIG_NODE_NAME_SIZE];
+    view_node_name(sources->view, report_is_private(call), name);
+    if (name[0] == '\0')
+        snprintf(out, REPORT_THIS_NODE_SIZE, "this node");
+    else
+        snprintf(out, REPORT_THIS_NODE_SIZE, "this node (%s)", name);
 }
 
 const struct chain_params *report_chain_params(const struct report_sources *sources, enum coin coin)

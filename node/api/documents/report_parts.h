@@ -29,7 +29,16 @@ extern const struct report_document report_status_document, report_miners_docume
     report_invitation_document, report_config_document, report_notifications_document,
     report_payees_document, report_payment_rows_document, report_notified_document,
     report_connect_document, report_activity_document, report_public_nodes_document,
-    report_work_document, report_payments_file_document;
+    report_work_document, report_payments_file_document, report_notify_secret_document;
+
+// The column "node", for a member that view_node_name fills.
+#define COLUMN_NODE(row, member)                                                                   \
+    COLUMN("node", row, member, TEXT,                                                              \
+           "Name of this node; null: hidden from visitors, or none yet.", .null = IF_ZERO)
+#define REPORT_THIS_NODE_SIZE 80
+// Writes "this node (NAME)" for a sentence; without the name if the caller may not see it.
+void report_this_node(const struct report_sources *sources, const struct report_call *call,
+                      char out[REPORT_THIS_NODE_SIZE]);
 
 // Whether the answer may contain this node's IP address, or what leads to it (report_dht.c).
 bool report_may_see_address(const struct report_sources *sources, const struct report_call *call);

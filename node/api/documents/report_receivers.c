@@ -1,4 +1,6 @@
-// The receivers of notifications: the document "notifications", and their state in the status.
+// The receivers of notifications: the documents "notifications" and "notify_secret", and their
+// state in the status.
+#include <string.h>
 #include "node/api/documents/report_parts.h"
 #include "node/notify/notify.h"
 
@@ -70,4 +72,34 @@ const struct report_document report_notifications_document = {
               .role = API_OPERATOR,
               .summary = "Receivers of notifications, without their secrets.",
               .schema = &notifications_schema},
+};
+
+struct secret_page {
+    uint8_t secret[NOTIFY_SECRET_SIZE];
+};
+
+static const struct column secret_columns[] = {
+    COLUMN("secret", secret_page, secret, HEX, "Value of `notify-secret` for the other nodes."),
+};
+static const struct schema secret_schema =
+    SCHEMA(secret_page, secret_columns, .name = "NotifySecret");
+
+static void put_secret(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
+{
+    struct secret_page page = {{0}};
+    (void)call;
+    if (sources->notify != NULL)
+        notify_copy_secret(sources->notify, page.secret);
+    SINK_PUT(sink, &page);
+    explicit_bzero(&page, sizeof(page));
+}
+
+const struct report_document report_notify_secret_document = {
+    .route = {.name = "notify_secret",
+              .path = "notifications/secret",
+              .role = API_ADMIN,
+              .summary = "The secret from which the topics of owners are derived.",
+              .schema = &secret_schema},
+    .put = put_secret,
 };

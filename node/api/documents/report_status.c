@@ -240,6 +240,7 @@ const struct schema report_upgrade_schema =
 
 struct status_page {
     const char *version, *commit;
+    char name[CONFIG_NODE_NAME_SIZE];
     struct view_node node;
     struct pool_row pool;
     struct link_view tip;
@@ -283,6 +284,7 @@ static const struct column status_columns[] = {
     COLUMN("commit", status_page, commit, TEXT,
            "Commit of its source: 40 hex digits, followed by `-modified` if the tree had changes; "
            "or `unknown`."),
+    COLUMN_NODE(status_page, name),
     COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
@@ -390,6 +392,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .store = make_store(sources->store),
         .upgrade = view_upgrade(view),
     };
+    view_node_name(view, report_is_private(call), page.name);
     sharechain_tip(sources->sharechain, &page.tip);
     sharechain_counts(sources->sharechain, &page.counts);
     page.pool_hashrate = view_pool_hashrate(view, &page.tip);

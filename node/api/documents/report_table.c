@@ -29,7 +29,7 @@ static const struct report_document *const documents[] = {
     &report_payees_document,        &report_payment_rows_document,
     &report_invitation_document,    &report_notified_document,
     &report_connect_document,       &report_activity_document,
-    &report_payments_file_document,
+    &report_payments_file_document, &report_notify_secret_document,
 };
 
 const struct report_document *report_get(size_t i)

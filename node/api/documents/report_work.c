@@ -8,6 +8,7 @@
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
+#include "node/view/view_node.h"
 
 #define ROWS_MAX  5000
 #define LISTS_MAX 100 // days of addresses on a page; each takes two reads of the store
@@ -66,6 +67,7 @@ static const struct column work_columns[] = {
 static const struct schema work_schema = SCHEMA(work_row, work_columns);
 
 struct work_page {
+    char node[CONFIG_NODE_NAME_SIZE];
     struct work_cursor cursor;
     int64_t end_day;
     struct work_row *rows;
@@ -122,6 +124,7 @@ static void put_rows(struct sink *sink, const void *parent)
 }
 
 static const struct column page_columns[] = {
+    COLUMN_NODE(work_page, node),
     LIST("work", put_rows, work_schema, "Ordered by day, script and worker name."),
     COLUMN("next", work_page, next, TEXT, "`after` of the next page; null: this is the last one.",
            .null = IF_ZERO),
@@ -137,6 +140,7 @@ static void put_work(const struct report_sources *sources, struct report_call *c
     int64_t first_day;
     if (!report_days(call, &first_day, &page.end_day))
         return;
+    view_node_name(sources->view, report_is_private(call), page.node);
     page.cursor.key.day = first_day > 0 ? first_day : 0;
     if (after->is_given && !read_cursor(after->text, &page.cursor)) {
         report_fail(call, 400, "after", "\"after\" must be \"next\" of the previous page");

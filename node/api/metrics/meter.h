@@ -30,6 +30,8 @@ void meter_apply(struct meter *meter, const struct event *event);
 // Appends the text (METER_CONTENT_TYPE, less than METER_SIZE_MAX). Needs all sources.
 void meter_write(const struct meter *meter, const struct http_server_counts *http,
                  struct buffer *out);
+// Appends the series with the node's name. is_private: the reader has a role.
+void meter_write_name(const struct meter *meter, bool is_private, struct buffer *out);
 
 // The end of a part of the workers' text. A zeroed struct is the beginning of the text.
 struct meter_place {

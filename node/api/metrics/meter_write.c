@@ -421,3 +421,12 @@ void meter_write(const struct meter *meter, const struct http_server_counts *htt
     if (meter->sources->pool->aux_chain != NULL)
         write_aux(meter->sources, &text);
 }
+
+void meter_write_name(const struct meter *meter, bool is_private, struct buffer *out)
+{
+    struct metrics_text text = {.out = out};
+    char name[CONFIG_NODE_NAME_SIZE];
+    view_node_name(meter->sources->view, is_private, name);
+    metrics_begin(&text, "shoal_node_info", "1, with the name of the node as label.", "node");
+    metrics_add(&text, name, 1);
+}

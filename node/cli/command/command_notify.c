@@ -1,4 +1,5 @@
 // notify-test: sends a test message to each receiver of notifications and prints its answer.
+// notify-secret: prints the secret of the owners' topics.
 #include <stdio.h>
 #include <string.h>
 #include "node/notify/notify.h"
@@ -124,4 +125,25 @@ int command_notify_test(struct command_line *line)
         status = await_answers(&tests);
     node_client_close(tests.client);
     return status;
+}
+
+int command_notify_secret(struct command_line *line)
+{
+    struct error error;
+    char secret[2 * NOTIFY_SECRET_SIZE + 1] = "";
+    struct node_client *client = node_client_open(line->config.data, &error);
+    if (client == NULL)
+        return command_fail_unreached(line, error.text);
+    struct json *json = node_client_get(client, "notify_secret", &error);
+    node_client_close(client);
+    if (json == NULL && error.code == ERROR_UNKNOWN_COMMAND)
+        return fail("the running node is an older release, which cannot print its secret: run "
+                    "\"shoal upgrade\" first, or restart the node");
+    if (json == NULL)
+        return fail(error.text);
+    json_to_text(json_get(json_root(json), "secret"), secret, sizeof(secret));
+    json_free(json);
+    printf("%s\n", secret);
+    explicit_bzero(secret, sizeof(secret));
+    return EXIT_OK;
 }

@@ -282,6 +282,10 @@ const struct command command_table[] = {
      .description = "Prints the answer of each receiver. The exit status is 1 if one did not "
                     "accept the message.",
      .keys = COMMAND_KEYS_DATA, .run = command_notify_test},
+    {"notify-secret", COMMAND_GROUP_OPERATE, "", "print the secret of the owners' ntfy topics",
+     .description = "Set it as notify-secret on the other nodes of a site. Each owner then has one "
+                    "topic for all nodes, and subscriptions to the topics of this node stay valid.",
+     .keys = COMMAND_KEYS_DATA, .run = command_notify_secret},
     {"account", COMMAND_GROUP_OPERATE, "", "manage dashboard accounts",
      .description = "Roles: a viewer sees addresses of miners and nodes, and the configuration. "
                     "An operator can also control the node. An admin can also manage accounts. "

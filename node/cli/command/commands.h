@@ -31,6 +31,8 @@ command_run command_operate;
 command_run command_upgrade;
 // notify-test: a test message to each receiver of notifications.
 command_run command_notify_test;
+// notify-secret: the secret of the owners' topics.
+command_run command_notify_secret;
 // backup, restore: a node's data in a folder of its own.
 command_run command_backup, command_restore;
 // authority, certificate: the two sides of an offline authority key of Stratum V2.

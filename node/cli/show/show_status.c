@@ -369,13 +369,16 @@ static void show_proxy(struct json_value proxy, struct show_out *out)
                                                 : show_get_text(proxy, "problem").value);
 }
 
-// The version with its short commit. A running node of an earlier release reports no commit.
+// The name, and the version with its short commit. Earlier releases report only the version.
 static void show_program(struct json_value document, struct show_out *out)
 {
     struct show_text version = show_get_text(document, "version");
     struct show_text commit = show_get_text(document, "commit");
+    struct show_text name = show_get_text(document, "node");
     char uptime[UNITS_TEXT_SIZE];
     units_duration(show_get_number(document, "uptime_s"), uptime);
+    if (name.value[0] != '\0')
+        show_line(out, "node", "%s", name.value);
     if (commit.value[0] == '\0')
         show_line(out, "shoal", "%s, running for %s", version.value, uptime);
     else

@@ -170,6 +170,8 @@ static const char *const other_values[][2] = {
     {"currency", "EUR"},
     {"notify", "https://ntfy.sh/rigs"},
     {"notify-away", "5"},
+    {"notify-secret", "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"},
+    {"node-name", "hall-2"},
     {"otlp-url", "http://127.0.0.1:4318"},
     {"log-level", "error"},
     {"log-format", "json"},
