@@ -51,7 +51,8 @@ struct event {
         } peer;
         uint64_t links_left; // of a replaced chain or a deep fork
     };
-    bool is_new_block;  // of a template or job: it builds on another block than the last one
+    bool is_new_block; // of a template or job: it builds on another block than the last one
+    bool is_sent_away; // of a miner that is down: the node has closed it, for no fault of the miner
     const char *reason; // why a miner or peer is down
 };
 

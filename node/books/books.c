@@ -106,6 +106,8 @@ void books_apply(struct books *books, const struct event *event)
         note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
         miner_book_connected(books->miner_book, event->miner, now_of(books));
+    else if (event->kind == EVENT_MINER_DOWN && event->is_sent_away)
+        miner_book_sent_away(books->miner_book, event->miner->channel, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)
         miner_book_gone(books->miner_book, event->miner->channel, now_of(books));
 }

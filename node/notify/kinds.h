@@ -49,6 +49,7 @@ struct notify_kind {
     // The rest describes a trouble of workers, which watch_workers.c finds, groups and reports.
     void (*examine)(const struct examined_worker *worker, struct worker_trouble *trouble);
     const char *end;      // the kind that reports its end; NULL: none
+    bool is_absence;      // the worker does not mine here
     bool ends_when_away;  // silently
     bool outlasts_worker; // its end is found also after the node has forgotten the worker
 };

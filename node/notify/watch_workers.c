@@ -146,7 +146,8 @@ static bool is_away(const struct workers_check *look, const struct view_worker *
     int64_t away_ms = look->now.wall.ms - worker->book.since.ms;
     int64_t served_ms = look->now.mono.ms - watch->serving_since.ms;
     bool is_after_outage = away_ms >= served_ms;
-    int64_t limit_ms = is_after_outage ? RETURN_FACTOR * look->away_ms : look->away_ms;
+    int64_t limit_ms =
+        is_after_outage || worker->is_sent_away ? RETURN_FACTOR * look->away_ms : look->away_ms;
     int64_t counted_ms = is_after_outage ? served_ms : away_ms;
     // The second half of the limit collects others.
     return !worker->is_mining && worker->book.since.ms >= watch->began_at.ms &&
@@ -376,8 +377,7 @@ static void gather(const struct workers_check *look, struct watched *watched)
         progress->facts[progress->facts_count++] = fact_of(watched, trouble);
     trouble->stage = trouble->stage == FOUND ? REPORTED : QUIET;
     trouble->since = look->now.mono;
-    if (trouble->stage == REPORTED &&
-        strcmp(watch->kinds[progress->group / 2]->name, "worker_away") == 0)
+    if (trouble->stage == REPORTED && watch->kinds[progress->group / 2]->is_absence)
         end_troubles_of_absent(watch, watched);
 }
 

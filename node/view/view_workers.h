@@ -35,6 +35,7 @@ struct view_worker {
     struct worker_view book;
     const char *state; // "away"
     bool is_online, is_silent, is_away;
+    bool is_sent_away;     // away, because the node has disconnected it
     bool is_mining;        // also at a low hashrate
     double hashrate_usual; // 0: not known yet
 };

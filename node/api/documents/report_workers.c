@@ -32,6 +32,8 @@ static const struct column worker_columns[] = {
     COLUMN("is_online", view_worker, is_online, BOOL, "True if the worker is connected."),
     COLUMN("is_silent", view_worker, is_silent, BOOL, "True in the state silent."),
     COLUMN("is_away", view_worker, is_away, BOOL, "True in the state away."),
+    COLUMN("is_sent_away", view_worker, is_sent_away, BOOL,
+           "True if it is away because the node has disconnected it, as in a drain or restart."),
     COLUMN(
         "state", view_worker, state, TEXT,
         "away: not connected, last share within three days. silent: connected, but without a share "

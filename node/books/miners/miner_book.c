@@ -358,7 +358,23 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     worker_arrive(book, worker, session->address, now);
 }
 
-void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now)
+void worker_leave_proxy(struct worker *worker)
+{
+    if (worker->proxy.number != 0)
+        LIST_REMOVE(worker, proxied);
+    worker->proxy.number = 0;
+}
+
+// A worker that was silent before has a fault of its own.
+static void note_departure(struct worker *worker, bool is_sent_away, struct now now)
+{
+    worker->facts.is_sent_away =
+        is_sent_away && (worker->facts.is_sent_away || !worker_is_silent(worker, now));
+    worker->is_changed = true;
+}
+
+static void end_session(struct miner_book *book, struct channel_id channel, bool is_sent_away,
+                        struct now now)
 {
     struct session_owner *owner = map_remove_number(book->sessions, channel.number);
     if (owner == NULL)
@@ -367,9 +383,25 @@ void miner_book_gone(struct miner_book *book, struct channel_id channel, struct 
         add_idle_group(book, owner->group);
     miner_book_see(book, &owner->group->seen_at, now);
     owner->group->is_changed = true;
-    if (owner->worker != NULL)
+    while (!LIST_EMPTY(&owner->proxied)) {
+        note_departure(LIST_FIRST(&owner->proxied), is_sent_away, now);
+        worker_leave_proxy(LIST_FIRST(&owner->proxied));
+    }
+    if (owner->worker != NULL) {
+        note_departure(owner->worker, is_sent_away, now);
         worker_leave(book, owner->worker, now);
+    }
     free(owner);
+}
+
+void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now)
+{
+    end_session(book, channel, false, now);
+}
+
+void miner_book_sent_away(struct miner_book *book, struct channel_id channel, struct now now)
+{
+    end_session(book, channel, true, now);
 }
 
 double miner_book_speed(const struct miner_book *book, struct channel_id channel)
@@ -441,11 +473,12 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
         return;
     note_foreign(worker, checked->foreign_percent, hashes);
     worker->share_work = hashes;
+    worker->facts.is_sent_away = false;
     worker->silent_since = now.mono;
 }
 
 // The worker named by the share: a proxy's connection carries shares of many.
-static struct worker *worker_of_share(struct miner_book *book, const struct session_owner *owner,
+static struct worker *worker_of_share(struct miner_book *book, struct session_owner *owner,
                                       const struct stratum_checked_share *checked, struct now now)
 {
     struct worker *own = owner->worker;
@@ -456,7 +489,11 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
         group_claim_worker(book, owner, checked->worker, checked->verdict == STRATUM_ACCEPTED, now);
     if (worker == NULL)
         return NULL;
-    worker->proxy = checked->channel;
+    if (worker->proxy.number != checked->channel.number) {
+        worker_leave_proxy(worker);
+        worker->proxy = checked->channel;
+        LIST_INSERT_HEAD(&owner->proxied, worker, proxied);
+    }
     worker->facts.team = owner->team;
     worker->facts.solo_percent = own == NULL ? 0 : own->facts.solo_percent;
     worker_touch(book, worker, now);

@@ -46,6 +46,8 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
 void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now);
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now);
+// Instead of miner_book_gone, if the node has ended the session for no fault of the miner.
+void miner_book_sent_away(struct miner_book *book, struct channel_id channel, struct now now);
 // The last hashrate of one device of the session's worker, in hashes per second: sets its initial
 // difficulty. 0 if unknown.
 double miner_book_speed(const struct miner_book *book, struct channel_id channel);
@@ -103,6 +105,8 @@ struct worker_facts {
     uint8_t split_percent;                            // at its last share; not saved
     uint8_t foreign_percent;                          // at its last share
     char ignored_options[MINER_OPTIONS_IGNORED_SIZE]; // not saved
+    // The node has disconnected it while it was mining, and has accepted no share of it since.
+    bool is_sent_away;
 };
 
 struct worker_view {

@@ -84,6 +84,7 @@ struct worker {
     struct worker_siblings neighbor; // in one list of its host
     struct worker_host *host;        // NULL: unknown or shared
     int64_t history_hour;            // hours since 1970 when it was last saved; 0: never
+    LIST_ENTRY(worker) proxied;      // in the session of `proxy`, unless that is 0
 };
 
 // The workers of one payout address.
@@ -147,10 +148,12 @@ struct session_owner {
     // NULL: over the limit of workers, or a guest with the name of one of the owner's workers
     struct worker *worker;
     enum miner_origin origin;
-    struct team team; // of all shares of the session, also those of further workers
+    struct team team;            // of all shares of the session, also those of further workers
+    LIST_HEAD(, worker) proxied; // the further workers
 };
 
 // miner_book.c
+void worker_leave_proxy(struct worker *worker);
 // How far the clock was set forward since the start, in whole steps of the last hour. The history
 // of that hour is kept without these jumps, which would show as a stop or a peak.
 int64_t miner_book_jumped_s(const struct miner_book *book, struct now now);

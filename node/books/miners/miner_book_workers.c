@@ -122,6 +122,7 @@ void worker_forget(struct miner_book *book, struct worker *worker)
 {
     struct hash256 key = worker_key(&worker->group->payout, worker->name);
     miner_book_drop_worker(book, worker);
+    worker_leave_proxy(worker);
     map_remove(book->by_name, &key);
     book->guest_workers_count -= worker->origin == ORIGIN_GUEST ? 1 : 0;
     worker_order_remove(&worker->group->workers, worker);

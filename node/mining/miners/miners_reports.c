@@ -38,12 +38,20 @@ static void on_session_authorized(void *context, const struct stratum_session_vi
               LOG_BOOL("tls", connection != NULL && tls_stream_is(connection)));
 }
 
+static bool is_sent_away(enum stratum_close reason)
+{
+    return reason == STRATUM_CLOSE_DRAINED || reason == STRATUM_CLOSE_PAUSED ||
+           reason == STRATUM_CLOSE_NO_JOB || reason == STRATUM_CLOSE_OPERATOR ||
+           reason == STRATUM_CLOSE_EXTRANONCE || reason == STRATUM_CLOSE_GAVE_WAY;
+}
+
 static void on_session_closed(void *context, const struct stratum_session_view *session,
                               enum stratum_close reason)
 {
     struct node_miners *miners = context;
     core_publish(miners->core, &(struct event){.kind = EVENT_MINER_DOWN,
                                                .miner = session,
+                                               .is_sent_away = is_sent_away(reason),
                                                .reason = stratum_close_text(reason)});
     enum log_level level = stratum_log_level(miners->stratum, session->is_guest,
                                              session->is_authorized ? LOG_INFO : LOG_DEBUG);
