@@ -1,5 +1,6 @@
 #include "node/books/books.h"
 #include <stdio.h>
+#include "node/books/credited_days.h"
 #include "node/coin/pow/target.h"
 
 // Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 3.5 KB of
@@ -39,11 +40,12 @@ bool books_open(struct books *books, struct error *error)
 {
     struct u256 target = target_from_difficulty(1, pow_algorithm(books->pool->chain->pow));
     struct u256 work = target_work(&target);
+    books->hashes_per_difficulty = u256_to_double(&work);
     const struct miner_book_options options = {
         .env = books->env,
         .store = books->store,
         .clock = &books->clock,
-        .hashes_per_difficulty = u256_to_double(&work),
+        .hashes_per_difficulty = books->hashes_per_difficulty,
         .addresses_max = ADDRESSES_MAX,
         .workers_max = WORKERS_MAX,
     };
@@ -53,6 +55,7 @@ bool books_open(struct books *books, struct error *error)
     books->work_days = work_days_new(books->env, books->store);
     if (books->work_days == NULL)
         return refuse("the work of miners", error);
+    books->credited_days = credited_days_new(books->store, books->standings, books->miner_book);
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
     books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
@@ -65,6 +68,7 @@ void books_close(struct books *books)
     if (books->miner_book != NULL)
         miner_book_free(books->miner_book, now_of(books));
     work_days_free(books->work_days);
+    credited_days_free(books->credited_days);
     ledger_free(books->ledger);
     aux_book_free(books->aux_book);
     standings_free(books->standings);
@@ -123,6 +127,7 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
     struct mono_time next = MONO_NEVER;
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);
+    credited_days_follow(books->credited_days, book_clock_now(&books->clock, now));
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux_prev);
     if (has_more || aux_book_has_more(books->aux_book))

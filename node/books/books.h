@@ -24,9 +24,11 @@ struct books {
     struct standings *standings;
     struct miner_book *miner_book;
     struct work_days *work_days;
+    struct credited_days *credited_days;
     struct ledger *ledger;
     struct aux_book *aux_book;
     // State
+    double hashes_per_difficulty; // work of a share of difficulty 1
     struct book_clock clock;
     struct net_timer *timer; // causes a turn of the loop while a book has more to read
 };

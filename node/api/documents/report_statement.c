@@ -6,9 +6,12 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
+#include "node/books/credited_days.h"
+#include "node/books/payments/coverage.h"
 #include "node/books/payments/statement.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
+#include "node/view/view_node.h"
 
 #define DECIMALS_MAX 8
 #define MILLION      1000000
@@ -23,6 +26,7 @@ struct statement {
     double last;                 // number of shares that PPLNS counts
     struct statement_row *rows;
     size_t count, capacity;
+    struct coverage coverage;
 };
 
 // A decimal number in units of 10^-decimals. False if the call has failed.
@@ -124,6 +128,22 @@ static void add_day(struct statement *statement, const struct work_list *day, do
         insert(statement, day, missing, counted);
 }
 
+// Reads the workers of a day. Returns their sum, and what the share-chain has credited.
+static struct coverage_work read_day(const struct books *books, struct report_call *call,
+                                     const struct script *script, int64_t day,
+                                     struct work_list *list)
+{
+    struct standings_day credited;
+    report_found(call, credited_days_read(books->credited_days, script, day, &credited));
+    struct coverage_work work = {.credited = credited.work / books->hashes_per_difficulty,
+                                 .shares = credited.shares};
+    if (!report_found(call, work_days_read(books->work_days, script, day, list)))
+        work_list_clear(list);
+    for (size_t i = 0; i < list->count; i++)
+        work.here += list->items[i].shares;
+    return work;
+}
+
 // Reads from the last day back, because PPLNS counts the last shares. It goes on after a late read,
 // so that the next attempt finds many days. False if a read was late.
 static bool read_work(const struct report_sources *sources, struct report_call *call,
@@ -133,18 +153,18 @@ static bool read_work(const struct report_sources *sources, struct report_call *
     double left = statement->last;
     size_t days_count = 0, workers_count = 0;
     for (int64_t day = statement->last_day; day >= statement->first_day; day--) {
-        enum found found =
-            work_days_read(sources->books->work_days, &statement->script, day, &list);
+        struct coverage_work work = read_day(sources->books, call, &statement->script, day, &list);
+        coverage_add(&statement->coverage, work);
         days_count++;
-        if (!report_found(call, found))
+        if (list.count == 0)
             continue;
-        double shares = 0;
-        for (size_t i = 0; i < list.count; i++)
-            shares += list.items[i].shares;
         workers_count += list.count;
         add_day(statement, &list,
-                statement->method == STATEMENT_PPLNS ? statement_take(&left, shares) : 1);
+                statement->method == STATEMENT_PPLNS ? statement_take(&left, work.here) : 1);
     }
+    if (coverage_needs_day_before(&statement->coverage))
+        coverage_finish(&statement->coverage, read_day(sources->books, call, &statement->script,
+                                                       statement->first_day - 1, &list));
     work_list_clear(&list);
     if (call->status == REPORT_LATE)
         return false;
@@ -224,7 +244,22 @@ static const struct column portion_columns[] = {
 };
 static const struct schema portion_schema = SCHEMA(portion_row, portion_columns);
 
+#define SCOPE_SIZE 400
+
+static void write_scope(const struct report_sources *sources, const struct report_call *call,
+                        const struct statement *statement, char out[SCOPE_SIZE])
+{
+    static const char warning[] =
+        " The share-chain credits more work to the address in this period, so it has also mined at "
+        "other nodes, or records are missing here. Add that work before you divide a sum.";
+    char node[REPORT_THIS_NODE_SIZE];
+    report_this_node(sources, call, node);
+    snprintf(out, SCOPE_SIZE, "This statement covers only %s.%s", node,
+             statement->coverage.lacks_work ? warning : "");
+}
+
 struct statement_page {
+    char node[CONFIG_NODE_NAME_SIZE], scope[SCOPE_SIZE];
     struct statement statement;
     char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
     const char *method, *explanation;
@@ -262,6 +297,12 @@ static const struct column statement_columns[] = {
     COLUMN("sum", statement_page, sum, TEXT, "Sum to divide, with the requested decimals."),
     COLUMN("rest", statement_page, rest, TEXT,
            "What no worker gets; the amounts and the rest add up to the sum exactly."),
+    COLUMN_NODE(statement_page, node),
+    COLUMN(
+        "is_incomplete", statement_page, statement.coverage.lacks_work, BOOL,
+        "True if the share-chain shows that the address has also mined elsewhere in the period."),
+    COLUMN("scope", statement_page, scope, TEXT,
+           "What the statement covers, with a warning if it is incomplete."),
     LIST("workers", put_portions, portion_schema, "Workers or groups by name."),
 };
 static const struct schema statement_schema =
@@ -278,6 +319,8 @@ static void put_statement(const struct report_sources *sources, struct report_ca
         page.explanation = statement_explain(statement->method);
         write_amount(statement->sum, statement->decimals, page.sum);
         write_amount(statement->rest, statement->decimals, page.rest);
+        view_node_name(sources->view, report_is_private(call), page.node);
+        write_scope(sources, call, statement, page.scope);
         SINK_PUT(sink, &page);
     }
     free(statement->rows);
@@ -313,6 +356,7 @@ const struct report_document report_statement_document = {
                   sizeof(statement_csv_parameters) / sizeof(*statement_csv_parameters) - 1,
               .schema = &statement_schema},
     .life_ms = 5000,
+    .has_private_part = true,
     .put = put_statement,
 };
 
@@ -328,6 +372,12 @@ static void report_statement_csv(const struct report_sources *sources, struct re
             struct portion_row row = make_portion(&statement, i, total);
             CSV_ADD(&csv, &row);
         }
+        if (statement.coverage.lacks_work) {
+            char scope[SCOPE_SIZE];
+            write_scope(sources, call, &statement, scope);
+            csv_add_note(&csv, scope);
+            call->notes_count = 1;
+        }
     }
     free(statement.rows);
 }
@@ -337,9 +387,10 @@ const struct report_document report_statement_csv_document = {
               .path = "addresses/{address}/statement.csv",
               .summary = "The same statement as a CSV file.",
               .doc = "Columns: worker, shares, percent, amount. The plain format has those of the "
-                     "JSON document.",
+                     "JSON document. In the others, an incomplete statement ends with a note.",
               API_PARAMETERS(statement_csv_parameters),
               .media_type = "text/csv"},
     .life_ms = 5000,
+    .has_private_part = true,
     .write_csv = report_statement_csv,
 };

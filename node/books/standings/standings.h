@@ -107,6 +107,16 @@ struct standings_pace {
 struct standings_pace standings_pace(const struct standings *standings,
                                      const struct script *script);
 
+// The credits of an address on a day of UTC. The last STANDINGS_DAYS days are kept; earlier ones
+// may be zero.
+#define STANDINGS_DAYS 7
+struct standings_day {
+    double work;
+    uint64_t shares;
+};
+struct standings_day standings_day(const struct standings *standings, const struct script *script,
+                                   int64_t day);
+
 enum milestone_kind {
     MILESTONE_FIRST_GRAIN, // an address's first credited share
     MILESTONE_GRAINS,      // its 10th, 100th, ...

@@ -55,3 +55,14 @@ struct standings_pace standings_pace(const struct standings *standings, const st
     pace.hashrate = work / fmax((double)state->at.time - pace.since, PERIOD_MIN_S);
     return pace;
 }
+
+struct standings_day standings_day(const struct standings *standings, const struct script *script,
+                                   int64_t day)
+{
+    const struct standings_row *row = state_find(standings_state(standings), STANDINGS_ADDRESSES,
+                                                 script, &(struct team){.name = ""});
+    struct standings_pace sum = {.shares = 0};
+    if (row != NULL)
+        add_tally(&sum, row->days, DAYS_COUNT, (uint32_t)day);
+    return (struct standings_day){sum.work, sum.shares};
+}

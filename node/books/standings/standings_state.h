@@ -12,7 +12,7 @@
 #define HOUR_S      3600u
 #define DAY_S       86400u
 #define HOURS_COUNT 24u // per day
-#define DAYS_COUNT  7u  // per week
+#define DAYS_COUNT  ((unsigned)STANDINGS_DAYS)
 
 // Credited work of an hour, a day, or all time.
 struct credited_work {

@@ -6,7 +6,8 @@
 #include "node/client/node_client.h"
 #include "node/base/text/csv.h"
 
-#define TEXT_SIZE_MAX (1u << 28)
+#define TEXT_SIZE_MAX  (1u << 28)
+#define SCOPE_SIZE_MAX 1024
 
 static struct json *get_statement(const struct command_line *line, struct node_client *client,
                                   const struct command_period *period, struct error *error)
@@ -27,12 +28,19 @@ static struct json *get_statement(const struct command_line *line, struct node_c
 static int print_csv(const struct command_line *line, struct json_value statement)
 {
     struct buffer text;
+    char scope[SCOPE_SIZE_MAX];
+    bool is_incomplete;
     struct csv csv = {.form = csv_form(command_line_value(line, "format"))};
     buffer_init(&text, TEXT_SIZE_MAX);
     csv_begin(&csv, schema_get(report_find("statement")->route.schema, "workers")->schema, &text);
     struct json_value workers = json_get(statement, "workers");
     for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v))
         csv_add_json(&csv, v);
+    if (json_to_bool(json_get(statement, "is_incomplete"), &is_incomplete) && is_incomplete &&
+        json_to_text(json_get(statement, "scope"), scope, sizeof(scope))) {
+        csv_add_note(&csv, scope);
+        command_fail(EXIT_OK, "%s", scope); // a plain file has no notes
+    }
     return command_print(&text);
 }
 

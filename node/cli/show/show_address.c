@@ -56,6 +56,9 @@ static void show_owed(struct json_value document, struct show_out *out)
                   show_get_amount(document, "next_block_sats", out).value);
     show_line(out, is_paid ? "" : "pool's block", "%s",
               show_get_text(document, "explanation").value);
+    if (json_exists(json_get(document, "scope"))) // earlier releases have none
+        show_line(out, show_get_bool(document, "is_incomplete") ? "warning" : "scope", "%s",
+                  show_get_text(document, "scope").value);
     if (show_get_double(window, "part") > 0 || later > 0)
         show_line(out, "work",
                   "%s of all work that this block pays for; %s of your recent work counts within "
