@@ -15,7 +15,7 @@ shoal_layer(base PkgConfig::SODIUM Threads::Threads m)
 shoal_layer(coin shoal_base shoal_pow PkgConfig::SECP256K1)
 shoal_layer(config shoal_coin)
 shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL
-  PkgConfig::MINIUPNPC PkgConfig::MICROHTTPD PkgConfig::GNUTLS Threads::Threads)
+  PkgConfig::MINIUPNPC PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::ZLIB Threads::Threads)
 shoal_layer(books shoal_io shoal_stratum)
 shoal_layer(mining shoal_books shoal_dht)
 shoal_layer(view shoal_mining)

@@ -42,6 +42,7 @@ shoal_needs(OPENSSL openssl 3.0 libssl-dev)
 shoal_needs(SECP256K1 libsecp256k1 0.2 libsecp256k1-dev)
 shoal_needs(SODIUM libsodium 1.0.18 libsodium-dev)
 shoal_needs(UV libuv 1.44 libuv1-dev)
+shoal_needs(ZLIB zlib 1.2 zlib1g-dev)
 
 # LMDB 1.0 has another file format, and so have its previews, which call themselves 0.9.90. The
 # version is not taken from the cache, which survives an update of the library.

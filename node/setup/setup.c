@@ -202,9 +202,9 @@ static void on_request(void *context, const struct http_request *request, struct
     write_text(reply->text, "not ready: open the page / in a browser to set up this node\n");
 }
 
-static bool is_in_time(void *context, const char *address, struct mono_time now)
+static bool is_in_time(void *context, const struct http_request *request, struct mono_time now)
 {
-    return api_rate_take(context, address, now);
+    return api_rate_take(context, request->address, now);
 }
 
 static void on_leave(void *context, struct now now)

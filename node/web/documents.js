@@ -1,7 +1,9 @@
 // Keeps the documents of the open page current. The node's events mark documents as stale, which
-// are then fetched again. Without events the documents are polled.
+// are then fetched again. Without events the documents are polled. Each is read whole once;
+// after that, one request fetches the changes of all that are due.
 import { BASE_HEADER } from './dom.js';
 import { followEvents } from './feed.js';
+import { patched } from './patch.js';
 import { refuseZone } from './zone.js';
 
 const BASE = 'api/v1/';
@@ -13,14 +15,21 @@ const REST_FACTOR = 5;     // times the duration of the last request, if that is
 const REST_MAX_MS = 5000;  // the longest rest, so that a returning node is noticed
 const POLL_MS = 1000;      // without events
 const RENEW_MS = 5000;     // with events: confirmations, ages and counters cause none
+const LIVELY_MS = 2000 - TICK_MS / 2; // the same for LIVELY: the tick nearest to two seconds
 const MISSING_MS = 15000;  // after a problem
 const LIFE_MAX_MS = 2000;  // how long the node may answer from its cache
+const KEPT_MS = 15000;     // how long the node keeps a version
+const VERSIONS_MAX = 16;   // in one request for changes
 
 /**
- * A document that is kept current.
+ * A document that is kept current. source: as the node has sent it, if the node can send its changes.
  * @typedef {{ path: string, data: any, problem: Problem | null, isStale: boolean, isPending: boolean,
- *     sentAt: number, tookMs: number, receivedAt: number }} Entry
+ *     sentAt: number, tookMs: number, receivedAt: number,
+ *     source: { version: string, data: any } | null }} Entry
  */
+
+// The documents that change with each share.
+const LIVELY = ['status', 'activity', 'miners', 'addresses', 'workers', 'shares'];
 
 /**
  * Event -> the documents that it makes stale, by the first part of their path.
@@ -37,7 +46,6 @@ const MAKES_OLD = {
     peer_up: ['status', 'peers', 'dht', 'chain'],
     peer_down: ['status', 'peers', 'dht', 'chain'],
     daemon: ['status', 'daemons'],
-    status: ['status', 'activity', 'miners', 'addresses', 'workers', 'shares'],
     missed: ['status', 'links', 'blocks', 'miners', 'workers', 'payouts', 'peers'],
 };
 
@@ -104,7 +112,19 @@ export async function send(method, path, body, csrf) {
 /** @param {string} path @returns {Entry} */
 function makeEntry(path) {
     return { path, data: null, problem: null, isStale: true, isPending: false, sentAt: -Infinity,
-             tookMs: 0, receivedAt: 0 };
+             tookMs: 0, receivedAt: 0, source: null };
+}
+
+/** @param {Entry} entry @returns {string} The first part of its path. */
+function nameOf(entry) {
+    return entry.path.split(/[/?]/, 1)[0];
+}
+
+/** @param {Entry} entry @param {any} data @param {string | null} version */
+function setData(entry, data, version) {
+    // A page may sort or extend its documents, and patches fit only the original.
+    entry.source = version === null ? null : { version, data: structuredClone(data) };
+    Object.assign(entry, { data, receivedAt: performance.now() });
 }
 
 export class Documents {
@@ -116,6 +136,7 @@ export class Documents {
         this.isLost = false;
         this.lostAt = -Infinity;
         this.isLive = false; // events arrive
+        this.sessionMark = '';
         this.feed = followEvents({ onEvent: (event) => this.receive(event),
                                    onState: (isLive) => { this.isLive = isLive; } });
         document.addEventListener('visibilitychange', () => this.tick());
@@ -166,7 +187,7 @@ export class Documents {
     /** @param {string[]} names */
     makeOld(names) {
         for (const entry of this.entries.values())
-            if (names.length === 0 || names.includes(entry.path.split(/[/?]/, 1)[0]))
+            if (names.length === 0 || names.includes(nameOf(entry)))
                 Object.assign(entry, { isStale: true, sentAt: -Infinity });
         this.tick();
     }
@@ -175,7 +196,8 @@ export class Documents {
     /** @param {string} path @param {object} data */
     put(path, data) {
         const entry = this.entries.get(path) ?? makeEntry(path);
-        Object.assign(entry, { data, problem: null, receivedAt: performance.now() });
+        entry.problem = null;
+        setData(entry, data, null);
         this.entries.set(path, entry);
     }
 
@@ -184,57 +206,114 @@ export class Documents {
         const old = MAKES_OLD[event.event] ?? [];
         // No event makes an invalid request valid.
         for (const entry of this.entries.values())
-            entry.isStale ||= entry.problem?.status !== 400 &&
-                old.includes(entry.path.split(/[/?]/, 1)[0]);
+            entry.isStale ||= entry.problem?.status !== 400 && old.includes(nameOf(entry));
     }
 
-    /** @param {Entry} entry @param {number} now */
-    isDue(entry, now) {
+    /** @param {Entry} entry @returns {number} The longest time between two requests. */
+    intervalOf(entry) {
+        if (this.isLive && LIVELY.includes(nameOf(entry)) && entry.problem?.status !== 400)
+            return LIVELY_MS;
+        return entry.problem !== null ? MISSING_MS : this.isLive ? RENEW_MS : POLL_MS;
+    }
+
+    /** @param {Entry} entry @param {number} now @param {number} earlyMs - Shortens its interval. */
+    isDue(entry, now, earlyMs = 0) {
         const age = now - entry.sentAt;
         const rest = Math.min(Math.max(REST_MS, entry.tookMs * REST_FACTOR), REST_MAX_MS);
         if (entry.isPending || age < rest)
             return false;
-        const longest = entry.problem !== null ? MISSING_MS : this.isLive ? RENEW_MS : POLL_MS;
-        return entry.isStale || age >= longest;
+        return entry.isStale || age >= this.intervalOf(entry) - earlyMs;
     }
 
     tick() {
         if (document.hidden || sessionChanges > 0)
             return;
         const now = performance.now();
-        for (const entry of this.entries.values())
-            // While the node does not respond, request only the status.
-            if ((!this.isLost || entry.path === 'status') && this.isDue(entry, now))
+        const known = [];
+        for (const entry of this.entries.values()) {
+            if (this.isLost && entry.path !== 'status') // until the node responds
+                continue;
+            if (entry.source !== null && now - entry.receivedAt < KEPT_MS)
+                known.push(entry);
+            else if (this.isDue(entry, now))
                 this.request(entry, now);
+        }
+        if (!known.some((entry) => this.isDue(entry, now)))
+            return;
+        // A request costs more than a patch, so it includes the documents due before the next one.
+        const due = known.filter((entry) => this.isDue(entry, now, LIVELY_MS));
+        while (due.length > 0)
+            this.requestChanges(due.splice(0, VERSIONS_MAX), now);
     }
 
     /** @param {Entry} entry @param {number} now */
-    async request(entry, now) {
-        Object.assign(entry, { isPending: true, isStale: false, sentAt: now });
+    request(entry, now) {
+        return this.read([entry], entry.path, now, async (answer) => {
+            entry.problem = answer.ok ? null : await problemOf(answer);
+            setData(entry, answer.ok ? await answer.json() : null, answer.headers.get('Shoal-Version'));
+        });
+    }
+
+    // A document without a patch is read whole at once. That also tells the reason of a refusal.
+    /** @param {Entry[]} entries @param {number} now */
+    async requestChanges(entries, now) {
+        const sources = entries.map(({ source }) => source);
+        const path = `changes?since=${sources.map((source) => source?.version).join(',')}`;
+        await this.read(entries, path, now, async (answer) => {
+            const { changes = [], session = '' } = await answer.json().catch(() => ({}));
+            entries.forEach((entry, i) => {
+                const [version, patch] = changes[i] ?? [];
+                if (version === undefined)
+                    Object.assign(entry, { source: null, isStale: true, sentAt: -Infinity });
+                else
+                    setData(entry, patched(sources[i]?.data, patch), version);
+            });
+            this.followSession(session, now);
+        });
+        this.tick();
+    }
+
+    // The session has a secret and thus no patches. It is read again when its mark changes.
+    /** @param {string} mark - Empty if unknown. @param {number} now */
+    followSession(mark, now) {
+        const entry = this.entries.get('session') ?? makeEntry('');
+        if (mark === '' || mark !== this.sessionMark)
+            entry.isStale = true;
+        else if (!entry.isStale && entry.problem === null)
+            entry.sentAt = now;
+        this.sessionMark = mark;
+    }
+
+    /**
+     * @param {Entry[]} entries - Those that the request renews.
+     * @param {string} path
+     * @param {number} now
+     * @param {(answer: Response) => Promise<void>} take
+     */
+    async read(entries, path, now, take) {
+        /** @param {Partial<Entry>} facts */
+        const set = (facts) => entries.forEach((entry) => Object.assign(entry, facts));
+        set({ isPending: true, isStale: false, sentAt: now });
         const read = new AbortController();
-        const timer = setTimeout(() => read.abort(),
-                                 entry.path === 'status' ? STATUS_TIMEOUT_MS : TIMEOUT_MS);
+        const hasStatus = entries.some((entry) => entry.path === 'status');
+        const timer = setTimeout(() => read.abort(), hasStatus ? STATUS_TIMEOUT_MS : TIMEOUT_MS);
         reads.add(read);
         try {
-            const answer = await answerOf(entry.path, { signal: read.signal });
-            entry.problem = answer.ok ? null : await problemOf(answer);
-            entry.data = answer.ok ? await answer.json() : null;
-            entry.receivedAt = performance.now();
+            await take(await answerOf(path, { signal: read.signal }));
             if (now >= this.lostAt) // an earlier request may have got the node's last answer
                 this.setLost(false);
         } catch (error) {
-            entry.isStale = true;
+            set({ isStale: true, source: null });
             if (read.signal.reason === SUPERSEDED)
-                entry.sentAt = -Infinity;
+                set({ sentAt: -Infinity });
             else if (error instanceof NoAnswer)
                 this.setLost(true);
             else
-                entry.problem = { status: 0, detail: error.message };
+                set({ problem: { status: 0, detail: error.message } });
         }
         clearTimeout(timer);
         reads.delete(read);
-        entry.isPending = false;
-        entry.tookMs = performance.now() - now;
+        set({ isPending: false, tookMs: performance.now() - now });
         this.onChange();
     }
 

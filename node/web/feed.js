@@ -1,9 +1,9 @@
 // The node's event stream. The browser reconnects by itself after a loss; if the node refused the
 // stream, this module tries again.
 
-// Without shares and grains: they are frequent, and "status" covers their effect every two seconds.
+// Without shares, grains and "status": documents.js renews their figures every two seconds anyway.
 const KINDS = ['link', 'block', 'aux_block', 'job', 'miner_up', 'miner_down', 'peer_up', 'peer_down',
-               'daemon', 'status'];
+               'daemon'];
 const PATH = `api/v1/events?kinds=${KINDS.join(',')}`;
 const AGAIN_MS = 10000;
 

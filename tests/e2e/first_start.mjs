@@ -211,8 +211,9 @@ async function judgeVisitor(watched) {
     const { User: user } = await readSettings(watched);
     const miner = new StratumMiner(3333, { host: HOME_IP, user });
     await miner.connect();
-    await watched.page.waitForResponse(async (answer) => answer.url().endsWith('/status') &&
-        (await answer.json()).stratum.sessions_authorized === 1);
+    await watched.whileWhole(() => watched.page.waitForResponse(async (answer) =>
+        answer.url().endsWith('/status') &&
+        (await answer.json()).stratum.sessions_authorized === 1));
     await waitForMiner(watched, 'Your miner is connected');
     check('the form stays on the overview while it is used',
           await watched.page.isVisible('#connect'));

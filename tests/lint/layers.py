@@ -51,6 +51,7 @@ LIBRARIES = {
     "miniupnpc/": ["node/io/net/"],
     "openssl/": ["node/io/http/", "node/api/accounts/totp", "node/coin/pow/sha256_openssl"],
     "microhttpd.h": ["node/io/http/http_"],
+    "zlib.h": ["node/io/http/http_gzip"],
     "gnutls/": ["node/io/http/http_accept", "node/io/net/tls"],
     "lmdb.h": ["sharechain/store/lmdb"],
     "msgpack": ["dht/"],

@@ -8,6 +8,8 @@
 #include "node/base/memory.h"
 #include "node/api/documents/report_queue.h"
 #include "node/api/documents/report_table.h"
+#include "node/api/server/web_versions.h"
+#include "node/config/config.h"
 #include "node/io/http/http_server.h"
 
 #define CACHE_MAX       64
@@ -37,6 +39,7 @@ struct web_documents {
     const struct report_sources *sources;
     struct report_queue *queue;
     struct http_server *server;
+    struct web_versions *versions;
     LIST_HEAD(, late_request) late;
     struct cached_document cache[CACHE_MAX];
     size_t cache_count;
@@ -118,6 +121,14 @@ static MUST_USE enum found make(struct web_documents *documents, struct report_c
     return FOUND_YES;
 }
 
+// Whether a client without credentials would get the same answer, which then has no secret.
+static bool is_public(const struct web_documents *documents, const struct report_call *call)
+{
+    return call->role == API_PUBLIC ||
+           (documents->sources->config->http_public && call->document->route.role == API_PUBLIC &&
+            !call->document->has_private_part);
+}
+
 // Fills the reply with the document or a problem. False if the document is late.
 static bool fill(struct web_documents *documents, struct report_call *call,
                  struct http_reply *reply)
@@ -141,9 +152,33 @@ static bool fill(struct web_documents *documents, struct report_call *call,
         reply->content_type = "text/csv; charset=utf-8";
     reply->body = http_body_ref(cached->body);
     reply->notes_count = cached->notes_count;
+    reply->may_compress = is_public(documents, call);
+    web_versions_add(documents->versions, call, now, reply);
     if (call->role == API_PUBLIC)
         reply->good_ms = cached->good_until.ms - now.ms;
     return true;
+}
+
+struct web_renewal web_documents_renew(struct web_documents *documents, const char *version,
+                                       enum api_role role)
+{
+    struct report_call call;
+    struct buffer text;
+    struct http_reply reply;
+    struct http_body *before = web_versions_find(documents->versions, version, role, &call);
+    buffer_init(&text, REPORT_SIZE_MAX);
+    http_reply_init(&reply, &text);
+    bool is_renewed = before != NULL && fill(documents, &call, &reply) && reply.version[0] != '\0';
+    buffer_clear(&text);
+    if (!is_renewed) {
+        http_body_unref(before);
+        http_body_unref(reply.body);
+        return (struct web_renewal){.before = NULL};
+    }
+    struct web_renewal renewal = {
+        .before = before, .after = reply.body, .is_public = is_public(documents, &call)};
+    memcpy(renewal.version, reply.version, sizeof(renewal.version));
+    return renewal;
 }
 
 static void late_request_free(struct late_request *late)
@@ -218,6 +253,7 @@ struct web_documents *web_documents_new(const struct report_sources *sources,
     struct web_documents *documents = memory_new(1, sizeof(*documents));
     documents->sources = sources;
     documents->queue = queue;
+    documents->versions = web_versions_new();
     for (size_t i = 0; report_route(i) != NULL; i++)
         api_router_add(router, report_route(i), answer_document, documents);
     return documents;
@@ -248,5 +284,6 @@ void web_documents_free(struct web_documents *documents)
     }
     while (documents->cache_count > 0)
         forget(documents, 0);
+    web_versions_free(documents->versions);
     free(documents);
 }

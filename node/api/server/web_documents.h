@@ -19,4 +19,15 @@ void web_documents_serve(struct web_documents *documents, struct http_server *se
 void web_documents_forget(struct web_documents *documents, uint64_t ticket);
 void web_documents_free(struct web_documents *documents);
 
+// A document as a client has it, and as it is now. The caller owns a reference to each body.
+struct web_renewal {
+    struct http_body *before, *after;
+    char version[HTTP_VERSION_SIZE]; // of `after`
+    bool is_public;                  // clients without credentials may read the same
+};
+// Without bodies if the client must request the document itself: the version is unknown or of
+// another role, or the document is now late, too large or a problem.
+struct web_renewal web_documents_renew(struct web_documents *documents, const char *version,
+                                       enum api_role role);
+
 #endif

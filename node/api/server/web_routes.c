@@ -5,14 +5,16 @@
 #include "node/api/documents/report_table.h"
 #include "node/api/routing/openapi.h"
 #include "node/api/server/web_backup.h"
+#include "node/api/server/web_changes.h"
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_login.h"
 #include "node/api/server/web_restore.h"
 
 static const struct api_route *single_route(size_t i)
 {
-    static const struct api_route *const routes[] = {&web_events_route, &openapi_route,
-                                                     &web_backup_route, &web_restore_route};
+    static const struct api_route *const routes[] = {&web_changes_route, &web_events_route,
+                                                     &openapi_route, &web_backup_route,
+                                                     &web_restore_route};
     return i < sizeof(routes) / sizeof(routes[0]) ? routes[i] : NULL;
 }
 

@@ -10,6 +10,7 @@
 #include "node/base/memory.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_backup.h"
+#include "node/api/server/web_changes.h"
 #include "node/api/server/web_documents.h"
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_files.h"
@@ -29,6 +30,7 @@ struct web_server {
     struct api_router *router;
     struct api_rate *rate;
     struct web_documents *documents;
+    struct web_changes *changes;
     struct web_events *events;
     struct web_files *files;
     struct web_backup backup;
@@ -131,6 +133,7 @@ static void answer_openapi(void *context, const struct api_call *call, struct ht
         buffer_reset(reply->text);
     }
     reply->body = http_body_ref(web->openapi);
+    reply->may_compress = true;
 }
 
 static void answer_ready(const struct node_dashboard *dashboard, struct http_reply *reply)
@@ -243,9 +246,12 @@ static void on_request(void *context, const struct http_request *request, struct
     snprintf(reply->allow, sizeof(reply->allow), "GET, HEAD");
 }
 
-static bool is_in_time(void *context, const char *address, struct mono_time now)
+static bool is_in_time(void *context, const struct http_request *request, struct mono_time now)
 {
-    return api_rate_take(context, address, now);
+    size_t cost = web_changes_cost(request);
+    while (cost > 0 && api_rate_take(context, request->address, now))
+        cost--;
+    return cost == 0;
 }
 
 static void on_stream_opened(void *context, uint64_t ticket)
@@ -264,6 +270,7 @@ static void on_abandoned(void *context, uint64_t ticket)
 {
     struct web_server *web = context;
     web_documents_forget(web->documents, ticket);
+    web_changes_forget(web->changes, ticket);
 }
 
 static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
@@ -353,6 +360,8 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
     web->files = web_files_new();
     web->public_pool = web_public_pool_router_new(dashboard->sources);
     web->documents = web_documents_new(dashboard->sources, dashboard->queue, web->router);
+    web->changes = web_changes_new(dashboard, web->documents);
+    api_router_add(web->router, &web_changes_route, web_changes_answer, web->changes);
     web->events = web_events_new(dashboard);
     api_router_add(web->router, &web_events_route, web_events_answer, web->events);
     api_router_add(web->router, &openapi_route, answer_openapi, web);
@@ -380,6 +389,7 @@ void web_server_free(struct web_server *web)
     web_restore_free(web->restore);
     http_server_close(web->http);
     web_events_free(web->events);
+    web_changes_free(web->changes);
     web_documents_free(web->documents);
     api_router_free(web->router);
     api_rate_free(web->rate);

@@ -47,15 +47,18 @@ void http_add_origin(const struct http_connection *connection, struct MHD_Respon
 }
 
 // The content security policy, with the sites that may embed pages.
-static void add_policy(const struct http_server_options *options, struct MHD_Response *response)
+static void add_policy(const struct http_server_options *options, const struct http_reply *reply,
+                       struct MHD_Response *response)
 {
     char text[POLICY_SIZE];
     struct buffer policy;
     buffer_init_fixed(&policy, text, sizeof(text));
-    write_text(&policy,
-               "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
-               "img-src 'self'; font-src 'self'; manifest-src 'self'; base-uri 'none'; "
-               "form-action 'none'; frame-ancestors");
+    write_text(&policy, "default-src 'none'; ");
+    if (strcmp(reply->content_type, "application/json") != 0) // which loads nothing
+        write_text(&policy,
+                   "script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
+                   "font-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; ");
+    write_text(&policy, "frame-ancestors");
     for (size_t i = 0; i < options->origins_count; i++)
         write_format(&policy, " %s", options->origins[i]);
     write_text(&policy, options->origins_count == 0 ? " 'none'" : "");
@@ -89,9 +92,10 @@ static void add_fields(const struct http_connection *connection, const struct ht
     add(response, "sec-websocket-version", reply->status == 426 ? "13" : NULL);
     add(response, "retry-after", seconds);
     add(response, "shoal-notes", notes);
+    add(response, "shoal-version", reply->version);
     // Strict-Transport-Security is left out: it applies to all ports of a host name (RFC
     // 6797, 8.3), and other services of this machine may have no TLS.
-    add_policy(&connection->core->options, response);
+    add_policy(&connection->core->options, reply, response);
     add(response, "x-content-type-options", "nosniff");
     add(response, "referrer-policy", "no-referrer");
     add(response, "cross-origin-opener-policy", "same-origin");
@@ -108,6 +112,7 @@ bool http_answer(struct http_connection *connection, struct http_reply *reply)
 {
     if (reply->is_stream)
         return http_stream_begin(connection, reply);
+    http_gzip_reply(&connection->request, reply);
     const char *known = connection->request.fields[HTTP_IF_NONE_MATCH];
     if (reply->has_etag && reply->status == 200 && http_request_is_reading(&connection->request) &&
         (strcmp(known, "*") == 0 || strstr(known, reply->body->etag) != NULL))

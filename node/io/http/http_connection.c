@@ -217,7 +217,7 @@ static bool dispatch(struct http_connection *connection)
     if (!http_guard_allows(request, &core->options, &reason))
         return http_answer_problem(connection, 403, reason.text);
     if (!request->is_loopback && core->options.limiter != NULL &&
-        !core->options.limiter(core->options.limiter_context, connection->address, now.mono))
+        !core->options.limiter(core->options.limiter_context, request, now.mono))
         return http_answer_problem(connection, 429, "Too many requests from this address.");
     if (cache_find(core, request, now, &reply))
         return http_answer(connection, &reply);

@@ -155,6 +155,10 @@ struct MHD_Response *http_parts_begin(struct http_connection *connection, struct
 void http_parts_add(struct http_core *core, uint64_t ticket, struct http_body *body, bool is_last);
 void http_parts_end(struct http_connection *connection);
 
+// http_gzip.c
+// Replaces the body by its compressed form, if reply and request allow that.
+void http_gzip_reply(const struct http_request *request, struct http_reply *reply);
+
 // http_answer.c
 // Passes the reply to the library; takes over reply->body. False if the connection must be closed.
 bool http_answer(struct http_connection *connection, struct http_reply *reply);

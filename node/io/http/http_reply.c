@@ -14,6 +14,7 @@ struct http_body *http_body_new(const void *data, size_t size)
     uint8_t hash[16];
     atomic_init(&body->references, 1);
     body->size = size;
+    body->gzip = NULL;
     if (size > 0)
         memcpy(body->data, data, size);
     crypto_generichash(hash, sizeof(hash), body->data, size, NULL, 0);
@@ -32,10 +33,12 @@ struct http_body *http_body_ref(struct http_body *body)
 
 void http_body_unref(struct http_body *body)
 {
-    if (body == NULL)
-        return;
-    if (atomic_fetch_sub_explicit(&body->references, 1, memory_order_acq_rel) == 1)
+    while (body != NULL &&
+           atomic_fetch_sub_explicit(&body->references, 1, memory_order_acq_rel) == 1) {
+        struct http_body *gzip = body->gzip;
         free(body);
+        body = gzip;
+    }
 }
 
 void http_reply_init(struct http_reply *reply, struct buffer *text)
@@ -54,6 +57,7 @@ void http_reply_keep_back(struct http_reply *reply)
 {
     reply->cache_control = "no-store";
     reply->has_etag = false;
+    reply->may_compress = false;
 }
 
 void http_reply_finish(struct http_reply *reply)

@@ -10,12 +10,14 @@
 
 #define HTTP_ETAG_SIZE       35 // a hash in quotes, and the terminating zero
 #define HTTP_UPLOAD_KEY_SIZE 33
+#define HTTP_VERSION_SIZE    13
 
 // Bytes that many connections can send at the same time. Reference counted; threads may share them.
 struct http_body {
     atomic_size_t references;
     size_t size;
     char etag[HTTP_ETAG_SIZE]; // strong: a hash of the bytes
+    struct http_body *gzip;    // made when first needed, and only by the server's thread
     uint8_t data[];
 };
 
@@ -42,6 +44,11 @@ struct http_reply {
     const char *challenge;  // of a 401: WWW-Authenticate; default: "Bearer"
     int64_t retry_after_s;  // 0 for none
     size_t notes_count;     // Shoal-Notes: gaps and notes of the file in the body; 0 for none
+    // Shoal-Version; "" for none
+    char version[HTTP_VERSION_SIZE];
+    // The server may gzip the body. Never with a secret: miners and peers choose texts beside it,
+    // and the size, which TLS does not hide, would show how much of it they have guessed (BREACH).
+    bool may_compress;
     // Lifetime in the cache: other clients without credentials get the same reply without a call of
     // the handler. 0: not cached
     int64_t good_ms;
@@ -63,7 +70,7 @@ void http_reply_init(struct http_reply *reply, struct buffer *text);
 bool http_reply_fail(struct http_reply *reply, int status, const char *parameter,
                      const char *detail);
 extern const struct schema http_problem_schema;
-// For a reply that contains a secret: it is not cached and has no ETag.
+// For a reply that contains a secret: it is not cached or compressed, and has no ETag.
 void http_reply_keep_back(struct http_reply *reply);
 // Turns reply->text into reply->body if there is no body yet.
 void http_reply_finish(struct http_reply *reply);

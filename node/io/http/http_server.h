@@ -42,7 +42,7 @@ typedef void http_handler(void *context, const struct http_request *request,
                           struct http_reply *reply);
 // False if a request from another machine must be answered with status 429. Called on the server's
 // thread, so it must not use data of other threads.
-typedef bool http_limiter(void *context, const char *address, struct mono_time now);
+typedef bool http_limiter(void *context, const struct http_request *request, struct mono_time now);
 // A stream has started: its missed messages can be sent (http_server_send). `ticket` is that of its
 // request. stream_closed follows when it ends or if it could not start; http_server_close calls it
 // for every open stream.

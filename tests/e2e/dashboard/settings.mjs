@@ -93,7 +93,7 @@ async function judgeSignOut(watched) {
         return isFirstRead ? held.set(sent.url(), sent) : routed.continue();
     };
     await page.route(pattern, hold);
-    await watched.until('reads of both', () => held.size === 2);
+    await watched.whileWhole(() => watched.until('reads of both', () => held.size === 2));
     await press(watched, '#session', 'Sign out');
     await page.locator('#session [name="password"]').waitFor();
     // The page's own time limit for a read is longer than this wait.

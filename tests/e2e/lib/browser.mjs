@@ -15,6 +15,7 @@ const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 const SKIP_MS = 5000; // the longest rest between two requests for a document: node/web/documents.js
 const SKIP_AFTER_MS = 300;
 const DOCUMENTS = '**/api/v1/**';
+const CHANGES = /\/api\/v1\/changes\?/;
 // Documents that every page keeps (node/web/app.js), and that scripts change.
 const EVERYWHERE = ['/status', '/addresses?', '/blocks?', '/payouts/history?'];
 const OF_OWNER = '/addresses/';
@@ -69,15 +70,26 @@ async function knowsOwner() {
     return ownerAddress({ addresses }) !== null;
 }
 
+// The handler of CHANGES that makes a page read its documents whole.
+function withoutPatches(routed) {
+    return routed.fulfill({ json: {} }).catch(() => {}); // the route may have ended meanwhile
+}
+
 // The handler of a route that changes each document.
 function changing(change) {
     return async (routed) => {
         if (routed.request().resourceType() === 'eventsource')
             return routed.continue();
+        if (CHANGES.test(routed.request().url()))
+            return withoutPatches(routed);
         const response = await routed.fetch({ maxRetries: 2 }); // the node closes idle connections
         const json = await response.json();
         change(json, routed.request().url());
-        return routed.fulfill({ response, json });
+        const headers = response.headers();
+        delete headers['shoal-version']; // the node's patches no longer fit
+        delete headers['content-encoding'];
+        delete headers['content-length'];
+        return routed.fulfill({ response, headers, json });
     };
 }
 
@@ -119,6 +131,16 @@ export class WatchedPage {
         }
     }
 
+    /** While `use` runs, the page has a request of its own for each document. */
+    async whileWhole(use) {
+        await this.page.route(CHANGES, withoutPatches);
+        try {
+            await use();
+        } finally {
+            await this.page.unroute(CHANGES, withoutPatches);
+        }
+    }
+
     // Goes to a page that has only the documents of all pages, and has those fetched again.
     async dropDocuments() {
         await this.goTo('payments');
@@ -127,10 +149,12 @@ export class WatchedPage {
             .then(() => renewed.push(sent.url()), () => {});
         const has = (path) => renewed.some((url) => url.includes(path));
         this.page.on('request', note);
-        await this.skipTime();
-        await this.until('new documents', () => EVERYWHERE.every(has));
-        if (!has(OF_OWNER) && await this.page.evaluate(knowsOwner))
-            await this.until('a new document of the owner', () => has(OF_OWNER));
+        await this.whileWhole(async () => {
+            await this.skipTime();
+            await this.until('new documents', () => EVERYWHERE.every(has));
+            if (!has(OF_OWNER) && await this.page.evaluate(knowsOwner))
+                await this.until('a new document of the owner', () => has(OF_OWNER));
+        });
         this.page.off('request', note);
     }
 

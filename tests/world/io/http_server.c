@@ -73,7 +73,7 @@ static bool refuse(const struct http_server *server, const struct http_request *
     if (!http_guard_allows(request, options, &reason))
         return !http_reply_fail(reply, 403, NULL, reason.text);
     if (request->is_loopback || options->limiter == NULL ||
-        options->limiter(options->limiter_context, request->address,
+        options->limiter(options->limiter_context, request,
                          net_loop_now(server->binding.loop).mono))
         return false;
     return !http_reply_fail(reply, 429, NULL, "Too many requests from this address.");
