@@ -159,26 +159,17 @@ groups:
           summary: "Miners of node {{ $labels.instance }} work on an outdated job"
           description: "The node has created no work for the newest block. Check its log and the coin daemon."
 
+      # Miners that have moved to another node are not gone.
       - alert: ShoalMinersGone
         expr: |
           shoal_sessions{state="authorized"} == 0
             and max_over_time(shoal_sessions{state="authorized"}[30m]) > 0
+            unless on (instance) shoal:workers_mining_anywhere:count
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "All miners of node {{ $labels.instance }} have disconnected"
           description: "Check the network between miners and node, and whether the miners use their backup pool."
-
-      # Needs the job shoal-workers of prometheus.yml. A worker that mines at another node is not missing.
-      - alert: ShoalWorkerStopped
-        expr: |
-          sum without (state) (shoal_worker_state{state=~"away|silent"})
-            unless on (address, worker) shoal_worker_state{state=~"mining|low"}
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: "Worker {{ $labels.worker }} has stopped mining"
-          description: "Check the power and the network of the device, and whether it uses its backup pool. Address: {{ $labels.address }}"
 
       - alert: ShoalLoopLag
         expr: |
@@ -271,3 +262,49 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} restarts repeatedly"
           description: "Check the log of the node and the system log for the reason."
+
+  # Needs the job shoal-workers of prometheus.yml. Each rule reads the results of those above it.
+  - name: shoal-workers
+    interval: 1m
+    rules:
+      # When each node last listed a worker. The rule carries its own result forward for a node that
+      # does not answer, for the three days after which that node would call the worker inactive.
+      - record: shoal:worker_listed:timestamp
+        expr: |
+          shoal_worker_state * time()
+            or (shoal:worker_listed:timestamp > time() - 3 * 86400
+              unless on (instance, job) up == 1)
+
+      # One series for each worker, with its best state at any node. At a dead node it is away.
+      - record: shoal:worker_state:best
+        expr: |
+          group by (job, address, worker, state) (
+            shoal_worker_state{state="mining"}
+              or on (address, worker) shoal_worker_state{state="low"}
+              or on (address, worker) shoal_worker_state{state="silent"}
+              or on (address, worker) label_replace(
+                group by (job, address, worker) (shoal:worker_listed:timestamp{state!="inactive"}),
+                "state", "away", "", "")
+              or on (address, worker) shoal:worker_listed:timestamp)
+
+      - record: shoal:workers_mining_anywhere:count
+        expr: |
+          count by (instance) (shoal:worker_listed:timestamp
+            and on (address, worker) shoal:worker_state:best{state=~"mining|low"})
+
+      # Without node and state in its labels, the alert stays the same one when these change.
+      - alert: ShoalWorkerStopped
+        expr: group without (state) (shoal:worker_state:best{state=~"away|silent"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Worker {{ $labels.worker }} has stopped mining"
+          description: "Check the power and the network of the device, and whether it uses its backup pool. Address: {{ $labels.address }}"
+
+      - alert: ShoalWorkersUnread
+        expr: up{job="shoal-workers"} == 0 and on (instance) up{job="shoal"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot read the workers of node {{ $labels.instance }}"
+          description: "Alerts about stopped workers are unreliable meanwhile. See the error on the Targets page of Prometheus; many workers need a longer scrape_timeout."

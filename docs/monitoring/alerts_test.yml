@@ -800,3 +800,126 @@ tests:
       - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
         eval_time: 18m
         exp_samples: [{labels: '{worker="stops"}', value: 1}]
+
+  - name: a stopped worker that two nodes list has one unbroken alert while both restart
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="shoal-workers"}'
+        values: 1x14 0x2 1x20
+      - series: 'up{instance="b",job="shoal-workers"}'
+        values: 1x15 0x2 1x20
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="stops",state="away"}'
+        values: 1x14 stale _x2 1x20
+      - series: 'shoal_worker_state{instance="b",job="shoal-workers",address="x",worker="stops",state="silent"}'
+        values: 1x15 stale
+      - series: 'shoal_worker_state{instance="b",job="shoal-workers",address="x",worker="stops",state="away"}'
+        values: _x19 1x20
+    promql_expr_test:
+      - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{worker="stops"}', value: 1}
+      - expr: sum by (worker) (count_over_time(ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"}[1h]))
+        eval_time: 29m
+        exp_samples:
+          - {labels: '{worker="stops"}', value: 20}
+
+  - name: of the workers of a node that is dead or no longer a target, those that do not move are reported
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="shoal-workers"}'
+        values: 1x4 0x40
+      - series: 'up{instance="b",job="shoal-workers"}'
+        values: 1x45
+      - series: 'up{instance="c",job="shoal-workers"}'
+        values: 1x4 stale
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="stops",state="mining"}'
+        values: 1x4 stale
+      - series: 'shoal_worker_state{instance="c",job="shoal-workers",address="x",worker="lost",state="mining"}'
+        values: 1x4 stale
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="moves",state="mining"}'
+        values: 1x4 stale
+      - series: 'shoal_worker_state{instance="b",job="shoal-workers",address="x",worker="moves",state="low"}'
+        values: _x7 1x40
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="old",state="inactive"}'
+        values: 1x4 stale
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="removed",state="away"}'
+        values: 1x2 stale
+    promql_expr_test:
+      - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 14m
+        exp_samples: []
+      - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{worker="stops"}', value: 1}
+          - {labels: '{worker="lost"}', value: 1}
+      - expr: count by (state) (shoal:worker_state:best)
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{state="away"}', value: 2}
+          - {labels: '{state="low"}', value: 1}
+          - {labels: '{state="inactive"}', value: 1}
+
+  - name: the alert ends when the worker is removed or inactive, or its node is dead for three days
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="shoal-workers"}'
+        values: 1x20
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="removed",state="away"}'
+        values: 1x14 stale
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="old",state="away"}'
+        values: 1x14 stale
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="old",state="inactive"}'
+        values: _x15 1x5
+      - series: 'shoal:worker_listed:timestamp{instance="b",job="shoal-workers",address="x",worker="lost",state="mining"}'
+        values: "-258300" # 15 minutes less than three days ago
+    promql_expr_test:
+      - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{worker="removed"}', value: 1}
+          - {labels: '{worker="old"}', value: 1}
+          - {labels: '{worker="lost"}', value: 1}
+      - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 16m
+        exp_samples: []
+
+  - name: miners that have moved to another node are not gone
+    interval: 1m
+    input_series:
+      - series: 'shoal_sessions{instance="a",job="shoal",state="authorized"}'
+        values: 1 0x10
+      - series: 'shoal_sessions{instance="b",job="shoal",state="authorized"}'
+        values: 1 0x10
+      - series: 'shoal_worker_state{instance="a",job="shoal-workers",address="x",worker="moves",state="away"}'
+        values: 1x10
+      - series: 'shoal_worker_state{instance="c",job="shoal-workers",address="x",worker="moves",state="mining"}'
+        values: 1x10
+      - series: 'shoal_worker_state{instance="b",job="shoal-workers",address="x",worker="stops",state="away"}'
+        values: 1x10
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShoalMinersGone",alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{instance="b"}', value: 1}
+
+  - name: a running node whose workers cannot be read, and a dead one
+    interval: 1m
+    input_series:
+      - series: 'up{instance="a",job="shoal-workers"}'
+        values: 0x10
+      - series: 'up{instance="a",job="shoal"}'
+        values: 1x10
+      - series: 'up{instance="b",job="shoal-workers"}'
+        values: 0x10
+      - series: 'up{instance="b",job="shoal"}'
+        values: 0x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalWorkersUnread",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="ShoalWorkersUnread",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{instance="a"}', value: 1}

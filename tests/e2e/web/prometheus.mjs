@@ -24,7 +24,7 @@ function expressionsOf(dashboard) {
 // The rules without their waiting times.
 function hastyRules() {
     const path = join(folder('prometheus'), 'alerts.yml');
-    writeFileSync(path, readText('alerts.yml').replace(/^( *for:) .*$/gm, '$1 0s'));
+    writeFileSync(path, readText('alerts.yml').replace(/^( *(for|interval):) .*$/gm, '$1 0s'));
     return path;
 }
 
