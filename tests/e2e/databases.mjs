@@ -1,16 +1,23 @@
-// The commands of docs/databases.md, taken from that page, with PostgreSQL, Redis and a node that
-// mines two coins.
+// The commands of docs/databases.md and of the books in docs/site, taken from these pages, with
+// PostgreSQL, Redis and a node that mines two coins.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Postgres, Redis } from './lib/databases.mjs';
 import { MergedScene } from './lib/devchain_scene.mjs';
-import { BIN, Process, TOP, folder, quoted, runCommand } from './lib/processes.mjs';
+import { BIN, Process, TOP, folder, quoted } from './lib/processes.mjs';
 
-const PAGE = readFileSync(join(TOP, 'docs/databases.md'), 'utf8');
-const [CREATE, LOAD, FEED, READ, ...untested] =
-    [...PAGE.matchAll(/```sh\n(.*?)```/gs)].map(([, commands]) => commands);
+function commandsOf(page, heading) {
+    const section = readFileSync(join(TOP, 'docs', page), 'utf8').split('\n## ')
+        .find((text) => text.startsWith(heading));
+    return [...section.matchAll(/```sh\n(.*?)```/gs)].map(([, commands]) => commands);
+}
+
+const [CREATE, LOAD, QUERIES, IMPORT, FEED, READ, ...untested] =
+    [...commandsOf('site/README.md', 'Books'), ...commandsOf('databases.md', 'Events')];
+const RELEASED = join(TOP, 'tests/released/6cc9c0f1/database.sh');
+const MONTH = "'2027-01-01', '2027-01-31'";
 // Worker names as miners send them, and as the node lists them.
 const NAMES = new Map([['', ''], ['=1-2', '=1-2'], ['007', '007'], ['\\.', '-.'],
                        ['\'x', '-x'], ['Zürich', 'Zürich'],
@@ -49,14 +56,18 @@ class Site {
     }
 
     run(commands, env = {}) {
-        return runCommand('sh', ['-c', commands], { env: { ...this.env, ...env } });
+        return this.postgres.run(commands, { ...this.env, ...env });
+    }
+
+    sql(text, env = {}) {
+        return this.run(`psql -XAtq -F , -c ${quoted(text)}`, env);
     }
 
     async tables() {
         const [payments, work, notes] = await this.postgres.lists(
             'SELECT coin, hash, address, txid, is_mature, (amount * 1e8)::bigint::text AS sats, ' +
-            'extract(epoch FROM time) AS time, height FROM payments ORDER BY 1, 2, 3',
-            'SELECT * FROM work ORDER BY 1, 2, 3', 'SELECT * FROM notes');
+            'extract(epoch FROM time) AS time, height FROM site_payments ORDER BY 1, 2, 3',
+            'SELECT * FROM site_work ORDER BY 1, 2, 3', 'SELECT note FROM notes');
         return { payments, work, notes };
     }
 
@@ -149,8 +160,8 @@ async function judgeLoads(site) {
 async function judgeFailures(site) {
     const before = await site.tables();
     const real = `${quoted(join(BIN, 'shoal'))} "$@"`;
-    const load = (commands) => site.run(LOAD,
-        { PATH: `${writeProgram('spoilers', 'shoal', commands)}:${site.env.PATH}` });
+    const load = (commands) => site.run(LOAD, { PATH: writeProgram('spoilers', 'shoal',
+        `[ $1 != dht ] || exec ${real}\n${commands}`) + `:${site.env.PATH}` });
     const faults = {
         'payments that end after a whole line': `${real} | head -n 1; [ $1 = work ]`,
         'work that ends after a whole line': `${real} | head -n 1; [ $1 = payouts ]`,
@@ -171,6 +182,89 @@ async function judgeFailures(site) {
     const after = await site.load();
     checkSame('the next run completes the tables', rowsOf(after), rowsOf(before));
     check('and replaces the notes', after.notes.every((row) => row.note !== note));
+    check('without the scope of the node', after.notes.every((row) => !/covers/.test(row.note)));
+    await load(`${real}; [ "$5" != --all ] || echo 2027-01-15,coin,1,hash,1,stranger,true,txid`);
+    checkSame('payments to miners outside the site are left out', rowsOf(await site.tables()),
+              rowsOf(before));
+}
+
+async function judgeStatements(site) {
+    const address = site.scene.address('p2wpkh');
+    const { work } = await site.node.ask('work');
+    const methods = [['', {}], [', groups => true', { by: 'group' }],
+                     [', price => 765432', { method: 'fixed', price: '765432' }]];
+    for (const [more, parameters] of methods) {
+        const { workers } = await site.node.ask('statement', { address, sum: '1', ...parameters });
+        const { out } = await site.sql(
+            `SELECT worker, amount FROM site_statement('${address}', ${MONTH}, 1${more})`);
+        checkEqual(`the statement equals the node's${more}`, out, workers.map(({ name, amount }) =>
+            `${name.replace(/^[-=]/, "'$&")},${amount}\n`).join(''));
+    }
+    const { out } = await site.run(QUERIES.replace('ADDRESS', address));
+    checkEqual('the queries of the guide print all rows', out.trim().split('\n').length,
+               2 + work.length + (await site.payments()).length);
+}
+
+// Each query sees these rows of a second node, and leaves none behind.
+async function judgeQueries(site) {
+    const ask = (query) => site.sql(`BEGIN;
+        INSERT INTO nodes (node, loaded_at) VALUES ('dead', '2020-07-02 12:00Z');
+        INSERT INTO notes VALUES ('a gap', 'dead');
+        INSERT INTO work VALUES ('2020-07-01', 'x', 'h.a-1', 30, 'dead'),
+            ('2020-07-01', 'x', 'h.a-2', 10, 'node1'), ('2020-07-02', 'x', 'h.b', 5, 'dead'),
+            ('2020-07-02', 'x', 'h.b', 15, 'node1');
+        INSERT INTO payments VALUES ('2020-06-30 23:30Z', 'c', 7, 'kept', 1, 'x', true, '', 'dead'),
+            ('2020-07-01 12:00Z', 'c', 8, 'replaced', 1, 'x', false, '', 'dead');
+        ${query}; ROLLBACK`);
+    const statement = (more) =>
+        `SELECT worker, amount FROM site_statement('x', '2020-07-01', '2020-07-02', ${more})`;
+    const tax = (zone) =>
+        `SELECT date, hash FROM site_tax_file('2020-07-01', '2020-07-01', '${zone}')`;
+    const cases = [
+        ['a late node', statement('100, 0'), 'h.a-1,50 h.a-2,17 h.b,33', /dead may be missing/],
+        ['groups', statement('100, 0, true'), 'h.a,67 h.b,33', /covered: dead, node1/],
+        ['PPLNS', statement('40, 0, last => 40'), 'h.a-1,15 h.a-2,5 h.b,20', /covered/],
+        ['a retired copy', 'UPDATE nodes SET is_retired = true, node = \'copy\', ' +
+         `counts_from = '2020-07-02' WHERE node = 'dead'; ${statement('3, 0')}`, 'h.a-2,1 h.b,2',
+         /covered: copy, node1.\n$/],
+        ['a zone, a gap, and a block that only a dead node has', tax('Europe/London'),
+         '2020-07-01 00:30:00,kept', /Block 8 of c is left out.*dead: a gap/s],
+        ['an offset', tax('+01:00'), '', /Use a name/],
+        ['too many decimals', statement('1.005, 2'), '', /must be 0 or more, and fit/],
+        ['an unknown address', statement('1').replace("'x'", "'X'"), '', /"X" has no work/],
+        ['another node under a known name', "CALL register_node('node1', '1')", '', /another id/],
+        ['a node that is still making its id', "CALL register_node('new', '00')", '', /no id yet/],
+    ];
+    for (const [name, query, rows, message] of cases) {
+        const { out, error } = await ask(query);
+        check(`query: ${name}`, out.trim().replaceAll('\n', ' ') === rows && message.test(error),
+              out + error);
+    }
+    const { code, error } = await site.run(LOAD.replace('node1', quoted("it's")));
+    check('a node has only one name', code !== 0 && error.includes('loaded as "node1"'), error);
+}
+
+async function judgeImport(site) {
+    const old = { PGDATABASE: 'old_database' };
+    const made = await site.run(`createdb; sh ${quoted(RELEASED)}`, old);
+    check('the script of the earlier release still works', made.code === 0, made.error);
+    const refused = await site.run(CREATE, old);
+    check('the schema refuses its database, and names the way',
+          refused.code !== 0 && refused.error.includes('import.sh'), refused.error);
+    // Only the old database has these rows.
+    await site.sql(`INSERT INTO work VALUES ('2020-02-01', 'x', '', 0.1); INSERT INTO payments
+        VALUES ('2020-02-01Z', 'a', 1, 'h', 1, 'x', true, NULL)`, old);
+    const { payments, work } = await site.tables();
+    payments.unshift({ coin: 'a', hash: 'h', address: 'x', txid: null, is_mature: true,
+                       sats: '100000000', time: Date.parse('2020-02-01') / 1000, height: 1 });
+    work.unshift({ day: '2020-02-01', address: 'x', worker: '', shares: 0.1 });
+    await site.sql('TRUNCATE nodes CASCADE');
+    const steps = [['an import', IMPORT], ['a load', LOAD], ['a second import', IMPORT]];
+    for (const [name, commands] of steps) {
+        const { code, error } = await site.run(commands);
+        checkSame(`${name} leaves each old row once`, [code, error, rowsOf(await site.tables())],
+                  [0, '', { payments, work }]);
+    }
 }
 
 async function judgeStream(site) {
@@ -210,12 +304,15 @@ async function judgeStream(site) {
 
 await script('databases', async () => {
     setClock(USUAL_DAY_S); // work is listed by day
-    checkEqual('this script knows all commands of the page', untested.length, 0);
+    checkEqual('this script knows all commands of the pages', untested.length, 0);
     const site = new Site();
     await site.start();
     site.startFeeder();
     await part('loads', () => judgeLoads(site));
     await part('failed loads', () => judgeFailures(site));
+    await part('statements', () => judgeStatements(site));
+    await part('queries', () => judgeQueries(site));
+    await part('an earlier database', () => judgeImport(site));
     await part('the stream', () => judgeStream(site));
     await site.stopFeeder();
     await Promise.all([site.postgres.process.stop(), site.redis.process.stop()]);

@@ -129,7 +129,7 @@ ALL = [
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),
     ctest("asan-slow", "asan-build", "asan", "-L", "slow"),
     Step("e2e-slow", ["tools-build"], [[E2E, "--build", "build", "--slow"]],
-         packages=[*E2E_PACKAGES, "proxy", "tor", "ansible"], npm=["tests/e2e"]),
+         packages=[*E2E_PACKAGES, "proxy", "tor", "site", "ansible"], npm=["tests/e2e"]),
     Step("package", [], [["tests/package/run"]],
          packages=["build", "web", "package", "package-test"]),
     Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],

@@ -3,7 +3,7 @@
 import { chownSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { WAIT_S, waitFor } from './checks.mjs';
-import { Process, findProgram, runCommand } from './processes.mjs';
+import { Process, TOP, findProgram, runCommand } from './processes.mjs';
 
 const RELEASES = '/usr/lib/postgresql';
 const NOBODY = 65534;
@@ -52,6 +52,12 @@ export class Postgres {
                        PATH: `${bin}:${process.env.PATH}` };
         await waitFor('PostgreSQL', WAIT_S, () => server.lists('SELECT 1'));
         return server;
+    }
+
+    /** Runs commands of the shell with this database, in the folder of the shipped scripts. */
+    run(commands, env = {}) {
+        return runCommand('sh', ['-ec', commands],
+                          { cwd: join(TOP, 'docs/site'), env: { ...this.env, ...env } });
     }
 
     /** @returns {Promise<object[][]>} the rows of each query */

@@ -46,10 +46,7 @@ export class Prometheus {
     // targets: { port, token (if required), path and job (if unusual) }.
     // options: rules (paths), intervalMs
     static async start(name, targets, { rules = [], intervalMs = 500 } = {}) {
-        const prometheus = new Prometheus();
-        const at = folder(name);
-        const config = join(at, 'prometheus.yml');
-        prometheus.port = await freePort();
+        const config = join(folder(name), 'prometheus.yml');
         writeFileSync(config, JSON.stringify({
             global: { scrape_interval: `${intervalMs}ms`, evaluation_interval: `${intervalMs}ms` },
             rule_files: rules,
@@ -60,8 +57,14 @@ export class Prometheus {
                 static_configs: [{ targets: [`127.0.0.1:${port}`], labels: { job } }],
             })),
         }));
+        return Prometheus.launch(name, config);
+    }
+
+    static async launch(name, config) {
+        const prometheus = new Prometheus();
+        prometheus.port = await freePort();
         prometheus.process = new Process(name, 'prometheus', [`--config.file=${config}`,
-            `--storage.tsdb.path=${join(at, 'data')}`, '--log.level=warn',
+            `--storage.tsdb.path=${join(folder(name), 'data')}`, '--log.level=warn',
             `--web.listen-address=127.0.0.1:${prometheus.port}`]);
         await waitFor('Prometheus to be ready', WAIT_S, async () =>
             (await httpText(prometheus.port, '/-/ready')).status === 200);

@@ -28,9 +28,10 @@ export class StratumConnection {
         this.waiting = new Map();
     }
 
-    open() {
+    // from: the local address
+    open(from) {
         return new Promise((done, reject) => {
-            const place = { host: this.host, port: this.port };
+            const place = { host: this.host, port: this.port, localAddress: from };
             this.socket = this.tls === null ? connect(place)
                 : connectTls({ ...place, ...this.tls });
             this.socket.setEncoding('latin1');
@@ -129,8 +130,9 @@ export function wordsReversed(hex) {
 // One connection that mines for one user. shares: { id, pow, target, job, prevHeight, answer } of
 // every submit; answer is null until there is one.
 export class StratumMiner {
-    // options: user, password, algorithm (sha256d, scrypt), hashesPerSecond, agent, host, tls (as
-    // of a connection), padding (what stands before the digits of an extranonce2; hashed as zeros)
+    // options: user, password, algorithm (sha256d, scrypt), hashesPerSecond, agent, host, tls and
+    // from (as of a connection), padding (what stands before the digits of an extranonce2; hashed
+    // as zeros)
     constructor(port, options) {
         this.port = port;
         this.options = { password: 'x', algorithm: 'sha256d', hashesPerSecond: 1000,
@@ -150,7 +152,7 @@ export class StratumMiner {
         this.connection.onMessage = (message) => this.take(message);
         this.job = null;
         this.difficulty = 1;
-        await this.connection.open();
+        await this.connection.open(this.options.from);
         const subscribed = await this.connection.ask('mining.subscribe', [this.options.agent]);
         this.extranonce1 = subscribed.result[1];
         this.extranonce2Digits = 2 * subscribed.result[2];
