@@ -1,5 +1,4 @@
 // Texts and documents for users, API and metrics.
-#include <stdlib.h>
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
@@ -83,31 +82,62 @@ bool stratum_find_session(const struct stratum *stratum, struct channel_id id, s
     return true;
 }
 
+static void prefetch_line(const struct channel *channel)
+{
+    memory_prefetch(&channel->rate,
+                    offsetof(struct channel, user.text) - offsetof(struct channel, rate));
+}
+
+static void visit_line(const struct stratum *stratum, const struct channel *channel, struct now now,
+                       stratum_line_visitor *visitor, void *context)
+{
+    const struct stratum_session_line line = {
+        .channel = channel->id,
+        .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
+        .is_diverted = channel->is_diverted,
+        .peer = &channel->session->peer,
+        .user_agent = channel->session->user_agent,
+        .worker = channel->user.text + channel->user.worker_at,
+        .payee = channel->is_authorized ? &channel->paid->payee : NULL,
+        .shares = channel->shares,
+        .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
+        .rate = &channel->rate,
+        .state = channel};
+    visitor(context, &line);
+}
+
+bool stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk, struct now now,
+                        stratum_line_visitor *visitor, void *context)
+{
+    for (size_t count = 0; !walk->is_done && walk->slot < stratum->slots_count; walk->slot++) {
+        const struct session *session = stratum->slots[walk->slot];
+        size_t ahead = walk->slot + CHANNELS_AHEAD;
+        if (ahead < stratum->slots_count && stratum->slots[ahead] != NULL) {
+            memory_prefetch(&stratum->slots[ahead]->channels_count, 1);
+            prefetch_line(&stratum->slots[ahead]->channel);
+        }
+        if (session == NULL)
+            continue;
+        if (count >= STRATUM_LINES_AT_ONCE)
+            return false;
+        count += session->channels_count > 0 ? session->channels_count : 1;
+        if (session->channels_count == 0)
+            visit_line(stratum, &session->channel, now, visitor, context);
+        for (size_t i = 0; i < session->channels_count; i++) {
+            if (i + CHANNELS_AHEAD < session->channels_count)
+                prefetch_line(session->channels[i + CHANNELS_AHEAD]);
+            visit_line(stratum, session->channels[i], now, visitor, context);
+        }
+    }
+    walk->is_done = true;
+    return true;
+}
+
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context)
 {
-    const size_t size = offsetof(struct channel, user.text) - offsetof(struct channel, rate);
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
-    for (size_t i = 0; i < count; i++) {
-        const struct channel *channel = channels[i];
-        if (i + CHANNELS_AHEAD < count)
-            memory_prefetch(&channels[i + CHANNELS_AHEAD]->rate, size);
-        const struct stratum_session_line line = {
-            .channel = channel->id,
-            .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
-            .is_diverted = channel->is_diverted,
-            .peer = &channel->session->peer,
-            .user_agent = channel->session->user_agent,
-            .worker = channel->user.text + channel->user.worker_at,
-            .payee = channel->is_authorized ? &channel->paid->payee : NULL,
-            .shares = channel->shares,
-            .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
-            .rate = &channel->rate,
-            .state = channel};
-        visitor(context, &line);
-    }
-    free(channels);
+    for (struct stratum_walk walk = {0}; !walk.is_done;)
+        stratum_next_lines(stratum, &walk, now, visitor, context);
 }
 
 struct stratum_device stratum_line_device(const struct stratum_session_line *line)

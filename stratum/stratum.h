@@ -610,7 +610,17 @@ struct stratum_session_line {
     const struct channel *state; // for stratum_line_device
 };
 typedef void stratum_line_visitor(void *context, const struct stratum_session_line *line);
-// Visits all miners in no particular order. The visitor must not change the engine.
+// A walk over all miners that takes several turns. A zeroed struct is its beginning.
+struct stratum_walk {
+    size_t slot;
+    bool is_done;
+};
+#define STRATUM_LINES_AT_ONCE 4096 // and the other channels of the last connection
+// Visits the next miners, in no particular order, and returns `is_done`. A walk finds each miner
+// that stays connected exactly once. The visitor must not change the engine.
+bool stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk, struct now now,
+                        stratum_line_visitor *visitor, void *context);
+// A whole walk at once, which is too long for a turn in which miners are served.
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context);
 struct stratum_device {

@@ -239,8 +239,7 @@ static void follow_books(struct mining *mining, struct now now)
     const struct books_tips tips = {
         .is_behind = mining->chain_watch.seen.is_behind,
         .aux_prev = aux == NULL ? NULL : &aux->prev,
-        .block_s = clock_block_time(&mining->clock, mining->work.block_template),
-        .is_busy = stopwatch_take_pause(&mining->stopwatch, net_loop_idle_ns(mining->core->loop))};
+        .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
     books_follow(mining->books, &tips, now);
     const struct book_clock *clock = &mining->books->clock;
     if (!mining->has_tidied_bans && book_clock_is_confirmed(clock))

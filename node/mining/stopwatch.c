@@ -255,16 +255,6 @@ void stopwatch_store_woken(struct stopwatch *watch, struct store *store)
     }
 }
 
-// Both clocks are from the end of the last turn; time spent sleeping since then does not count.
-bool stopwatch_take_pause(struct stopwatch *watch, uint64_t idle_ns)
-{
-    const uint64_t long_ns = 15000000, slept_ns = idle_ns - watch->turn_idle_ns;
-    bool is_long =
-        watch->turn_ended_ns != 0 && watch->clock() - watch->turn_ended_ns > slept_ns + long_ns;
-    watch->pauses = is_long && watch->pauses < STOPWATCH_PAUSES_MAX ? watch->pauses + 1 : 0;
-    return watch->pauses > 0;
-}
-
 void stopwatch_turn_ended(struct stopwatch *watch, uint64_t idle_ns)
 {
     uint64_t now_ns = watch->clock();

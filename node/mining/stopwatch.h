@@ -65,7 +65,6 @@ struct stopwatch {
     struct stopwatch_find finds[STOPWATCH_FINDS_MAX]; // the oldest first
     size_t finds_count;
     uint64_t turn_ended_ns, turn_idle_ns;
-    unsigned pauses; // taken in a row
 };
 
 // Call before reading bytes of a miner: the time when its submits were received.
@@ -107,10 +106,6 @@ struct stopwatch_answer {
 void stopwatch_block_answered(struct stopwatch *watch, const struct stopwatch_answer *answer);
 // The store's writer finished a write.
 void stopwatch_store_woken(struct stopwatch *watch, struct store *store);
-// True if this turn has been long, so that work which can wait should not add to it. Never true
-// more than STOPWATCH_PAUSES_MAX times in a row, so that a busy node still does that work.
-#define STOPWATCH_PAUSES_MAX 4
-bool stopwatch_take_pause(struct stopwatch *watch, uint64_t idle_ns);
 // Call at the end of each turn of the loop, with net_loop_idle_ns.
 void stopwatch_turn_ended(struct stopwatch *watch, uint64_t idle_ns);
 

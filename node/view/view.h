@@ -3,6 +3,10 @@
 // parts of mining. It decides and computes; it changes nothing, and keeps no state of its own.
 //
 // Pointers in an answer are borrowed from the node, and valid until the loop's callback returns.
+//
+// A question about all workers or connections takes several turns at a large site. Its function
+// ends in `_step`: it continues an answer that began zeroed, and returns true once that is whole.
+// Each call gets the same arguments; further calls change nothing.
 #ifndef SHOAL_NODE_VIEW_VIEW_H
 #define SHOAL_NODE_VIEW_VIEW_H
 

@@ -20,28 +20,24 @@ static void add_miner(void *context, const struct miner_view *miner)
     sum->best_at = part->best_at;
 }
 
-static void add_workers(const struct view *view, const struct script *payout, bool has_temperatures,
-                        struct view_activity *activity)
+bool view_activity_step(struct view_workers *list, const struct view *view,
+                        const struct script *payout)
 {
     struct worker_choice choice = {
         .prefix = "", .text = "", .order = "state", .page.end = VIEW_ACTIVE_WORKERS_MAX};
-    struct view_workers list;
     for (size_t i = 0; i < WORKER_STATES_COUNT; i++)
         choice.states[i] = i != WORKER_INACTIVE;
-    view_workers_init(&list, view, payout, &choice);
-    activity->counts = list.workers;
-    activity->workers_mining = list.workers.of[WORKER_MINING] + list.workers.of[WORKER_LOW];
-    for (size_t i = 0; i < list.picks_count && i < VIEW_ACTIVE_WORKERS_MAX; i++) {
-        struct view_worker worker = view_workers_get(&list, i);
-        activity->workers[activity->workers_count++] = (struct view_active_worker){
-            worker, has_temperatures && worker.is_online
-                        ? view_device(view, &worker, view_now(view)).temperature_c
-                        : NAN};
-    }
-    view_workers_clear(&list);
+    return view_workers_step(list, view, payout, &choice);
 }
 
-void view_activity(const struct view *view, const struct script *payout, bool has_temperatures,
+static void add_worker(void *context, const struct view_worker *worker)
+{
+    struct view_activity *activity = context;
+    activity->workers[activity->workers_count++] = (struct view_active_worker){*worker, NAN};
+}
+
+void view_activity(const struct view *view, const struct script *payout,
+                   const struct view_workers *list, bool has_temperatures,
                    struct view_activity *activity)
 {
     const struct miner_book *book = view->books->miner_book;
@@ -53,5 +49,12 @@ void view_activity(const struct view *view, const struct script *payout, bool ha
         activity->figures = miner.figures;
     activity->hashrate = view_hashrate(view, payout, activity->figures.hashrates[RATE_10M]);
     miner_book_best_shares(book, payout, &activity->best);
-    add_workers(view, payout, has_temperatures, activity);
+    activity->counts = list->workers;
+    activity->workers_mining = list->workers.of[WORKER_MINING] + list->workers.of[WORKER_LOW];
+    view_workers_each(list, view, add_worker, activity);
+    for (size_t i = 0; has_temperatures && i < activity->workers_count; i++) {
+        struct view_active_worker *row = &activity->workers[i];
+        if (row->worker.is_online)
+            row->temperature_c = view_device(view, &row->worker, view_now(view)).temperature_c;
+    }
 }

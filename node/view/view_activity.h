@@ -22,9 +22,12 @@ struct view_activity {
     struct view_active_worker workers[VIEW_ACTIVE_WORKERS_MAX]; // those with a problem first
     size_t workers_count;
 };
-// payout: NULL for all addresses. Inactive workers are left out, and so are temperatures without
-// has_temperatures.
-void view_activity(const struct view *view, const struct script *payout, bool has_temperatures,
+// Chooses the workers, without inactive ones. payout: NULL for all addresses.
+bool view_activity_step(struct view_workers *list, const struct view *view,
+                        const struct script *payout);
+// The answer points into that list.
+void view_activity(const struct view *view, const struct script *payout,
+                   const struct view_workers *list, bool has_temperatures,
                    struct view_activity *activity);
 
 #endif

@@ -173,15 +173,10 @@ static void add_address(void *context, const struct view_pair *pair)
     row->expected_sats = (uint64_t)(part * (double)outlook->value_sats);
 }
 
-struct aux_miners {
-    const struct script *payout;
-    unsigned paid, unpaid; // connected miners with and without an auxiliary address
-};
-
 static void count_miner(void *context, const struct stratum_session_line *session)
 {
-    struct aux_miners *miners = context;
-    if (session->payee == NULL || !script_equal(&session->payee->payout, miners->payout))
+    struct view_aux_miners *miners = context;
+    if (session->payee == NULL || !script_equal(&session->payee->payout, &miners->payout))
         return;
     if (session->payee->aux.size == 0)
         miners->unpaid++;
@@ -189,14 +184,21 @@ static void count_miner(void *context, const struct stratum_session_line *sessio
         miners->paid++;
 }
 
+bool view_aux_miners_step(struct view_aux_miners *miners, const struct view *view,
+                          const struct script *payout)
+{
+    miners->payout = *payout;
+    return view->pool->aux_chain == NULL ||
+           stratum_next_lines(view->mining->miners.stratum, &miners->walk, view_now(view),
+                              count_miner, miners);
+}
+
 // Why the address earns nothing on the auxiliary chain, and what to do. Empty if it earns there.
-static void advise(const struct view *view, const struct script *script, bool is_paid,
+static void advise(const struct view *view, const struct view_aux_miners *miners, bool is_paid,
                    struct error *out)
 {
     const char *chain = chain_title(&view->pool->aux_chain->params);
-    struct aux_miners miners = {.payout = script};
-    stratum_each_line(view->mining->miners.stratum, view_now(view), count_miner, &miners);
-    bool is_here = miners.paid + miners.unpaid > 0;
+    bool is_here = miners->paid + miners->unpaid > 0;
     bool has_daemon = view_has_daemon(view, COIN_AUX);
     error_clear(out);
     bool lacks_work = is_here && view->mining->merged.block_template == NULL;
@@ -212,14 +214,14 @@ static void advise(const struct view *view, const struct script *script, bool is
                   has_daemon ? "its daemon of that chain does not respond"
                              : "it has no daemon of that chain",
                   has_daemon ? "check that daemon" : "set aux-daemon");
-    else if (miners.unpaid > 0 || (!is_here && !is_paid))
+    else if (miners->unpaid > 0 || (!is_here && !is_paid))
         error_set(out, "To be paid on %s as well, put %s=ADDRESS into the password of %s.", chain,
                   view->pool->aux_chain->password_key,
-                  miners.paid > 0 ? "all your miners" : "your miner");
+                  miners->paid > 0 ? "all your miners" : "your miner");
 }
 
 void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct view *view,
-                            const struct miner_view *miner)
+                            const struct miner_view *miner, const struct view_aux_miners *miners)
 {
     struct aux_outlook outlook = {.earnings = earnings};
     *earnings = (struct view_aux_earnings){.payout = &miner->payout};
@@ -230,7 +232,7 @@ void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct vie
     view_beside_each(&earnings->beside, &miner->payout, add_address, &outlook);
     earnings->payment = view_aux_prospect(view, miner, outlook.part);
     bool is_paid = earnings->pairs_count == 0 || earnings->addresses_count > 0;
-    advise(view, &miner->payout, is_paid, &earnings->advice);
+    advise(view, miners, is_paid, &earnings->advice);
     free(outlook.payees.items);
 }
 

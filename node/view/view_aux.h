@@ -34,6 +34,17 @@ struct view_aux_address {
     uint64_t expected_sats, next_block_sats;
 };
 
+// The connected miners of a payout address.
+struct view_aux_miners {
+    unsigned paid, unpaid; // with and without an auxiliary address
+    // Private
+    struct script payout;
+    struct stratum_walk walk;
+};
+// Counts none in a pool without an auxiliary chain.
+bool view_aux_miners_step(struct view_aux_miners *miners, const struct view *view,
+                          const struct script *payout);
+
 struct view_aux_earnings {
     const struct script *payout;
     struct view_aux_address *addresses;
@@ -46,7 +57,7 @@ struct view_aux_earnings {
 };
 // Only for a pool with an auxiliary chain.
 void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct view *view,
-                            const struct miner_view *miner);
+                            const struct miner_view *miner, const struct view_aux_miners *miners);
 void view_aux_earnings_clear(struct view_aux_earnings *earnings);
 
 #endif

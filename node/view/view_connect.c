@@ -162,8 +162,8 @@ static void add_session(void *context, const struct stratum_session_line *sessio
     page->shares += session->shares[STRATUM_ACCEPTED];
 }
 
-void view_connect(const struct view *view, const struct connect_question *question,
-                  struct view_connect *page)
+static void begin_page(const struct view *view, const struct connect_question *question,
+                       struct view_connect *page)
 {
     const struct node_miners *miners = &view->mining->miners;
     *page = (struct view_connect){.algorithm = pow_algorithm(view->pool->chain->pow)->name,
@@ -176,6 +176,15 @@ void view_connect(const struct view *view, const struct connect_question *questi
     check_addresses(view->pool, page);
     find_own_ip(view, page);
     stratum_each_refused(miners->stratum, add_refusal, page);
-    if (page->address[0] != '\0' || page->refusals_count > 0)
-        stratum_each_line(miners->stratum, page->now, add_session, page);
+}
+
+bool view_connect_step(struct view_connect *page, const struct view *view,
+                       const struct connect_question *question)
+{
+    if (page->chain == NULL)
+        begin_page(view, question, page);
+    page->question = question;
+    return (page->address[0] == '\0' && page->refusals_count == 0) ||
+           stratum_next_lines(view->mining->miners.stratum, &page->walk, view_now(view),
+                              add_session, page);
 }

@@ -46,10 +46,11 @@ struct view_connect {
     const struct connect_question *question;
     struct now now;
     struct script payout;
+    struct stratum_walk walk;
 };
 
-void view_connect(const struct view *view, const struct connect_question *question,
-                  struct view_connect *page);
+bool view_connect_step(struct view_connect *page, const struct view *view,
+                       const struct connect_question *question);
 
 #define VIEW_URL_SIZE 288
 

@@ -70,14 +70,26 @@ static void add_device(void *context, const struct view_worker *worker)
     sum->day.cost += day.cost;
 }
 
-struct view_power view_power(const struct view *view, const struct script *payout)
+bool view_power_step(struct view_workers *list, const struct view *view,
+                     const struct script *payout)
+{
+    const struct worker_choice choice = {
+        .prefix = "",
+        .states = {[WORKER_SILENT] = true, [WORKER_LOW] = true, [WORKER_MINING] = true},
+        .text = "",
+        .order = "name",
+        .page.end = DEVICES_MAX,
+        .needs_device = true};
+    return view_workers_step(list, view, payout, &choice);
+}
+
+struct view_power view_power(const struct view *view, const struct script *payout,
+                             const struct view_workers *list)
 {
     struct power_sum sum = {view, view_market(view),
                             .power.is_enabled = view->mining->miners.devices != NULL};
-    if (payout != NULL) {
-        sum.efficiency.aux_part = view_aux_part(view, payout);
-        view_each_worker(view, payout, view_now(view), add_device, &sum);
-    }
+    sum.efficiency.aux_part = view_aux_part(view, payout);
+    view_workers_each(list, view, add_device, &sum);
     if (sum.efficiency.watts == 0)
         sum.efficiency.watts = sum.day.income = NAN;
     sum.power.watts = sum.efficiency.watts;

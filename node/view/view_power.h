@@ -55,7 +55,11 @@ struct view_power {
     double watts; // of those that report it together, as the margin
     struct view_margin margin;
 };
-// payout: NULL for an answer without devices.
-struct view_power view_power(const struct view *view, const struct script *payout);
+// Chooses those workers.
+bool view_power_step(struct view_workers *list, const struct view *view,
+                     const struct script *payout);
+// A zeroed list gives an answer without devices.
+struct view_power view_power(const struct view *view, const struct script *payout,
+                             const struct view_workers *list);
 
 #endif

@@ -1,7 +1,5 @@
 #include "node/view/view_stratum.h"
-#include <stdlib.h>
 #include <string.h>
-#include "node/base/memory.h"
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/view/view_state.h"
@@ -43,69 +41,56 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
         stratum->port = stratum->ports[0];
 }
 
-struct session_pick {
-    double hashrate;
-    struct channel_id channel;
-};
-
-struct session_list {
-    struct session_pick *items;
-    size_t count;
+struct session_choice {
+    struct view_sessions *list;
+    size_t most;
     struct mono_time now;
     // Filters; NULL for none.
     const struct script *payout;
     const char *worker;
 };
 
+// Of equal hashrates, the oldest connection comes first.
 static void add_if_chosen(void *context, const struct stratum_session_line *line)
 {
-    struct session_list *list = context;
-    if ((list->payout == NULL ||
-         (line->payee != NULL && script_equal(list->payout, &line->payee->payout))) &&
-        (list->worker == NULL || strcmp(list->worker, line->worker) == 0))
-        list->items[list->count++] =
-            (struct session_pick){rate_get(line->rate, RATE_10M, list->now), line->channel};
+    const struct session_choice *choice = context;
+    if ((choice->payout != NULL &&
+         (line->payee == NULL || !script_equal(choice->payout, &line->payee->payout))) ||
+        (choice->worker != NULL && strcmp(choice->worker, line->worker) != 0))
+        return;
+    choice->list->count++;
+    shortlist_offer(&choice->list->picks, choice->most,
+                    -rate_get(line->rate, RATE_10M, choice->now), line->channel.number);
 }
 
-// Largest first. Equal ones: the oldest connection first.
-static int compare_sessions(const void *a, const void *b)
+bool view_sessions_step(struct view_sessions *list, const struct view *view,
+                        const struct script *payout, const char *worker, struct sorted_range page)
 {
-    const struct session_pick *left = a, *right = b;
-    double difference = right->hashrate - left->hashrate;
-    if (difference < 0 || difference > 0)
-        return difference > 0 ? 1 : -1;
-    return (left->channel.number > right->channel.number) -
-           (left->channel.number < right->channel.number);
-}
-
-struct view_sessions view_sessions(const struct view *view, const struct script *payout,
-                                   const char *worker, struct sorted_range page)
-{
-    const struct stratum *stratum = view->mining->miners.stratum;
     struct now now = view_now(view);
-    struct session_list list = {memory_new(view_stratum_totals(view).sessions, sizeof(*list.items)),
-                                0, now.mono, payout, worker};
-    stratum_each_line(stratum, now, add_if_chosen, &list);
-    sorted_part(list.items, list.count, sizeof(*list.items), compare_sessions, page);
-    size_t end = page.end < list.count ? page.end : list.count;
-    size_t count = page.begin < end ? end - page.begin : 0;
-    struct view_sessions sessions = {list.count, memory_new(count, sizeof(*sessions.page))};
-    for (size_t i = 0; i < count; i++)
-        stratum_find_session(stratum, list.items[page.begin + i].channel, now, &sessions.page[i]);
-    free(list.items);
-    return sessions;
+    struct session_choice choice = {list, page.end, now.mono, payout, worker};
+    if (!list->walk.is_done &&
+        stratum_next_lines(view->mining->miners.stratum, &list->walk, now, add_if_chosen, &choice))
+        shortlist_sort_from(&list->picks, page.begin);
+    return list->walk.is_done;
 }
 
-struct view_connection view_connection(const struct view *view,
-                                       const struct stratum_session_view *session)
+void view_sessions_clear(struct view_sessions *list)
+{
+    shortlist_clear(&list->picks);
+}
+
+bool view_sessions_find(const struct view_sessions *list, const struct view *view, size_t place,
+                        struct view_connection *row)
 {
     const struct upstreams *upstreams = feeds_upstreams(view->mining->miners.feeds);
-    return (struct view_connection){
-        .session = *session,
-        .upstream = upstreams_url_of(upstreams, session),
-        .split_obstacle = upstreams_split_obstacle(upstreams, session),
-        .aux_payout = session->aux_payout != NULL ? *session->aux_payout : (struct script){0},
-    };
+    const struct channel_id channel = {list->picks.entries[place].id};
+    struct stratum_session_view *session = &row->session;
+    if (!stratum_find_session(view->mining->miners.stratum, channel, view_now(view), session))
+        return false;
+    row->upstream = upstreams_url_of(upstreams, session);
+    row->split_obstacle = upstreams_split_obstacle(upstreams, session);
+    row->aux_payout = session->aux_payout != NULL ? *session->aux_payout : (struct script){0};
+    return true;
 }
 
 void view_each_refused(const struct view *view,

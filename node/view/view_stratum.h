@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_STRATUM_H
 #define SHOAL_NODE_VIEW_VIEW_STRATUM_H
 
+#include "node/base/shortlist.h"
 #include "node/base/sorted.h"
 #include "node/books/miners/miner_book.h"
 #include "node/config/config.h"
@@ -30,12 +31,15 @@ void view_stratum(const struct view *view, struct view_stratum *stratum);
 
 struct view_sessions {
     size_t count;
-    struct stratum_session_view *page; // the caller frees it
+    // Private
+    struct stratum_walk walk;
+    struct shortlist picks;
 };
 // Those with this address and worker name; NULL stands for any. `page` names places in their order,
 // which has the highest hashrate first.
-struct view_sessions view_sessions(const struct view *view, const struct script *payout,
-                                   const char *worker, struct sorted_range page);
+bool view_sessions_step(struct view_sessions *list, const struct view *view,
+                        const struct script *payout, const char *worker, struct sorted_range page);
+void view_sessions_clear(struct view_sessions *list);
 
 // A session with what only the rows of a page need.
 struct view_connection {
@@ -44,8 +48,9 @@ struct view_connection {
     const char *split_obstacle; // why a split leaves it out, or NULL
     struct script aux_payout;   // empty without one
 };
-struct view_connection view_connection(const struct view *view,
-                                       const struct stratum_session_view *session);
+// The place is below `count`, and within the page. False if that miner has left since.
+bool view_sessions_find(const struct view_sessions *list, const struct view *view, size_t place,
+                        struct view_connection *row);
 
 // Visits the miners that were refused last, the newest first.
 void view_each_refused(const struct view *view,

@@ -238,6 +238,12 @@ static void add_device(void *context, const struct stratum_session_line *session
     coinbase->limits[i].connections++;
 }
 
+bool view_coinbase_step(struct view_coinbase *coinbase, const struct view *view)
+{
+    return stratum_next_lines(view->mining->miners.stratum, &coinbase->walk, view_now(view),
+                              add_device, coinbase);
+}
+
 static size_t measure_coinbase(const struct mint *mint)
 {
     // If each miner's own script receives everything: assume the largest kind of script.
@@ -250,7 +256,8 @@ static size_t measure_coinbase(const struct mint *mint)
     return size;
 }
 
-bool view_template(const struct view *view, struct view_template *made)
+bool view_template(const struct view *view, const struct view_coinbase *counted,
+                   struct view_template *made)
 {
     const struct node_work *work = &view->mining->work;
     struct view_daemons daemons;
@@ -266,15 +273,15 @@ bool view_template(const struct view *view, struct view_template *made)
         .is_borrowed = is_borrowed,
         .age_ms = is_borrowed ? borrowing.template_age_ms : daemons.backend.template_age_ms,
         .mint = work->mint,
-        .coinbase = {.size = measure_coinbase(work->mint),
-                     .outputs_count = count_outputs(work->mint, COIN_OWN)},
+        .coinbase = *counted,
     };
+    made->coinbase.size = measure_coinbase(work->mint);
+    made->coinbase.outputs_count = count_outputs(work->mint, COIN_OWN);
     for (size_t i = 0; i < made->block.txs_count; i++) {
         made->fees_sats += made->block.txs[i].fee;
         made->size += made->block.txs[i].size;
         made->weight += made->block.txs[i].weight;
         made->sigops += made->block.txs[i].sigops;
     }
-    stratum_each_line(view->mining->miners.stratum, view_now(view), add_device, &made->coinbase);
     return true;
 }

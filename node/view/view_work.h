@@ -4,6 +4,7 @@
 
 #include "node/coin/block_template.h"
 #include "node/view/view.h"
+#include "stratum/stratum.h"
 #include "sharechain/sharechain.h"
 
 struct view_work {
@@ -62,7 +63,10 @@ struct view_coinbase {
         uint32_t coinbase_max, connections;
     } limits[VIEW_DEVICE_LIMITS_MAX];
     size_t limits_count;
+    struct stratum_walk walk; // private
 };
+// Counts the devices.
+bool view_coinbase_step(struct view_coinbase *coinbase, const struct view *view);
 
 struct view_template {
     struct block_template block;
@@ -74,6 +78,7 @@ struct view_template {
     struct view_coinbase coinbase;
 };
 // False before the first work.
-bool view_template(const struct view *view, struct view_template *made);
+bool view_template(const struct view *view, const struct view_coinbase *counted,
+                   struct view_template *made);
 
 #endif

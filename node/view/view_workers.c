@@ -4,9 +4,8 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/books/miners/worker_group.h"
+#include "node/mining/devices/devices.h"
 #include "node/view/view_state.h"
-
-#define GROUPS_MAX 100
 
 static void count_workers(const struct view *view, struct now now, struct view_miner *miner)
 {
@@ -28,7 +27,6 @@ struct book_walk {
     view_miner_visit *visit_miner;
     view_worker_visit *visit_worker;
     void *context;
-    const struct script *payout; // whose workers are being visited
 };
 
 static void see_miner(void *context, const struct miner_view *book)
@@ -77,13 +75,13 @@ static int compare_miners(const void *a, const void *b)
     return script_compare(&left->payout, &right->payout);
 }
 
-struct view_miners view_miners(const struct view *view)
+struct view_miners view_miners(const struct view *view, struct sorted_range page)
 {
     const struct miner_book *book = view->books->miner_book;
     struct view_miners list = {.items = memory_new(miner_book_count(book), sizeof(*list.items)),
                                .workers = miner_book_count_workers(book, NULL, view_now(view))};
     miner_book_each(book, view_now(view), add_miner, &list);
-    qsort(list.items, list.count, sizeof(*list.items), compare_miners);
+    sorted_part(list.items, list.count, sizeof(*list.items), compare_miners, page);
     return list;
 }
 
@@ -112,28 +110,13 @@ bool view_find_worker(const struct view *view, const struct script *payout, cons
     return true;
 }
 
-static void see_worker(void *context, const struct worker_view *book)
-{
-    const struct book_walk *walk = context;
-    struct view_worker worker = make_worker(walk->payout, book);
-    walk->visit_worker(walk->context, &worker);
-}
-
-void view_each_worker(const struct view *view, const struct script *payout, struct now now,
-                      view_worker_visit *visit, void *context)
-{
-    struct book_walk walk = {view, now, .visit_worker = visit, .context = context,
-                             .payout = payout};
-    miner_book_each_worker(view->books->miner_book, payout, now, see_worker, &walk);
-}
-
 static void see_next_worker(void *context, const struct script *payout, const struct worker *worker)
 {
     struct book_walk *walk = context;
     struct worker_view book;
     miner_book_view_worker(walk->view->books->miner_book, worker, walk->now, &book);
-    walk->payout = payout;
-    see_worker(walk, &book);
+    struct view_worker seen = make_worker(payout, &book);
+    walk->visit_worker(walk->context, &seen);
 }
 
 size_t view_next_workers(const struct view *view, const struct view_step *step,
@@ -142,20 +125,6 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
     struct book_walk walk = {view, step->now, .visit_worker = visit, .context = context};
     return miner_book_next_workers(view->books->miner_book, step->place, step->most,
                                    see_next_worker, &walk);
-}
-
-// A chosen worker. Equal keys: by name.
-struct worker_pick {
-    double key;
-    const struct worker_line *line;
-};
-
-static int compare_picks(const void *a, const void *b)
-{
-    const struct worker_pick *left = a, *right = b;
-    if (left->key < right->key || left->key > right->key)
-        return left->key < right->key ? -1 : 1;
-    return left->line < right->line ? -1 : left->line > right->line;
 }
 
 // Workers with a problem first, and among them the latest one; the others by name.
@@ -173,114 +142,162 @@ static double hashrate_key(const struct worker_line *line, struct now now)
     return is_online ? -rate_get(line->rate, RATE_10M, now.mono) : 0;
 }
 
-static bool is_chosen(const struct worker_line *line, const struct worker_choice *choice)
+static void end_group(struct view_workers *list)
 {
+    if (list->groups[list->groups_count].count > 1 && list->groups_count < VIEW_GROUPS_MAX)
+        list->groups_count++;
+    list->groups[list->groups_count].count = 0;
+}
+
+// False for a name without a further separator, which is in no group.
+static bool begin_group(struct view_workers *list, const char *name)
+{
+    struct view_group *group = &list->groups[list->groups_count];
+    size_t size = worker_group_size(name, list->common);
+    if (name[size] == '\0')
+        return false;
+    *group = (struct view_group){.count = 0};
+    memcpy(group->prefix, name, size + 1);
+    return true;
+}
+
+// Groups are formed after the beginning that all names share. When a name shortens that, all
+// workers before it become one group.
+static void follow_common(struct view_workers *list, const char *name)
+{
+    if (list->count == 0) {
+        snprintf(list->first_name, sizeof(list->first_name), "%s", name);
+        list->common = worker_group_common(name, name, SIZE_MAX);
+    }
+    if (list->common == 0 || strncmp(list->first_name, name, list->common) == 0)
+        return;
+    list->common = worker_group_common(list->first_name, name, list->common);
+    list->groups_count = 0;
+    begin_group(list, list->first_name);
+    list->groups[0].count = list->count;
+    list->groups[0].workers = list->workers;
+}
+
+// Call it before the list counts the worker.
+static void add_to_group(struct view_workers *list, const struct worker_line *line)
+{
+    follow_common(list, line->name);
+    if (list->groups_count == VIEW_GROUPS_MAX)
+        return;
+    struct view_group *group = &list->groups[list->groups_count];
+    if (group->count == 0 || strncmp(group->prefix, line->name, strlen(group->prefix)) != 0) {
+        end_group(list);
+        if (!line->has_separator || !begin_group(list, line->name))
+            return;
+        group = &list->groups[list->groups_count];
+    }
+    group->workers.of[line->state]++;
+    group->count++;
+}
+
+// The arguments of a step.
+struct picking {
+    const struct worker_choice *choice;
+    const struct devices *devices;
+    struct now now;
+    size_t prefix_size;
+    bool is_by_state, is_by_hashrate, is_by_share;
+};
+
+static bool is_chosen(const struct picking *picking, const struct worker_line *line)
+{
+    const struct worker_choice *choice = picking->choice;
+    struct device_figures figures;
     return choice->states[line->state] &&
            (choice->text[0] == '\0' || strcasestr(line->name, choice->text) != NULL ||
-            strcasestr(line->device, choice->text) != NULL);
+            strcasestr(line->device, choice->text) != NULL) &&
+           (!choice->needs_device ||
+            devices_find(picking->devices, line->payout, line->name, picking->now, &figures));
 }
 
-static void pick(struct view_workers *list, const struct worker_choice *choice)
+static void prefetch_line(const struct picking *picking, const struct worker_line *line)
 {
-    struct worker_pick *picks = memory_new(list->count, sizeof(*picks));
-    struct now now = view_now(list->view);
-    bool is_by_state = strcmp(choice->order, "state") == 0,
-         is_by_hashrate = strcmp(choice->order, "hashrate") == 0,
-         is_by_share = strcmp(choice->order, "share") == 0;
-    size_t count = 0;
-    bool is_sorted = true;
-    for (size_t i = 0; i < list->count; i++) {
-        const struct worker_line *line = &list->lines[i];
-        const struct worker_line *ahead =
-            i + WORKERS_AHEAD < list->count ? line + WORKERS_AHEAD : line;
-        if (is_by_hashrate)
-            memory_prefetch(ahead->rate, sizeof(*ahead->rate));
-        if (is_by_share)
-            memory_prefetch(ahead->share_at, 1);
-        if (choice->text[0] != '\0') {
-            memory_prefetch(ahead->name, 1);
-            memory_prefetch(ahead->device, 1);
-        }
-        if (!is_chosen(line, choice))
-            continue;
-        double key = is_by_state      ? state_key(line)
-                     : is_by_hashrate ? hashrate_key(line, now)
-                     : is_by_share    ? (double)line->share_at->ms
-                                      : 0;
-        picks[count] = (struct worker_pick){key, line};
-        is_sorted = is_sorted && (count == 0 || picks[count - 1].key <= key);
-        count++;
-    }
-    if (!is_sorted)
-        sorted_part(picks, count, sizeof(*picks), compare_picks, choice->page);
-    list->picks = picks;
-    list->picks_count = count;
+    bool is_search = picking->choice->text[0] != '\0';
+    if (picking->is_by_hashrate)
+        memory_prefetch(line->rate, sizeof(*line->rate));
+    if (picking->is_by_share)
+        memory_prefetch(line->share_at, 1);
+    if (is_search)
+        memory_prefetch(line->device, 1);
+    if (is_search || picking->prefix_size > 0 ||
+        (picking->choice->wants_groups && line->has_separator))
+        memory_prefetch(line->name, 1);
 }
 
-void view_workers_init(struct view_workers *list, const struct view *view,
+static void add_line(struct view_workers *list, const struct picking *picking,
+                     const struct worker_line *line)
+{
+    const struct worker_choice *choice = picking->choice;
+    if (picking->prefix_size > 0 && strncmp(line->name, choice->prefix, picking->prefix_size) != 0)
+        return;
+    if (choice->wants_groups)
+        add_to_group(list, line);
+    list->workers.of[line->state]++;
+    list->count++;
+    if (!is_chosen(picking, line))
+        return;
+    double key = picking->is_by_state      ? state_key(line)
+                 : picking->is_by_hashrate ? hashrate_key(line, picking->now)
+                 : picking->is_by_share    ? (double)line->share_at->ms
+                                           : 0;
+    // Lines arrive by name, so that is the order of equal keys.
+    size_t slot = shortlist_offer(&list->picks, choice->page.end, key, list->picks_count++);
+    if (slot == SHORTLIST_OUT)
+        return;
+    list->picked = memory_grow(list->picked, slot, &list->picked_capacity, sizeof(*list->picked));
+    list->picked[slot].payout = *line->payout;
+    memcpy(list->picked[slot].name, line->name, strlen(line->name) + 1);
+}
+
+bool view_workers_step(struct view_workers *list, const struct view *view,
                        const struct script *payout, const struct worker_choice *choice)
 {
-    const struct miner_book *book = view->books->miner_book;
-    size_t count = miner_book_list_workers(book, payout, view_now(view), NULL, 0);
-    size_t prefix_size = strlen(choice->prefix);
-    *list = (struct view_workers){.view = view,
-                                  .lines = memory_resize(NULL, count + 1, sizeof(*list->lines))};
-    miner_book_list_workers(book, payout, view_now(view), list->lines, count);
-    for (size_t i = 0; i < count; i++) {
-        if (prefix_size > 0 && strncmp(list->lines[i].name, choice->prefix, prefix_size) != 0)
-            continue;
-        list->workers.of[list->lines[i].state]++;
-        list->lines[list->count++] = list->lines[i];
+    const struct picking picking = {.choice = choice,
+                                    .devices = view->mining->miners.devices,
+                                    .now = view_now(view),
+                                    .prefix_size = strlen(choice->prefix),
+                                    .is_by_state = strcmp(choice->order, "state") == 0,
+                                    .is_by_hashrate = strcmp(choice->order, "hashrate") == 0,
+                                    .is_by_share = strcmp(choice->order, "share") == 0};
+    struct worker_line lines[WORKER_LINES_MAX];
+    if (list->is_done)
+        return true;
+    for (size_t seen = 0, count = WORKER_LINES_MAX; count == WORKER_LINES_MAX; seen += count) {
+        if (seen == VIEW_WORKERS_AT_ONCE)
+            return false;
+        count = miner_book_next_lines(view->books->miner_book, payout, &list->place, picking.now,
+                                      lines);
+        for (size_t i = 0; i < count; i++) {
+            if (i + WORKERS_AHEAD < count)
+                prefetch_line(&picking, &lines[i + WORKERS_AHEAD]);
+            add_line(list, &picking, &lines[i]);
+        }
     }
-    pick(list, choice);
+    end_group(list);
+    shortlist_sort_from(&list->picks, choice->page.begin);
+    list->page_begin = choice->page.begin;
+    list->is_done = true;
+    return true;
 }
 
 void view_workers_clear(struct view_workers *list)
 {
-    free(list->picks);
-    free(list->lines);
+    shortlist_clear(&list->picks);
+    free(list->picked);
 }
 
-struct view_worker view_workers_get(const struct view_workers *list, size_t index)
+void view_workers_each(const struct view_workers *list, const struct view *view,
+                       view_worker_visit *visit, void *context)
 {
-    const struct worker_line *line = list->picks[index].line;
-    struct worker_view book;
-    miner_book_view_worker(list->view->books->miner_book, line->worker, view_now(list->view),
-                           &book);
-    return make_worker(line->payout, &book);
-}
-
-// The names are in no cache, and the groups read them in order.
-static const char *name_at(const struct view_workers *list, size_t index)
-{
-    if (index + WORKERS_AHEAD < list->count)
-        memory_prefetch(list->lines[index + WORKERS_AHEAD].name, 1);
-    return list->lines[index].name;
-}
-
-void view_workers_each_group(const struct view_workers *list, view_group_visit *visit,
-                             void *context)
-{
-    size_t common = SIZE_MAX, groups = 0;
-    for (size_t i = 0; i < list->count && common > 0; i++)
-        common = worker_group_common(list->lines[0].name, name_at(list, i), common);
-    for (size_t i = 0; i < list->count && groups < GROUPS_MAX;) {
-        if (!list->lines[i].has_separator) {
-            i++;
-            continue;
-        }
-        // The size includes the separator. A name without one matches only itself, and is no group.
-        const char *name = list->lines[i].name;
-        size_t size = worker_group_size(name, common) + 1;
-        struct view_group group = {.count = 0};
-        for (; i < list->count && strncmp(name, name_at(list, i), size) == 0; i++) {
-            group.workers.of[list->lines[i].state]++;
-            group.count++;
-        }
-        if (group.count == 1 || name[size - 1] == '\0')
-            continue;
-        snprintf(group.prefix, sizeof(group.prefix), "%.*s", (int)size, name);
-        visit(context, &group);
-        groups++;
+    for (size_t i = list->page_begin; i < list->picks.count; i++) {
+        const struct worker_place *picked = &list->picked[list->picks.entries[i].slot];
+        struct view_worker worker;
+        if (view_find_worker(view, &picked->payout, picked->name, &worker))
+            visit(context, &worker);
     }
 }

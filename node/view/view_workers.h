@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_WORKERS_H
 #define SHOAL_NODE_VIEW_VIEW_WORKERS_H
 
+#include "node/base/shortlist.h"
 #include "node/base/sorted.h"
 #include "node/books/miners/miner_book.h"
 #include "node/view/view.h"
@@ -22,13 +23,14 @@ void view_each_miner(const struct view *view, struct now now, view_miner_visit *
 void view_each_address(const struct view *view, struct now now, view_miner_visit *visit,
                        void *context);
 
-// All addresses, the highest hashrate first. The caller frees the items.
+// All addresses. Those of the page are in order, the highest hashrate first. The caller frees the
+// items.
 struct view_miners {
     struct miner_view *items;
     size_t count;
     struct worker_counts workers;
 };
-struct view_miners view_miners(const struct view *view);
+struct view_miners view_miners(const struct view *view, struct sorted_range page);
 
 struct view_worker {
     const struct script *payout;
@@ -42,11 +44,8 @@ struct view_worker {
 // False if the book does not have it. The answer points to `payout`.
 bool view_find_worker(const struct view *view, const struct script *payout, const char *name,
                       struct view_worker *worker);
-// Visits the workers of an address in the order of their names, and copies no list.
 typedef void view_worker_visit(void *context, const struct view_worker *worker);
-void view_each_worker(const struct view *view, const struct script *payout, struct now now,
-                      view_worker_visit *visit, void *context);
-// The same for all addresses, in several turns: see miner_book_next_workers.
+// Visits the workers of all addresses in several turns: see miner_book_next_workers.
 struct view_step {
     struct worker_place *place;
     size_t most;
@@ -55,31 +54,18 @@ struct view_step {
 size_t view_next_workers(const struct view *view, const struct view_step *step,
                          view_worker_visit *visit, void *context);
 
+#define VIEW_WORKERS_AT_ONCE 4096
+#define VIEW_GROUPS_MAX      100
+
 struct worker_choice {
     const char *prefix; // of the names
     bool states[WORKER_STATES_COUNT];
     const char *text;  // in the name or device
     const char *order; // "state" (problems first), "name", "hashrate" or "share" (oldest first)
     struct sorted_range page; // the places in that order that are read
+    bool needs_device;        // only workers whose device has answered
+    bool wants_groups;
 };
-
-// A sorted choice of workers. It has only what sorting needs, so that a page of a large farm is
-// cheap.
-struct view_workers {
-    size_t count;                 // with the address and the prefix
-    struct worker_counts workers; // the same by state
-    size_t picks_count;           // those of them that fit the whole choice
-    // Private
-    const struct view *view;
-    struct worker_line *lines; // by name
-    struct worker_pick *picks;
-};
-// payout: NULL for all addresses.
-void view_workers_init(struct view_workers *list, const struct view *view,
-                       const struct script *payout, const struct worker_choice *choice);
-void view_workers_clear(struct view_workers *list);
-// The index is below picks_count, and within the page of the choice.
-struct view_worker view_workers_get(const struct view_workers *list, size_t index);
 
 // Two or more workers whose names have the same beginning (worker_group.h).
 struct view_group {
@@ -87,9 +73,31 @@ struct view_group {
     size_t count;
     struct worker_counts workers;
 };
-// Visits the first 100 groups among the `count` workers.
-typedef void view_group_visit(void *context, const struct view_group *group);
-void view_workers_each_group(const struct view_workers *list, view_group_visit *visit,
-                             void *context);
+
+// A sorted choice of workers. It keeps names and no pointers, as the book changes between steps.
+struct view_workers {
+    size_t count;                 // with the address and the prefix
+    struct worker_counts workers; // the same by state
+    size_t picks_count;           // those of them that fit the whole choice
+    // The first groups among the `count` workers. The entry after them is the growing one.
+    struct view_group groups[VIEW_GROUPS_MAX + 1];
+    size_t groups_count;
+    // Private
+    struct worker_place place;
+    bool is_done;
+    char first_name[MINER_NAME_SIZE];
+    size_t common; // of all names so far
+    size_t page_begin;
+    struct shortlist picks;
+    struct worker_place *picked; // by slot
+    size_t picked_capacity;
+};
+// payout: NULL for all addresses.
+bool view_workers_step(struct view_workers *list, const struct view *view,
+                       const struct script *payout, const struct worker_choice *choice);
+void view_workers_clear(struct view_workers *list);
+// Visits the workers of the page that the book still has. They point into the list.
+void view_workers_each(const struct view_workers *list, const struct view *view,
+                       view_worker_visit *visit, void *context);
 
 #endif

@@ -1,6 +1,7 @@
 #include "tests/support/idle_node.h"
 
 #include <assert.h>
+#include "node/api/documents/report_table.h"
 #include "node/api/metrics/meter.h"
 #include "tests/support/share_maker.h"
 
@@ -77,4 +78,16 @@ struct report_sources *idle_node_sources(struct idle_node *node)
                                             .access = node->access};
     node->operate.access = node->access;
     return &node->sources;
+}
+
+enum found report_write(const struct report_sources *sources, struct report_call *call,
+                        struct buffer *out)
+{
+    struct report_progress progress = {.state = NULL};
+    enum found found;
+    do
+        found = report_attempt(sources, call, &progress, out);
+    while (progress.has_steps_left);
+    report_progress_clear(&progress);
+    return found;
 }

@@ -38,5 +38,8 @@ void idle_node_close(struct idle_node *node);
 
 // What documents, metrics and actions use of the node, also after a test has replaced a part.
 struct report_sources *idle_node_sources(struct idle_node *node);
+// Repeats report_attempt while the document has steps left.
+MUST_USE enum found report_write(const struct report_sources *sources, struct report_call *call,
+                                 struct buffer *out);
 
 #endif

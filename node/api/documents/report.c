@@ -2,10 +2,12 @@
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/api/routing/route.h"
 #include "node/api/documents/report_parts.h"
 #include "node/view/view_node.h"
+#include "node/base/memory.h"
 #include "node/coin/address_typed.h"
 #include "node/io/pool/pool_coins.h"
 
@@ -27,6 +29,27 @@ bool report_found(struct report_call *call, enum found found)
     if (found == FOUND_LATER)
         call->status = REPORT_LATE;
     return found == FOUND_YES;
+}
+
+void report_progress_clear(struct report_progress *progress)
+{
+    if (progress->clear != NULL)
+        progress->clear(progress->state);
+    free(progress->state);
+    *progress = (struct report_progress){.state = NULL};
+}
+
+void *report_state(struct report_call *call, size_t size, void (*clear)(void *state))
+{
+    if (call->progress->state == NULL)
+        *call->progress = (struct report_progress){.state = memory_new(1, size), .clear = clear};
+    return call->progress->state;
+}
+
+bool report_stepped(struct report_call *call, bool is_done)
+{
+    call->progress->has_steps_left = !is_done;
+    return report_found(call, is_done ? FOUND_YES : FOUND_LATER);
 }
 
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,

@@ -2,7 +2,8 @@
 // HTTP API serve the same documents.
 //
 // A document is a route with a schema and the function that fills it; report_table.h has the list.
-// Each is written in one call; long lists are divided into pages.
+// Long lists are divided into pages. A document about all miners of a large site takes several
+// attempts, each of which does one step of the work (struct report_progress).
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_H
 
@@ -34,7 +35,8 @@ struct report_sources {
 // Size limit of a document.
 #define REPORT_SIZE_MAX (16u << 20)
 
-// The status of a call for which a read was late. No client gets it: the call is repeated.
+// The status of a call with a late read, or with steps left. No client gets it: the call is
+// repeated.
 #define REPORT_LATE 0
 // How long a request may wait for its data (report_queue.h), and how long servers and clients allow
 // for its answer.
@@ -42,6 +44,14 @@ struct report_sources {
 #define REPORT_ANSWER_MS (REPORT_WAIT_MS + 15000)
 
 struct report_document;
+
+// What the attempts at one request keep for each other. It begins zeroed.
+struct report_progress {
+    void *state;
+    void (*clear)(void *state);
+    bool has_steps_left; // the next attempt need not wait for the disk
+};
+void report_progress_clear(struct report_progress *progress);
 
 // A request for a document, and its outcome.
 struct report_call {
@@ -53,6 +63,7 @@ struct report_call {
     const char *parameter;                       // the invalid parameter, or NULL
     struct error detail;                         // a sentence, unless status is 200
     size_t notes_count;                          // of a CSV file, which may have no place for them
+    struct report_progress *progress;            // during an attempt
 };
 
 typedef void report_csv_writer(const struct report_sources *sources, struct report_call *call,
@@ -81,6 +92,11 @@ uint64_t report_number(const struct report_call *call, const char *name);
 // For a writer that has read the disk: true for FOUND_YES. FOUND_LATER sets the status REPORT_LATE;
 // the writer may then return at once. Functions of columns use sink_found instead.
 bool report_found(struct report_call *call, enum found found);
+// The writer's own state, which is zeroed at the first attempt. `clear` may be NULL.
+void *report_state(struct report_call *call, size_t size, void (*clear)(void *state));
+// For a writer that has done a step: returns `is_done`. Else the call is repeated in the next turn,
+// and the writer returns at once.
+bool report_stepped(struct report_call *call, bool is_done);
 // Fails the call, unless it is late: 404 not found, 409 outdated, 429 too often. The
 // sentence says what is wrong and what would be valid. parameter may be NULL.
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,

@@ -70,7 +70,10 @@ static void put_activity(const struct report_sources *sources, struct report_cal
         return;
     struct activity_page page = {.history.payout = has_address ? &payout : NULL,
                                  .hides_temperatures = !report_shows_power(sources, call)};
-    view_activity(sources->view, page.history.payout, !page.hides_temperatures, &page.view);
+    struct view_workers *list = report_workers_state(call);
+    if (!report_stepped(call, view_activity_step(list, sources->view, page.history.payout)))
+        return;
+    view_activity(sources->view, page.history.payout, list, !page.hides_temperatures, &page.view);
     SINK_PUT(sink, &page);
 }
 

@@ -45,7 +45,7 @@ static const struct schema addresses_schema =
 static void put_addresses(const struct report_sources *sources, struct report_call *call,
                           struct sink *sink)
 {
-    struct addresses_page page = {.list = view_miners(sources->view)};
+    struct addresses_page page = {.list = view_miners(sources->view, report_range(call))};
     page.page = report_page(call, page.list.count);
     SINK_PUT(sink, &page);
     free(page.list.items);
@@ -66,9 +66,14 @@ const struct report_document report_addresses_document = {
     .put = put_addresses,
 };
 
+struct address_state {
+    struct view_workers workers;
+    struct view_aux_miners aux_miners;
+};
+
 struct address_page {
     struct view_miner miner;
-    size_t workers_shown;
+    const struct address_state *state;
     struct report_history history;
     struct view_outlook outlook;
     struct view_earnings earnings;
@@ -110,16 +115,24 @@ static const struct column credited_columns[] = {
 };
 static const struct schema credited_schema = SCHEMA(view_credited, credited_columns);
 
+static void put_worker(void *sink, const struct view_worker *worker)
+{
+    struct view_worker row = *worker;
+    row.payout = NULL; // the document has the address
+    SINK_PUT(sink, &row);
+}
+
 static void put_workers(struct sink *sink, const void *parent)
 {
+    const struct report_sources *sources = sink->context;
     const struct address_page *page = parent;
-    report_put_own_workers(sink, &page->miner.book.payout, page->workers_shown);
+    view_workers_each(&page->state->workers, sources->view, put_worker, sink);
 }
 
 static void put_aux_earnings(struct sink *sink, const void *parent)
 {
     const struct address_page *page = parent;
-    report_put_aux_earnings(sink, &page->miner.book);
+    report_put_aux_earnings(sink, &page->miner.book, &page->state->aux_miners);
 }
 
 static void put_paid(struct sink *sink, const void *parent)
@@ -172,15 +185,28 @@ static const struct column address_columns[] = {
 static const struct schema address_schema =
     SCHEMA(address_page, address_columns, .name = "Address");
 
+static void clear_address(void *state)
+{
+    view_workers_clear(&((struct address_state *)state)->workers);
+}
+
 static void put_address(const struct report_sources *sources, struct report_call *call,
                         struct sink *sink)
 {
     struct script payout;
-    if (!report_script(sources, call, "address", &payout))
+    struct address_state *state = report_state(call, sizeof(*state), clear_address);
+    const struct worker_choice choice = {.states = {true, true, true, true, true},
+                                         .prefix = "",
+                                         .text = "",
+                                         .order = "state",
+                                         .page.end = report_number(call, "limit")};
+    if (!report_script(sources, call, "address", &payout) ||
+        !report_stepped(call, view_aux_miners_step(&state->aux_miners, sources->view, &payout)) ||
+        !report_stepped(call, view_workers_step(&state->workers, sources->view, &payout, &choice)))
         return;
     struct address_page page = {
         .miner = view_miner(sources->view, &payout),
-        .workers_shown = report_number(call, "limit"),
+        .state = state,
         .history = {.payout = &payout},
         .outlook = view_outlook(sources->view, &payout),
     };

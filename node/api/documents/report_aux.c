@@ -59,13 +59,14 @@ static const struct column earnings_columns[] = {
 };
 const struct schema report_aux_earnings_schema = SCHEMA(view_aux_earnings, earnings_columns);
 
-void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner)
+void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
+                             const struct view_aux_miners *miners)
 {
     const struct report_sources *sources = sink->context;
     struct view_aux_earnings earnings;
     if (sources->pool->aux_chain == NULL)
         return;
-    view_aux_earnings_init(&earnings, sources->view, miner);
+    view_aux_earnings_init(&earnings, sources->view, miner, miners);
     SINK_PUT(sink, &earnings);
     view_aux_earnings_clear(&earnings);
 }

@@ -95,14 +95,14 @@ static const char *given_text(const struct report_call *call, const char *name)
 static void put_connect(const struct report_sources *sources, struct report_call *call,
                         struct sink *sink)
 {
-    struct view_connect page;
+    struct view_connect *page = report_state(call, sizeof(*page), NULL);
     const struct connect_question question = {.address = given_text(call, "address"),
                                               .aux_address = given_text(call, "aux_address"),
                                               .worker = given_text(call, "worker"),
                                               .client = call->client,
                                               .is_private = report_is_private(call)};
-    view_connect(sources->view, &question, &page);
-    SINK_PUT(sink, &page);
+    if (report_stepped(call, view_connect_step(page, sources->view, &question)))
+        SINK_PUT(sink, page);
 }
 
 static const struct api_parameter parameters[] = {

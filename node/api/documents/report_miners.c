@@ -99,8 +99,9 @@ static void put_sessions(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     const struct miners_page *page = parent;
     for (size_t i = page->page.begin; i < page->page.end; i++) {
-        struct view_connection row =
-            view_connection(sources->view, &page->list.page[i - page->page.begin]);
+        struct view_connection row;
+        if (!view_sessions_find(&page->list, sources->view, i, &row))
+            continue;
         if (!page->is_private)
             row.session.address = NULL;
         SINK_PUT(sink, &row);
@@ -187,6 +188,11 @@ static const struct column miners_columns[] = {
 };
 static const struct schema miners_schema = SCHEMA(miners_page, miners_columns, .name = "Miners");
 
+static void clear_sessions(void *list)
+{
+    view_sessions_clear(list);
+}
+
 static void put_miners(const struct report_sources *sources, struct report_call *call,
                        struct sink *sink)
 {
@@ -196,16 +202,19 @@ static void put_miners(const struct report_sources *sources, struct report_call 
     struct script payout;
     if (has_address && !report_script(sources, call, "address", &payout))
         return;
+    struct view_sessions *list = report_state(call, sizeof(*list), clear_sessions);
+    if (!report_stepped(call, view_sessions_step(list, sources->view, has_address ? &payout : NULL,
+                                                 worker->is_given ? worker->text : NULL,
+                                                 report_range(call))))
+        return;
     struct miners_page page = {
         .is_private = report_is_private(call),
-        .list = view_sessions(sources->view, has_address ? &payout : NULL,
-                              worker->is_given ? worker->text : NULL, report_range(call)),
+        .list = *list,
         .workers = miner_book_count_workers(sources->books->miner_book, NULL, now),
         .bans = {report_is_private(call) ? put_miner_bans : NULL},
     };
     page.page = report_page(call, page.list.count);
     SINK_PUT(sink, &page);
-    free(page.list.page);
 }
 
 static const struct api_parameter miners_parameters[] = {

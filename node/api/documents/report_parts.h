@@ -132,7 +132,8 @@ void report_put_paid(struct sink *sink, const struct script *payout);
 void report_put_aux_paid(struct sink *sink, const struct script *payout,
                          const struct aux_pair *pairs, size_t count);
 extern const struct schema report_aux_earnings_schema;
-void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner);
+void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
+                             const struct view_aux_miners *miners);
 
 // Members of the document "status". Their rows are the structs of the view with the same names.
 extern const struct schema report_job_schema, report_income_schema, report_borrowing_schema,
@@ -167,8 +168,8 @@ extern const struct schema report_fine_history_schema;
 
 // The columns of a struct view_worker.
 extern const struct schema report_worker_schema;
-// Puts at most `limit` workers of an address, those with a problem first.
-void report_put_own_workers(struct sink *sink, const struct script *payout, size_t limit);
+// The state of a document that needs only a list of workers (report_state).
+struct view_workers *report_workers_state(struct report_call *call);
 
 // The columns of a struct view_earnings, and of a struct view_prospect.
 extern const struct schema report_earnings_schema, report_prospect_schema;

@@ -60,8 +60,11 @@ static void put_power(const struct report_sources *sources, struct report_call *
     struct script payout;
     if (!report_script(sources, call, "address", &payout))
         return;
-    struct view_power power =
-        view_power(sources->view, report_shows_power(sources, call) ? &payout : NULL);
+    struct view_workers *list = report_workers_state(call);
+    if (report_shows_power(sources, call) &&
+        !report_stepped(call, view_power_step(list, sources->view, &payout)))
+        return;
+    struct view_power power = view_power(sources->view, &payout, list);
     SINK_PUT(sink, &power);
     free(power.devices);
 }

@@ -6,7 +6,7 @@
 #include "sharechain/store/store.h"
 
 #define LOOK_MS 250 // without a wake-up, as when a damaged header is fetched from a peer
-// The first request gives way after this time, because it may wait for the repair of a record.
+// The first request gives way after this time, because it may be long or wait for a repair.
 #define FIRST_MS 1000
 
 struct report_queue {
@@ -69,7 +69,7 @@ static struct report_wait *find_due(const struct report_queue *queue, struct now
 static bool may_wait(const struct report_queue *queue, const struct report_wait *wait,
                      struct now now, struct api_problem *problem)
 {
-    if (store_is_silent(queue->store))
+    if (store_is_silent(queue->store) && !wait->progress.has_steps_left)
         return api_problem_set(problem, 503, NULL,
                                "the disk of the node has not answered a read for several seconds: "
                                "check the disk or network mount of the data directory");
@@ -92,7 +92,8 @@ static void keep_waiting(struct report_queue *queue, struct report_wait *wait, s
     } else {
         insert_before(queue, TAILQ_FIRST(&queue->waits), wait);
     }
-    look_in(queue, TAILQ_FIRST(&queue->waits) == wait ? LOOK_MS : 0);
+    look_in(queue,
+            TAILQ_FIRST(&queue->waits) == wait && !wait->progress.has_steps_left ? LOOK_MS : 0);
 }
 
 static void on_timer(void *context, struct now now)
@@ -147,7 +148,8 @@ bool report_queue_add(struct report_queue *queue, struct report_wait *wait,
     insert_last_of_its_rank(queue, wait);
     if (TAILQ_FIRST(&queue->waits) == wait) {
         begin_first(queue);
-        look_in(queue, queue->is_stopping || store_is_silent(queue->store) ? 0 : LOOK_MS);
+        bool is_hopeless = queue->is_stopping || store_is_silent(queue->store);
+        look_in(queue, is_hopeless || wait->progress.has_steps_left ? 0 : LOOK_MS);
     }
     return true;
 }

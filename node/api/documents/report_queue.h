@@ -1,5 +1,5 @@
-// The requests whose documents wait for data from the disk (FOUND_LATER), from the HTTP API and the
-// control socket alike. Made by node.c.
+// The requests whose documents wait for data from the disk or have steps left (FOUND_LATER), from
+// the HTTP API and the control socket alike. Made by node.c.
 //
 // A turn of the loop repeats one request, so their number does not delay miners. The first request
 // is repeated until it has its answer: the store keeps few fetched records, and many documents at
@@ -21,6 +21,7 @@ struct report_wait {
     void (*refuse)(void *context, const struct api_problem *problem);
     void *context;
     enum api_role role;
+    struct report_progress progress; // of its attempts; the owner clears it
 
     // Private
     TAILQ_ENTRY(report_wait) link;

@@ -90,17 +90,22 @@ static void write_json(const struct report_sources *sources, struct report_call 
         call->status = REPORT_LATE;
 }
 
-enum found report_write(const struct report_sources *sources, struct report_call *call,
-                        struct buffer *out)
+enum found report_attempt(const struct report_sources *sources, struct report_call *call,
+                          struct report_progress *progress, struct buffer *out)
 {
     if (call->status == REPORT_LATE)
         call->status = 200;
     if (call->status != 200 || !has_path_parameter(call))
         return FOUND_NO;
+    call->progress = progress;
+    progress->has_steps_left = false;
     if (call->document->write_csv != NULL)
         call->document->write_csv(sources, call, out);
     else
         write_json(sources, call, out);
+    call->progress = NULL;
+    if (call->status != REPORT_LATE)
+        report_progress_clear(progress);
     if (call->status == 200 && out->failed)
         report_fail(call, 500, NULL, "the document is too large");
     if (call->status == 200)

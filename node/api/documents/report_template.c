@@ -64,8 +64,7 @@ static void put_block(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     struct view_template row;
-    (void)parent;
-    if (view_template(sources->view, &row))
+    if (view_template(sources->view, parent, &row))
         SINK_PUT(sink, &row);
 }
 
@@ -74,7 +73,15 @@ static const struct column template_columns[] = {
               "The block that miners work on; null: no work yet.", .null = IF_UNSET),
 };
 static const struct schema template_schema =
-    SCHEMA(report_call, template_columns, .name = "Template");
+    SCHEMA(view_coinbase, template_columns, .name = "Template");
+
+static void put_template(const struct report_sources *sources, struct report_call *call,
+                         struct sink *sink)
+{
+    struct view_coinbase *counted = report_state(call, sizeof(*counted), NULL);
+    if (report_stepped(call, view_coinbase_step(counted, sources->view)))
+        SINK_PUT(sink, counted);
+}
 
 const struct report_document report_template_document = {
     .route = {.name = "template",
@@ -82,5 +89,5 @@ const struct report_document report_template_document = {
               .summary = "The block that miners work on.",
               .schema = &template_schema},
     .life_ms = 500,
-
+    .put = put_template,
 };

@@ -92,24 +92,23 @@ struct workers_page {
     struct report_page page;
 };
 
-static void put_group(void *sink, const struct view_group *group)
-{
-    SINK_PUT(sink, group);
-}
-
 static void put_groups(struct sink *sink, const void *parent)
 {
     const struct workers_page *page = parent;
-    view_workers_each_group(&page->list, put_group, sink);
+    for (size_t i = 0; i < page->list.groups_count; i++)
+        SINK_PUT(sink, &page->list.groups[i]);
+}
+
+static void put_pick(void *sink, const struct view_worker *worker)
+{
+    SINK_PUT(sink, worker);
 }
 
 static void put_picks(struct sink *sink, const void *parent)
 {
+    const struct report_sources *sources = sink->context;
     const struct workers_page *page = parent;
-    for (size_t i = page->page.begin; i < page->page.end; i++) {
-        struct view_worker row = view_workers_get(&page->list, i);
-        SINK_PUT(sink, &row);
-    }
+    view_workers_each(&page->list, sources->view, put_pick, sink);
 }
 
 static const struct column workers_columns[] = {
@@ -125,23 +124,35 @@ static const struct column workers_columns[] = {
 static const struct schema workers_schema =
     SCHEMA(workers_page, workers_columns, .name = "Workers");
 
+static void clear_workers(void *list)
+{
+    view_workers_clear(list);
+}
+
+struct view_workers *report_workers_state(struct report_call *call)
+{
+    return report_state(call, sizeof(struct view_workers), clear_workers);
+}
+
 static void put_workers(const struct report_sources *sources, struct report_call *call,
                         struct sink *sink)
 {
-    struct workers_page page;
+    struct view_workers *list = report_workers_state(call);
     struct worker_choice choice = {.prefix = report_value(call, "prefix")->text,
                                    .text = report_value(call, "search")->text,
                                    .order = report_value(call, "sort")->text,
-                                   .page = report_range(call)};
+                                   .page = report_range(call),
+                                   .wants_groups = true};
     bool has_address = report_value(call, "address")->is_given;
     struct script payout;
     if (!read_states(call, choice.states) ||
         (has_address && !report_script(sources, call, "address", &payout)))
         return;
-    view_workers_init(&page.list, sources->view, has_address ? &payout : NULL, &choice);
-    page.page = report_page(call, page.list.picks_count);
+    if (!report_stepped(
+            call, view_workers_step(list, sources->view, has_address ? &payout : NULL, &choice)))
+        return;
+    const struct workers_page page = {*list, report_page(call, list->picks_count)};
     SINK_PUT(sink, &page);
-    view_workers_clear(&page.list);
 }
 
 static const struct api_parameter workers_parameters[] = {
@@ -170,24 +181,6 @@ const struct report_document report_workers_document = {
     .life_ms = 1000,
     .put = put_workers,
 };
-
-void report_put_own_workers(struct sink *sink, const struct script *payout, size_t limit)
-{
-    const struct report_sources *sources = sink->context;
-    const struct worker_choice choice = {.states = {true, true, true, true, true},
-                                         .prefix = "",
-                                         .text = "",
-                                         .order = "state",
-                                         .page.end = limit};
-    struct view_workers list;
-    view_workers_init(&list, sources->view, payout, &choice);
-    for (size_t i = 0; i < list.picks_count && i < limit; i++) {
-        struct view_worker row = view_workers_get(&list, i);
-        row.payout = NULL; // the document has the address
-        SINK_PUT(sink, &row);
-    }
-    view_workers_clear(&list);
-}
 
 struct worker_page {
     struct script payout;

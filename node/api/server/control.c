@@ -46,6 +46,7 @@ static void client_forget(struct control_client *client)
     assert(client->control != NULL);
     backup_end(client->control->operate, client->number);
     report_queue_remove(client->control->queue, &client->wait);
+    report_progress_clear(&client->wait.progress);
     TAILQ_REMOVE(&client->control->clients, client, link);
     client->control->clients_count--;
     client->control = NULL;
@@ -139,7 +140,7 @@ static bool answer_document(struct control_client *client)
     buffer_init(&out, REPORT_SIZE_MAX);
     bool is_answered =
         control_documents_answer(client->control->operate->sources, client->input.data,
-                                 line_size(client), &out) != FOUND_LATER;
+                                 line_size(client), &client->wait.progress, &out) != FOUND_LATER;
     if (is_answered) {
         remove_line(client);
         client_is_active(client);
@@ -162,6 +163,7 @@ static void refuse_document(void *context, const struct api_problem *problem)
     struct control_client *client = context;
     struct buffer out;
     buffer_init(&out, REPORT_SIZE_MAX);
+    report_progress_clear(&client->wait.progress);
     api_problem_write(problem->detail.text, &out);
     remove_line(client);
     client_is_active(client);
@@ -182,10 +184,10 @@ static void answer(struct control_client *client)
         remove_line(client);
         return;
     }
-    if (answer_document(client))
-        return;
     client->wait = (struct report_wait){
         .repeat = repeat_document, .refuse = refuse_document, .context = client, .role = API_ADMIN};
+    if (answer_document(client))
+        return;
     client->is_waiting = report_queue_add(control->queue, &client->wait, &problem);
     assert(client->is_waiting);
 }

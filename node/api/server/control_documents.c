@@ -107,7 +107,7 @@ static void write_unknown(struct buffer *out)
 }
 
 static enum found answer_root(const struct report_sources *sources, struct json_value root,
-                              struct buffer *out)
+                              struct report_progress *progress, struct buffer *out)
 {
     char name[32];
     struct report_call call;
@@ -126,21 +126,23 @@ static enum found answer_root(const struct report_sources *sources, struct json_
     struct json_value member = json_first(root);
     while (json_exists(member) && set_member(&call, member))
         member = json_next(member);
-    enum found found = json_exists(member) ? FOUND_NO : report_write(sources, &call, out);
+    enum found found =
+        json_exists(member) ? FOUND_NO : report_attempt(sources, &call, progress, out);
     if (found == FOUND_NO)
         api_problem_write(call.detail.text, out);
     return found;
 }
 
 enum found control_documents_answer(const struct report_sources *sources, const void *request,
-                                    size_t size, struct buffer *out)
+                                    size_t size, struct report_progress *progress,
+                                    struct buffer *out)
 {
     struct json *json = json_parse(request, size, REQUEST_TOKENS_MAX);
     if (json == NULL) {
         api_problem_write("the request is not valid JSON", out);
         return FOUND_NO;
     }
-    enum found found = answer_root(sources, json_root(json), out);
+    enum found found = answer_root(sources, json_root(json), progress, out);
     json_free(json);
     return found;
 }

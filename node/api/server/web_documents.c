@@ -25,7 +25,7 @@ struct cached_document {
     struct mono_time good_until;
 };
 
-// A request that waits for the disk.
+// A request that waits for the disk, or for its next step.
 struct late_request {
     struct web_documents *documents;
     LIST_ENTRY(late_request) link;
@@ -102,10 +102,11 @@ static void keep(struct web_documents *documents, const struct cached_document *
 
 // Writes the document, and adds it to the cache as `wanted`.
 static MUST_USE enum found make(struct web_documents *documents, struct report_call *call,
-                                struct cached_document *wanted, struct http_reply *reply)
+                                struct report_progress *progress, struct cached_document *wanted,
+                                struct http_reply *reply)
 {
     const struct report_sources *sources = documents->sources;
-    enum found found = report_write(sources, call, reply->text);
+    enum found found = report_attempt(sources, call, progress, reply->text);
     if (found == FOUND_NO) {
         http_reply_fail(reply, call->status, call->parameter, call->detail.text);
         reply->retry_after_s = call->status == 429 ? 1 : 0;
@@ -131,7 +132,7 @@ static bool is_public(const struct web_documents *documents, const struct report
 
 // Fills the reply with the document or a problem. False if the document is late.
 static bool fill(struct web_documents *documents, struct report_call *call,
-                 struct http_reply *reply)
+                 struct report_progress *progress, struct http_reply *reply)
 {
     const struct report_document *document = call->document;
     struct mono_time now = view_now(documents->sources->view).mono;
@@ -143,7 +144,7 @@ static bool fill(struct web_documents *documents, struct report_call *call,
     forget_old(documents, now);
     const struct cached_document *cached = find(documents, &wanted);
     if (cached == NULL) {
-        enum found found = make(documents, call, &wanted, reply);
+        enum found found = make(documents, call, progress, &wanted, reply);
         if (found != FOUND_YES)
             return found == FOUND_NO;
         cached = &wanted;
@@ -168,7 +169,10 @@ struct web_renewal web_documents_renew(struct web_documents *documents, const ch
     struct http_body *before = web_versions_find(documents->versions, version, role, &call);
     buffer_init(&text, REPORT_SIZE_MAX);
     http_reply_init(&reply, &text);
-    bool is_renewed = before != NULL && fill(documents, &call, &reply) && reply.version[0] != '\0';
+    struct report_progress progress = {.state = NULL};
+    bool is_renewed =
+        before != NULL && fill(documents, &call, &progress, &reply) && reply.version[0] != '\0';
+    report_progress_clear(&progress);
     buffer_clear(&text);
     if (!is_renewed) {
         http_body_unref(before);
@@ -184,6 +188,7 @@ struct web_renewal web_documents_renew(struct web_documents *documents, const ch
 static void late_request_free(struct late_request *late)
 {
     report_queue_remove(late->documents->queue, &late->wait);
+    report_progress_clear(&late->wait.progress);
     LIST_REMOVE(late, link);
     free(late);
 }
@@ -197,7 +202,8 @@ static bool answer_late(struct late_request *late, const struct api_problem *pro
     reply.text = &text;
     if (problem != NULL)
         api_problem_reply(problem, &reply);
-    bool is_answered = problem != NULL || fill(late->documents, &late->call, &reply);
+    bool is_answered =
+        problem != NULL || fill(late->documents, &late->call, &late->wait.progress, &reply);
     if (is_answered) {
         struct http_server *server = late->documents->server;
         uint64_t ticket = late->ticket;
@@ -218,17 +224,20 @@ static void refuse_late(void *context, const struct api_problem *problem)
     answer_late(context, problem);
 }
 
-static void hold(struct web_documents *documents, const struct report_call *call, uint64_t ticket,
-                 struct http_reply *reply)
+static void hold(struct web_documents *documents, const struct report_call *call,
+                 struct report_progress progress, uint64_t ticket, struct http_reply *reply)
 {
     struct api_problem problem = {.status = 0};
     struct late_request *late = memory_new(1, sizeof(*late));
-    *late = (struct late_request){
-        .documents = documents,
-        .wait = {.repeat = repeat_late, .refuse = refuse_late, .context = late, .role = call->role},
-        .ticket = ticket,
-        .call = *call,
-        .reply = *reply};
+    *late = (struct late_request){.documents = documents,
+                                  .wait = {.repeat = repeat_late,
+                                           .refuse = refuse_late,
+                                           .context = late,
+                                           .role = call->role,
+                                           .progress = progress},
+                                  .ticket = ticket,
+                                  .call = *call,
+                                  .reply = *reply};
     LIST_INSERT_HEAD(&documents->late, late, link);
     reply->is_held = report_queue_add(documents->queue, &late->wait, &problem);
     if (reply->is_held)
@@ -240,11 +249,12 @@ static void hold(struct web_documents *documents, const struct report_call *call
 static void answer_document(void *context, const struct api_call *call, struct http_reply *reply)
 {
     struct report_call report;
+    struct report_progress progress = {.state = NULL};
     report_call_init(&report, (const struct report_document *)call->route, call->identity.role);
     memcpy(report.values, call->values, sizeof(report.values));
     (void)ip_parse(call->identity.address, &report.client);
-    if (!fill(context, &report, reply))
-        hold(context, &report, call->request->ticket, reply);
+    if (!fill(context, &report, &progress, reply))
+        hold(context, &report, progress, call->request->ticket, reply);
 }
 
 struct web_documents *web_documents_new(const struct report_sources *sources,

@@ -180,10 +180,6 @@ struct worker_line {
     bool has_separator; // in its name, so that it can be in a group (worker_group.h)
     struct wall_time since;
 };
-// Fills in the lines in the order of names; numbers in names are compared as numbers. Returns the
-// number of workers, which may exceed the capacity. payout: NULL for all addresses.
-size_t miner_book_list_workers(const struct miner_book *book, const struct script *payout,
-                               struct now now, struct worker_line *lines, size_t capacity);
 void miner_book_view_worker(const struct miner_book *book, const struct worker *worker,
                             struct now now, struct worker_view *view);
 // The last worker of a walk that takes several turns. A zeroed struct is its beginning.
@@ -191,9 +187,15 @@ struct worker_place {
     struct script payout;
     char name[MINER_NAME_SIZE];
 };
+#define WORKER_LINES_MAX 512
+// Fills in the lines of the next workers, and moves the place. Returns their number, which is below
+// WORKER_LINES_MAX only at the end. A walk finds each worker that stays in the book exactly once,
+// in the order of names; numbers in names are compared as numbers. payout: NULL for all addresses.
+size_t miner_book_next_lines(const struct miner_book *book, const struct script *payout,
+                             struct worker_place *place, struct now now,
+                             struct worker_line lines[WORKER_LINES_MAX]);
 typedef void worker_found(void *context, const struct script *payout, const struct worker *worker);
-// Visits the next workers of all addresses, and moves the place. Returns their number, which is
-// below `most` only at the end. A walk finds each worker that stays in the book exactly once.
+// The same for callers that read whole workers of all addresses, `most` at a time.
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
                                size_t most, worker_found *found, void *context);
 // Numbers of workers by state. payout: NULL for all addresses. Several documents of a page have

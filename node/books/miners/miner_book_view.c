@@ -195,12 +195,16 @@ struct miner_parts miner_book_parts(const struct miner_book *book, const struct 
                                 sums.solo / all};
 }
 
-size_t miner_book_list_workers(const struct miner_book *book, const struct script *payout,
-                               struct now now, struct worker_line *lines, size_t capacity)
+size_t miner_book_next_lines(const struct miner_book *book, const struct script *payout,
+                             struct worker_place *place, struct now now,
+                             struct worker_line lines[WORKER_LINES_MAX])
 {
     struct worker_walk walk = walk_of(book, payout);
-    for (size_t i = 0; i < walk.order->count && i < capacity; i++) {
-        const struct worker *worker = worker_order_next(&walk);
+    const struct worker *worker;
+    size_t i = 0;
+    if (place->payout.size > 0)
+        walk = worker_order_walk_after(walk.order, &place->payout, place->name);
+    for (; i < WORKER_LINES_MAX && (worker = worker_order_next(&walk)) != NULL; i++) {
         struct worker_view view = {.connections = worker_connections(book, worker, now)};
         view_state(worker, now, &view);
         lines[i] = (struct worker_line){.worker = worker,
@@ -213,7 +217,11 @@ size_t miner_book_list_workers(const struct miner_book *book, const struct scrip
                                         .has_separator = worker->has_separator,
                                         .since = view.since};
     }
-    return walk.order->count;
+    if (i > 0) {
+        place->payout = *lines[i - 1].payout;
+        memcpy(place->name, lines[i - 1].name, strlen(lines[i - 1].name) + 1);
+    }
+    return i;
 }
 
 struct worker_counts miner_book_count_workers(const struct miner_book *book,

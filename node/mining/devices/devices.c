@@ -65,12 +65,27 @@ struct cgminer_call {
     struct buffer reply;
 };
 
+// The connections that may be asked, with the keys of their workers.
+struct device_candidate {
+    struct net_address address;
+    struct hash256 key;
+};
+
+struct device_candidates {
+    const struct devices *devices;
+    struct net_addresses own;
+    struct device_candidate *items; // NULL between two looks
+    size_t count;
+    struct stratum_walk walk;
+};
+
 struct devices {
     struct devices_options options;
     struct http_client *client;
     struct net_timer *timer;
     struct map *all; // key of a worker -> struct device
     uint64_t look;
+    struct device_candidates candidates;
     size_t asked; // devices with a pending request
 };
 
@@ -273,19 +288,6 @@ static void free_device(struct device *device)
     free(device);
 }
 
-// The connections that may be asked, with the keys of their workers.
-struct device_candidate {
-    struct net_address address;
-    struct hash256 key;
-};
-
-struct device_candidates {
-    const struct devices *devices;
-    struct net_addresses own;
-    struct device_candidate *items;
-    size_t count;
-};
-
 // A miner or proxy on this machine may connect from any of its addresses.
 static bool is_own(const struct device_candidates *candidates, const struct ip *ip)
 {
@@ -354,23 +356,43 @@ static void take_up(struct devices *devices, const struct device_candidate *cand
     device->look = devices->look;
 }
 
+static void clear_candidates(struct device_candidates *candidates)
+{
+    free(candidates->items);
+    free(candidates->own.items);
+    *candidates = (struct device_candidates){.items = NULL};
+}
+
+// False if the look at the connections needs another turn.
+static bool look_further(struct devices *devices)
+{
+    struct device_candidates *candidates = &devices->candidates;
+    if (candidates->items == NULL)
+        *candidates = (struct device_candidates){
+            devices, net_interfaces_addresses(devices->options.loop),
+            .items = memory_new(DEVICES_MAX, sizeof(*candidates->items))};
+    if (!devices->options.next_sessions(devices->options.context, &candidates->walk, see,
+                                        candidates))
+        return false;
+    devices->look++;
+    keep_single(candidates, compare_addresses);
+    keep_single(candidates, compare_keys);
+    for (size_t i = 0; i < candidates->count; i++)
+        take_up(devices, &candidates->items[i]);
+    clear_candidates(candidates);
+    return true;
+}
+
 static void on_timer(void *context, struct now now)
 {
     struct devices *devices = context;
     size_t cursor = 0;
     struct hash256 key;
     void *value;
-    struct device_candidates candidates = {devices, net_interfaces_addresses(devices->options.loop),
-                                           memory_new(DEVICES_MAX, sizeof(struct device_candidate)),
-                                           0};
-    devices->look++;
-    devices->options.each_session(devices->options.context, see, &candidates);
-    keep_single(&candidates, compare_addresses);
-    keep_single(&candidates, compare_keys);
-    for (size_t i = 0; i < candidates.count; i++)
-        take_up(devices, &candidates.items[i]);
-    free(candidates.items);
-    free(candidates.own.items);
+    if (!look_further(devices)) {
+        net_timer_start(devices->timer, now.mono);
+        return;
+    }
     while (map_next(devices->all, &cursor, &key, &value)) {
         struct device *device = value;
         bool is_pending = device->exchange != NULL || device->call != NULL;
@@ -414,6 +436,7 @@ void devices_free(struct devices *devices)
         return;
     while (map_next(devices->all, &cursor, &key, &device))
         free_device(device);
+    clear_candidates(&devices->candidates);
     map_free(devices->all);
     http_client_free(devices->client);
     net_timer_free(devices->timer);

@@ -14,6 +14,7 @@
 #include "node/mining/devices/device_reply.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tcp.h"
+#include "stratum/stratum.h"
 
 #define DEVICES_MAX 2048
 
@@ -29,8 +30,9 @@ typedef void device_session_seen(void *visitor, const struct device_session *ses
 struct devices_options {
     struct net_loop *loop;
     const struct env *env;
-    // Calls `seen` for all authorized connections.
-    void (*each_session)(void *context, device_session_seen *seen, void *visitor);
+    // Calls `seen` for the next authorized connections; true at the end of the walk.
+    bool (*next_sessions)(void *context, struct stratum_walk *walk, device_session_seen *seen,
+                          void *visitor);
     void *context;
     // For tests: devices on loopback at other ports, asked more often. 0: the real values.
     uint16_t http_port, cgminer_port;

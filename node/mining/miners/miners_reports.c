@@ -114,18 +114,19 @@ static void see(void *context, const struct stratum_session_line *view)
     visit->seen(visit->visitor, &session);
 }
 
-static void each_session(void *context, device_session_seen *seen, void *visitor)
+static bool next_sessions(void *context, struct stratum_walk *walk, device_session_seen *seen,
+                          void *visitor)
 {
     const struct node_miners *miners = context;
     struct visit visit = {miners, seen, visitor};
-    stratum_each_line(miners->stratum, net_loop_now(miners->core->loop), see, &visit);
+    return stratum_next_lines(miners->stratum, walk, net_loop_now(miners->core->loop), see, &visit);
 }
 
 void miners_configure_devices(struct node_miners *miners)
 {
     struct devices_options options = {.loop = miners->core->loop,
                                       .env = miners->core->env,
-                                      .each_session = each_session,
+                                      .next_sessions = next_sessions,
                                       .context = miners};
     if (miners->core->config->devices == (miners->devices != NULL))
         return;

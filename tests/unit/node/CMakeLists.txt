@@ -82,7 +82,6 @@ target_link_libraries(chain_port_hostile_peer_test PRIVATE network_toynet)
 target_link_options(payments_ledger_shares_test PRIVATE
   -Wl,--wrap=sharechain_share_outputs,--wrap=header_chain_is_on_branch
   -Wl,--wrap=header_chain_find,--wrap=sharechain_share,--wrap=sharechain_link)
-target_link_options(mining_stopwatch_test PRIVATE -Wl,--wrap=swarm_turn_ended)
 target_link_libraries(daemons_chain_reader_test PRIVATE chain_port_fixture)
 target_link_options(chain_port_hostile_peer_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_link_libraries(chain_port_limits_test PRIVATE history_fixture)
@@ -95,10 +94,10 @@ target_compile_definitions(notify_kinds_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_S
 target_link_libraries(notify_program_test PRIVATE test_loop)
 target_compile_definitions(notify_program_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_options(view_aux_news_test PRIVATE
-  -Wl,--wrap=ledger_checked_height,--wrap=stratum_each_line)
+  -Wl,--wrap=ledger_checked_height,--wrap=stratum_next_lines)
 target_link_options(view_daemon_problems_test PRIVATE -Wl,--wrap=backend_get_view)
 target_link_options(view_devices_test PRIVATE
-  -Wl,--wrap=devices_find,--wrap=stratum_each_line,--wrap=stratum_line_device)
+  -Wl,--wrap=devices_find,--wrap=stratum_next_lines,--wrap=stratum_line_device)
 target_link_libraries(view_states_test PRIVATE history_fixture)
 target_link_options(upstream_upstreams_test PRIVATE -Wl,--wrap=client_stream_open)
 target_link_libraries(upgrade_test PRIVATE node_fixture)

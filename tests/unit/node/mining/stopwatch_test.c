@@ -1,11 +1,10 @@
-// The traces and pauses of the stopwatch, with a clock that moves between its stages. meter_test.c
+// The traces of the stopwatch, with a clock that moves between its stages. meter_test.c
 // has the histograms.
 #include "node/mining/stopwatch.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "node/books/miners/miner_book_parts.h"
 #include "node/mining/core.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -160,38 +159,6 @@ static void oldest_of_too_many_found_blocks_ends_early(void **state)
     assert_int_equal(timed->count, STOPWATCH_FINDS_MAX + 1);
 }
 
-// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(swarm_turn_ended) __wrap_swarm_turn_ended;
-
-// The node of the fixture has no network.
-void __wrap_swarm_turn_ended(struct swarm *swarm, struct now now)
-{
-    (void)swarm, (void)now;
-}
-// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
-
-// Ends a turn of this length, a minute after the last one. Returns true if the book of miners has
-// had its tick.
-static bool end_turn(struct idle_node *node, struct now *now, uint64_t length_ms)
-{
-    now->mono = mono_after(now->mono, 60000);
-    *clock_ns() += length_ms * 1000000;
-    mining_turn_ended(&node->mining, *now);
-    return !mono_is_due(node->books.miner_book->turn_at, *now);
-}
-
-static void books_wait_in_a_long_turn_but_not_in_many(void **state)
-{
-    struct idle_node *node = &((struct node_fixture *)*state)->node;
-    struct now now = net_loop_now(node->loop);
-    node->mining.stopwatch.clock = read_clock;
-    assert_true(end_turn(node, &now, 1));
-    assert_true(end_turn(node, &now, 1));
-    for (unsigned i = 0; i < STOPWATCH_PAUSES_MAX; i++)
-        assert_false(end_turn(node, &now, 20));
-    assert_true(end_turn(node, &now, 20));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -203,8 +170,6 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(oldest_of_too_many_found_blocks_ends_early, set_up,
                                         tear_down),
-        cmocka_unit_test_setup_teardown(books_wait_in_a_long_turn_but_not_in_many,
-                                        node_fixture_set_up, node_fixture_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

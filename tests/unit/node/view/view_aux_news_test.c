@@ -15,7 +15,7 @@
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(ledger_checked_height) __wrap_ledger_checked_height;
-__typeof__(stratum_each_line) __wrap_stratum_each_line;
+__typeof__(stratum_next_lines) __wrap_stratum_next_lines;
 
 // The fixture has no auxiliary daemon to ask.
 int64_t __wrap_ledger_checked_height(const struct ledger *ledger, enum coin coin)
@@ -24,12 +24,13 @@ int64_t __wrap_ledger_checked_height(const struct ledger *ledger, enum coin coin
 }
 
 // The only session is not authorized yet.
-void __wrap_stratum_each_line(const struct stratum *stratum, struct now now,
-                              stratum_line_visitor *visit, void *context)
+bool __wrap_stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk,
+                               struct now now, stratum_line_visitor *visit, void *context)
 {
     (void)stratum;
     (void)now;
     visit(context, &(struct stratum_session_line){.channel = {1}});
+    return walk->is_done = true;
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
@@ -129,7 +130,9 @@ static void session_that_is_not_authorized_causes_no_advice(void **state)
     struct node_fixture *fixture = *state;
     const struct miner_view miner = {.payout = maker_script(1)};
     struct view_aux_earnings earnings;
-    view_aux_earnings_init(&earnings, fixture->node.view, &miner);
+    struct view_aux_miners miners = {0};
+    assert_true(view_aux_miners_step(&miners, fixture->node.view, &miner.payout));
+    view_aux_earnings_init(&earnings, fixture->node.view, &miner, &miners);
     assert_string_equal(earnings.advice.text, "");
     view_aux_earnings_clear(&earnings);
 }

@@ -32,15 +32,21 @@ static void mine(struct idle_node *node, uint32_t miner, const char *name, doubl
     }
 }
 
+static void expect_initial(void *context, const struct view_worker *worker)
+{
+    const char **names = context;
+    assert_int_equal(worker->book.name[0], *(*names)++);
+}
+
 static void assert_order(const struct idle_node *node, const char *order, const char *names)
 {
     struct worker_choice choice = {.prefix = "", .text = "", .order = order, .page.end = SIZE_MAX};
-    struct view_workers list;
+    struct view_workers list = {0};
     memset(choice.states, true, sizeof(choice.states));
-    view_workers_init(&list, node->view, NULL, &choice);
+    assert_true(view_workers_step(&list, node->view, NULL, &choice));
     assert_int_equal(list.picks_count, strlen(names));
-    for (size_t i = 0; i < list.picks_count; i++)
-        assert_int_equal(view_workers_get(&list, i).book.name[0], names[i]);
+    view_workers_each(&list, node->view, expect_initial, &names);
+    assert_string_equal(names, "");
     view_workers_clear(&list);
 }
 
@@ -65,7 +71,7 @@ static void of_equal_miners_the_one_with_the_last_share_is_first(void **state)
     mine(node, 1, "rig", 0, 30);
     mine(node, 3, "rig", 0, 20);
     mine(node, 2, "rig", 0, 10);
-    struct view_miners list = view_miners(node->view);
+    struct view_miners list = view_miners(node->view, (struct sorted_range){0, 4});
     for (size_t i = 0; i < 4; i++) {
         const struct script payout = maker_script(expected[i]);
         assert_true(script_equal(&list.items[i].payout, &payout));
@@ -97,28 +103,63 @@ static void more_miners_than_the_book_holds_are_a_problem(void **state)
     assert_true(is_full);
 }
 
-static void count_group(void *count, const struct view_group *group)
-{
-    (void)group;
-    ++*(size_t *)count;
-}
-
 static void workers_are_found_by_their_device_and_form_a_hundred_groups_at_most(void **state)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
-    struct worker_choice choice = {.prefix = "", .text = "AXE", .order = "name"};
-    struct view_workers list;
-    size_t groups = 0;
+    struct worker_choice choice = {
+        .prefix = "", .text = "AXE", .order = "name", .wants_groups = true};
+    struct view_workers list = {0};
     memset(choice.states, true, sizeof(choice.states));
     for (unsigned i = 0; i < 202; i++) {
         char name[32];
         snprintf(name, sizeof(name), "rack%u-%u", i / 2, i % 2);
         mine(node, 1, name, 1, i + 1);
     }
-    view_workers_init(&list, node->view, NULL, &choice);
-    view_workers_each_group(&list, count_group, &groups);
+    assert_true(view_workers_step(&list, node->view, NULL, &choice));
     assert_int_equal(list.picks_count, 202);
-    assert_int_equal(groups, 100);
+    assert_int_equal(list.groups_count, 100);
+    view_workers_clear(&list);
+}
+
+static void connect_worker(struct idle_node *node, uint64_t id, const char *name)
+{
+    const struct script payout = maker_script(1);
+    const struct stratum_session_view session = {
+        .channel = {id}, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
+    miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
+}
+
+static void long_list_takes_steps_between_which_workers_come_and_go(void **state)
+{
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    struct worker_choice choice = {.prefix = "",
+                                   .text = "",
+                                   .order = "name",
+                                   .wants_groups = true,
+                                   .page = {VIEW_WORKERS_AT_ONCE - 2, VIEW_WORKERS_AT_ONCE + 2}};
+    struct view_workers list = {0};
+    const char *names = "abb";
+    memset(choice.states, true, sizeof(choice.states));
+    for (unsigned i = 1; i <= VIEW_WORKERS_AT_ONCE; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "a-rack%u-%u", i / 10, i);
+        connect_worker(node, i, name);
+    }
+    assert_false(view_workers_step(&list, node->view, NULL, &choice));
+    // A worker without shares is forgotten when it leaves.
+    miner_book_gone(node->books.miner_book, (struct channel_id){VIEW_WORKERS_AT_ONCE},
+                    net_loop_now(node->loop));
+    connect_worker(node, 9001, "b-1");
+    connect_worker(node, 9002, "b-2");
+    connect_worker(node, 9003, "c-1");
+    for (int again = 0; again < 2; again++)
+        assert_true(view_workers_step(&list, node->view, NULL, &choice));
+    view_workers_each(&list, node->view, expect_initial, &names);
+    assert_string_equal(names, "");
+    assert_int_equal(list.groups_count, 2);
+    assert_string_equal(list.groups[0].prefix, "a-");
+    assert_int_equal(list.groups[0].workers.of[WORKER_MINING], VIEW_WORKERS_AT_ONCE);
+    assert_int_equal(list.groups[1].count, 2);
     view_workers_clear(&list);
 }
 
@@ -128,6 +169,7 @@ static void workers_are_found_by_their_device_and_form_a_hundred_groups_at_most(
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(long_list_takes_steps_between_which_workers_come_and_go),
         TEST(workers_are_sorted_by_hashrate_or_by_their_last_share),
         TEST(of_equal_miners_the_one_with_the_last_share_is_first),
         TEST(more_miners_than_the_book_holds_are_a_problem),

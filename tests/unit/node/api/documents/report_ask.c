@@ -12,9 +12,12 @@
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {
     buffer_init(&answer->text, REPORT_SIZE_MAX);
-    assert_int_not_equal(
-        control_documents_answer(idle_node_sources(node), request, strlen(request), &answer->text),
-        FOUND_LATER);
+    struct report_progress progress = {.state = NULL};
+    for (answer->attempts = 1;
+         control_documents_answer(idle_node_sources(node), request, strlen(request), &progress,
+                                  &answer->text) == FOUND_LATER;
+         answer->attempts++)
+        assert_true(progress.has_steps_left);
     assert_false(answer->text.failed);
     answer->json = json_parse((const char *)answer->text.data, answer->text.size, 4000000);
     if (answer->json == NULL)

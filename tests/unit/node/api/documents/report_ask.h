@@ -14,6 +14,7 @@ struct answer {
     struct buffer text;
     struct json *json;
     struct json_value root;
+    size_t attempts; // each has a turn of its own in a running node
 };
 
 // Asks as over the control socket; what comes back must be JSON.

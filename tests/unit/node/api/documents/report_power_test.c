@@ -26,12 +26,15 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     fake_http_answer(exchange, 200, REPLY, strlen(REPLY));
 }
 
-static void each_session(void *context, device_session_seen *seen, void *visitor)
+static bool next_sessions(void *context, struct stratum_walk *walk, device_session_seen *seen,
+                          void *visitor)
 {
     const struct script *payout = context;
     struct net_address address = {.ip = {IP_V4, {127, 0, 0, 1}}};
     struct device_session session = {.address = &address, .payout = payout, .worker = "garage"};
+    (void)walk;
     seen(visitor, &session);
+    return true;
 }
 
 static void on_tick(void *context, struct now now)
@@ -122,7 +125,7 @@ static void margin_follows_from_power_hashrate_and_prices(void **state)
     struct fake_http *device = fake_http_new(node->loop, &http);
     struct devices_options options = {.loop = node->loop,
                                       .env = &node->env,
-                                      .each_session = each_session,
+                                      .next_sessions = next_sessions,
                                       .context = &payout,
                                       .http_port = fake_http_port(device),
                                       .interval_ms = 24,

@@ -41,6 +41,14 @@ static void on_turn_ended(void *context, struct now now)
     ((struct test *)context)->repeats_in_turn = 0;
 }
 
+static void clear_test(struct test *test)
+{
+    report_queue_free(test->queue);
+    store_close(test->store);
+    net_loop_each_turn(test->loop, NULL, NULL);
+    net_loop_free(test->loop);
+}
+
 static void turn_repeats_one_request_and_signed_in_clients_come_first(void **state)
 {
     (void)state;
@@ -62,15 +70,43 @@ static void turn_repeats_one_request_and_signed_in_clients_come_first(void **sta
     assert_int_equal(test.requests[0].answered_as, 0);
     for (size_t i = 1; i < REQUESTS_COUNT; i++)
         assert_int_equal(test.requests[i].answered_as, i / 2 + (i % 2 ? 1 : REQUESTS_COUNT / 2));
-    report_queue_free(test.queue);
-    store_close(test.store);
-    net_loop_each_turn(test.loop, NULL, NULL);
-    net_loop_free(test.loop);
+    clear_test(&test);
+}
+
+static bool on_step(void *context)
+{
+    struct test *test = context;
+    assert_int_equal(test->repeats_in_turn++, 0);
+    return ++test->answers == 3;
+}
+
+static void expect_step(void *context, struct now now)
+{
+    struct test *test = context;
+    assert_int_equal(test->repeats_in_turn, 1);
+    on_turn_ended(test, now);
+    if (test->answers == 3)
+        net_loop_stop(test->loop);
+}
+
+static void request_with_steps_left_gets_one_in_each_turn(void **state)
+{
+    (void)state;
+    struct test test = {.loop = net_loop_new(), .store = store_memory_new()};
+    struct report_wait wait = {
+        .repeat = on_step, .context = &test, .progress.has_steps_left = true};
+    struct api_problem problem;
+    test.queue = report_queue_new(test.loop, test.store);
+    net_loop_each_turn(test.loop, expect_step, &test);
+    assert_true(report_queue_add(test.queue, &wait, &problem));
+    net_loop_run(test.loop);
+    clear_test(&test);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(request_with_steps_left_gets_one_in_each_turn),
         cmocka_unit_test(turn_repeats_one_request_and_signed_in_clients_come_first),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

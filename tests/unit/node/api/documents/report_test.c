@@ -81,7 +81,8 @@ static void document_beyond_the_cap_is_an_error(void **state)
     struct buffer out;
     buffer_init(&out, 200);
     assert_int_not_equal(control_documents_answer(idle_node_sources(&fixture->node), request,
-                                                  sizeof(request) - 1, &out),
+                                                  sizeof(request) - 1, &(struct report_progress){0},
+                                                  &out),
                          FOUND_LATER);
     assert_false(out.failed);
     assert_memory_equal(out.data, "{\"error\":", 9);

@@ -194,19 +194,6 @@ static void answer_is_measured_from_the_first_read_of_its_turn_to_the_write(void
     assert_value(test, "shoal_submit_answer_seconds_count", 1);
 }
 
-static void long_turns_give_a_few_pauses_and_sleep_gives_none(void **state)
-{
-    struct test *test = *state;
-    stopwatch_turn_ended(test->watch, 0);
-    pass(1000 * MS);
-    assert_false(stopwatch_take_pause(test->watch, 990 * MS));
-    for (unsigned turn = 0; turn <= STOPWATCH_PAUSES_MAX; turn++) {
-        stopwatch_turn_ended(test->watch, 990 * MS);
-        pass(20 * MS);
-        assert_int_equal(stopwatch_take_pause(test->watch, 990 * MS), turn < STOPWATCH_PAUSES_MAX);
-    }
-}
-
 static void time_as_long_as_a_bound_belongs_to_its_bucket(void **state)
 {
     struct test *test = *state;
@@ -544,7 +531,6 @@ int main(void)
         TEST(blocks_are_counted_by_fate_and_place),
         TEST(tip_changes_that_leave_links_are_reorganisations),
         TEST(answer_is_measured_from_the_first_read_of_its_turn_to_the_write),
-        TEST(long_turns_give_a_few_pauses_and_sleep_gives_none),
         TEST(time_as_long_as_a_bound_belongs_to_its_bucket),
         TEST(answer_that_waits_for_the_disk_is_measured_over_turns),
         TEST(more_answers_in_one_write_than_are_kept_are_counted_all),

@@ -84,11 +84,13 @@ static void mock_open(struct farm *farm, struct mock *mock)
     mock->answer = "";
 }
 
-static void each_session(void *context, device_session_seen *seen, void *visitor)
+static bool next_sessions(void *context, struct stratum_walk *walk, device_session_seen *seen,
+                          void *visitor)
 {
     const struct farm *farm = context;
-    for (size_t i = 0; i < farm->sessions_count; i++)
-        seen(visitor, &farm->sessions[i]);
+    if (walk->slot < farm->sessions_count) // one in each turn
+        seen(visitor, &farm->sessions[walk->slot++]);
+    return walk->slot >= farm->sessions_count;
 }
 
 static struct net_address address_of(const char *text)
@@ -144,7 +146,7 @@ static void begin(struct farm *farm)
     struct devices_options options = {
         .loop = farm->loop,
         .env = &farm->env,
-        .each_session = each_session,
+        .next_sessions = next_sessions,
         .context = farm,
         .http_port = net_listener_port(farm->axeos.listener),
         .cgminer_port = net_listener_port(farm->cgminer.listener),
