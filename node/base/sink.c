@@ -219,6 +219,16 @@ bool sink_found(struct sink *sink, enum found found)
     return found == FOUND_YES;
 }
 
+void sink_put_json(struct sink *sink, const struct buffer *rows)
+{
+    const struct json_writer *writer = sink->out;
+    assert(sink->format == &sink_json && is_list(sink) && !sink->has_rows);
+    begin_list(sink);
+    sink->has_rows = true;
+    write_bytes(writer->out, rows->data, rows->size);
+    writer->out->failed |= rows->failed;
+}
+
 void sink_put(struct sink *sink, const void *row, size_t size)
 {
     const struct schema *schema = sink->schema;

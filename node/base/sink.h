@@ -71,6 +71,8 @@ struct sink sink_make(const struct sink_format *format, void *out, const struct 
 // Puts a row, which must be of the struct that the sink's schema describes.
 #define SINK_PUT(sink, row) sink_put(sink, row, sizeof(*(row)))
 void sink_put(struct sink *sink, const void *row, size_t size);
+// Puts all rows of a list that was written over several turns, with commas. Only for sink_json.
+void sink_put_json(struct sink *sink, const struct buffer *rows);
 // For the function of a column that has read the disk: true for FOUND_YES. FOUND_LATER makes this
 // sink and those around it late. The function may then leave out any row.
 bool sink_found(struct sink *sink, enum found found);

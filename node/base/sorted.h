@@ -27,7 +27,7 @@ struct sorted_range {
     size_t begin, end;
 };
 // Gives the wanted places the items that qsort would put there, with about three comparisons for
-// each item of a long array. The other items are in no particular order.
+// each item of a long array. The others are on the correct side of them, in any order.
 void sorted_part(void *array, size_t count, size_t size,
                  int (*compare)(const void *a, const void *b), struct sorted_range wanted);
 

@@ -1,5 +1,6 @@
 // The documents "statement" and "statement_csv": the work of each worker of an address in a period,
-// and its part of a given sum.
+// and its part of a given sum. A large statement takes several turns: it passes through the stages
+// in their order, and an attempt ends once it has handled ROWS_AT_ONCE rows.
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,6 +16,9 @@
 
 #define DECIMALS_MAX 8
 #define MILLION      1000000
+#define ROWS_AT_ONCE 2048
+
+enum statement_stage { UNBEGUN, READING, GROUPING, DIVIDING, WRITING };
 
 struct statement {
     struct script script;
@@ -23,10 +27,18 @@ struct statement {
     int64_t sum, rest; // in units of 10^-decimals
     int decimals;
     int64_t price, price_shares; // the fixed price in these units, for so many shares
-    double last;                 // number of shares that PPLNS counts
+    double last;                 // number of shares that PPLNS still counts
     struct statement_row *rows;
     size_t count, capacity;
     struct coverage coverage;
+
+    enum statement_stage stage;
+    size_t effort;            // rows that this attempt has handled
+    int64_t day, charged_day; // the next one to read, and to charge to the budget of visitors
+    struct work_list list;    // of the day that was read last
+    double counted;           // by all rows together
+    struct buffer text;       // of the rows that are written
+    size_t written;
 };
 
 // A decimal number in units of 10^-decimals. False if the call has failed.
@@ -145,35 +157,45 @@ static struct coverage_work read_day(const struct books *books, struct report_ca
 }
 
 // Reads from the last day back, because PPLNS counts the last shares. It goes on after a late read,
-// so that the next attempt finds many days. False if a read was late.
-static bool read_work(const struct report_sources *sources, struct report_call *call,
+// so that the next attempt finds many days. True after the first day.
+static bool read_work(const struct books *books, struct report_call *call,
                       struct statement *statement)
 {
-    struct work_list list = {0};
-    double left = statement->last;
-    size_t days_count = 0, workers_count = 0;
-    for (int64_t day = statement->last_day; day >= statement->first_day; day--) {
-        struct coverage_work work = read_day(sources->books, call, &statement->script, day, &list);
-        coverage_add(&statement->coverage, work);
-        days_count++;
-        if (list.count == 0)
+    struct work_list *list = &statement->list;
+    size_t workers_count = 0;
+    for (int64_t day = statement->day;
+         day >= statement->first_day && statement->effort < ROWS_AT_ONCE; day--) {
+        struct coverage_work work = read_day(books, call, &statement->script, day, list);
+        statement->effort += list->count > 0 ? list->count + statement->count : 0;
+        if (call->status == REPORT_LATE)
             continue;
-        workers_count += list.count;
-        add_day(statement, &list,
-                statement->method == STATEMENT_PPLNS ? statement_take(&left, work.here) : 1);
+        coverage_add(&statement->coverage, work);
+        statement->day--;
+        workers_count += list->count;
+        add_day(statement, list,
+                statement->method == STATEMENT_PPLNS ? statement_take(&statement->last, work.here)
+                                                     : 1);
     }
-    if (coverage_needs_day_before(&statement->coverage))
-        coverage_finish(&statement->coverage, read_day(sources->books, call, &statement->script,
-                                                       statement->first_day - 1, &list));
-    work_list_clear(&list);
-    if (call->status == REPORT_LATE)
-        return false;
-    work_days_charge(sources->books->work_days, days_count, workers_count);
-    return true;
+    bool is_read = statement->day < statement->first_day;
+    if (is_read && coverage_needs_day_before(&statement->coverage)) {
+        struct coverage_work before =
+            read_day(books, call, &statement->script, statement->day, list);
+        is_read = call->status != REPORT_LATE;
+        if (is_read)
+            coverage_finish(&statement->coverage, before);
+    }
+    if (is_read || statement->count > 0) {
+        work_days_charge(books->work_days, (size_t)(statement->charged_day - statement->day),
+                         workers_count);
+        statement->charged_day = statement->day;
+    }
+    return is_read;
 }
 
 static void divide(struct statement *statement)
 {
+    for (size_t i = 0; i < statement->count; i++)
+        statement->counted += statement->rows[i].counted;
     if (statement->method == STATEMENT_FIXED) {
         statement->rest = statement_price(statement->rows, statement->count, statement->sum,
                                           statement->price, statement->price_shares);
@@ -185,26 +207,66 @@ static void divide(struct statement *statement)
         statement->rest -= statement->rows[i].amount;
 }
 
-// False if the call has failed. Free the rows in any case.
-static bool make_statement(const struct report_sources *sources, struct report_call *call,
-                           struct statement *statement)
+// The budget of visitors also limits how many of their statements hold rows at the same time.
+static bool may_read(const struct report_sources *sources, struct report_call *call,
+                     const struct statement *statement)
 {
-    *statement = (struct statement){.sum = 0};
-    if (!report_script(sources, call, "address", &statement->script) ||
-        !read_method(call, statement) || !read_days(sources, call, statement))
-        return false;
-    if (call->role == API_PUBLIC &&
-        !work_days_may_read(sources->books->work_days, view_now(sources->view))) {
-        report_fail(call, 429, NULL,
-                    "the node is busy with other statements: try again in a few seconds");
-        return false;
+    if (call->role != API_PUBLIC || statement->count > 0 ||
+        work_days_may_read(sources->books->work_days, view_now(sources->view)))
+        return true;
+    report_fail(call, 429, NULL,
+                "the node is busy with other statements: try again in a few seconds");
+    return false;
+}
+
+// Returns true if the stage is finished.
+static bool run_stage(const struct report_sources *sources, struct report_call *call,
+                      struct statement *statement)
+{
+    switch (statement->stage) {
+    case UNBEGUN:
+        buffer_init(&statement->text, REPORT_SIZE_MAX);
+        if (!report_script(sources, call, "address", &statement->script) ||
+            !read_method(call, statement) || !read_days(sources, call, statement))
+            return false;
+        statement->day = statement->charged_day = statement->last_day;
+        return true;
+    case READING:
+        return may_read(sources, call, statement) && read_work(sources->books, call, statement);
+    case GROUPING:
+        work_list_clear(&statement->list);
+        statement->effort += statement->count;
+        if (strcmp(report_value(call, "by")->text, "group") == 0)
+            statement->count = statement_group(statement->rows, statement->count);
+        return true;
+    case DIVIDING:
+        statement->effort += statement->count;
+        divide(statement);
+        return true;
+    case WRITING:
+        break;
     }
-    if (!read_work(sources, call, statement))
-        return false;
-    if (strcmp(report_value(call, "by")->text, "group") == 0)
-        statement->count = statement_group(statement->rows, statement->count);
-    divide(statement);
-    return true;
+    return false;
+}
+
+static void clear_statement(void *state)
+{
+    struct statement *statement = state;
+    work_list_clear(&statement->list);
+    buffer_clear(&statement->text);
+    free(statement->rows);
+}
+
+// NULL if the call has failed, or needs another attempt before the rows can be written.
+static struct statement *make_statement(const struct report_sources *sources,
+                                        struct report_call *call)
+{
+    struct statement *statement = report_state(call, sizeof(*statement), clear_statement);
+    statement->effort = 0;
+    while (statement->effort < ROWS_AT_ONCE && run_stage(sources, call, statement))
+        statement->stage++;
+    return call->status == 200 && report_stepped(call, statement->effort < ROWS_AT_ONCE) ? statement
+                                                                                         : NULL;
 }
 
 #define AMOUNT_SIZE 32
@@ -216,14 +278,6 @@ static void write_amount(int64_t units, int decimals, char out[AMOUNT_SIZE])
     int size = snprintf(digits, sizeof(digits), "%0*" PRId64, decimals + 1, value);
     snprintf(out, AMOUNT_SIZE, "%s%.*s%s%s", units < 0 ? "-" : "", size - decimals, digits,
              decimals > 0 ? "." : "", digits + size - decimals);
-}
-
-static double sum_counted(const struct statement *statement)
-{
-    double sum = 0;
-    for (size_t i = 0; i < statement->count; i++)
-        sum += statement->rows[i].counted;
-    return sum;
 }
 
 struct portion_row {
@@ -266,25 +320,37 @@ struct statement_page {
     char sum[AMOUNT_SIZE], rest[AMOUNT_SIZE];
 };
 
-// total: of sum_counted.
-static struct portion_row make_portion(const struct statement *statement, size_t i, double total)
+// False after the last row of this attempt.
+static bool next_portion(struct statement *statement, struct portion_row *row)
 {
-    const struct statement_row *worker = &statement->rows[i];
-    struct portion_row row = {.name = worker->name,
-                              .shares = worker->shares,
-                              .part = total > 0 ? worker->counted / total : 0};
-    write_amount(worker->amount, statement->decimals, row.amount);
-    return row;
+    if (statement->written == statement->count || statement->effort++ >= ROWS_AT_ONCE)
+        return false;
+    const struct statement_row *worker = &statement->rows[statement->written++];
+    *row = (struct portion_row){
+        .name = worker->name,
+        .shares = worker->shares,
+        .part = statement->counted > 0 ? worker->counted / statement->counted : 0};
+    write_amount(worker->amount, statement->decimals, row->amount);
+    return true;
+}
+
+// True after the last row.
+static bool write_portions(struct statement *statement)
+{
+    struct json_writer writer = {&statement->text, .needs_comma = statement->written > 0};
+    for (struct portion_row row; next_portion(statement, &row);) {
+        struct sink sink = sink_make(&sink_json, &writer, &portion_schema, NULL);
+        json_begin_object(&writer, NULL);
+        SINK_PUT(&sink, &row);
+        json_end_object(&writer);
+    }
+    return statement->written == statement->count;
 }
 
 static void put_portions(struct sink *sink, const void *parent)
 {
     const struct statement_page *page = parent;
-    double total = sum_counted(&page->statement);
-    for (size_t i = 0; i < page->statement.count; i++) {
-        struct portion_row row = make_portion(&page->statement, i, total);
-        SINK_PUT(sink, &row);
-    }
+    sink_put_json(sink, &page->statement.text);
 }
 
 static const struct column statement_columns[] = {
@@ -311,19 +377,19 @@ static const struct schema statement_schema =
 static void put_statement(const struct report_sources *sources, struct report_call *call,
                           struct sink *sink)
 {
-    struct statement_page page = {.method = report_value(call, "method")->text};
-    const struct statement *statement = &page.statement;
-    if (make_statement(sources, call, &page.statement)) {
-        calendar_write_day(statement->first_day, CALENDAR_DAY, page.since);
-        calendar_write_day(statement->last_day, CALENDAR_DAY, page.until);
-        page.explanation = statement_explain(statement->method);
-        write_amount(statement->sum, statement->decimals, page.sum);
-        write_amount(statement->rest, statement->decimals, page.rest);
-        view_node_name(sources->view, report_is_private(call), page.node);
-        write_scope(sources, call, statement, page.scope);
-        SINK_PUT(sink, &page);
-    }
-    free(statement->rows);
+    struct statement *statement = make_statement(sources, call);
+    if (statement == NULL || !report_stepped(call, write_portions(statement)))
+        return;
+    struct statement_page page = {.statement = *statement,
+                                  .method = report_value(call, "method")->text};
+    calendar_write_day(statement->first_day, CALENDAR_DAY, page.since);
+    calendar_write_day(statement->last_day, CALENDAR_DAY, page.until);
+    page.explanation = statement_explain(statement->method);
+    write_amount(statement->sum, statement->decimals, page.sum);
+    write_amount(statement->rest, statement->decimals, page.rest);
+    view_node_name(sources->view, report_is_private(call), page.node);
+    write_scope(sources, call, statement, page.scope);
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter statement_csv_parameters[] = {
@@ -363,23 +429,24 @@ const struct report_document report_statement_document = {
 static void report_statement_csv(const struct report_sources *sources, struct report_call *call,
                                  struct buffer *out)
 {
-    struct statement statement;
-    struct csv csv = {.form = csv_form(report_value(call, "format")->text)};
-    if (make_statement(sources, call, &statement)) {
-        double total = sum_counted(&statement);
-        csv_begin(&csv, &portion_schema, out);
-        for (size_t i = 0; i < statement.count; i++) {
-            struct portion_row row = make_portion(&statement, i, total);
-            CSV_ADD(&csv, &row);
-        }
-        if (statement.coverage.lacks_work) {
-            char scope[SCOPE_SIZE];
-            write_scope(sources, call, &statement, scope);
-            csv_add_note(&csv, scope);
-            call->notes_count = 1;
-        }
+    struct statement *statement = make_statement(sources, call);
+    if (statement == NULL)
+        return;
+    struct csv csv = {&statement->text, &portion_schema,
+                      .form = csv_form(report_value(call, "format")->text)};
+    for (struct portion_row row; next_portion(statement, &row);)
+        CSV_ADD(&csv, &row);
+    if (!report_stepped(call, statement->written == statement->count))
+        return;
+    csv_begin(&csv, &portion_schema, out);
+    write_bytes(out, statement->text.data, statement->text.size);
+    out->failed |= statement->text.failed;
+    if (statement->coverage.lacks_work) {
+        char scope[SCOPE_SIZE];
+        write_scope(sources, call, statement, scope);
+        csv_add_note(&csv, scope);
+        call->notes_count = 1;
     }
-    free(statement.rows);
 }
 
 const struct report_document report_statement_csv_document = {

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/base/u256.h"
 #include "node/books/miners/worker_group.h"
 
@@ -104,7 +105,8 @@ void statement_divide(struct statement_row *rows, size_t count, int64_t sum)
         left -= rows[i].amount;
     }
     // The units that are left go to the rows that lost most by rounding. Each lost less than one.
-    qsort(remainders, count, sizeof(*remainders), compare_remainders);
+    sorted_part(remainders, count, sizeof(*remainders), compare_remainders,
+                (struct sorted_range){(size_t)left, (size_t)left + 1});
     for (int64_t i = 0; i < left; i++)
         rows[remainders[i].row].amount++;
     free(remainders);
