@@ -135,31 +135,35 @@ static bool proves_pool(const struct miner_answers *miner, struct now now)
            has_answer_within(miner, PROOF_MS, now);
 }
 
-bool answers_blame_pool(const struct pool_answers *answers, const uint64_t *miners, size_t count,
-                        struct now now)
+void answers_vote(const struct pool_answers *answers, uint64_t miner, struct now now,
+                  struct pool_votes *votes)
 {
-    size_t against = 0, in_favour = 0, recent = 0, recent_bad = 0;
-    bool has_waited = count == 1, has_suspect = false;
-    for (size_t i = 0; i < count; i++) {
-        const struct miner_answers *miner = find(answers, miners[i]);
-        if (miner == NULL || !has_answer_within(miner, VOTE_MS, now))
-            continue;
-        // A proof outweighs all votes, because a hostile miner can open many connections.
-        if (proves_pool(miner, now))
-            return false;
-        unsigned bad = bad_among_last(&miner->samples, VOTE_SAMPLES);
-        if (2 * bad > VOTE_SAMPLES)
-            against++;
-        else if (bad < miner->samples.count)
-            in_favour++;
-        has_waited = has_waited || mono_is_due(mono_after(miner->suspect_since, WITNESS_MS), now);
-        has_suspect = has_suspect || are_suspect(&miner->samples);
-        if (has_answer_within(miner, CROWD_MS, now)) {
-            recent++;
-            recent_bad += bad_among_last(&miner->samples, 1);
-        }
+    const struct miner_answers *own = find(answers, miner);
+    votes->miners++;
+    if (own == NULL || !has_answer_within(own, VOTE_MS, now))
+        return;
+    unsigned bad = bad_among_last(&own->samples, VOTE_SAMPLES);
+    if (2 * bad > VOTE_SAMPLES)
+        votes->against++;
+    else if (bad < own->samples.count)
+        votes->in_favour++;
+    votes->has_proof |= proves_pool(own, now);
+    votes->has_waited |= mono_is_due(mono_after(own->suspect_since, WITNESS_MS), now);
+    votes->has_suspect |= are_suspect(&own->samples);
+    if (has_answer_within(own, CROWD_MS, now)) {
+        votes->recent++;
+        votes->recent_bad += bad_among_last(&own->samples, 1);
     }
-    if (are_suspect(&answers->all) && recent_bad >= CROWD_MINERS && 2 * recent_bad > recent)
+}
+
+bool answers_blame_pool(const struct pool_answers *answers, const struct pool_votes *votes)
+{
+    // A proof outweighs all votes, because a hostile miner can open many connections.
+    if (votes->has_proof)
+        return false;
+    if (are_suspect(&answers->all) && votes->recent_bad >= CROWD_MINERS &&
+        2 * votes->recent_bad > votes->recent)
         return true;
-    return has_suspect && against > in_favour && (against > 1 || has_waited);
+    return votes->has_suspect && votes->against > votes->in_favour &&
+           (votes->against > 1 || votes->has_waited || votes->miners == 1);
 }

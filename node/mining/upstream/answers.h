@@ -44,9 +44,16 @@ void answers_clear(struct pool_answers *answers);
 bool answers_count(struct pool_answers *answers, uint64_t miner, bool is_rejected, struct now now);
 // True if the pool has rejected most of the many shares of this miner.
 bool answers_suspect_miner(const struct pool_answers *answers, uint64_t miner);
-// The verdict: true if the pool is to blame, false if a suspect may be. `miners` are the ids of
-// all that work for the pool now.
-bool answers_blame_pool(const struct pool_answers *answers, const uint64_t *miners, size_t count,
-                        struct now now);
+
+// The votes on a pool, of all miners that work for it now. They begin zeroed.
+struct pool_votes {
+    size_t miners, against, in_favour, recent, recent_bad;
+    bool has_waited, has_suspect;
+    bool has_proof; // that the pool works; further votes change nothing
+};
+void answers_vote(const struct pool_answers *answers, uint64_t miner, struct now now,
+                  struct pool_votes *votes);
+// The verdict: true if the pool is to blame, false if a suspect may be.
+bool answers_blame_pool(const struct pool_answers *answers, const struct pool_votes *votes);
 
 #endif

@@ -25,6 +25,15 @@
 
 #define WAITING_MS 1000 // No event tells that miners have waited too long, so a timer looks.
 
+// The moves that are due at one time. They take several turns at a large site.
+struct move_batch {
+    bool is_running;
+    enum stratum_group group;
+    struct upstreams_search search; // of that group
+    bool has_more;                  // for the next batch
+    bool is_outdated;               // a miner that it has passed may have to move now
+};
+
 struct feeds {
     struct upstreams_options options;
     struct upstreams *upstreams;
@@ -32,10 +41,12 @@ struct feeds {
     struct work_plan plan;
     struct fallback groups[STRATUM_GROUPS_COUNT];
     bool have_pools_failed;
-    bool has_diverted;         // miners that still need a login
+    bool has_diverted;         // miners that need a login, since the search for them began
     unsigned split_configured; // percent
     unsigned split_applied;    // to the engine; 0 while no group has a split
     struct mono_time move_at;  // the next miners change no earlier
+    struct move_batch batch;
+    struct upstreams_search diverted;
 };
 
 static struct now now_of(const struct feeds *feeds)
@@ -46,6 +57,7 @@ static struct now now_of(const struct feeds *feeds)
 static void wake(void *context)
 {
     struct feeds *feeds = context;
+    feeds->batch.is_outdated = feeds->batch.is_running;
     net_timer_start(feeds->timer, now_of(feeds).mono);
 }
 
@@ -117,8 +129,12 @@ static void decide(struct feeds *feeds, const struct upstreams_view *pools, stru
 {
     struct log *log = feeds->options.env->log;
     bool was_away = neediest(feeds)->is_away;
-    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        bool before = feeds->groups[group].is_away;
         fallback_decide(&feeds->groups[group], pools->is_serving, now.mono);
+        feeds->batch.is_outdated |=
+            feeds->batch.is_running && feeds->groups[group].is_away != before;
+    }
     if (neediest(feeds)->is_away && !was_away)
         log_event(log, LOG_WARN, "upstream", "no own work, moving miners to a fall-back pool",
                   LOG_TEXT("reason", feeds->plan.text));
@@ -129,17 +145,31 @@ static void decide(struct feeds *feeds, const struct upstreams_view *pools, stru
         feeds->have_pools_failed = false;
 }
 
-// Moves some miners of the group to where they should be. Returns true if there may be more.
+// While the others stay away, a miner whose pool provides no work returns at once.
+static void return_some(struct feeds *feeds, enum stratum_group group, size_t most)
+{
+    struct upstreams_search *search = &feeds->batch.search;
+    size_t left = most > search->moved ? most - search->moved : 0;
+    size_t wanted = left < UPSTREAMS_MOVES_AT_ONCE ? left : UPSTREAMS_MOVES_AT_ONCE;
+    size_t moved =
+        upstreams_return_miners(feeds->upstreams, group, wanted, feeds->groups[group].is_away);
+    search->moved += moved;
+    search->has_more = search->moved >= most;
+    search->walk.is_done = search->has_more || moved < wanted;
+}
+
+// Moves some miners of the group to where they should be. False if its batch needs another turn.
 static bool move_some(struct feeds *feeds, enum stratum_group group, size_t most)
 {
     const struct fallback *fallback = &feeds->groups[group];
-    if (use_of(feeds, group) == UPSTREAMS_SPLIT)
-        return upstreams_take_miners(feeds->upstreams, group, most);
-    // While the others stay away, a miner whose pool provides no work returns at once.
-    if (fallback->has_work)
-        return upstreams_return_miners(feeds->upstreams, group, most, fallback->is_away) == most;
-    return fallback->is_away && feeds->plan.supply[group] != SUPPLY_NONE &&
-           upstreams_take_miners(feeds->upstreams, group, most);
+    bool is_split = use_of(feeds, group) == UPSTREAMS_SPLIT;
+    if (!is_split && fallback->has_work)
+        return_some(feeds, group, most);
+    else if (is_split || (fallback->is_away && feeds->plan.supply[group] != SUPPLY_NONE))
+        upstreams_take_miners(feeds->upstreams, group, most, &feeds->batch.search);
+    else
+        return true;
+    return feeds->batch.search.walk.is_done;
 }
 
 static bool has_only_pools(const struct feeds *feeds, enum stratum_group group)
@@ -163,27 +193,50 @@ static void give_up_idle(struct feeds *feeds, enum stratum_group group,
 
 static void move_miners(struct feeds *feeds, const struct upstreams_view *pools, struct now now)
 {
+    struct move_batch *batch = &feeds->batch;
     struct stratum_totals totals;
     stratum_totals(feeds->options.stratum, now, &totals);
-    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
-        if (group == STRATUM_BOTH_COINS && feeds->options.aux_chain == NULL)
+    for (; batch->group < STRATUM_GROUPS_COUNT; batch->group++) {
+        if (batch->group == STRATUM_BOTH_COINS && feeds->options.aux_chain == NULL)
             continue; // it has no miners, and a walk over all of them takes time
-        if (move_some(feeds, group, fallback_batch(totals.sessions)))
-            feeds->move_at = mono_after(now.mono, FALLBACK_BATCH_MS);
-        give_up_idle(feeds, group, pools);
+        if (!move_some(feeds, batch->group, fallback_batch(totals.sessions))) {
+            batch->is_running = true;
+            return;
+        }
+        batch->has_more |= batch->search.has_more;
+        batch->search = (struct upstreams_search){.moved = 0};
+        give_up_idle(feeds, batch->group, pools);
     }
+    if (batch->has_more || batch->is_outdated)
+        feeds->move_at = mono_after(now.mono, FALLBACK_BATCH_MS);
+    *batch = (struct move_batch){.is_running = false};
+}
+
+static void move_diverted(struct feeds *feeds)
+{
+    if (feeds->diverted.walk.is_done) {
+        feeds->has_diverted = false;
+        feeds->diverted = (struct upstreams_search){.moved = 0};
+    }
+    upstreams_take_diverted(feeds->upstreams, &feeds->diverted);
+}
+
+static bool seeks_diverted(const struct feeds *feeds)
+{
+    return feeds->has_diverted || !feeds->diverted.walk.is_done;
 }
 
 static void on_timer(void *context, struct now now)
 {
     struct feeds *feeds = context;
     struct upstreams_view pools;
-    if (feeds->has_diverted) {
-        feeds->has_diverted = false;
-        upstreams_take_diverted(feeds->upstreams);
-    }
-    if (!upstreams_is_configured(feeds->upstreams))
+    if (seeks_diverted(feeds))
+        move_diverted(feeds);
+    if (!upstreams_is_configured(feeds->upstreams)) {
+        if (seeks_diverted(feeds))
+            wake(feeds);
         return;
+    }
     upstreams_view(feeds->upstreams, &pools);
     decide(feeds, &pools, now);
     apply_routes(feeds);
@@ -195,7 +248,8 @@ static void on_timer(void *context, struct now now)
     upstreams_view(feeds->upstreams, &pools);
     if (pools.is_waiting)
         next = mono_min(next, mono_after(now.mono, WAITING_MS));
-    net_timer_start(feeds->timer, feeds->has_diverted ? now.mono : next);
+    net_timer_start(feeds->timer,
+                    seeks_diverted(feeds) || feeds->batch.is_running ? now.mono : next);
 }
 
 enum pools_offer feeds_offer(const struct feeds *feeds)
@@ -269,6 +323,7 @@ struct feeds *feeds_new(const struct upstreams_options *options)
 {
     struct feeds *feeds = memory_new(1, sizeof(*feeds));
     feeds->options = *options;
+    feeds->diverted.walk.is_done = true;
     feeds->upstreams = upstreams_new(options, wake, feeds);
     feeds->timer = net_timer_new(options->loop, on_timer, feeds);
     stratum_set_diverter(options->stratum, on_diverted, feeds);

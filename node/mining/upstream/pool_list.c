@@ -105,7 +105,7 @@ bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_
                      const struct pool_witnesses *witnesses, struct now now)
 {
     struct listed_pool *state = &list->items[pool];
-    if (!answers_blame_pool(&state->answers, witnesses->ids, witnesses->count, now)) {
+    if (!answers_blame_pool(&state->answers, &witnesses->votes)) {
         if (answers_suspect_miner(&state->answers, answer->miner))
             warnings_suspect(&state->warnings, witnesses->suspect, answer->rejection, now);
         return false;

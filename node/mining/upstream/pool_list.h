@@ -75,10 +75,9 @@ bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *f
 // The answer to a share of this miner. Returns true if pool_list_judge is due.
 bool pool_list_note_answer(struct pool_list *list, size_t pool,
                            const struct upstream_answer *answer, struct now now);
-// The ids of all miners that work for a pool, and the name of the one whose share it has rejected.
+// The votes of the miners of a pool, and the name of the one whose share it has rejected.
 struct pool_witnesses {
-    uint64_t *ids;
-    size_t count;
+    struct pool_votes votes;
     const char *suspect;
 };
 // Decides whether the pool or the miner is to blame for that rejection. Returns true if the pool is

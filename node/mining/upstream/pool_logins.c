@@ -122,6 +122,15 @@ struct pool_login {
     struct mono_time wait_until;
 };
 
+// The vote on a pool after a rejected share. It takes several turns at a large site.
+struct pool_ballot {
+    bool is_open;
+    uint64_t miner; // of that share
+    struct error rejection;
+    struct stratum_walk walk;
+    struct pool_votes votes;
+};
+
 struct pool_logins {
     const struct upstreams_options *options;
     struct pool_list *pools;
@@ -137,7 +146,8 @@ struct pool_logins {
     size_t count;
     struct pool_connection *tests[CONFIG_LIST_MAX]; // of better pools, by number; NULL: none runs
     struct pool_connection *retired;
-    uint32_t connections_count; // since the start
+    struct pool_ballot ballots[CONFIG_LIST_MAX]; // by the number of the pool
+    uint32_t connections_count;                  // since the start
     size_t connecting;
     uint8_t stored_room; // the value of RECORD_UPSTREAM_ROOM, which has no key; 0: none
 };
@@ -321,6 +331,7 @@ static void remove_login(struct pool_logins *logins, size_t i)
 
 void pool_logins_remove_all(struct pool_logins *logins)
 {
+    memset(logins->ballots, 0, sizeof(logins->ballots));
     for (size_t i = 0; i < logins->pools->count; i++)
         drop(logins->tests[i]);
     while (logins->count > 0)
@@ -593,40 +604,53 @@ static void leave_pool(struct pool_logins *logins, size_t pool)
 }
 
 struct witness_search {
+    struct pool_logins *logins;
     size_t pool;
     struct now now;
-    struct pool_witnesses found;
-    size_t capacity;
 };
 
 static void add_witness(void *context, const struct stratum_session_line *miner)
 {
-    struct witness_search *search = context;
-    struct pool_witnesses *found = &search->found;
-    if (miner->peer->is_guest || pool_logins_pool_of(miner->feed, search->now) != search->pool)
+    const struct witness_search *search = context;
+    if (!miner->peer->is_guest && pool_logins_pool_of(miner->feed, search->now) == search->pool)
+        answers_vote(&search->logins->pools->items[search->pool].answers, miner->channel.number,
+                     search->now, &search->logins->ballots[search->pool].votes);
+}
+
+static void continue_ballot(struct pool_logins *logins, size_t pool)
+{
+    const struct stratum *stratum = logins->options->stratum;
+    struct pool_ballot *ballot = &logins->ballots[pool];
+    struct witness_search search = {logins, pool, now_of(logins)};
+    struct stratum_session_view suspect = {.user = ""};
+    ballot->is_open =
+        !stratum_next_lines(stratum, &ballot->walk, search.now, add_witness, &search) &&
+        !ballot->votes.has_proof;
+    if (ballot->is_open) {
+        schedule_tick(logins);
         return;
-    found->ids = memory_grow(found->ids, found->count, &search->capacity, sizeof(*found->ids));
-    found->ids[found->count++] = miner->channel.number;
+    }
+    stratum_find_session(stratum, (struct channel_id){ballot->miner}, search.now, &suspect);
+    const struct upstream_answer answer = {ballot->miner, .rejection = ballot->rejection.text};
+    if (pool_list_judge(logins->pools, pool, &answer,
+                        &(struct pool_witnesses){ballot->votes, suspect.user}, search.now))
+        leave_pool(logins, pool);
 }
 
 // Counts a share for or against the connection's pool.
 static void judge(struct pool_connection *connection, const struct upstream_answer *answer)
 {
     struct pool_logins *logins = connection->logins;
-    const struct stratum *stratum = logins->options->stratum;
-    struct witness_search search = {.pool = connection->pool, .now = now_of(logins)};
-    struct stratum_session_view suspect = {.user = ""};
+    struct pool_ballot *ballot = &logins->ballots[connection->pool];
     *(answer->rejection != NULL ? &pool_of(connection)->rejected
                                 : &pool_of(connection)->accepted) += 1;
     if (connection->is_guest ||
-        !pool_list_note_answer(logins->pools, search.pool, answer, search.now))
+        !pool_list_note_answer(logins->pools, connection->pool, answer, now_of(logins)) ||
+        ballot->is_open)
         return;
-    stratum_each_line(stratum, search.now, add_witness, &search);
-    stratum_find_session(stratum, (struct channel_id){answer->miner}, search.now, &suspect);
-    search.found.suspect = suspect.user;
-    if (pool_list_judge(logins->pools, search.pool, answer, &search.found, search.now))
-        leave_pool(logins, search.pool);
-    free(search.found.ids);
+    *ballot = (struct pool_ballot){.miner = answer->miner};
+    error_set(&ballot->rejection, "%s", answer->rejection);
+    continue_ballot(logins, connection->pool);
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
@@ -944,6 +968,10 @@ static void on_timer(void *context, struct now now)
     struct pool_logins *logins = context;
     struct mono_time next = MONO_NEVER, soon = mono_after(now.mono, UNUSED_MS);
     logins->is_woken = false;
+    for (size_t i = 0; i < logins->pools->count; i++) {
+        if (logins->ballots[i].is_open)
+            continue_ballot(logins, i);
+    }
     if (logins->count > 0) {
         tick_choice(logins, now);
         next = choice_next_deadline(&logins->pools->choice);

@@ -195,8 +195,8 @@ struct misplaced {
     bool are_diverted; // those of all groups
     enum stratum_group group;
     bool is_split;
-    struct channel_id *ids;
-    size_t count, capacity, most;
+    struct channel_id ids[UPSTREAMS_MOVES_AT_ONCE];
+    size_t count, most;
     bool has_more;
 };
 
@@ -211,33 +211,41 @@ static void collect(void *context, const struct stratum_session_line *miner)
     all->has_more = all->count == all->most;
     if (all->has_more)
         return;
-    all->ids = memory_grow(all->ids, all->count, &all->capacity, sizeof(*all->ids));
     all->ids[all->count++] = miner->channel;
 }
 
-bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most)
+// One step of a search. It stays at the same miners while more of them can move.
+static void take_some(struct upstreams *upstreams, struct misplaced *all, size_t most,
+                      struct upstreams_search *search)
 {
-    struct misplaced all = {
-        .group = group, .is_split = pool_logins_is_split(upstreams->logins, group), .most = most};
-    stratum_each_line(upstreams->options.stratum, now_of(upstreams), collect, &all);
-    bool has_placed = false;
-    for (size_t i = 0; i < all.count; i++)
-        has_placed = place(upstreams, all.ids[i], all.is_split) || has_placed;
-    free(all.ids);
-    return all.has_more && has_placed;
+    struct stratum *stratum = upstreams->options.stratum;
+    const struct upstreams_search before = *search;
+    size_t left = most > search->moved ? most - search->moved : 0;
+    all->most = left < UPSTREAMS_MOVES_AT_ONCE ? left : UPSTREAMS_MOVES_AT_ONCE;
+    stratum_next_lines(stratum, &search->walk, now_of(upstreams), collect, all);
+    for (size_t i = 0; i < all->count; i++) {
+        // The pools may have been removed since. The next login is then refused with the reason.
+        search->moved += upstreams_is_configured(upstreams)
+                             ? place(upstreams, all->ids[i], all->is_split)
+                             : stratum_disconnect(stratum, all->ids[i], now_of(upstreams));
+    }
+    if (all->has_more && search->moved > before.moved)
+        search->walk = before.walk;
+    search->has_more = search->moved >= most && !search->walk.is_done;
+    search->walk.is_done |= search->has_more;
 }
 
-void upstreams_take_diverted(struct upstreams *upstreams)
+void upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
+                           struct upstreams_search *search)
 {
-    struct misplaced all = {.are_diverted = true, .most = SIZE_MAX};
-    stratum_each_line(upstreams->options.stratum, now_of(upstreams), collect, &all);
-    for (size_t i = 0; i < all.count; i++) {
-        if (upstreams_is_configured(upstreams))
-            place(upstreams, all.ids[i], false);
-        else // The pools have been removed since. Its next login is refused with the reason.
-            stratum_disconnect(upstreams->options.stratum, all.ids[i], now_of(upstreams));
-    }
-    free(all.ids);
+    struct misplaced all = {.group = group,
+                            .is_split = pool_logins_is_split(upstreams->logins, group)};
+    take_some(upstreams, &all, most, search);
+}
+
+void upstreams_take_diverted(struct upstreams *upstreams, struct upstreams_search *search)
+{
+    take_some(upstreams, &(struct misplaced){.are_diverted = true}, SIZE_MAX, search);
 }
 
 static bool moves_with(const struct login_view *login, enum stratum_group group)

@@ -49,15 +49,24 @@ bool upstreams_is_configured(const struct upstreams *upstreams);
 // Returns true if pools or credentials have changed. All miners are then back on the own feed.
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config);
 
+// A search for miners that must move, which takes several turns at a large site. It begins zeroed.
+struct upstreams_search {
+    struct stratum_walk walk; // `is_done` ends the search
+    size_t moved;
+    bool has_more; // it has ended at its limit
+};
+#define UPSTREAMS_MOVES_AT_ONCE 128
+
 // Gives a login to each diverted miner (stratum.h) that has none. It keeps that login, whatever
 // its group does.
-void upstreams_take_diverted(struct upstreams *upstreams);
+void upstreams_take_diverted(struct upstreams *upstreams, struct upstreams_search *search);
 
 // These functions concern the miners of one group.
 //
-// Gives a login to miners of the node's own feed; in a split, takes it from guests. Moves at most
-// `most` miners, and returns true if there are more.
-bool upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most);
+// Gives a login to miners of the node's own feed; in a split, takes it from guests. The search ends
+// early once it has moved `most` miners.
+void upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
+                           struct upstreams_search *search);
 // Moves at most `most` miners back to the own feed: any, or only those that no pool serves. Returns
 // their number.
 size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,

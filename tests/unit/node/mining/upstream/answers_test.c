@@ -32,14 +32,19 @@ static int tear_down(void **state)
     return 0;
 }
 
+static bool blames(const struct rig *rig, uint64_t first, uint64_t end)
+{
+    struct pool_votes votes = {0};
+    for (uint64_t miner = first; miner < end; miner++)
+        answers_vote(&rig->answers, miner, rig->now, &votes);
+    return answers_blame_pool(&rig->answers, &votes);
+}
+
 // Returns true if the answer makes the pool fail.
 static bool answer(struct rig *rig, uint64_t miner, bool is_rejected)
 {
-    uint64_t ids[MINERS];
-    for (size_t i = 0; i < rig->miners; i++)
-        ids[i] = i;
     return answers_count(&rig->answers, miner, is_rejected, rig->now) &&
-           answers_blame_pool(&rig->answers, ids, rig->miners, rig->now);
+           blames(rig, 0, rig->miners);
 }
 
 // The same for several answers, each a sample of its own.
@@ -211,10 +216,7 @@ static void crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool(void **s
     rig->miners = 20;
     for (uint64_t miner = 1; miner < rig->miners; miner++)
         assert_false(answer(rig, miner, true));
-    uint64_t ids[19];
-    for (size_t i = 0; i < 19; i++)
-        ids[i] = i + 1;
-    assert_false(answers_blame_pool(&rig->answers, ids, 19, rig->now));
+    assert_false(blames(rig, 1, 20));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

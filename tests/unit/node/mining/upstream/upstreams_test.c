@@ -165,7 +165,8 @@ static bool find_node(void *context, char *host, uint16_t *port)
 static bool is_done(struct site *site)
 {
     struct upstreams_view view;
-    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS);
+    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS,
+                          &(struct upstreams_search){0});
     upstreams_view(site->upstreams, &view);
     struct stratum_session_view miner = rig_view(site->rig, site->miner);
     const char *url = upstreams_url_of(site->upstreams, &miner);
@@ -251,7 +252,8 @@ static uint64_t open_miner_at(struct site *site, const char *user, const char *a
     snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
              user);
     rig_send(site->rig, session, line);
-    assert_false(upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS));
+    upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS,
+                          &(struct upstreams_search){0});
     return session;
 }
 
