@@ -43,7 +43,10 @@ void process_path(const char *name, char out[PROCESS_PATH_SIZE])
             process_fail("%s is not where the build puts this program", self);
         *slash = '\0';
     }
-    int length = snprintf(out, PROCESS_PATH_SIZE, "%s/bin/%s", self, name);
+    // tests/bench/run --beside measures another release with the same load.
+    const char *other = strcmp(name, "shoal") == 0 ? getenv("SHOAL_MEASURED") : NULL;
+    int length = other != NULL ? snprintf(out, PROCESS_PATH_SIZE, "%s", other)
+                               : snprintf(out, PROCESS_PATH_SIZE, "%s/bin/%s", self, name);
     if (length >= PROCESS_PATH_SIZE || access(out, X_OK) != 0)
         process_fail("%s cannot be run: build it first", out);
 }

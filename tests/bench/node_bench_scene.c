@@ -139,6 +139,8 @@ void scene_start_node(struct scene *scene)
                                        "--stratum-difficulty-min",
                                        "1e-9",
                                        "--first-node",
+                                       "--rendezvous",
+                                       "0",
                                        "--upnp",
                                        "0",
                                        "--log-level",

@@ -1,9 +1,9 @@
-// Measures one node process with 100,000 miners, and after it one with 10,000 as the baseline.
-// Both have the same mix: the limit on open files decides how many of the 100,000 have a connection
+// Measures one node process with 100,000 miners, or as many as the variable SITE_MINERS says. The
+// mix is always the same: the limit on open files decides how many of 100,000 have a connection
 // of their own, and the others are channels of proxies (site_load.h). A dashboard is open,
 // Prometheus scrapes, and each address has a topic for notifications (site_watchers.h).
 //
-// The life of each node, in which the node's own histogram times every turn of its loop:
+// The life of the node, in which the node's own histogram times every turn of its loop:
 //
 //   1. All miners connect at once. They send nothing until the node has lowered each difficulty.
 //   2. They mine for rounds of 30 s, each with a link, as in a default pool. After eight rounds,
@@ -32,18 +32,17 @@
 #define SECONDS_MAX    1800
 
 #define MINERS         100000
-#define MINERS_FEW     10000
 #define FILES_RESERVED 350 // by the node for other things, and for the proxies
 #define ROUND_MS       30000
 #define IDLE_MS        5000
 #define BLOCKS         3
 #define BLOCK_MS       3000 // before and after each
 #define COMMITTED      "shoal_store_committed_bytes_total"
+#define HEIGHT         "shoal_chain_height"
 #define WAIT_MS        120000
 
-#define MEMORY_BAR_MB 1000
+#define MEMORY_BAR_MB 400
 #define TURN_BAR_MS   50
-#define TIMES_BAR     1.5
 
 enum phase { CONNECTING, MINING, LEAVING, DRAINING, PHASES_COUNT };
 
@@ -56,26 +55,47 @@ struct site {
     pid_t watchers[3];
     const volatile uint64_t *notified;
     double turns[METRICS_BOUNDS_COUNT + 1]; // the histogram at the end of the last phase
+    double finder_ns;                       // when the next share of the first connection is due
     // Results
     double turn_ms[PHASES_COUNT]; // the upper bound of the longest turn's bucket
     double long_turns;
-    double connect_us, share_us, block_us; // for each miner or share
+    double connect_us, share_us; // for each miner or share
+    double block_ms;
     double shares_per_minute, written_mb, memory_mb, wrong_workers;
 };
 
-static void run_for(const struct site *site, double ms)
+static void send_share(const struct site *site, const struct work_band *band)
+{
+    struct work_lines lines = {.count = 0};
+    scene_search(site->scene, 0, band, &lines);
+    load_send(&site->scene->node, 0, lines.text, lines.ends[0]);
+    work_lines_clear(&lines);
+}
+
+// A miner that is silent on a longer coinbase than any before gets solo jobs (stratum/watch.h),
+// whose shares are no links. So the first connection mines, too, until the last link.
+static void step(struct site *site)
+{
+    if (bench_now_ns() >= site->finder_ns) {
+        site->finder_ns = bench_now_ns() + SITE_SHARE_MS * 1e6;
+        send_share(site, &site->scene->statistics_band);
+    }
+    site_load_step(site->load);
+}
+
+static void run_for(struct site *site, double ms)
 {
     for (double end_ns = bench_now_ns() + ms * 1e6; bench_now_ns() < end_ns;)
-        site_load_step(site->load);
+        step(site);
 }
 
 // Runs until the count reaches the number of miners.
-static void await_all(const struct site *site, const size_t *count, const char *what)
+static void await_all(struct site *site, const size_t *count, const char *what)
 {
     for (double end_ns = bench_now_ns() + WAIT_MS * 1e6; *count < site->miners;) {
         if (bench_now_ns() > end_ns)
             process_fail("only %zu of %zu miners %s", *count, site->miners, what);
-        site_load_step(site->load);
+        step(site);
     }
 }
 
@@ -130,7 +150,7 @@ static void start(struct site *site)
 }
 
 // Returns the microseconds for each miner.
-static double connect_all(const struct site *site)
+static double connect_all(struct site *site)
 {
     double begin = bench_now_ns();
     site_load_connect(site->load);
@@ -138,16 +158,8 @@ static double connect_all(const struct site *site)
     return (bench_now_ns() - begin) / 1e3 / (double)site->miners;
 }
 
-static void send_link(const struct site *site)
-{
-    struct work_lines lines = {.count = 0};
-    scene_search(site->scene, 0, &site->scene->link_band, &lines);
-    load_send(&site->scene->node, 0, lines.text, lines.ends[0]);
-    work_lines_clear(&lines);
-}
-
-// Returns the microseconds for each miner, from the share that is a block to the last one's job.
-static double time_block(const struct site *site)
+// Returns the milliseconds from the share that is a block to the last one's job.
+static double time_block(struct site *site)
 {
     struct work_lines lines = {.count = 0};
     scene_search(site->scene, 0, &site->scene->block_band, &lines);
@@ -157,7 +169,7 @@ static double time_block(const struct site *site)
     load_send(&site->scene->node, 0, lines.text, lines.ends[0]);
     await_all(site, &site->counts->told, "were told of a new block");
     work_lines_clear(&lines);
-    return (site->counts->told_last_ns - begin) / 1e3 / (double)site->miners;
+    return (site->counts->told_last_ns - begin) / 1e6;
 }
 
 // idle_part: the node's CPU time in each second without miners.
@@ -165,24 +177,28 @@ static void mine(struct site *site, size_t rounds, double idle_part)
 {
     pid_t node = site->scene->node_pid;
     uint16_t port = site->scene->http_port;
-    double block_us[BLOCKS];
+    double block_ms[BLOCKS];
     site_load_mine(site->load, true);
     double begin = bench_now_ns(), cpu_ns = process_cpu_ns(node),
            written = web_load_metric(port, COMMITTED);
+    double height = web_load_metric(port, HEIGHT);
     uint64_t before = site->counts->accepted;
     for (size_t i = 0; i < rounds; i++) {
-        send_link(site);
+        send_share(site, &site->scene->link_band);
         run_for(site, (double)(i + 1) * ROUND_MS - (bench_now_ns() - begin) / 1e6);
     }
     double passed_ns = bench_now_ns() - begin, shares = (double)(site->counts->accepted - before);
     site->share_us = (process_cpu_ns(node) - cpu_ns - idle_part * passed_ns) / 1e3 / shares;
     site->shares_per_minute = shares / (double)site->miners / (passed_ns / 60e9);
     site->written_mb = (web_load_metric(port, COMMITTED) - written) / 1e6 / (passed_ns / 60e9);
+    if (web_load_metric(port, HEIGHT) < height + (double)rounds)
+        process_fail("a round has had no link");
+    site->finder_ns = INFINITY;
     for (size_t i = 0; i < BLOCKS; i++) {
-        block_us[i] = time_block(site);
+        block_ms[i] = time_block(site);
         run_for(site, BLOCK_MS);
     }
-    site->block_us = bench_median(block_us, BLOCKS);
+    site->block_ms = bench_median(block_ms, BLOCKS);
     site_load_mine(site->load, false);
     for (double end_ns = bench_now_ns() + WAIT_MS * 1e6;
          site->counts->accepted < site->counts->sent;) {
@@ -221,7 +237,7 @@ static void check_statements(struct site *site)
     }
 }
 
-static void leave(const struct site *site)
+static void leave(struct site *site)
 {
     size_t owners = site->miners / SITE_MINERS_PER_ADDRESS;
     site_load_disconnect(site->load);
@@ -233,7 +249,7 @@ static void leave(const struct site *site)
     }
 }
 
-static void drain(const struct site *site)
+static void drain(struct site *site)
 {
     char program[PROCESS_PATH_SIZE], text[4096];
     process_path("shoal", program);
@@ -269,52 +285,51 @@ static void measure_site(struct site *site, size_t rounds)
     scene_stop_node(site->scene);
 }
 
-static void print(struct bench *bench, struct bench_row row)
-{
-    row.baseline_name = "10,000 miners";
-    bench_row_print(bench, &row);
-}
-
-static void print_results(struct bench *bench, const struct site *many, const struct site *few)
+static void print_results(struct bench *bench, const struct site *site)
 {
     static const char *const turns[PHASES_COUNT] = {
         [CONNECTING] = "longest turn, all connect: up to",
         [MINING] = "longest turn, shares, links and blocks: up to",
         [LEAVING] = "longest turn, all leave, owners are notified: up to",
         [DRAINING] = "longest turn, drain: up to"};
-    print(bench, (struct bench_row){"peak of resident memory", "MB", many->memory_mb,
-                                    .baseline = few->memory_mb, .most = MEMORY_BAR_MB});
-    print(bench, (struct bench_row){"CPU for each share", "us", many->share_us,
-                                    .baseline = few->share_us, .most = TIMES_BAR * few->share_us});
-    print(bench, (struct bench_row){"new block, for each miner", "us", many->block_us,
-                                    .baseline = few->block_us, .most = TIMES_BAR * few->block_us});
-    print(bench, (struct bench_row){"all connect, for each miner", "us", many->connect_us,
-                                    .baseline = few->connect_us});
+    const struct bench_row rows[] = {
+        {"peak of resident memory", "MB", site->memory_mb, .most = MEMORY_BAR_MB},
+        {"CPU for each share", "us", .ours = site->share_us},
+        {"new block: job of the last miner", "ms", .ours = site->block_ms},
+        {"all connect, for each miner", "us", .ours = site->connect_us}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
+        bench_row_print(bench, &rows[i]);
     for (size_t i = 0; i < PHASES_COUNT; i++)
-        print(bench, (struct bench_row){turns[i], "ms", many->turn_ms[i],
-                                        .baseline = few->turn_ms[i], .most = TURN_BAR_MS});
-    for (const struct site *site = few; site != NULL; site = site == few ? many : NULL)
-        printf(
-            "%zu miners, %zu with a connection of their own: %.2f shares a minute each, %.0f "
-            "turns over %d ms, %.0f workers with a wrong statement, %.0f MB of records a minute\n",
-            site->miners, site->devices, site->shares_per_minute, site->long_turns, TURN_BAR_MS,
-            site->wrong_workers, site->written_mb);
-    if (many->wrong_workers + few->wrong_workers > 0)
+        bench_row_print(bench,
+                        &(struct bench_row){turns[i], "ms", site->turn_ms[i], .most = TURN_BAR_MS});
+    printf("%zu miners, %zu with a connection of their own: %.2f shares a minute each, %.0f "
+           "turns over %d ms, %.0f workers with a wrong statement, %.0f MB of records a minute\n",
+           site->miners, site->devices, site->shares_per_minute, site->long_turns, TURN_BAR_MS,
+           site->wrong_workers, site->written_mb);
+    if (site->wrong_workers > 0)
         process_fail("the statements lack shares");
+}
+
+static size_t read_miners(void)
+{
+    const char *text = getenv("SITE_MINERS");
+    size_t miners = text == NULL ? MINERS : strtoul(text, NULL, 10);
+    if (miners == 0 || miners > MINERS || miners % SITE_MINERS_PER_ADDRESS != 0)
+        process_fail("SITE_MINERS must be a multiple of %d, up to %d", SITE_MINERS_PER_ADDRESS,
+                     MINERS);
+    return miners;
 }
 
 static int measure_all(struct bench *bench, const char *folder)
 {
     struct scene scene;
-    size_t devices = net_open_files_max() - FILES_RESERVED;
+    size_t miners = read_miners(), devices = net_open_files_max() - FILES_RESERVED;
     devices = devices < MINERS ? devices : MINERS;
-    struct site few = {&scene, .miners = MINERS_FEW, .devices = devices * MINERS_FEW / MINERS};
-    struct site many = {&scene, .miners = MINERS, .devices = devices};
+    struct site site = {&scene, .miners = miners, .devices = devices * miners / MINERS};
     scene_open(&scene, folder);
-    measure_site(&many, bench->rounds);
-    measure_site(&few, bench->rounds);
+    measure_site(&site, bench->rounds);
     scene_close(&scene);
-    print_results(bench, &many, &few);
+    print_results(bench, &site);
     return bench_finish(bench);
 }
 
