@@ -32,18 +32,22 @@ struct watched_trouble {
     struct wall_time began_at, ended_at;
 };
 
-struct watched {
-    struct hash256 key;
-    struct script payout;
-    char name[NOTIFY_NAME_SIZE];
-    struct wall_time stopped_at;
-    bool is_after_outage;
-    bool is_guest;    // not saved: the next look tells
-    struct ip device; // the last known one
+struct watched_device {
+    struct ip address; // the last known one
     struct efficiency_meter meter;
     struct efficiency efficiency, saved_efficiency; // the last known one
-    uint64_t look;                                  // number of the last look that found the worker
-    struct watched_trouble troubles[];              // one for each of watch_workers.kinds
+};
+
+// All workers of a site can stop at once, so each has only the parts that it needs.
+struct watched {
+    struct script payout;
+    char name[NOTIFY_NAME_SIZE];
+    bool is_after_outage;
+    bool is_guest; // not saved: the next look tells
+    struct wall_time stopped_at;
+    uint64_t look;                      // number of the last look that found the worker
+    struct watched_device *device;      // NULL: none was ever known
+    struct watched_trouble *troubles[]; // one for each of watch_workers.kinds; NULL while QUIET
 };
 
 // A look makes these passes in their order, each of which can take several turns:
@@ -113,6 +117,43 @@ struct watch_workers *watch_workers_new(const struct env *env, notify_happened *
     return watch;
 }
 
+static void end_trouble(struct watched *watched, size_t kind)
+{
+    free(watched->troubles[kind]);
+    watched->troubles[kind] = NULL;
+}
+
+static void set_trouble(struct watched *watched, size_t kind, const struct watched_trouble *trouble)
+{
+    if (trouble->stage == QUIET)
+        end_trouble(watched, kind);
+    else if (watched->troubles[kind] == NULL)
+        watched->troubles[kind] = memory_copy(trouble, sizeof(*trouble));
+    else
+        *watched->troubles[kind] = *trouble;
+}
+
+static const struct watched_device *device_of(const struct watched *watched)
+{
+    static const struct watched_device none = {.address.family = IP_NONE};
+    return watched->device != NULL ? watched->device : &none;
+}
+
+static bool has_address(const struct watched *watched)
+{
+    return device_of(watched)->address.family != IP_NONE;
+}
+
+static void free_watched(const struct watch_workers *watch, struct watched *watched)
+{
+    if (watched == NULL)
+        return;
+    for (size_t i = 0; i < watch->kinds_count; i++)
+        end_trouble(watched, i);
+    free(watched->device);
+    free(watched);
+}
+
 void watch_workers_free(struct watch_workers *watch)
 {
     size_t cursor = 0;
@@ -121,7 +162,7 @@ void watch_workers_free(struct watch_workers *watch)
     if (watch == NULL)
         return;
     while (map_next(watch->watched, &cursor, &key, &watched))
-        free(watched);
+        free_watched(watch, watched);
     map_free(watch->watched);
     free(watch->progress.facts);
     free(watch);
@@ -131,11 +172,11 @@ static struct watched *add(struct watch_workers *watch, const struct script *pay
                            const char *name)
 {
     struct watched *watched =
-        memory_new(1, sizeof(*watched) + watch->kinds_count * sizeof(watched->troubles[0]));
-    watched->key = worker_key(payout, name);
+        memory_new(1, sizeof(*watched) + watch->kinds_count * sizeof(struct watched_trouble *));
+    const struct hash256 key = worker_key(payout, name);
     watched->payout = *payout;
     snprintf(watched->name, sizeof(watched->name), "%s", name);
-    free(map_set(watch->watched, &watched->key, watched));
+    free_watched(watch, map_set(watch->watched, &key, watched));
     return watched;
 }
 
@@ -156,7 +197,7 @@ static bool is_away(const struct workers_check *look, const struct view_worker *
 
 static bool is_reported(const struct watched_trouble *trouble)
 {
-    return trouble->stage == REPORTED || trouble->stage == ENDED;
+    return trouble != NULL && (trouble->stage == REPORTED || trouble->stage == ENDED);
 }
 
 static void advance(struct watched_trouble *trouble, struct now now)
@@ -187,7 +228,7 @@ static bool has_trouble(const struct watch_workers *watch, const struct examined
 static bool has_reported(const struct watch_workers *watch, const struct watched *watched)
 {
     for (size_t i = 0; i < watch->kinds_count; i++) {
-        if (is_reported(&watched->troubles[i]))
+        if (is_reported(watched->troubles[i]))
             return true;
     }
     return false;
@@ -203,19 +244,24 @@ static bool follow_device(const struct workers_check *look, struct watched *watc
                           const struct examined_worker *worker)
 {
     struct watch_workers *watch = look->watch;
-    const struct efficiency *known = &watched->efficiency, *saved = &watched->saved_efficiency;
     const struct view_device *device = &worker->device;
+    if (watched->device == NULL && device->address.family == IP_NONE && isnan(device->watts))
+        return false;
+    if (watched->device == NULL)
+        watched->device = memory_new(1, sizeof(*watched->device));
+    struct watched_device *kept = watched->device;
+    const struct efficiency *known = &kept->efficiency, *saved = &kept->saved_efficiency;
     struct efficiency_sample sample = {.is_mining = worker->figures->is_mining,
                                        .work = worker->figures->book.figures.work_accepted};
-    if (device->address.family != IP_NONE && !ip_equal(&device->address, &watched->device)) {
-        watched->device = device->address;
+    if (device->address.family != IP_NONE && !ip_equal(&device->address, &kept->address)) {
+        kept->address = device->address;
         watch->has_changed = true;
     }
     if (!isnan(device->watts)) {
         sample.watts = device->watts;
         sample.aux_part = view_aux_part(look->view, &watched->payout);
     }
-    if (!efficiency_meter_add(&watched->meter, &sample, look->now.mono, &watched->efficiency))
+    if (!efficiency_meter_add(&kept->meter, &sample, look->now.mono, &kept->efficiency))
         return false;
     if (has_reported(watch, watched) &&
         (is_far(known->hashrate, saved->hashrate) || is_far(known->watts, saved->watts)))
@@ -228,12 +274,15 @@ static void examine(const struct workers_check *look, struct watched *watched,
 {
     const struct watch_workers *watch = look->watch;
     worker->stopped_at = watched->stopped_at;
-    worker->margin = margin_of(&watched->efficiency, &watch->market, 2 * look->away_ms);
+    worker->margin = margin_of(&device_of(watched)->efficiency, &watch->market, 2 * look->away_ms);
     for (size_t i = 0; i < watch->kinds_count; i++) {
-        struct watched_trouble *trouble = &watched->troubles[i];
-        trouble->finding.is_reported = is_reported(trouble);
-        watch->kinds[i]->examine(worker, &trouble->finding);
-        advance(trouble, look->now);
+        struct watched_trouble trouble = {.stage = QUIET};
+        if (watched->troubles[i] != NULL)
+            trouble = *watched->troubles[i];
+        trouble.finding.is_reported = is_reported(&trouble);
+        watch->kinds[i]->examine(worker, &trouble.finding);
+        advance(&trouble, look->now);
+        set_trouble(watched, i, &trouble);
     }
 }
 
@@ -241,10 +290,11 @@ static void examine(const struct workers_check *look, struct watched *watched,
 // not take the place of a paused device. Returns false in that case.
 static bool follow_origin(struct watch_workers *watch, struct watched *watched, bool is_guest)
 {
-    if (is_guest && !watched->is_guest && watched->device.family != IP_NONE)
+    if (is_guest && !watched->is_guest && has_address(watched))
         return false;
     if (!is_guest && watched->is_guest) {
-        memset(watched->troubles, 0, watch->kinds_count * sizeof(watched->troubles[0]));
+        for (size_t i = 0; i < watch->kinds_count; i++)
+            end_trouble(watched, i);
         watch->has_changed = true;
     }
     watched->is_guest = is_guest;
@@ -286,7 +336,7 @@ static void see(void *context, const struct view_worker *figures)
 static bool outlasts_worker(const struct workers_check *look, const struct watched *watched)
 {
     for (size_t i = 0; i < look->watch->kinds_count; i++) {
-        const struct watched_trouble *trouble = &watched->troubles[i];
+        const struct watched_trouble *trouble = watched->troubles[i];
         if (look->watch->kinds[i]->outlasts_worker && is_reported(trouble) &&
             book_clock_reached(look->clock, look->now).ms - trouble->began_at.ms < ABSENT_MS_MAX)
             return true;
@@ -317,7 +367,7 @@ static struct notify_fact fact_of(const struct watched *watched,
                                   const struct watched_trouble *trouble)
 {
     struct notify_fact fact = {.payout = watched->payout,
-                               .device = watched->device,
+                               .device = device_of(watched)->address,
                                .is_guest = watched->is_guest,
                                .since = trouble->began_at,
                                .until = trouble->ended_at,
@@ -333,7 +383,7 @@ static void end_troubles_of_absent(const struct watch_workers *watch, struct wat
 {
     for (size_t i = 0; i < watch->kinds_count; i++) {
         if (watch->kinds[i]->ends_when_away)
-            watched->troubles[i].stage = QUIET;
+            end_trouble(watched, i);
     }
 }
 
@@ -344,8 +394,9 @@ static enum stage stage_of(const struct look_progress *progress)
 
 static bool is_in_group(const struct look_progress *progress, const struct watched *watched)
 {
-    return watched->is_guest == progress->is_of_guests &&
-           watched->troubles[progress->group / 2].stage == stage_of(progress);
+    const struct watched_trouble *trouble = watched->troubles[progress->group / 2];
+    return watched->is_guest == progress->is_of_guests && trouble != NULL &&
+           trouble->stage == stage_of(progress);
 }
 
 static void begin_pass(struct look_progress *progress, enum look_pass pass)
@@ -357,7 +408,7 @@ static void begin_pass(struct look_progress *progress, enum look_pass pass)
 static void check_waiting(const struct workers_check *look, const struct watched *watched)
 {
     struct look_progress *progress = &look->watch->progress;
-    const struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
+    const struct watched_trouble *trouble = watched->troubles[progress->group / 2];
     int64_t wait_ms = look->away_ms / (stage_of(progress) == FOUND ? 2 : 5);
     if (!is_in_group(progress, watched) || trouble->since.ms > look->now.mono.ms - wait_ms)
         return;
@@ -370,14 +421,18 @@ static void gather(const struct workers_check *look, struct watched *watched)
 {
     struct watch_workers *watch = look->watch;
     struct look_progress *progress = &watch->progress;
-    struct watched_trouble *trouble = &watched->troubles[progress->group / 2];
+    struct watched_trouble *trouble = watched->troubles[progress->group / 2];
     if (!is_in_group(progress, watched))
         return;
     if (trouble->stage == FOUND || !trouble->finding.ends_silently)
         progress->facts[progress->facts_count++] = fact_of(watched, trouble);
-    trouble->stage = trouble->stage == FOUND ? REPORTED : QUIET;
+    if (trouble->stage == ENDED) {
+        end_trouble(watched, progress->group / 2);
+        return;
+    }
+    trouble->stage = REPORTED;
     trouble->since = look->now.mono;
-    if (trouble->stage == REPORTED && watch->kinds[progress->group / 2]->is_absence)
+    if (watch->kinds[progress->group / 2]->is_absence)
         end_troubles_of_absent(watch, watched);
 }
 
@@ -398,13 +453,14 @@ static void report_group(struct watch_workers *watch, struct wall_time now)
 }
 
 // Removes a worker without trouble or device, or one that the node has forgotten.
-static void drop_quiet(struct watch_workers *watch, const struct watched *watched)
+static void drop_quiet(struct watch_workers *watch, const struct hash256 *key,
+                       const struct watched *watched)
 {
-    bool is_quiet = watched->device.family == IP_NONE;
+    bool is_quiet = !has_address(watched);
     for (size_t i = 0; i < watch->kinds_count; i++)
-        is_quiet = is_quiet && watched->troubles[i].stage == QUIET;
+        is_quiet = is_quiet && watched->troubles[i] == NULL;
     if (is_quiet || watched->look != watch->look)
-        free(map_remove(watch->watched, &watched->key));
+        free_watched(watch, map_remove(watch->watched, key));
 }
 
 static void end_pass(const struct workers_check *look)
@@ -440,7 +496,7 @@ static void visit_watched(const struct workers_check *look)
     else if (progress->pass == GATHERING)
         gather(look, watched);
     else
-        drop_quiet(look->watch, watched);
+        drop_quiet(look->watch, &key, watched);
 }
 
 // False if the node serves no miners.
@@ -582,11 +638,11 @@ static struct saved_details details_of(const struct watch_workers *watch,
 {
     struct saved_details saved = {
         .worker = {.payout = watched->payout, .stopped_at = watched->stopped_at},
-        .device = watched->device,
-        .efficiency = watched->efficiency};
+        .device = device_of(watched)->address,
+        .efficiency = device_of(watched)->efficiency};
     memcpy(saved.worker.name, watched->name, sizeof(saved.worker.name));
     for (size_t i = 0; i < watch->kinds_count; i++) {
-        const struct watched_trouble *trouble = &watched->troubles[i];
+        const struct watched_trouble *trouble = watched->troubles[i];
         if (!is_reported(trouble))
             continue;
         saved.began_at[saved.worker.count] = trouble->began_at;
@@ -625,8 +681,9 @@ void watch_workers_save(struct watch_workers *watch, struct codec *codec)
     cursor = count = guests = 0;
     while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
         struct watched *watched = at;
-        watched->saved_efficiency = watched->efficiency;
-        if ((watched->device.family == IP_NONE && !has_reported(watch, watched)) ||
+        if (watched->device != NULL)
+            watched->device->saved_efficiency = watched->device->efficiency;
+        if ((!has_address(watched) && !has_reported(watch, watched)) ||
             (watched->is_guest && guests++ >= guests_max))
             continue;
         struct saved_details saved = details_of(watch, watched);
@@ -636,15 +693,13 @@ void watch_workers_save(struct watch_workers *watch, struct codec *codec)
     details_fields(codec, &(struct saved_details){.is_there = false});
 }
 
-// NULL for a kind that this version lacks.
-static struct watched_trouble *find_trouble(const struct watch_workers *watch,
-                                            struct watched *watched, const char *kind)
+// kinds_count for a kind that this version lacks.
+static size_t find_kind(const struct watch_workers *watch, const char *name)
 {
-    for (size_t i = 0; i < watch->kinds_count; i++) {
-        if (strcmp(kind, watch->kinds[i]->name) == 0)
-            return &watched->troubles[i];
-    }
-    return NULL;
+    size_t i = 0;
+    while (i < watch->kinds_count && strcmp(name, watch->kinds[i]->name) != 0)
+        i++;
+    return i;
 }
 
 static void restore(struct watch_workers *watch, const struct saved_worker *saved, struct now now)
@@ -652,12 +707,13 @@ static void restore(struct watch_workers *watch, const struct saved_worker *save
     struct watched *watched = add(watch, &saved->payout, saved->name);
     watched->stopped_at = saved->stopped_at;
     for (size_t i = 0; i < saved->count; i++) {
-        struct watched_trouble *trouble = find_trouble(watch, watched, saved->troubles[i].kind);
-        if (trouble != NULL)
-            *trouble = (struct watched_trouble){.finding.usual = saved->troubles[i].usual,
+        size_t kind = find_kind(watch, saved->troubles[i].kind);
+        const struct watched_trouble trouble = {.finding.usual = saved->troubles[i].usual,
                                                 .stage = REPORTED,
                                                 .since = now.mono,
                                                 .began_at = saved->stopped_at};
+        if (kind < watch->kinds_count)
+            set_trouble(watched, kind, &trouble);
     }
 }
 
@@ -668,12 +724,14 @@ static void restore_details(struct watch_workers *watch, const struct saved_deta
     struct watched *watched = map_find(watch->watched, &key);
     if (watched == NULL)
         watched = add(watch, &worker->payout, worker->name);
-    watched->device = saved->device;
-    watched->efficiency = watched->saved_efficiency = saved->efficiency;
+    const struct watched_device device = {saved->device, .efficiency = saved->efficiency,
+                                          .saved_efficiency = saved->efficiency};
+    free(watched->device);
+    watched->device = memory_copy(&device, sizeof(device));
     for (size_t i = 0; i < worker->count; i++) {
-        struct watched_trouble *trouble = find_trouble(watch, watched, worker->troubles[i].kind);
-        if (trouble != NULL)
-            trouble->began_at = saved->began_at[i];
+        size_t kind = find_kind(watch, worker->troubles[i].kind);
+        if (kind < watch->kinds_count && watched->troubles[kind] != NULL)
+            watched->troubles[kind]->began_at = saved->began_at[i];
     }
 }
 
