@@ -31,6 +31,7 @@ KUBERNETES = [
     ("publishNotReadyAddresses: true # the dashboard", "it would be gone when it is needed"),
     ("port: 8400, protocol: UDP", "no Service would have the port for peers"),
     ("SHOAL_STRATUM_ADDRESS:", "miners would be told the dashboard's host"),
+    ("statefulset.kubernetes.io/pod-name:", "a session is valid at one pod only"),
     ("SHOAL_HTTP_PLAIN:", "an ingress in 100.64.0.0/10 would be refused"),
 ]
 UMBREL = "umbrel/shoal/docker-compose.yml"
@@ -39,6 +40,7 @@ NEEDS = [
       for path in ("kubernetes/statefulset.yaml", "helm/templates/node.yaml")),
     line("helm/templates/config.yaml", "toJson $value", "1000000 would become 1e+06"),
     line("helm/templates/config.yaml", "gt (int .Values.replicas) 1", "pods would mine apart"),
+    line("helm/templates/node.yaml", "podManagementPolicy: Parallel", "pod 0 would lack a peer"),
     line(UMBREL, 'WHITELIST: "/api/client/*,/api/pool,/api/network"', "tools would get a login"),
     line(UMBREL, "shoal account add admin", "the password that Umbrel shows must sign in"),
     line(UMBREL, "SHOAL_STRATUM_ADDRESS:", "miners would be told the container's address"),

@@ -186,6 +186,46 @@ def helm(check: Check, folder: pathlib.Path) -> None:
           said.returncode != 0 and "serverKey" in said.stdout, said.stdout)
 
 
+def helm_replicas(check: Check, folder: pathlib.Path) -> None:
+    def site(**config: str) -> str:
+        return render(folder, {"replicas": 3, "authorityKey": "k", "config": config}).stdout
+
+    alone, seeded = site(), site(SHOAL_SEED="a,b")
+    check("replicas are seeds for each other, beside the operator's",
+          'SEED: "shoal-peers:8400"' in alone and 'SEED: "shoal-peers:8400,a,b"' in seeded, seeded)
+    check("they have names, avoid each other, and leave one by one",
+          all(word in alone for word in ("NODE_NAME", "podAntiAffinity", "DisruptionBudget")), alone)
+    sums = re.findall(r"checksum/settings: \w+", alone + seeded + site())
+    check("only changed settings restart them", sums[0] == sums[2] != sums[1], sums)
+    said = site(SHOAL_NODE_NAME="a")
+    check("the chart refuses one name for all", "need different names" in said, said)
+    owners = "owners http://127.0.0.1"
+    said = site(SHOAL_NOTIFY=owners)
+    check("and owners' topics without a common secret", "need one secret" in said and
+          "StatefulSet" in site(SHOAL_NOTIFY=owners, SHOAL_NOTIFY_SECRET="s"), said)
+
+
+def helm_upgrade(check: Check, folder: pathlib.Path, kubectl: list[str], port: str) -> None:
+    """The manifest has the immutable fields of earlier charts."""
+    def upgrade(chart: pathlib.Path, replicas: int) -> subprocess.CompletedProcess[str]:
+        return run("helm", "upgrade", "--install", "shoal", chart, "--kubeconfig=/dev/null",
+                   f"--kube-apiserver=https://{port}", "--kube-token=test", "--namespace=default",
+                   f"--kube-ca-file={folder}/certs/apiserver.crt",
+                   f"--set=pool=x,authorityKey=k,replicas={replicas}",
+                   env={"PATH": os.environ["PATH"], "HOME": str(folder)})
+
+    old, new = folder / "old-chart", PACKAGING / "helm"
+    (old / "templates").mkdir(parents=True)
+    shutil.copy(new / "Chart.yaml", old)
+    shutil.copy(PACKAGING / "kubernetes/statefulset.yaml", old / "templates")
+    said = [upgrade(old, 1), upgrade(new, 1), upgrade(new, 3)]
+    check("helm upgrades an earlier installation, and says how it gets replicas",
+          [one.returncode for one in said] == [0, 0, 1] and "=orphan" in said[2].stdout, said)
+    run(*kubectl, "delete", "statefulset", "shoal")  # "orphan" would wait for a controller
+    said = [upgrade(new, 1), upgrade(new, 3)]
+    check("a new StatefulSet grows to three replicas", not any(one.returncode for one in said), said)
+
+
 def api_server(check: Check, folder: pathlib.Path) -> None:
     store, peers, port = (f"127.0.0.1:{free_port()}" for _ in range(3))
     key, tokens = folder / "accounts.key", folder / "tokens"
@@ -212,6 +252,7 @@ def api_server(check: Check, folder: pathlib.Path) -> None:
             said = run(*kubectl, "apply", "--dry-run=server", "--validate=strict",
                        "--warnings-as-errors", "-f", "-", input=text)
             check(f"the API server accepts {name}", is_up and said.returncode == 0, said.stdout)
+        helm_upgrade(check, folder, kubectl, port)
 
 
 def start_os(check: Check, folder: pathlib.Path) -> None:
@@ -243,6 +284,7 @@ def test(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
     key_files(check, folder)
     if has("helm"):
         helm(check, folder)
+        helm_replicas(check, folder)
     if has("helm", "kubectl", "kube-apiserver", "etcd", "openssl"):
         api_server(check, folder)
     if has("npm", "make"):

@@ -2,20 +2,20 @@
 # For a public pool or an invitation, set SHOAL_POOL below instead.
 pool: ""
 
-# Configuration keys as environment variables. They are stored in a Secret. After a change, restart
-# the pods: kubectl rollout restart statefulset NAME
+# Configuration keys as environment variables. They are stored in a Secret. A change restarts the
+# pods, one by one.
 config: {}
   # SHOAL_POOL: bitcoin # or bitcoincash, litecoin
   # SHOAL_DAEMON: http://user:password@bitcoind:8332
   # SHOAL_SEED: HOST:PORT
-  # SHOAL_FIRST_NODE: 1
+  # SHOAL_FIRST_NODE: 1 # only with one replica
   # SHOAL_STRATUM_ADDRESS: 192.168.1.240:3333 # external address of the Service NAME-miners
   # SHOAL_HTTP_HOST: pool.example.org # host of an ingress
 
 # Image built from node/packaging/Dockerfile.
 image: shoal:0.3.0
 # Each pod is a node of its own, with its own identity and copy of the share-chain. More than one
-# needs authorityKey or certificate, and a pool that runs already.
+# needs authorityKey or certificate. The pods are seeds for each other.
 replicas: 1
 # Secret key for Stratum V2, the same on all pods: the content of the file authority.key in the data
 # directory of a node. Empty: the node creates one.

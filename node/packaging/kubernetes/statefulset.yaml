@@ -26,7 +26,9 @@ metadata:
   labels: {app.kubernetes.io/name: shoal}
 spec:
   publishNotReadyAddresses: true # the dashboard shows why the node is not ready
-  selector: {app.kubernetes.io/name: shoal}
+  selector: # one pod, because each has its own accounts and sessions
+    app.kubernetes.io/name: shoal
+    statefulset.kubernetes.io/pod-name: shoal-0
   ports:
     - {name: dashboard, port: 8080}
 ---

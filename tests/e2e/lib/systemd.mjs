@@ -9,10 +9,10 @@ import { Process, TOP, folder, runCommand } from './processes.mjs';
 const NAMESPACES = ['-mnpuiCf', '--kill-child'];
 const USER_ID = 990;
 
-// As the Debian package installs it, with the program in /opt.
-function shippedUnit() {
+// As the Debian package installs it, with the program in the folder `bin`.
+export function shippedUnit(bin) {
     const read = (name) => readFileSync(join(TOP, 'node/packaging', name), 'utf8');
-    const values = { bin: '/opt', etc: '/etc/shoal', target: 'multi-user.target',
+    const values = { bin, etc: '/etc/shoal', target: 'multi-user.target',
                      sandbox: read('sandbox.conf') };
     return read('shoal.service.in').replace(/@(bin|etc|target|sandbox)@/g, (_, key) => values[key]);
 }
@@ -34,14 +34,14 @@ function removeCgroup(path) {
 
 export class Systemd {
     // problem: why it cannot run here, or ''.
-    static make() {
+    static make(name = 'machine') {
         const systemd = new Systemd();
-        systemd.path = folder('machine');
-        systemd.problem = systemd.makeCgroup();
+        systemd.path = folder(name);
+        systemd.problem = systemd.makeCgroup(name);
         return systemd;
     }
 
-    makeCgroup() {
+    makeCgroup(name) {
         if (!existsSync('/usr/lib/systemd/systemd'))
             return 'systemd is not installed';
         if (process.getuid() !== 0)
@@ -52,7 +52,7 @@ export class Systemd {
         if (spawnSync('unshare', ['--user', 'true']).status !== 0) // the sandbox needs one
             return 'a user namespace cannot be created, as in a chroot';
         try {
-            this.cgroup = join(ownCgroup(), `shoal-e2e-${process.pid}`);
+            this.cgroup = join(ownCgroup(), `shoal-e2e-${process.pid}-${name}`);
             mkdirSync(this.cgroup);
             return '';
         } catch {
@@ -78,7 +78,7 @@ export class Systemd {
         this.write('etc/machine-id', `${'5'.repeat(32)}\n`);
         for (const name of ['multi-user', 'sysinit', 'basic'])
             this.write(`${units}/${name}.target`, '[Unit]\nDefaultDependencies=no\n');
-        this.write(`${units}/shoal.service`, shippedUnit());
+        this.write(`${units}/shoal.service`, shippedUnit('/opt'));
         this.write(`${units}/shoal.service.d/test.conf`, `[Service]\n${settings}\n`);
         this.process = new Process('systemd', 'sh', [
             '-c', 'echo $$ >"$0/cgroup.procs" && exec "$@"', this.cgroup, 'unshare', ...NAMESPACES,

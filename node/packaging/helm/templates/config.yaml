@@ -1,6 +1,15 @@
+{{- $config := deepCopy .Values.config }}
 {{- if gt (int .Values.replicas) 1 }}
+{{- $seeds := list (printf "%s-peers:8400" .Release.Name) $config.SHOAL_SEED }}
+{{- $_ := set $config "SHOAL_SEED" (compact $seeds | uniq | join ",") }}
+{{- if $config.SHOAL_NODE_NAME }}
+{{- fail "several replicas need different names: remove config.SHOAL_NODE_NAME, and each has that of its pod" }}
+{{- end }}
+{{- if and (regexMatch "(?i)(^|,)\\s*owners\\s" (toString $config.SHOAL_NOTIFY)) (not $config.SHOAL_NOTIFY_SECRET) }}
+{{- fail "several replicas need one secret for the owners' topics: set config.SHOAL_NOTIFY_SECRET to the output of: kubectl exec POD -- shoal notify-secret" }}
+{{- end }}
 {{- if ne (.Values.config.SHOAL_FIRST_NODE | default 0 | toString) "0" }}
-{{- fail "with SHOAL_FIRST_NODE, each pod would start a share-chain of its own: set replicas=1, and install a second release with config.SHOAL_SEED=FIRST-peers:8400" }}
+{{- fail "with SHOAL_FIRST_NODE, each pod would start a share-chain of its own: set it to 0. The chart adds the other pods to SHOAL_SEED" }}
 {{- end }}
 {{- if not (or .Values.authorityKey .Values.certificate) }}
 {{- fail "several replicas need one key for Stratum V2: start one replica, then set authorityKey to the output of: kubectl exec POD -- cat /var/lib/shoal/authority.key" }}
@@ -23,7 +32,7 @@ kind: Secret
 metadata:
   name: {{ .Release.Name }}-config
 stringData:
-  {{- range $key, $value := .Values.config }}
+  {{- range $key, $value := $config }}
   {{- /* Numbers of a values file are floats, which Helm writes as 1e+06. */}}
   {{ $key }}: {{ kindIs "float64" $value | ternary (toJson $value) $value | quote }}
   {{- end }}

@@ -16,7 +16,9 @@ metadata:
   labels: {app.kubernetes.io/name: {{ .Release.Name }}}
 spec:
   publishNotReadyAddresses: true # the dashboard shows why the node is not ready
-  selector: {app.kubernetes.io/name: {{ .Release.Name }}}
+  selector: # one pod, because each has its own accounts and sessions
+    app.kubernetes.io/name: {{ .Release.Name }}
+    statefulset.kubernetes.io/pod-name: {{ .Release.Name }}-0
   ports:
     - {name: dashboard, port: 8080}
 ---
@@ -51,14 +53,35 @@ metadata:
   name: {{ .Release.Name }}
   labels: {app.kubernetes.io/name: {{ .Release.Name }}}
 spec:
+  {{- /* Kubernetes refuses to change these fields, so an earlier installation keeps its own. */}}
+  {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+  {{- if eq (dig "spec" "podManagementPolicy" "Parallel" $installed) "Parallel" }}
+  serviceName: {{ .Release.Name }}-peers
+  podManagementPolicy: Parallel # a pod needs a peer to become ready
+  {{- else if gt (int .Values.replicas) 1 }}
+  {{- fail (printf "several replicas need a new StatefulSet. Its pods and volumes stay if you first run: kubectl delete statefulset %s --namespace %s --cascade=orphan" .Release.Name .Release.Namespace) }}
+  {{- else }}
   serviceName: {{ .Release.Name }}
+  {{- end }}
   replicas: {{ .Values.replicas }}
   selector:
     matchLabels: {app.kubernetes.io/name: {{ .Release.Name }}}
   template:
     metadata:
       labels: {app.kubernetes.io/name: {{ .Release.Name }}}
+      annotations: # changed settings restart the pods, one by one
+        checksum/settings: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
     spec:
+      {{- if gt (int .Values.replicas) 1 }}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/name: {{ .Release.Name }}}
+      {{- end }}
       terminationGracePeriodSeconds: 60
       automountServiceAccountToken: false
       enableServiceLinks: false # the node would report these variables as unknown keys
@@ -98,6 +121,9 @@ spec:
             - {name: SHOAL_SETUP, value: "0"}
             - {name: SHOAL_UPNP, value: "0"}
             - {name: SHOAL_HTTP_LISTEN, value: "0.0.0.0:8080"}
+            {{- if not .Values.config.SHOAL_NODE_NAME }}
+            - {name: SHOAL_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- end }}
           envFrom:
             - configMapRef: {name: {{ .Release.Name }}-defaults}
             - secretRef: {name: {{ .Release.Name }}-config}
