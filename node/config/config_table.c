@@ -90,7 +90,7 @@ static const struct config_row rows[] = {
     {"first-node", "", CONFIG_SWITCH, FIELD(is_first_node), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1", .old_name = "found",
      .help = "First node of a new pool: mine without peers. Replace it with a seed when the pool "
-             "has more nodes"},
+             "has more nodes. It also restarts a pool whose other nodes are all down"},
     {"secret", "", CONFIG_KEY, FIELD(secret), "", NO_RANGE, .value_name = "HEX",
      .range = "64 random hex digits (\"shoal pool secret\" creates them)",
      .help = "Secret of a private pool, the same on all its nodes. Nodes without it cannot connect "

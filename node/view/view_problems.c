@@ -319,6 +319,7 @@ static void find_network(struct problem_search *search, const char *clock_hint)
     if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
+    write_text(&search->advice, swarm_last_resort(&network));
     problem_add(search, (struct view_problem){.kind = PROBLEM_NETWORK,
                                               .is_pause_cause = network.stops_work,
                                               .is_about_seeds = network.is_about_seeds});

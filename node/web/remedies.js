@@ -37,6 +37,7 @@ const REMEDIES = [
     ['"shoal invite" there prints', 'its page Peers shows'],
     ['"shoal status" there', 'the dashboard there'],
     ['Use --first-node', 'Turn on “First node”', '#/settings/first-node'],
+    ['set first-node = 1 and restart this node', 'turn on “First node”', '#/settings/first-node'],
     ['set rendezvous = 1 and restart it', 'make it findable without an open port',
      '#/settings/rendezvous'],
     ['run with rendezvous = 1,', 'are findable without an open port, and have'],

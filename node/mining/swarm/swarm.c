@@ -174,10 +174,12 @@ static void on_alone(void *context, struct now now)
     swarm->events.changed(swarm->events.context);
     struct swarm_problem problem = swarm_problem(swarm);
     // A proxy that fails has a line of its own, and advice about seeds would mislead.
-    if (problem.text != NULL && !swarm_has_failing_proxy(swarm))
-        log_event(swarm->core->log, LOG_ERROR, "network", problem.text,
-                  LOG_U64("seconds", NETWORK_ALONE_MS / 1000),
-                  LOG_TEXT("what_to_do", problem.advice));
+    if (problem.text == NULL || swarm_has_failing_proxy(swarm))
+        return;
+    char advice[SWARM_ADVICE_SIZE];
+    snprintf(advice, sizeof(advice), "%s%s", problem.advice, swarm_last_resort(&problem));
+    log_event(swarm->core->log, LOG_ERROR, "network", problem.text,
+              LOG_U64("seconds", NETWORK_ALONE_MS / 1000), LOG_TEXT("what_to_do", advice));
 }
 
 static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)

@@ -80,8 +80,11 @@ struct swarm_problem {
     // HOST:PORT of those that fail, or NULL. The texts leave them out, because visitors and miners
     // get the texts.
     const char *seeds;
+    bool may_start_alone; // first-node would end it
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
+// Sentences that follow the advice, with a space before them; "" for most problems.
+const char *swarm_last_resort(const struct swarm_problem *problem);
 // The warning that another node has the identity of this one.
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm);
 // The warning before a change of rules that this version lacks.

@@ -192,6 +192,27 @@ static struct swarm_problem find_no_address(const struct swarm *swarm)
         .is_about_seeds = true};
 }
 
+// After a power cut, the first node that returns cannot tell whether the others are down or only
+// out of its reach. The operator can.
+static struct swarm_problem offer_start_alone(const struct swarm *swarm,
+                                              struct swarm_problem problem)
+{
+    struct link_view tip;
+    sharechain_tip(swarm->core->sharechain, &tip);
+    problem.may_start_alone =
+        tip.height > 0 && !swarm->core->is_built_in && !swarm->core->config->is_first_node;
+    return problem;
+}
+
+const char *swarm_last_resort(const struct swarm_problem *problem)
+{
+    if (!problem->may_start_alone)
+        return "";
+    return " If all other nodes of the pool are down, set first-node = 1 and restart this node: it "
+           "then continues its stored share-chain. If another node still mines, the pool splits, "
+           "and the work of the weaker part may not be paid.";
+}
+
 struct swarm_problem swarm_problem(const struct swarm *swarm)
 {
     struct network_stats stats;
@@ -202,7 +223,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
                                       .advice = "This takes some seconds, only at the first start.",
                                       .stops_work = true};
     if (swarm->network == NULL)
-        return find_no_address(swarm);
+        return offer_start_alone(swarm, find_no_address(swarm));
     network_stats(swarm->network, &stats);
     if (awaits_known_peers(swarm, &stats))
         return (struct swarm_problem){
@@ -220,7 +241,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
     if (network_is_synced(swarm->network))
         return find_alone(swarm);
     if (stats.sync.phase == SYNC_ALONE)
-        return find_no_peer(swarm, &stats);
+        return offer_start_alone(swarm, find_no_peer(swarm, &stats));
     return (struct swarm_problem){
         .text = "the node is syncing with the pool",
         .advice = "Mining for the pool starts when it is done; \"shoal chain\" shows the progress.",
