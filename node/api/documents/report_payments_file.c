@@ -12,6 +12,7 @@
 #include "node/base/sorted.h"
 #include "node/books/payments/payment_walk.h"
 #include "node/coin/coin_prices.h"
+#include "node/view/view_node.h"
 
 #define TIME_END_S (INT64_C(1) << 32) // after the time of any block
 
@@ -22,6 +23,8 @@ struct file_page {
     const char *chain;                   // of the requested address
     char next[PAYMENT_WALK_CURSOR_SIZE]; // "" on the last page
     const char *text;                    // of the finished file
+    char node[CONFIG_NODE_NAME_SIZE];
+    struct payment_csv_note scope; // "" for one address, whose payments are the same at all nodes
 };
 
 // False if the script has no address, and so no rows.
@@ -216,6 +219,26 @@ static bool resume(const struct report_sources *sources, struct payment_walk *wa
     return false;
 }
 
+static struct payment_csv_note scope_of(const struct report_sources *sources,
+                                        const struct report_call *call, bool has_all)
+{
+    struct payment_csv_note scope;
+    char node[REPORT_THIS_NODE_SIZE];
+    report_this_node(sources, call, node);
+    if (has_all)
+        snprintf(scope.text, sizeof(scope.text),
+                 "This file covers all miners of the pool and all solo miners of shoal as recorded "
+                 "by %s. It can include addresses that are not yours.",
+                 node);
+    else
+        snprintf(
+            scope.text, sizeof(scope.text),
+            "This file covers only the addresses that have mined at %s. Their payments include "
+            "work at other nodes: do not add up the files of several nodes.",
+            node);
+    return scope;
+}
+
 static void read_miners_page(const struct report_sources *sources, struct report_call *call,
                              struct file_page *page)
 {
@@ -236,6 +259,7 @@ static void read_miners_page(const struct report_sources *sources, struct report
     }
     if (strcmp(report_value(call, "miners")->text, "here") == 0)
         walk.filter = choose_filter(&miners, walk.coin);
+    page->scope = scope_of(sources, call, walk.filter == NULL);
     if (walk.filter != NULL && !after->is_given)
         report_note_forgotten(sources, call, &period, &page->file);
     add_miners(sources, call, &walk, &page->file);
@@ -263,6 +287,9 @@ static void put_notes(struct sink *sink, const void *parent)
 static const struct column page_columns[] = {
     COLUMN("chain", file_page, chain, TEXT, "Chain of `address`; null without one.",
            .null = IF_UNSET),
+    COLUMN_NODE(file_page, node),
+    COLUMN("scope", file_page, scope.text, TEXT,
+           "Whose payments the file has; null with `address`.", .null = IF_ZERO),
     LIST("payments", put_rows, payment_csv_row_schema, "By coin and address, not by time."),
     LIST("notes", put_notes, payment_csv_note_schema,
          "Gaps, and what else a reader must know. Collect those of all pages."),
@@ -275,6 +302,7 @@ static void put_page(const struct report_sources *sources, struct report_call *c
                      struct sink *sink)
 {
     struct file_page page = {.chain = NULL};
+    view_node_name(sources->view, report_is_private(call), page.node);
     if (report_value(call, "address")->is_given)
         read_address_page(sources, call, &page);
     else if (report_value(call, "coin")->is_given || report_value(call, "chain")->is_given)

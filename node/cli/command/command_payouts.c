@@ -20,7 +20,8 @@ struct payouts {
     struct command_period period;
     struct zone zone;
     struct payment_csv file;
-    char after[CURSOR_SIZE]; // the next page of the file; "": the first, or there is none
+    struct payment_csv_note scope; // "" for none
+    char after[CURSOR_SIZE];       // the next page of the file; "": the first, or there is none
     struct error error;
 };
 
@@ -72,6 +73,7 @@ static bool read_page(struct payouts *payouts, enum coin *coin)
         row_from_json(&payment_csv_note_schema, v, &note);
         payment_csv_add_note(&payouts->file, "%s", note.text);
     }
+    json_to_text(json_get(page, "scope"), payouts->scope.text, sizeof(payouts->scope.text));
     command_chains_find(&payouts->chains, json_get(page, "chain"), coin);
     if (!json_to_text(json_get(page, "next"), payouts->after, sizeof(payouts->after)))
         payouts->after[0] = '\0';
@@ -106,6 +108,11 @@ static int print_file(struct payouts *payouts)
     }
     if (!payment_csv_check_prices(&payouts->file, &payouts->error))
         return command_fail(EXIT_MISUSED, "--price: %s", payouts->error.text);
+    // Scripts that load a plain file take each line on standard error for a flaw of the records.
+    bool is_for_script =
+        payouts->file.csv.form == CSV_PLAIN && payouts->file.program == TAX_PROGRAM_NONE;
+    if (payouts->scope.text[0] != '\0' && !is_for_script)
+        payment_csv_add_note(&payouts->file, "%s", payouts->scope.text);
     buffer_init(&text, FILE_SIZE_MAX);
     payment_csv_write(&payouts->file, &text);
     int status = command_print(&text);

@@ -98,7 +98,7 @@ WORLD_TEST(lone_node_finds_its_solo_block_after_a_restore)
     shoal_start(scene.node);
     world_until(world, inbox_count(hook, "restored_payments") == 1, 5 * MINUTE);
     assert_contains(shoal_run(scene.node, "payouts --csv"), block.txid);
-    assert_null(strstr(shoal_run(scene.node, "payouts --csv"), "Note:"));
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv %s", rig_address(scene.rig)), "Note:"));
 }
 
 WORLD_TEST(lone_node_leaves_a_block_of_the_pool_unread_but_announces_its_own)

@@ -116,7 +116,7 @@ WORLD_TEST(payments_of_both_coins_are_those_of_their_blocks_and_listed_once)
     const char *of_all = shoal_run(scene.node, "payouts --csv");
     for (size_t i = 0; i < 5; i++)
         assert_contains(of_all, rows[i]);
-    assert_int_equal(count_of(of_all, "\r\n"), 1 + 5);
+    assert_int_equal(count_of(of_all, "\r\n"), 1 + 5 + 1); // with heading and scope
     const char *path =
         world_text(world, "addresses/%s/payments.csv?coin=aux", rig_aux_address(ben));
     const char *file = client_get(client_new(scene.node, "visitor"), path).text;
@@ -153,7 +153,8 @@ WORLD_TEST(old_price_is_noted_in_the_file_and_in_the_terminal)
     struct scene scene = scene_begin(world);
     find_block(&scene);
     const char *note = "The payment of devchain on 2027-01-01 has a price that is 8 days old";
-    struct command_output output = shoal_try(scene.node, "payouts --csv --price 2026-12-24=2");
+    struct command_output output =
+        shoal_try(scene.node, "payouts --csv %s --price 2026-12-24=2", rig_address(scene.rig));
     assert_int_equal(output.status, 0);
     assert_contains(output.out, world_text(world, "\r\nNote: %s", note));
     assert_contains(output.error, note);

@@ -145,7 +145,7 @@ WORLD_TEST(price_belongs_to_one_coin)
     assert_priced(&paid, one.out, 0, "90");
     assert_priced(&paid, one.out, 1, NULL);
     assert_contains(one.error, "empty value (1): add --price devchain-aux=PRICE");
-    assert_string_equal(download(scene, address, "price=90"), one.out);
+    assert_contains(one.out, download(scene, address, "price=90"));
 
     struct command_output both =
         shoal_try(scene->node, "payouts --csv %s --price DOGE=0.2 --price 90", address);
@@ -154,9 +154,10 @@ WORLD_TEST(price_belongs_to_one_coin)
     assert_string_equal(both.error, "");
     assert_string_equal(download(scene, address, "price=90&aux_price=0.2"), both.out);
     const char *table = write_file(scene, "aux.csv", "Date,devchain-aux\n2027-01-01,0.2\n");
-    assert_string_equal(
-        shoal_run(scene->node, "payouts --csv --price devchain-scrypt=90 --price aux=%s", table),
-        both.out);
+    assert_string_equal(shoal_run(scene->node,
+                                  "payouts --csv %s --price devchain-scrypt=90 --price aux=%s",
+                                  address, table),
+                        both.out);
 
     const char *alone = shoal_run(scene->node, "payouts --csv %s --price 0.2", aux_address);
     assert_priced(&paid, alone, 1, "0.2");
