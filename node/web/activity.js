@@ -3,7 +3,7 @@ import { make, makeBar, makeTime, partOf, rebuild, setText } from './dom.js';
 import { makeHistory } from './history_chart.js';
 import { fillFigures, makeCard, makeFigures, setTitle } from './parts.js';
 import { count, counted, difficulty, hashrate, shortlyAgo } from './units.js';
-import { hashrateNow, STATES, workerLink } from './workers.js';
+import { hashrateNow, stateOf, STATES, workerLink } from './workers.js';
 
 const DAY_S = 86400;
 const SUMMED_FROM = 5; // workers; phones list only fewer
@@ -74,13 +74,12 @@ function* fleetChildren({ states, query }) {
 function tileOf({ worker, temperature_c: celsius }) {
     const { name, state, device } = worker;
     return { name, state, device, href: workerLink(worker.address ?? '', name),
-             rate: hashrate(hashrateNow(worker)),
+             rate: hashrate(hashrateNow(worker)), tone: stateOf(worker).tone,
              heat: celsius === null ? '' : `${Math.round(celsius)}\u00a0°C` };
 }
 
 /** @param {ReturnType<typeof tileOf>} tile */
-function makeTile({ name, state, device, href, rate, heat }) {
-    const { tone } = STATES[state];
+function makeTile({ name, state, device, href, rate, tone, heat }) {
     return make('li', { 'data-tone': tone }, make('span', { class: 'dot', 'data-tone': tone }),
         make('a', { href }, name || 'unnamed'), make('strong', {}, rate),
         make('span', { class: 'note' }, make('span', { class: 'worker-state', 'data-tone': tone },

@@ -126,7 +126,7 @@ function selfCheckRows(check, chain, now) {
 /** @type {{ state: 'away' | 'silent' | 'low', label: string, note: string }[]} */
 const TROUBLED = [
     { state: 'away', label: 'Away',
-      note: 'disconnected in the last 3 days: check power and network' },
+      note: 'disconnected in the last 3 days: stopped, or mining elsewhere' },
     { state: 'silent', label: 'Silent', note: 'connected, but no shares arrive: restart them' },
     { state: 'low', label: 'Low', note: 'below half of their usual hashrate' },
 ];

@@ -292,6 +292,7 @@ function makeStatementCard(context) {
     const card = makeFold('statement', 'Divide a sum among workers', 'For sites that mine for ' +
         'several owners under this address. Work is counted in difficulty-1 shares, per UTC day.');
     const explanation = make('p', { class: 'after' });
+    const covered = make('p', { class: 'after', role: 'status' });
     const result = make('div', {});
     const place = makeTablePlace(result, 'Parts of the workers', workerColumns);
     const rest = make('p', { class: 'after' });
@@ -305,7 +306,9 @@ function makeStatementCard(context) {
             const answer = await request(path('statement', values), outcome);
             if (answer === null)
                 return;
-            const { workers, rest: left, sum } = await answer.json();
+            const { workers, rest: left, sum, scope, is_incomplete: isIncomplete } =
+                await answer.json();
+            covered.replaceChildren(isIncomplete ? make('strong', {}, `Warning: ${scope}`) : scope);
             fillPlace(place, workers, { key: ({ name }) => name, shownMax: WORKERS_SHOWN,
                 empty: 'No worker of this address has mined here in this time.' });
             setText(rest, `Sum: ${sum}. Not divided: ${left}.`);
@@ -322,7 +325,7 @@ function makeStatementCard(context) {
     };
     form.addEventListener('change', showMethod);
     showMethod();
-    card.body.append(form, explanation, result, rest);
+    card.body.append(form, explanation, covered, result, rest);
     return card;
 }
 

@@ -9,7 +9,7 @@ import { fillFigures, fillVerdict, makeCard, makeFigures, makeVerdict, minerLink
 import { hasRole } from './roles.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, count, difficulty, duration, hashrate } from './units.js';
-import { STATES, hashrateNow, ignoredWords, makeRemoval, removalDeed } from './workers.js';
+import { hashrateNow, ignoredWords, makeRemoval, removalDeed, stateOf } from './workers.js';
 
 /** @param {string} parameter - "ADDRESS/NAME". @returns {{ address: string, name: string }} */
 function worked(parameter) {
@@ -39,7 +39,7 @@ function connectionsOf(parameter) {
  */
 function verdictOf(documents, worker, now) {
     const { state, state_since: since } = worker;
-    const { tone, advice } = STATES[state];
+    const { tone, advice } = stateOf(worker);
     const trouble = troubleOf(documents);
     const words = state.charAt(0).toUpperCase() + state.slice(1);
     const obstacle = documents.miners?.miners.find((each) => each.split_obstacle)?.split_obstacle;

@@ -37,6 +37,12 @@ export const STATES = {
         '30 days.' },
 };
 
+/** @param {Worker} worker @returns {{ tone: Tone, advice: string }} */
+export function stateOf({ state, is_sent_away: isSentAway }) {
+    return isSentAway ? { tone: 'none', advice: 'This node disconnected it. It probably mines at ' +
+        'another node or a backup pool.' } : STATES[state];
+}
+
 /** @param {Worker} worker @returns {boolean} */
 function isTroubled({ state }) {
     return ['away', 'silent', 'low'].includes(state);
@@ -143,7 +149,7 @@ function fillLine(line, worker, { now, mayAct }) {
     const details = /** @type {HTMLDetailsElement} */ (line.firstElementChild);
     const [summary, body] = details.children;
     const { name, state, last_share_at: last } = worker;
-    const { tone, advice } = STATES[state];
+    const { tone, advice } = stateOf(worker);
     rebuild(summary, {
         name, state, tone, since: isTroubled(worker) ? ` ${shortAge(worker.state_since, now)}` : '',
         device: [worker.device, modeWords(worker)].filter(Boolean).join(', '),
