@@ -23,7 +23,7 @@ ANSWERS = {
     "command_block.c": "status blocks payouts_history",
     "command_certificate.c": "status",
     "command_invite.c": "invitation",
-    "command_notify.c": "notifications",
+    "command_notify.c": "notifications notify_secret",
     "command_operate.c": "config_reload drain miners_ban peers_ban workers_remove",
     "command_payouts.c": "payment_rows",
     "command_prices.c": "status",
