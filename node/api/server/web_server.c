@@ -178,11 +178,12 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
     json_end_object(&writer);
 }
 
-static void write_metrics(const struct web_server *web, struct buffer *out)
+static void write_metrics(const struct web_server *web, enum api_role role, struct buffer *out)
 {
     struct http_server_counts counts;
     http_server_counts(web->http, &counts);
     meter_write(web->dashboard->meter, &counts, out);
+    meter_write_name(web->dashboard->meter, role >= API_VIEWER, out);
 }
 
 static void answer_metrics(struct web_server *web, const struct http_request *request,
@@ -195,7 +196,7 @@ static void answer_metrics(struct web_server *web, const struct http_request *re
         return;
     reply->content_type = METER_CONTENT_TYPE;
     if (strcmp(request->path, "/metrics") == 0) {
-        write_metrics(web, reply->text);
+        write_metrics(web, call.identity.role, reply->text);
         return;
     }
     if (http_request_is_reading(request)) // else on_request refuses it
