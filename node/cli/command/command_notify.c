@@ -127,15 +127,11 @@ int command_notify_test(struct command_line *line)
     return status;
 }
 
-int command_notify_secret(struct command_line *line)
+static int print_secret(struct node_client *client)
 {
     struct error error;
     char secret[2 * NOTIFY_SECRET_SIZE + 1] = "";
-    struct node_client *client = node_client_open(line->config.data, &error);
-    if (client == NULL)
-        return command_fail_unreached(line, error.text);
     struct json *json = node_client_get(client, "notify_secret", &error);
-    node_client_close(client);
     if (json == NULL && error.code == ERROR_UNKNOWN_COMMAND)
         return fail("the running node is an older release, which cannot print its secret: run "
                     "\"shoal upgrade\" first, or restart the node");
@@ -146,4 +142,15 @@ int command_notify_secret(struct command_line *line)
     printf("%s\n", secret);
     explicit_bzero(secret, sizeof(secret));
     return EXIT_OK;
+}
+
+int command_notify_secret(struct command_line *line)
+{
+    struct error error;
+    struct node_client *client = node_client_open(line->config.data, &error);
+    if (client == NULL)
+        return command_fail_unreached(line, error.text);
+    int status = print_secret(client);
+    node_client_close(client);
+    return status;
 }

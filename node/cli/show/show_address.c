@@ -56,9 +56,6 @@ static void show_owed(struct json_value document, struct show_out *out)
                   show_get_amount(document, "next_block_sats", out).value);
     show_line(out, is_paid ? "" : "pool's block", "%s",
               show_get_text(document, "explanation").value);
-    if (json_exists(json_get(document, "scope"))) // earlier releases have none
-        show_line(out, show_get_bool(document, "is_incomplete") ? "warning" : "scope", "%s",
-                  show_get_text(document, "scope").value);
     if (show_get_double(window, "part") > 0 || later > 0)
         show_line(out, "work",
                   "%s of all work that this block pays for; %s of your recent work counts within "
@@ -269,6 +266,9 @@ void show_statement(struct json_value document, struct show_out *out)
     show_line(out, "sum", "%s; %s left", show_get_text(document, "sum").value,
               show_get_text(document, "rest").value);
     show_line(out, "method", "%s", show_get_text(document, "explanation").value);
+    if (json_exists(json_get(document, "scope"))) // earlier releases have none
+        show_line(out, show_get_bool(document, "is_incomplete") ? "warning" : "scope", "%s",
+                  show_get_text(document, "scope").value);
     write_text(out->text, "\n");
     show_table(out, show_list_table(show_schema("statement", "workers"), statement_layout, &rows),
                "No worker of this address has mined here in this time.\n");

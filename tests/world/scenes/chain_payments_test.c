@@ -45,7 +45,7 @@ static void assert_solo_is_paid(const struct scene *scene, struct shoal *node, s
     world_advance(scene->world, 10 * SECOND);
     assert_int_equal(count_in_file(node, coin_daemon_block(scene->daemon, 1).txid), 1);
     assert_int_equal(count_in_file(node, coin_daemon_block(scene->aux_daemon, 1).txid), 1);
-    assert_int_equal(count_in_file(node, "Note:"), 0);
+    assert_int_equal(count_in_file(node, "Note:"), 1); // its scope
     assert_true(truth_at(payments_of(node, rig), "payments.0.is_solo"));
     assert_int_equal(strtoll(text_at(payments_of(node, rig), "payments.0.amount_sats"), NULL, 10),
                      coin_daemon_paid(scene->daemon, 1, rig_address(rig)));

@@ -82,7 +82,7 @@ WORLD_TEST(default_name_comes_from_the_id_and_stays_out_of_messages)
     scene_start(&scene);
     const char *name = text_at(shoal_ask(scene.node, "status"), "node");
     assert_string_equal(
-        name, world_text(world, "%.8s", text_at(shoal_ask(scene.node, "dht"), "node_id")));
+        name, world_text(world, "%.8s", text_at(shoal_ask(scene.node, "dht"), "own.node_id")));
     shoal_run(scene.node, "notify-test");
     assert_int_equal(inbox_count(hook, name), 0);
 }
