@@ -10,7 +10,7 @@
 #include "sharechain/pool/pool.h"
 
 #define WIDTH_MAX   100
-#define NAME_COLUMN 13 // of commands, with the two spaces in front
+#define NAME_COLUMN 14 // of commands, with the two spaces in front
 #define INDENT      6
 
 static const char exit_text[] =
