@@ -156,7 +156,8 @@ static bool open_store(struct node *node, struct error *error)
     error_set(error, "the operating system provides no random numbers");
     if (!net_env_init(&node->env, options->log) || !data_store_open(&node->data, &data, error))
         return false;
-    node->intake = (struct intake){.log = options->log,
+    node->intake = (struct intake){.env = &node->env,
+                                   .log = options->log,
                                    .data = options->config->data,
                                    .pool = options->pool,
                                    .store = node->data.store,

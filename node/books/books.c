@@ -3,8 +3,8 @@
 #include "node/books/credited_days.h"
 #include "node/coin/pow/target.h"
 
-// Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 3.5 KB of
-// memory with its history, and only a name with accepted work is kept.
+// Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 0.8 KB of
+// memory, and only a name with accepted work is kept.
 #define ADDRESSES_MAX 4096
 #define WORKERS_MAX   131072
 // Between two steps of books that have many links to read.
@@ -52,9 +52,7 @@ bool books_open(struct books *books, struct error *error)
     books->miner_book = miner_book_new(&options, now_of(books));
     if (books->miner_book == NULL)
         return refuse("the statistics of miners", error);
-    books->work_days = work_days_new(books->env, books->store);
-    if (books->work_days == NULL)
-        return refuse("the work of miners", error);
+    books->work_days = miner_book_days(books->miner_book);
     books->credited_days = credited_days_new(books->store, books->standings, books->miner_book);
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
@@ -67,7 +65,6 @@ void books_close(struct books *books)
 {
     if (books->miner_book != NULL)
         miner_book_free(books->miner_book, now_of(books));
-    work_days_free(books->work_days);
     credited_days_free(books->credited_days);
     ledger_free(books->ledger);
     aux_book_free(books->aux_book);
@@ -78,16 +75,6 @@ void books_close(struct books *books)
 void books_save(struct books *books)
 {
     miner_book_save(books->miner_book, now_of(books));
-    work_days_save(books->work_days);
-}
-
-static void count_share(struct books *books, const struct stratum_checked_share *share)
-{
-    struct now now = now_of(books);
-    miner_book_checked(books->miner_book, share, now);
-    // Another pool pays for its own work.
-    if (share->verdict == STRATUM_ACCEPTED && share->payout != NULL && share->is_own)
-        work_days_add(books->work_days, share, now);
 }
 
 // Also of shares that no link credits, or that have left the window when the node catches up.
@@ -105,7 +92,7 @@ static void note_grain(struct books *books, const struct new_share *grain)
 void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
-        count_share(books, event->share);
+        miner_book_checked(books->miner_book, event->share, now_of(books));
     else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
         note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
@@ -119,11 +106,7 @@ void books_apply(struct books *books, const struct event *event)
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
     book_clock_follow(&books->clock, tips->block_s, now);
-    if (!tips->is_busy) {
-        miner_book_tick(books->miner_book, book_clock_now(&books->clock, now));
-        work_days_tick(books->work_days,
-                       (struct now){now.mono, book_clock_reached(&books->clock, now)});
-    }
+    miner_book_tick(books->miner_book, book_clock_now(&books->clock, now));
     struct mono_time next = MONO_NEVER;
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);

@@ -23,7 +23,7 @@ struct books {
     // The books
     struct standings *standings;
     struct miner_book *miner_book;
-    struct work_days *work_days;
+    struct work_days *work_days; // part of the book of miners
     struct credited_days *credited_days;
     struct ledger *ledger;
     struct aux_book *aux_book;
@@ -49,7 +49,6 @@ struct books_tips {
     bool is_behind;                 // the node catches up with its pool
     const struct hash256 *aux_prev; // the auxiliary block that its work builds on; NULL: none
     int64_t block_s;                // Unix time of the daemon's newest block; 0: unknown
-    bool is_busy;                   // saves and counts of workers wait for a later turn
 };
 // At the end of a turn of the loop: each book takes one short step.
 void books_follow(struct books *books, const struct books_tips *tips, struct now now);

@@ -6,12 +6,14 @@
 #ifndef SHOAL_NODE_BOOKS_INTAKE_H
 #define SHOAL_NODE_BOOKS_INTAKE_H
 
+#include "node/base/env.h"
 #include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/io/pool/pool_kept.h"
 
 struct intake {
     // Borrowed
+    const struct env *env;
     struct log *log;
     const char *data; // the data directory
     const struct pool *pool;

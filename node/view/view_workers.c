@@ -114,7 +114,7 @@ static void see_next_worker(void *context, const struct script *payout, const st
 {
     struct book_walk *walk = context;
     struct worker_view book;
-    miner_book_view_worker(walk->view->books->miner_book, worker, walk->now, &book);
+    miner_book_view_worker(worker, walk->now, &book);
     struct view_worker seen = make_worker(payout, &book);
     walk->visit_worker(walk->context, &seen);
 }

@@ -17,6 +17,7 @@ shoal_library(node_load
 
 shoal_bench(pow_bench SOURCES pow_bench.c LINKS shoal_pow PkgConfig::CRYPTO PkgConfig::SODIUM)
 shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_books share_maker)
+shoal_bench(books_bench SOURCES books_bench.c LINKS node_load shoal_books share_maker)
 shoal_bench(header_bench SOURCES header_bench.c LINKS node_load share_maker)
 shoal_bench(report_bench
   SOURCES report_bench.c report_bench_farm.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c

@@ -194,6 +194,7 @@ static void fill_work_days(struct idle_node *node)
                 .worker = name, .payout = &payout, .difficulty = 1000 + i};
             work_days_add(node->books.work_days, &share, now);
         }
+        work_days_tick(node->books.work_days, now);
     }
 }
 

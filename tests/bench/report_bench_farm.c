@@ -68,9 +68,9 @@ static void judge(struct farm *farm, uint64_t session, const char *worker)
                                           .worker = worker,
                                           .payout = &farm->payout,
                                           .difficulty = 1000,
-                                          .hash_difficulty = 1000};
+                                          .hash_difficulty = 1000,
+                                          .is_own = true};
     miner_book_checked(farm->node.books.miner_book, &share, now);
-    work_days_add(farm->node.books.work_days, &share, now);
 }
 
 static struct farm *farm_new(size_t count)

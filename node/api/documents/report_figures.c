@@ -110,7 +110,8 @@ static void put_stretches(struct sink *sink, const struct report_history *of,
 {
     const struct report_sources *sources = sink->context;
     struct miner_span span = {history, view_now(sources->view), of->worker};
-    miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch, sink);
+    if (!miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch, sink))
+        sink_found(sink, FOUND_LATER);
 }
 
 static void put_day(struct sink *sink, const void *history)

@@ -9,27 +9,27 @@
 
 // Records are saved in turns, so that the load on the disk and the event loop stays even.
 #define TURN_MS       INT64_C(1000)
-#define TURN_LARGE_MS INT64_C(100)   // between the saves of workers in a large book
-#define PARTS_MS      INT64_C(10000) // between the walks for miner_book_parts in a large book
+#define TURN_LARGE_MS INT64_C(100)  // between the saves of workers in a large book
+#define COUNTS_MS     INT64_C(5000) // for a round of the counts in a large book
 #define HOUR_STEP_S   10
 #define KEEP_MS       INT64_C(60000)
 // A worker is silent after this multiple of its average time between shares.
 #define SILENT_SHARES 10
 // Time for which a worker that was left out counts as a problem.
 #define LEFT_OUT_MS (INT64_C(3600) * 1000)
-// Histories are saved once an hour, within this time of its beginning.
-#define HISTORIES_MS INT64_C(600000)
+// After a stall of the loop, a round goes on without catching up.
+#define VISITS_MAX 4096
 
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout)
 {
-    struct hash256 key = worker_key(payout, "");
-    return map_find(book->by_payout, &key);
+    const struct work_address *address = work_table_find_address(&book->days->table, payout);
+    return address == NULL ? NULL : address->group;
 }
 
 void histories_init(struct history histories[2])
 {
-    histories[MINER_DAY] = (struct history){.count = 144, .length_s = 600};
-    histories[MINER_WEEK] = (struct history){.count = 168, .length_s = 3600};
+    histories[MINER_DAY] = (struct history){.count = CHART_DAY_STEPS, .length_s = WORK_PERIOD_S};
+    histories[MINER_WEEK] = (struct history){.count = CHART_WEEK_STEPS, .length_s = 3600};
 }
 
 void histories_clear(struct history histories[2])
@@ -38,52 +38,22 @@ void histories_clear(struct history histories[2])
         free(histories[i].buckets);
 }
 
-struct small_bucket {
-    float hashes;
-    uint16_t accepted, rejected;
-};
-
 static void history_open(struct history *history)
 {
     if (history->buckets == NULL)
-        history->buckets = memory_new((size_t)history->count, sizeof(struct small_bucket));
+        history->buckets = memory_new((size_t)history->count, sizeof(struct bucket));
 }
 
 struct bucket history_get(const struct history *history, int64_t number)
 {
-    const struct bucket *large = history->buckets;
-    const struct small_bucket *small = history->buckets;
-    int64_t i = number % history->count;
-    if (history->buckets == NULL)
-        return (struct bucket){0};
-    return history->has_large_counts
-               ? large[i]
-               : (struct bucket){small[i].hashes, small[i].accepted, small[i].rejected};
-}
-
-static void enlarge_counts(struct history *history)
-{
-    struct bucket *large = memory_new((size_t)history->count, sizeof(*large));
-    for (int64_t i = 0; i < history->count; i++)
-        large[i] = history_get(history, i);
-    free(history->buckets);
-    history->buckets = large;
-    history->has_large_counts = true;
+    return history->buckets == NULL ? (struct bucket){0}
+                                    : history->buckets[number % history->count];
 }
 
 void history_set(struct history *history, int64_t number, struct bucket bucket)
 {
     history_open(history);
-    if (!history->has_large_counts &&
-        (bucket.accepted > UINT16_MAX || bucket.rejected > UINT16_MAX))
-        enlarge_counts(history);
-    struct bucket *large = history->buckets;
-    struct small_bucket *small = history->buckets;
-    if (history->has_large_counts)
-        large[number % history->count] = bucket;
-    else
-        small[number % history->count] = (struct small_bucket){
-            bucket.hashes, (uint16_t)bucket.accepted, (uint16_t)bucket.rejected};
+    history->buckets[number % history->count] = bucket;
 }
 
 void history_add_bucket(struct history *history, int64_t number, struct bucket more)
@@ -143,25 +113,23 @@ static void history_move(const struct miner_book *book, struct history *history,
         history->number = number;
 }
 
-// Counts a share. hashes: its work; 0 if it was rejected.
-static void history_add(const struct miner_book *book, struct history *history, double hashes,
-                        int64_t seconds)
+static void history_add(const struct miner_book *book, struct history *history,
+                        struct bucket shares, int64_t seconds)
 {
     int64_t number = seconds / history->length_s;
     history_open(history);
     if (number != history->number)
         history_move(book, history, number);
-    history->latest.hashes += (float)hashes;
-    history->latest.accepted += hashes > 0 ? 1 : 0;
-    history->latest.rejected += hashes > 0 ? 0 : 1;
+    history->latest.hashes += shares.hashes;
+    history->latest.accepted += shares.accepted;
+    history->latest.rejected += shares.rejected;
 }
 
-static void histories_add(const struct miner_book *book, struct history histories[2], double hashes,
-                          struct now now)
+void histories_add(const struct miner_book *book, struct history histories[2], struct bucket shares,
+                   int64_t at_s)
 {
-    int64_t seconds = history_seconds(book, now);
     for (size_t i = 0; i < 2; i++)
-        history_add(book, &histories[i], hashes, seconds);
+        history_add(book, &histories[i], shares, at_s);
 }
 
 int64_t miner_book_jumped_s(const struct miner_book *book, struct now now)
@@ -170,12 +138,18 @@ int64_t miner_book_jumped_s(const struct miner_book *book, struct now now)
     return llround(jumped_ms / (HOUR_STEP_S * 1000)) * HOUR_STEP_S;
 }
 
+// Counts a share in the charts of its address and of the node. hashes: 0 if it was rejected.
 static void group_count(const struct miner_book *book, struct payout_group *group, double hashes,
                         struct now now)
 {
-    histories_add(book, group->histories, hashes, now);
-    int64_t seconds = wall_seconds(now.wall) - miner_book_jumped_s(book, now);
-    history_add(book, &group->hour, hashes, seconds);
+    const struct bucket share = {(float)hashes, hashes > 0 ? 1 : 0, hashes > 0 ? 0 : 1};
+    struct payout_group *groups[] = {group, book->whole};
+    int64_t at_s = history_seconds(book, now);
+    int64_t steady_s = wall_seconds(now.wall) - miner_book_jumped_s(book, now);
+    for (size_t i = 0; i < 2; i++) {
+        histories_add(book, groups[i]->histories, share, at_s);
+        history_add(book, &groups[i]->hour, share, steady_s);
+    }
 }
 
 static struct payout_group *group_new(struct now now)
@@ -255,10 +229,9 @@ static bool forget_idlest_group(struct miner_book *book, enum miner_origin origi
     if (group == NULL)
         return false;
     book->guest_groups_count -= group->origin == ORIGIN_GUEST ? 1 : 0;
-    struct hash256 key = worker_key(&group->payout, "");
     while (group->idle.first != NULL)
         worker_forget(book, group->idle.first);
-    map_remove(book->by_payout, &key);
+    work_days_release_address(book->days, group->address);
     miner_book_drop_group(book, group);
     TAILQ_REMOVE(idle_list_of(book, group), group, entry);
     book->groups[group->index] = book->groups[--book->groups_count];
@@ -285,8 +258,8 @@ struct payout_group *miner_book_add_group(struct miner_book *book, const struct 
     book->groups[group->index] = group;
     add_idle_group(book, group);
     group_set_origin(book, group, origin);
-    struct hash256 key = worker_key(payout, "");
-    map_set(book->by_payout, &key, group);
+    group->address = work_table_get_address(&book->days->table, payout);
+    work_table_set_group(&book->days->table, group->address, group);
     return group;
 }
 
@@ -297,7 +270,7 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
     size_t removed = 0;
     if (name != NULL) {
         struct worker *worker = miner_book_worker(book, payout, name);
-        if (worker == NULL || worker_connections(book, worker, now) > 0)
+        if (worker == NULL || worker_connections(worker, now) > 0)
             return 0;
         worker_forget(book, worker);
         return 1;
@@ -306,7 +279,7 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
     while (next != NULL) {
         struct worker *worker = next;
         next = worker->idle.after;
-        if (worker_connections(book, worker, now) > 0)
+        if (worker_connections(worker, now) > 0)
             continue;
         worker_forget(book, worker);
         removed++;
@@ -314,11 +287,13 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
     return removed;
 }
 
-static void set_ignored_options(struct worker *worker, const char *options)
+// Zeroes the rest of the field, so that equal facts have equal bytes. NULL changes nothing.
+static void set_text(char *field, size_t size, const char *text)
 {
-    char *kept = worker->facts.ignored_options;
-    if (options != NULL && strcmp(kept, options) != 0)
-        snprintf(kept, sizeof(worker->facts.ignored_options), "%s", options);
+    if (text == NULL || strcmp(field, text) == 0)
+        return;
+    memset(field, 0, size);
+    snprintf(field, size, "%s", text);
 }
 
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
@@ -328,12 +303,15 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
         return;
     enum miner_origin origin = session->is_guest ? ORIGIN_GUEST : ORIGIN_OWNER;
     struct payout_group *group = miner_book_group(book, session->payout);
+    bool is_new = group == NULL || (group->origin != ORIGIN_OWNER && group->origin != origin);
     if (group == NULL)
         group = miner_book_add_group(book, session->payout, origin, now);
     if (group == NULL)
         return;
-    if (group->origin != ORIGIN_OWNER)
+    if (is_new) {
         group_set_origin(book, group, origin);
+        group->is_changed = true;
+    }
     struct session_owner *owner = memory_new(1, sizeof(*owner));
     *owner = (struct session_owner){.channel = session->channel, .group = group, .origin = origin};
     struct worker *worker = group_claim_worker(book, owner, session->worker, true, now);
@@ -343,7 +321,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     if (group->connections++ == 0)
         TAILQ_REMOVE(idle_list_of(book, group), group, entry);
     miner_book_see(book, &group->seen_at, now);
-    group->is_changed = true;
+    group->has_new_figures = true;
     if (worker == NULL)
         return;
     // Reconnecting without a share does not end a worker's silence.
@@ -351,10 +329,12 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
         worker->silent_since = now.mono;
     if (worker->connections == 0)
         worker_begin(worker, now);
-    snprintf(worker->facts.device, sizeof(worker->facts.device), "%s", session->kind);
-    worker->facts.team = owner->team;
-    worker->facts.solo_percent = (uint8_t)session->solo_percent;
-    set_ignored_options(worker, session->ignored_options);
+    struct worker_facts facts = *worker->facts;
+    set_text(facts.device, sizeof(facts.device), session->kind);
+    facts.team = owner->team;
+    facts.solo_percent = (uint8_t)session->solo_percent;
+    set_text(facts.ignored_options, sizeof(facts.ignored_options), session->ignored_options);
+    worker_facts_set(book->facts, &worker->facts, &facts);
     worker_arrive(book, worker, session->address, now);
 }
 
@@ -366,10 +346,12 @@ void worker_leave_proxy(struct worker *worker)
 }
 
 // A worker that was silent before has a fault of its own.
-static void note_departure(struct worker *worker, bool is_sent_away, struct now now)
+static void note_departure(struct miner_book *book, struct worker *worker, bool is_sent_away,
+                           struct now now)
 {
-    worker->facts.is_sent_away =
-        is_sent_away && (worker->facts.is_sent_away || !worker_is_silent(worker, now));
+    struct worker_facts facts = *worker->facts;
+    facts.is_sent_away = is_sent_away && (facts.is_sent_away || !worker_is_silent(worker, now));
+    worker_facts_set(book->facts, &worker->facts, &facts);
     worker->is_changed = true;
 }
 
@@ -382,13 +364,15 @@ static void end_session(struct miner_book *book, struct channel_id channel, bool
     if (--owner->group->connections == 0)
         add_idle_group(book, owner->group);
     miner_book_see(book, &owner->group->seen_at, now);
-    owner->group->is_changed = true;
+    owner->group->has_new_figures = true;
     while (!LIST_EMPTY(&owner->proxied)) {
-        note_departure(LIST_FIRST(&owner->proxied), is_sent_away, now);
-        worker_leave_proxy(LIST_FIRST(&owner->proxied));
+        struct worker *worker = LIST_FIRST(&owner->proxied);
+        note_departure(book, worker, is_sent_away, now);
+        worker_leave_proxy(worker);
+        worker_recount(book, worker, now);
     }
     if (owner->worker != NULL) {
-        note_departure(owner->worker, is_sent_away, now);
+        note_departure(book, owner->worker, is_sent_away, now);
         worker_leave(book, owner->worker, now);
     }
     free(owner);
@@ -415,8 +399,9 @@ void miner_book_set_speed(struct miner_book *book, struct channel_id channel, do
     struct session_owner *owner = map_find_number(book->sessions, channel.number);
     if (owner == NULL || owner->worker == NULL)
         return;
+    owner->worker->is_changed |= owner->worker->speed <= 0;
+    owner->worker->has_new_figures = true;
     owner->worker->speed = hashrate;
-    owner->worker->is_changed = true;
 }
 
 static void tally_add(struct tally *tally, const struct stratum_checked_share *checked,
@@ -449,31 +434,58 @@ bool worker_is_silent(const struct worker *worker, struct now now)
 }
 
 // Devices with one name can work for different pools, so they get the average of a minute's work.
-static void note_foreign(struct worker *worker, uint8_t percent, double hashes)
+static uint8_t note_foreign(struct worker *worker, uint8_t percent, double hashes)
 {
     double recent = worker->tally.rate.sums[RATE_1M];
     double weight = worker->connections > 1 && recent > hashes ? hashes / recent : 1;
     worker->foreign_percent += weight * (percent - worker->foreign_percent);
-    worker->facts.foreign_percent = (uint8_t)lround(worker->foreign_percent);
+    return (uint8_t)lround(worker->foreign_percent);
+}
+
+// A worker behind a proxy inherits some facts from the proxy's own worker.
+static void note_facts(struct miner_book *book, const struct session_owner *owner,
+                       struct worker *worker, const struct stratum_checked_share *checked,
+                       double hashes)
+{
+    const struct worker *own = owner->worker;
+    struct worker_facts facts = *worker->facts;
+    if (worker != own) {
+        facts.team = owner->team;
+        facts.solo_percent = own == NULL ? 0 : own->facts->solo_percent;
+        if (facts.device[0] == '\0' && own != NULL)
+            memcpy(facts.device, own->facts->device, sizeof(facts.device));
+    }
+    facts.split_percent = checked->split_percent;
+    // Further workers of a proxy add some.
+    set_text(facts.ignored_options, sizeof(facts.ignored_options), checked->ignored_options);
+    if (checked->verdict == STRATUM_ACCEPTED) {
+        facts.foreign_percent = note_foreign(worker, checked->foreign_percent, hashes);
+        worker->is_changed |= facts.is_sent_away;
+        facts.is_sent_away = false;
+    }
+    worker_facts_set(book->facts, &worker->facts, &facts);
 }
 
 static void worker_add(const struct miner_book *book, struct worker *worker,
                        const struct stratum_checked_share *checked, double hashes, struct now now)
 {
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
+    bool is_best = is_good && checked->hash_difficulty > worker->tally.best_difficulty;
+    int64_t at_s = wall_seconds(now.wall);
     if (is_good && worker_is_silent(worker, now))
         worker_begin(worker, now);
     tally_add(&worker->tally, checked, hashes, now);
-    set_ignored_options(worker, checked->ignored_options); // further workers of a proxy add some
-    histories_add(book, worker->histories, is_good ? hashes : 0, now);
-    worker->is_changed = worker->has_new_history = true;
+    work_days_count(book->days, worker->entry, checked, is_best, at_s);
+    worker->has_new_figures = true;
+    if (at_s / WORK_DAY_S < worker->first_day) { // the clock was set back
+        worker->first_day = (uint16_t)(at_s / WORK_DAY_S);
+        worker->is_changed = true;
+    }
     if (checked->verdict != STRATUM_BUSY) // the fault of this node
         worker_pace_add(&worker->pace, &worker->tally.rate, is_good ? hashes : 0, now);
     if (!is_good)
         return;
-    note_foreign(worker, checked->foreign_percent, hashes);
     worker->share_work = hashes;
-    worker->facts.is_sent_away = false;
     worker->silent_since = now.mono;
 }
 
@@ -481,8 +493,13 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
 static struct worker *worker_of_share(struct miner_book *book, struct session_owner *owner,
                                       const struct stratum_checked_share *checked, struct now now)
 {
+    // One of the owner's miners has taken the name since this guest logged in.
+    if (owner->worker != NULL && owner->worker->origin != owner->origin) {
+        worker_leave(book, owner->worker, now);
+        owner->worker = NULL;
+    }
     struct worker *own = owner->worker;
-    if (own != NULL && strncmp(own->name, checked->worker, sizeof(own->name) - 1) == 0)
+    if (own != NULL && strncmp(own->entry->name, checked->worker, LIMIT_WORKER_NAME) == 0)
         return own;
     // Clients can invent names: create a worker only for accepted work.
     struct worker *worker =
@@ -494,11 +511,7 @@ static struct worker *worker_of_share(struct miner_book *book, struct session_ow
         worker->proxy = checked->channel;
         LIST_INSERT_HEAD(&owner->proxied, worker, proxied);
     }
-    worker->facts.team = owner->team;
-    worker->facts.solo_percent = own == NULL ? 0 : own->facts.solo_percent;
     worker_touch(book, worker, now);
-    if (worker->facts.device[0] == '\0' && own != NULL)
-        memcpy(worker->facts.device, own->facts.device, sizeof(worker->facts.device));
     return worker;
 }
 
@@ -510,38 +523,47 @@ static void add_best(struct payout_group *group, const struct stratum_checked_sh
     best_shares_add(&group->best, &share);
 }
 
+static void group_add(struct miner_book *book, struct payout_group *group,
+                      const struct stratum_checked_share *checked, double hashes, struct now now)
+{
+    bool is_good = checked->verdict == STRATUM_ACCEPTED;
+    bool is_best = is_good && checked->hash_difficulty > group->best.bar;
+    tally_add(&group->tally, checked, hashes, now);
+    if (is_good && checked->foreign_percent > 0)
+        rate_add(&group->foreign_rate, hashes * checked->foreign_percent / 100, now.mono);
+    group_count(book, group, is_good ? hashes : 0, now);
+    work_days_count_address(book->days, group->address, checked, is_best,
+                            history_seconds(book, now));
+    if (is_best)
+        add_best(group, checked, now);
+    group->has_new_figures = true;
+}
+
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now)
 {
     struct session_owner *owner = map_find_number(book->sessions, checked->channel.number);
-    if (owner == NULL)
-        return;
-    memory_prefetch(owner->group, offsetof(struct payout_group, best.items));
-    if (owner->worker != NULL)
-        memory_prefetch(owner->worker, offsetof(struct worker, speed));
-    // One of the owner's miners has taken the name since this guest logged in.
-    if (owner->worker != NULL && owner->worker->origin != owner->origin) {
-        worker_leave(book, owner->worker, now);
-        owner->worker = NULL;
-    }
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
-    struct payout_group *group = owner->group;
-    tally_add(&group->tally, checked, hashes, now);
-    if (is_good && checked->foreign_percent > 0)
-        rate_add(&group->foreign_rate, hashes * checked->foreign_percent / 100, now.mono);
-    struct worker *worker = worker_of_share(book, owner, checked, now);
-    if (worker != NULL) {
-        worker->facts.split_percent = checked->split_percent;
-        worker_add(book, worker, checked, hashes, now);
+    work_days_see_time(book->days, now.wall);
+    if (owner != NULL && owner->worker != NULL) {
+        memory_prefetch(owner->group, offsetof(struct payout_group, best.items));
+        memory_prefetch(owner->worker, offsetof(struct worker, speed));
+        memory_prefetch(owner->worker->entry, sizeof(struct work_entry));
     }
-    if (owner->worker != NULL && is_good)
+    if (owner != NULL)
+        group_add(book, owner->group, checked, hashes, now);
+    struct worker *worker = owner == NULL ? NULL : worker_of_share(book, owner, checked, now);
+    // Another pool pays for its own work.
+    if (is_good && checked->payout != NULL && checked->is_own)
+        work_days_add_at(book->days, worker == NULL ? NULL : worker->entry, checked, now);
+    if (worker != NULL) {
+        worker_add(book, worker, checked, hashes, now);
+        note_facts(book, owner, worker, checked, hashes);
+        worker_recount(book, worker, now);
+    }
+    if (owner != NULL && owner->worker != NULL && is_good)
         owner->worker->silent_since = now.mono; // a proxy may not mine itself
-    group_count(book, group, is_good ? hashes : 0, now);
-    group_count(book, book->whole, is_good ? hashes : 0, now);
-    if (is_good && checked->hash_difficulty > group->best.bar)
-        add_best(group, checked, now);
-    group->is_changed = true;
 }
 
 static int compare_seen(const void *a, const void *b)
@@ -564,31 +586,50 @@ static void order_loaded_groups(struct miner_book *book)
     }
 }
 
+static void discard(struct miner_book *book)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *owner;
+    while (map_next(book->sessions, &cursor, &key, &owner))
+        free(owner);
+    miner_book_clear_workers(book);
+    for (size_t i = 0; i < book->groups_count; i++)
+        group_free(book->groups[i]);
+    free(book->groups);
+    group_free(book->whole);
+    work_days_free(book->days);
+    map_free(book->facts);
+    map_free(book->hosts);
+    map_free(book->sessions);
+    free(book);
+}
+
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now)
 {
     struct miner_book *book = memory_new(1, sizeof(*book));
     book->options = *options;
     book->whole = group_new(now);
     book->wall_ahead_ms = now.wall.ms - now.mono.ms;
-    book->by_payout = map_new(options->env);
-    book->by_name = map_new(options->env);
-    book->hosts = map_new(options->env);
-    book->sessions = map_new(options->env);
-    book->parts_until = book->counts_until = book->left_out_until = book->loaded.mono = now.mono;
+    book->days = miner_book_open_days(book);
+    book->facts = map_new_of_numbered(options->env);
+    book->hosts = map_new_of_numbered(options->env);
+    book->sessions = map_new_of_numbered(options->env);
+    book->left_out_until = book->loaded.mono = now.mono;
     book->turn_at = book->workers_at = mono_after(now.mono, TURN_MS);
-    book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
+    book->groups_round.at = book->workers_round.at = book->counts_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
     TAILQ_INIT(&book->idle_guest_groups);
     TAILQ_INIT(&book->idle_guests);
-    if (options->store != NULL && !miner_book_load(book, now)) {
-        book->options.store = NULL; // an incomplete book must not be saved
-        miner_book_free(book, now);
+    if (book->days == NULL || !miner_book_load(book, now)) {
+        discard(book); // an incomplete book must not be saved
         return NULL;
     }
     if (book->loaded.wall.ms == 0) // a wrong clock has no history to overwrite
         book->loaded.wall = now.wall;
     order_loaded_groups(book);
     miner_book_derive(book, now);
+    miner_book_recount(book, book->workers.count, now);
     return book;
 }
 
@@ -597,7 +638,8 @@ static size_t round_take(struct round *round, size_t count, int64_t period_ms, s
 {
     double part = (double)(now.mono.ms - round->at.ms) / (double)period_ms;
     round->at = now.mono;
-    return part < 1 ? (size_t)ceil(part * (double)count) : count;
+    size_t visits = part < 1 ? (size_t)ceil(part * (double)count) : count;
+    return visits < VISITS_MAX ? visits : VISITS_MAX;
 }
 
 // A clock that was ahead has left times in the future, with which a worker would never be away or
@@ -634,6 +676,7 @@ static void keep_groups(struct miner_book *book, size_t visits, struct now now)
 {
     for (; visits > 0; visits--) {
         struct payout_group *group = book->groups[book->groups_round.next++ % book->groups_count];
+        histories_settle(group->histories);
         correct_best(book, group, now);
         if (correct_times(book, &group->seen_at, &group->tally, now) || group->is_changed)
             miner_book_keep_group(book, group, now);
@@ -655,6 +698,14 @@ static struct worker *round_next(struct round *round, struct worker_walk *walk)
 static void keep_workers(struct miner_book *book, size_t visits, struct now now)
 {
     struct worker_walk walk = worker_order_walk(&book->workers, book->workers_round.next);
+    struct worker_walk ahead = walk;
+    struct round round = book->workers_round;
+    // All rows first: each mark would otherwise end a record of the log.
+    for (size_t i = 0; i < visits; i++) {
+        const struct worker *worker = round_next(&round, &ahead);
+        if (worker->is_changed)
+            work_days_log(book->days, worker->entry);
+    }
     for (; visits > 0; visits--) {
         struct worker *worker = round_next(&book->workers_round, &walk);
         if (correct_times(book, &worker->seen_at, &worker->tally, now) || worker->is_changed)
@@ -662,50 +713,28 @@ static void keep_workers(struct miner_book *book, size_t visits, struct now now)
     }
 }
 
-// Saves histories that were last saved in another hour.
-static void keep_histories(struct miner_book *book, int64_t hour, size_t visits, struct now now)
-{
-    struct worker_walk walk = worker_order_walk(&book->workers, book->histories_round.next);
-    for (; visits > 0; visits--) {
-        struct worker *worker = round_next(&book->histories_round, &walk);
-        if (worker->has_new_history && worker->history_hour != hour)
-            miner_book_keep_history(book, worker, now);
-    }
-}
-
 static void tick_book(struct miner_book *book, struct now now)
 {
     book->turn_at = mono_after(now.mono, TURN_MS);
     miner_book_forget_inactive(book, now);
-    book->counts_until = now.mono;
-    if (book->workers.count >= WORKERS_COUNTED_AHEAD) {
-        book->counts = miner_book_count_workers(book, NULL, now);
-        book->counts_until = mono_after(now.mono, 2 * TURN_MS);
-    }
-    if (book->workers.count >= WORKERS_COUNTED_AHEAD &&
-        book->parts_until.ms <= book->counts_until.ms) {
-        book->parts_until = now.mono;
-        book->parts = miner_book_parts(book, NULL, RATE_10M, now);
-        book->parts_until = mono_after(book->counts_until, PARTS_MS);
-    }
-    // A float cannot add up millions of single shares. Saving settles the other histories.
+    // A float cannot add up millions of single shares. The round settles the other histories.
     histories_settle(book->whole->histories);
-    if (book->options.store != NULL)
-        keep_groups(book, round_take(&book->groups_round, book->groups_count, KEEP_MS, now), now);
+    keep_groups(book, round_take(&book->groups_round, book->groups_count, KEEP_MS, now), now);
 }
 
 void miner_book_tick(struct miner_book *book, struct now now)
 {
     if (mono_is_due(book->turn_at, now))
         tick_book(book, now);
-    if (book->options.store == NULL || !mono_is_due(book->workers_at, now))
+    work_days_tick(book->days, now);
+    if (!mono_is_due(book->workers_at, now))
         return;
     size_t workers = book->workers.count;
     book->workers_at =
         mono_after(now.mono, workers >= WORKERS_COUNTED_AHEAD ? TURN_LARGE_MS : TURN_MS);
     keep_workers(book, round_take(&book->workers_round, workers, KEEP_MS, now), now);
-    keep_histories(book, wall_seconds(now.wall) / 3600,
-                   round_take(&book->histories_round, workers, HISTORIES_MS, now), now);
+    if (workers >= WORKERS_COUNTED_AHEAD / 2) // the counts are right when the book becomes large
+        miner_book_recount(book, round_take(&book->counts_round, workers, COUNTS_MS, now), now);
 }
 
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now)
@@ -719,13 +748,17 @@ bool miner_book_is_full(const struct miner_book *book, struct now now)
     return now.mono.ms < book->left_out_until.ms;
 }
 
+// The log would restore the counts, but hashrates only roughly.
 void miner_book_save(struct miner_book *book, struct now now)
 {
-    if (book->options.store == NULL)
-        return;
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    work_days_save(book->days);
+    for (size_t i = 0; i < book->groups_count; i++)
+        book->groups[i]->is_changed |= book->groups[i]->has_new_figures;
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+        worker->is_changed |= worker->has_new_figures;
     keep_groups(book, book->groups_count, now);
     keep_workers(book, book->workers.count, now);
-    keep_histories(book, INT64_MAX, book->workers.count, now);
 }
 
 void miner_book_free(struct miner_book *book, struct now now)
@@ -733,19 +766,5 @@ void miner_book_free(struct miner_book *book, struct now now)
     if (book == NULL)
         return;
     miner_book_save(book, now);
-    size_t cursor = 0;
-    struct hash256 key;
-    void *owner;
-    while (map_next(book->sessions, &cursor, &key, &owner))
-        free(owner);
-    miner_book_clear_workers(book);
-    for (size_t i = 0; i < book->groups_count; i++)
-        group_free(book->groups[i]);
-    free(book->groups);
-    group_free(book->whole);
-    map_free(book->by_payout);
-    map_free(book->by_name);
-    map_free(book->hosts);
-    map_free(book->sessions);
-    free(book);
+    discard(book);
 }

@@ -2,9 +2,8 @@
 // hashrates, verdicts, best shares, and a history of a day and a week, for addresses also of an
 // hour. miners.c passes in the events of the Stratum engine; the documents read the book.
 //
-// The book has fixed limits and drops the addresses and workers that have been idle longest. Each
-// record is saved once a minute and at the end, so a crash loses a minute of
-// statistics, and an hour of the histories of workers.
+// The book has fixed limits and drops the addresses and workers that have been idle longest. Shares
+// go into the log of work (work_days_parts.h), which statements read too. A crash loses a minute.
 // Guests of a public node get half of each limit, displace only each other, and are dropped first.
 // Payouts do not depend on it. The book does no I/O of its own; the caller passes in the time.
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
@@ -24,23 +23,26 @@
 #define WORKERS_AHEAD   12 // a walk over all workers loads the one so many places ahead
 
 struct miner_book;
+struct work_days;
 
 struct miner_book_options {
     const struct env *env;
-    struct store *store;            // may be NULL: nothing is saved
+    struct store *store;
     const struct book_clock *clock; // the one whose time the caller passes in
     double hashes_per_difficulty;   // work of a share of difficulty 1
     size_t addresses_max;
-    size_t workers_max; // in total; at the limit the address with most workers loses its idlest
+    size_t workers_max; // in total
 };
 
 // Loads the saved book. env, store and clock are borrowed. NULL if the store cannot be read.
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now);
 // Saves all changes. NULL is allowed.
 void miner_book_free(struct miner_book *book, struct now now);
+// The work for statements. The book adds its shares, ticks, saves and frees it.
+struct work_days *miner_book_days(struct miner_book *book);
 
 // Events of the Stratum engine: a session was authorized, has ended, or one of its shares got a
-// verdict. Unknown sessions are ignored.
+// verdict. Unknown sessions count only for statements.
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now);
 void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now);
@@ -160,7 +162,7 @@ struct miner_parts {
     double foreign;   // for a fall-back pool, in a split or not
     double solo;      // here and there
 };
-// payout: NULL for all addresses. From WORKERS_COUNTED_AHEAD on, those are the parts of ten minutes
+// payout: NULL for all addresses. From WORKERS_COUNTED_AHEAD on, those are the parts
 // that miner_book_tick has found a few seconds ago.
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
                                     enum rate_span span, struct now now);
@@ -180,8 +182,7 @@ struct worker_line {
     bool has_separator; // in its name, so that it can be in a group (worker_group.h)
     struct wall_time since;
 };
-void miner_book_view_worker(const struct miner_book *book, const struct worker *worker,
-                            struct now now, struct worker_view *view);
+void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view);
 // The last worker of a walk that takes several turns. A zeroed struct is its beginning.
 struct worker_place {
     struct script payout;
@@ -198,9 +199,9 @@ typedef void worker_found(void *context, const struct script *payout, const stru
 // The same for callers that read whole workers of all addresses, `most` at a time.
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
                                size_t most, worker_found *found, void *context);
-// Numbers of workers by state. payout: NULL for all addresses. Several documents of a page have
-// those, so from WORKERS_COUNTED_AHEAD on they are the numbers of the last miner_book_tick.
-#define WORKERS_COUNTED_AHEAD 16384
+// Numbers of workers by state. payout: NULL for all addresses. From WORKERS_COUNTED_AHEAD on, a
+// state that only time has changed can take a few seconds to count.
+#define WORKERS_COUNTED_AHEAD 2048
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now);
 
@@ -210,8 +211,9 @@ struct miner_span {
     const char *worker; // NULL: all of the address
 };
 // The periods of the span up to now, oldest first, including those without shares. The newest is
-// still running. payout: NULL for all addresses together.
-void miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
+// still running. payout: NULL for all addresses together. Only those of a worker come from
+// the store, with the result false and no visit if the read is late.
+bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
                              const struct miner_span *span,
                              void (*visit)(void *context, const struct miner_stretch *stretch),
                              void *context);

@@ -58,7 +58,7 @@ static void derive_best(struct payout_group *group)
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         if (worker->tally.best_difficulty >= share.difficulty)
-            snprintf(share.worker, sizeof(share.worker), "%s", worker->name);
+            snprintf(share.worker, sizeof(share.worker), "%s", worker->entry->name);
     }
     best_shares_add(&group->best, &share);
 }

@@ -6,6 +6,8 @@
 #include "node/base/map.h"
 #include "node/base/team.h"
 #include "node/books/miners/miner_book.h"
+#include "node/books/miners/work_days_parts.h"
+#include "node/books/miners/worker_facts.h"
 #include "node/books/miners/worker_order.h"
 
 // A worker is silent after this time at the earliest.
@@ -23,21 +25,15 @@ struct tally {
     struct wall_time best_at, share_at;
 };
 
-struct bucket {
-    float hashes;
-    uint32_t accepted, rejected;
-};
-
-// A ring of buckets. The newest is at number % count; skipped numbers have empty buckets.
+// The chart of an address, which many documents need at once, is in memory:
+// a ring of buckets. The newest is at number % count; skipped numbers have empty buckets.
 struct history {
     int64_t number; // number of the newest bucket: seconds since 1970 / length
-    // NULL: all are empty, as for a miner that never finds a share. The counts have 16 bits until
-    // one needs more; that saves a large site 1 KB for each worker.
-    void *buckets;
-    // Shares not yet added to the newest bucket. With thousands of workers, the buckets are in no
+    // NULL: all are empty, as for a miner that never finds a share.
+    struct bucket *buckets;
+    // Shares not yet added to the newest bucket. With thousands of addresses, the buckets are in no
     // cache, so a share does not touch them.
     struct bucket latest;
-    bool has_large_counts; // `buckets` has struct bucket
     int64_t count;
     int64_t length_s;
 };
@@ -53,7 +49,7 @@ struct worker_siblings {
 
 // The workers of an address that connected from the same IP address, the latest change first.
 struct worker_host {
-    struct hash256 key;
+    uint64_t key;
     struct worker_list present, absent;
 };
 
@@ -66,30 +62,33 @@ struct worker {
     struct mono_time silent_since;
     struct channel_id proxy; // of its last share, if it belongs to another worker; else 0
     uint32_t connections;
-    bool is_changed;      // since it was last saved
-    bool has_new_history; // the same
-    bool has_separator;   // in its name
-    uint8_t origin;       // enum miner_origin
-    char name[MINER_NAME_SIZE];
+    uint16_t first_day;               // of its chart, since 1970
+    uint8_t counted_state;            // enum worker_state, as the counts have it
+    unsigned origin : 2;              // enum miner_origin
+    bool is_divided : 1;              // it is in divided_count
+    bool is_changed : 1;              // in a way that the log lacks: it is saved within a minute
+    bool has_new_figures : 1;         // it is saved within an hour
+    bool has_separator : 1;           // in its name
+    const struct worker_facts *facts; // see worker_facts_set
+    struct work_entry *entry;         // with its name
     struct tally tally;
     struct worker_pace pace; // not saved
     double share_work;       // hashes of its last accepted share
     double foreign_percent;  // facts.foreign_percent before it is rounded
-    // By enum miner_history. What a share changes ends here.
-    struct history histories[2];
-    double speed; // of one device, as several can mine under one name
-    struct worker_facts facts;
+    // What a share changes ends here.
+    double speed;                    // of one device, as several can mine under one name
     struct worker_siblings idle;     // in group->idle, while it is not connected
     TAILQ_ENTRY(worker) idle_guest;  // the same in book->idle_guests, if it is a guest
     struct worker_siblings neighbor; // in one list of its host
     struct worker_host *host;        // NULL: unknown or shared
-    int64_t history_hour;            // hours since 1970 when it was last saved; 0: never
+    uint64_t mark;                   // of its saved figures (work_log.h)
     LIST_ENTRY(worker) proxied;      // in the session of `proxy`, unless that is 0
 };
 
 // The workers of one payout address.
 struct payout_group {
     struct script payout;
+    struct work_address *address;
     struct worker_order workers;
     struct worker_list idle; // workers without a connection, the idlest first
     uint32_t connections;
@@ -98,11 +97,16 @@ struct payout_group {
     TAILQ_ENTRY(payout_group) entry; // in a list of idle groups, while it has no connection
     struct wall_time seen_at;
     struct tally tally;
-    struct rate foreign_rate;    // the part of tally.rate for fall-back pools
-    struct history histories[2]; // by enum miner_history
-    struct history hour;         // not saved
-    bool is_changed;             // since it was last saved
-    struct best_shares best;     // most shares read only its first member
+    struct rate foreign_rate;         // the part of tally.rate for fall-back pools
+    struct history histories[2];      // by enum miner_history
+    struct history hour;              // not saved
+    bool is_changed, has_new_figures; // as in struct worker
+    struct best_shares best;          // most shares read only its first member
+    uint64_t mark;                    // of its saved figures
+    struct worker_counts counts;
+    size_t divided_count; // workers with time for solo mining or for a fall-back pool
+    // Hashrates, as the last round of counts has summed them, and the present one so far.
+    struct miner_parts parts[RATE_SPANS], next_parts[RATE_SPANS];
 };
 
 // A walk through a list that grows and shrinks. It reaches each item about once in its period.
@@ -113,7 +117,7 @@ struct round {
 
 struct miner_book {
     struct miner_book_options options;
-    // All addresses together. Only its histories and the start of its rate are used; not saved.
+    // All addresses together. Only histories, counts and the start of its rate are used; not saved.
     struct payout_group *whole;
     struct payout_group **groups;
     size_t groups_count, groups_capacity;
@@ -122,28 +126,22 @@ struct miner_book {
     TAILQ_HEAD(, worker) idle_guests;                 // the idlest first
     size_t guest_groups_count, guest_workers_count;
     struct worker_order workers;     // of all addresses
-    struct map *by_payout;           // SHA-256 of a script -> struct payout_group
-    struct map *by_name;             // worker_key -> struct worker
-    struct map *hosts;               // the same of a script and IP address -> struct worker_host
+    struct work_days *days;          // its table finds addresses and workers
+    struct map *facts;               // for worker_facts_set
+    struct map *hosts;               // script and IP address -> struct worker_host
     struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
-    struct mono_time turn_at;        // the next count, and step of the round of groups
-    struct mono_time workers_at;     // the next step of the rounds of workers and histories
+    struct mono_time turn_at;        // the next step of the round of groups
+    struct mono_time workers_at;     // the next step of the rounds of workers and counts
     // The beginning of the newest loaded bucket (without one, the start), and when it was loaded.
     struct now loaded;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start
-    // The workers of a large book by state, as the last step of the rounds has counted them.
-    struct worker_counts counts;
-    struct mono_time counts_until;
-    // The same for the parts of its hashrate.
-    struct miner_parts parts;
-    struct mono_time parts_until;
-    struct round groups_round, workers_round, histories_round;
+    struct round groups_round, workers_round, counts_round;
 };
 
 // The address and worker that the shares of a session count for.
 struct session_owner {
-    struct channel_id channel;
+    struct channel_id channel; // must be first: the key in book->sessions
     struct payout_group *group;
     // NULL: over the limit of workers, or a guest with the name of one of the owner's workers
     struct worker *worker;
@@ -174,6 +172,8 @@ bool worker_is_silent(const struct worker *worker, struct now now);
 // Histories: a day and a week, by enum miner_history.
 void histories_init(struct history histories[2]);
 void histories_clear(struct history histories[2]);
+void histories_add(const struct miner_book *book, struct history histories[2], struct bucket shares,
+                   int64_t at_s);
 // Adds the latest shares to the newest buckets. Call it before reading buckets.
 void histories_settle(struct history histories[2]);
 // The same for one history.
@@ -211,8 +211,20 @@ void miner_book_clear_workers(struct miner_book *book);
 
 // miner_book_view.c
 // Its own, or the one of its proxy.
-uint32_t worker_connections(const struct miner_book *book, const struct worker *worker,
-                            struct now now);
+uint32_t worker_connections(const struct worker *worker, struct now now);
+enum worker_state worker_state_of(const struct worker *worker, struct now now);
+
+// miner_book_counts.c
+void worker_enter_counts(struct miner_book *book, const struct worker *worker);
+void worker_leave_counts(struct miner_book *book, const struct worker *worker);
+// Call it after an event that may have changed the state or the facts.
+void worker_recount(struct miner_book *book, struct worker *worker, struct now now);
+// A step of the round of counts.
+void miner_book_recount(struct miner_book *book, size_t visits, struct now now);
+
+// miner_book_log.c
+// The empty table of the book. NULL if the store cannot be read.
+struct work_days *miner_book_open_days(struct miner_book *book);
 
 // miner_book_derive.c
 // Call it once, after loading.
@@ -227,8 +239,8 @@ enum miner_origin miner_book_read_origin(struct bytes_view address);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);
-// Histories of workers have records of their own: they are large and change with every share.
-void miner_book_keep_history(const struct miner_book *book, struct worker *worker, struct now now);
+// Advances book->loaded to the newest bucket of the address.
+void miner_book_see_history(struct miner_book *book, const struct payout_group *group);
 // Removes the records of an address without workers, or of a worker.
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group);
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker);

@@ -1,7 +1,6 @@
 // Saves and loads the book of miners. The keys of its records:
 //   RECORD_ADDRESS          script
-//   RECORD_WORKER_HISTORY   size of script || script || name
-//   RECORD_WORKER_FIGURES   the same
+//   RECORD_WORKER_FIGURES   size of script || script || name
 // The record of an address also contained its workers before they had records of their own. These
 // are small, so that a share in a large farm does not cause the whole farm to be written.
 #include <string.h>
@@ -10,25 +9,12 @@
 
 #define RECORD_SIZE_MAX (16u << 10)
 
-#define ADDRESS_VERSION     1
-#define HISTORY_VERSION     1
-#define FIGURES_VERSION     1
-#define WORKER_KEY_SIZE_MAX (1 + SCRIPT_SIZE_MAX + MINER_NAME_SIZE)
+#define ADDRESS_VERSION 1
+#define FIGURES_VERSION 1
 
 static struct bytes_view group_key(const struct payout_group *group)
 {
     return (struct bytes_view){group->payout.bytes, group->payout.size};
-}
-
-static struct bytes_view make_worker_key(const struct worker *worker,
-                                         uint8_t key[WORKER_KEY_SIZE_MAX])
-{
-    const struct script *payout = &worker->group->payout;
-    size_t size = strlen(worker->name);
-    key[0] = (uint8_t)payout->size;
-    memcpy(key + 1, payout->bytes, payout->size);
-    memcpy(key + 1 + payout->size, worker->name, size);
-    return (struct bytes_view){key, 1 + (size_t)payout->size + size};
 }
 
 // False if the key is not that of a worker.
@@ -89,24 +75,16 @@ static void tally_fields(struct codec *codec, struct tally *tally, struct tally_
     codec_wall(codec, "share_at", &tally->share_at);
 }
 
-// The bucket of a worker has 12 bytes, so that its histories fit into a page of the disk. That of
-// an address is wide.
-static void bucket_fields(struct codec *codec, struct bucket *bucket, bool is_wide)
+static void bucket_fields(struct codec *codec, struct bucket *bucket)
 {
-    if (is_wide) {
-        double hashes = (double)bucket->hashes;
-        codec_double(codec, "hashes", &hashes);
-        bucket->hashes = (float)hashes;
-    } else {
-        codec_float(codec, "hashes", &bucket->hashes);
-    }
-    if (bucket->hashes < 0)
-        bucket->hashes = 0;
+    double hashes = (double)bucket->hashes;
+    codec_double(codec, "hashes", &hashes);
+    bucket->hashes = hashes < 0 ? 0 : (float)hashes;
     codec_u32(codec, "accepted", &bucket->accepted);
     codec_u32(codec, "rejected", &bucket->rejected);
 }
 
-static void history_fields(struct codec *codec, struct history *history, bool is_wide)
+static void history_fields(struct codec *codec, struct history *history)
 {
     int64_t number = history->number;
     codec_i64(codec, "number", &number);
@@ -116,17 +94,10 @@ static void history_fields(struct codec *codec, struct history *history, bool is
     history->number = number;
     for (int64_t i = 0; i < history->count; i++) {
         struct bucket bucket = history_get(history, i);
-        bucket_fields(codec, &bucket, is_wide);
+        bucket_fields(codec, &bucket);
         if (codec_is_reading(codec))
             history_set(history, i, bucket);
     }
-}
-
-static void worker_history_fields(struct codec *codec, struct worker *worker)
-{
-    codec_version(codec, HISTORY_VERSION);
-    history_fields(codec, &worker->histories[MINER_DAY], false);
-    history_fields(codec, &worker->histories[MINER_WEEK], false);
 }
 
 static void address_start_fields(struct codec *codec, struct payout_group *group,
@@ -142,8 +113,7 @@ static bool continues(struct codec *codec)
     return !codec_is_reading(codec) || codec_has_more(codec);
 }
 
-// The last field of an address and of a worker. The book's lists depend on it, so the caller sets
-// it.
+// The book's lists depend on the origin, so the caller sets it.
 static enum miner_origin origin_field(struct codec *codec, enum miner_origin origin)
 {
     uint8_t number = (uint8_t)origin;
@@ -158,8 +128,8 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
 {
     uint32_t workers = 0;
     address_start_fields(codec, group, shape, now);
-    history_fields(codec, &group->histories[MINER_DAY], true);
-    history_fields(codec, &group->histories[MINER_WEEK], true);
+    history_fields(codec, &group->histories[MINER_DAY]);
+    history_fields(codec, &group->histories[MINER_WEEK]);
     codec_u32(codec, "workers", &workers);
     // The records of earlier releases end here, or continue with their workers.
     if (workers == 0 && continues(codec))
@@ -196,13 +166,13 @@ enum miner_origin miner_book_read_origin(struct bytes_view address)
 }
 
 // The part of a worker that the record of its address had in earlier releases.
-static void worker_base_fields(struct codec *codec, struct worker *worker, struct tally_shape shape,
-                               struct now now)
+static void worker_base_fields(struct codec *codec, struct worker *worker,
+                               struct worker_facts *facts, struct tally_shape shape, struct now now)
 {
-    struct team team = worker->facts.team;
-    codec_text(codec, "device", worker->facts.device, sizeof(worker->facts.device));
+    struct team team = facts->team;
+    codec_text(codec, "device", facts->device, sizeof(facts->device));
     codec_text(codec, "team", team.name, sizeof(team.name));
-    team_from_text(team.name, strlen(team.name), &worker->facts.team);
+    team_from_text(team.name, strlen(team.name), &facts->team);
     codec_wall(codec, "seen_at", &worker->seen_at);
     tally_fields(codec, &worker->tally, shape, now);
 }
@@ -214,18 +184,29 @@ static void hashes_field(struct codec *codec, const char *name, double *hashes)
         *hashes = 0;
 }
 
-static void worker_fields(struct codec *codec, struct worker *worker, struct tally_shape shape,
-                          struct now now)
+static void worker_fields(struct codec *codec, struct worker *worker, struct worker_facts *facts,
+                          struct tally_shape shape, struct now now)
 {
-    worker_base_fields(codec, worker, shape, now);
+    worker_base_fields(codec, worker, facts, shape, now);
     hashes_field(codec, "speed", &worker->speed);
     hashes_field(codec, "share_work", &worker->share_work);
     if (!continues(codec))
         return;
-    uint8_t percent = worker->facts.foreign_percent;
+    uint8_t percent = facts->foreign_percent;
     codec_u8(codec, "foreign_percent", &percent);
     if (codec_is_reading(codec) && percent <= 100)
-        worker->foreign_percent = worker->facts.foreign_percent = percent;
+        worker->foreign_percent = facts->foreign_percent = percent;
+}
+
+// They follow the origin.
+static void worker_end_fields(struct codec *codec, struct worker *worker,
+                              struct worker_facts *facts)
+{
+    if (!continues(codec))
+        return;
+    codec_u64(codec, "mark", &worker->mark);
+    codec_u16(codec, "first_day", &worker->first_day);
+    codec_bool(codec, "is_sent_away", &facts->is_sent_away);
 }
 
 static void put(const struct miner_book *book, enum record_kind kind, struct bytes_view key,
@@ -242,56 +223,46 @@ void miner_book_keep_group(const struct miner_book *book, struct payout_group *g
     struct tally_shape shape;
     struct buffer out;
     histories_settle(group->histories);
+    work_days_log_address(book->days, group->address);
+    group->mark = work_log_mark(&book->days->log);
     buffer_init(&out, RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, ADDRESS_VERSION, &shape);
     address_fields(&codec, group, shape, now);
     origin_field(&codec, group->origin);
+    codec_u64(&codec, "mark", &group->mark);
     put(book, RECORD_ADDRESS, group_key(group), &out);
-    group->is_changed = false;
+    group->is_changed = group->has_new_figures = false;
 }
 
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now)
 {
-    uint8_t key[WORKER_KEY_SIZE_MAX];
+    const struct stored_key key = stored_key_of(&worker->group->payout, worker->entry->name);
     struct tally_shape shape;
     struct buffer out;
+    struct worker_facts facts = *worker->facts;
+    work_days_log(book->days, worker->entry);
+    worker->mark = work_log_mark(&book->days->log);
     buffer_init(&out, RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, FIGURES_VERSION, &shape);
-    worker_fields(&codec, worker, shape, now);
+    worker_fields(&codec, worker, &facts, shape, now);
     origin_field(&codec, worker->origin);
-    put(book, RECORD_WORKER_FIGURES, make_worker_key(worker, key), &out);
-    worker->is_changed = false;
-}
-
-void miner_book_keep_history(const struct miner_book *book, struct worker *worker, struct now now)
-{
-    uint8_t key[WORKER_KEY_SIZE_MAX];
-    struct buffer out;
-    histories_settle(worker->histories);
-    buffer_init(&out, RECORD_SIZE_MAX);
-    struct codec codec = codec_writer(CODEC_PACKED, &out);
-    worker_history_fields(&codec, worker);
-    put(book, RECORD_WORKER_HISTORY, make_worker_key(worker, key), &out);
-    worker->has_new_history = false;
-    worker->history_hour = wall_seconds(now.wall) / 3600;
+    worker_end_fields(&codec, worker, &facts);
+    put(book, RECORD_WORKER_FIGURES, (struct bytes_view){key.bytes, key.size}, &out);
+    worker->is_changed = worker->has_new_figures = false;
 }
 
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group)
 {
-    if (book->options.store != NULL)
-        record_remove(book->options.store, RECORD_ADDRESS, group_key(group));
+    record_remove(book->options.store, RECORD_ADDRESS, group_key(group));
 }
 
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker)
 {
-    uint8_t key[WORKER_KEY_SIZE_MAX];
-    if (book->options.store == NULL)
-        return;
-    record_remove(book->options.store, RECORD_WORKER_FIGURES, make_worker_key(worker, key));
-    if (worker->history_hour != 0)
-        record_remove(book->options.store, RECORD_WORKER_HISTORY, make_worker_key(worker, key));
+    const struct stored_key key = stored_key_of(&worker->group->payout, worker->entry->name);
+    record_remove(book->options.store, RECORD_WORKER_FIGURES,
+                  (struct bytes_view){key.bytes, key.size});
 }
 
 struct book_load {
@@ -310,21 +281,32 @@ static void load_old_workers(struct codec *codec, struct book_load *load,
     struct codec speeds = *codec;
     for (uint32_t i = 0; i < count && codec_is_ok(&speeds); i++) {
         codec_text(&speeds, "name", name, sizeof(name));
-        worker_base_fields(&speeds, &skipped, shape, load->now);
+        worker_base_fields(&speeds, &skipped, &(struct worker_facts){.device = ""}, shape,
+                           load->now);
     }
     struct codec works = speeds;
     for (uint32_t i = 0; i < count && codec_is_ok(&works); i++)
         hashes_field(&works, "speed", &skipped.speed);
     for (uint32_t i = 0; i < count; i++) {
         codec_text(codec, "name", name, sizeof(name));
-        if (!codec_is_ok(codec))
+        if (!codec_is_ok(codec) || miner_book_worker(load->book, &group->payout, name) != NULL)
             return;
         struct worker *worker = group_load_worker(load->book, group, name, load->now);
-        worker_base_fields(codec, worker, shape, load->now);
+        struct worker_facts facts = *worker->facts;
+        worker_base_fields(codec, worker, &facts, shape, load->now);
+        worker_facts_set(load->book->facts, &worker->facts, &facts);
         hashes_field(&speeds, "speed", &worker->speed);
         hashes_field(&works, "share_work", &worker->share_work);
         load->has_old_records = true;
     }
+}
+
+void miner_book_see_history(struct miner_book *book, const struct payout_group *group)
+{
+    const struct history *day = &group->histories[MINER_DAY];
+    struct wall_time *newest = &book->loaded.wall;
+    if (day->number > newest->ms / 1000 / day->length_s && day->number < INT32_MAX)
+        newest->ms = day->number * day->length_s * 1000;
 }
 
 // From an incomplete record (damaged, or of another version) the readable part is used.
@@ -344,10 +326,9 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
     uint32_t workers = address_fields(&codec, group, shape, load->now);
     if (workers == 0)
         group_set_origin(load->book, group, origin_field(&codec, ORIGIN_UNKNOWN));
-    const struct history *day = &group->histories[MINER_DAY];
-    struct wall_time *newest = &load->book->loaded.wall;
-    if (day->number > newest->ms / 1000 / day->length_s && day->number < INT32_MAX)
-        newest->ms = day->number * day->length_s * 1000;
+    if (workers == 0 && continues(&codec))
+        codec_u64(&codec, "mark", &group->mark);
+    miner_book_see_history(load->book, group);
     load_old_workers(&codec, load, group, workers, shape);
     return true;
 }
@@ -369,24 +350,11 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     if (group == NULL)
         return true;
     struct worker *worker = group_load_worker(book, group, name, load->now);
-    worker_fields(&codec, worker, shape, load->now);
+    struct worker_facts facts = *worker->facts;
+    worker_fields(&codec, worker, &facts, shape, load->now);
     worker_set_origin(book, worker, origin_field(&codec, ORIGIN_UNKNOWN));
-    return true;
-}
-
-static bool load_history(void *context, struct bytes_view key, struct bytes_view value)
-{
-    const struct book_load *load = context;
-    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    struct script payout;
-    char name[MINER_NAME_SIZE];
-    if (!read_worker_key(key, &payout, name))
-        return true;
-    struct worker *worker = miner_book_worker(load->book, &payout, name);
-    if (worker == NULL)
-        return true;
-    worker->history_hour = 1; // there is a record
-    worker_history_fields(&codec, worker);
+    worker_end_fields(&codec, worker, &facts);
+    worker_facts_set(book->facts, &worker->facts, &facts);
     return true;
 }
 
@@ -400,8 +368,7 @@ bool miner_book_load(struct miner_book *book, struct now now)
 {
     struct book_load load = {.book = book, .now = now};
     if (!load_kind(&load, RECORD_ADDRESS, load_group) ||
-        !load_kind(&load, RECORD_WORKER_FIGURES, load_figures) ||
-        !load_kind(&load, RECORD_WORKER_HISTORY, load_history))
+        !load_kind(&load, RECORD_WORKER_FIGURES, load_figures) || !work_days_load(book->days))
         return false;
     // Workers first: if the node ends meanwhile, the old record still contains all of them.
     struct worker_walk walk = worker_order_walk(&book->workers, 0);

@@ -62,13 +62,12 @@ void miner_book_best_shares(const struct miner_book *book, const struct script *
 }
 
 // A proxy does not report workers that left, so long silence counts as disconnected.
-uint32_t worker_connections(const struct miner_book *book, const struct worker *worker,
-                            struct now now)
+uint32_t worker_connections(const struct worker *worker, struct now now)
 {
     if (worker->connections > 0 || worker->proxy.number == 0 ||
         now.wall.ms - worker->tally.share_at.ms >= WORKER_INACTIVE_MS)
         return worker->connections;
-    return map_find_number(book->sessions, worker->proxy.number) != NULL ? 1 : 0;
+    return 1;
 }
 
 const char *worker_state_text(enum worker_state state)
@@ -85,37 +84,39 @@ static struct wall_time to_wall(struct mono_time time, struct now now)
     return (struct wall_time){now.wall.ms - (now.mono.ms - time.ms)};
 }
 
-// Sets the state and its beginning. The one definition for pages, commands and notifications.
-static void view_state(const struct worker *worker, struct now now, struct worker_view *view)
+// The state and its beginning. The one definition for pages, commands and notifications.
+static enum worker_state find_state(const struct worker *worker, struct now now,
+                                    struct wall_time *since)
 {
-    if (view->connections == 0) {
+    if (worker_connections(worker, now) == 0) {
         struct wall_time share_at = worker->tally.share_at;
-        bool is_away = now.wall.ms - share_at.ms < WORKER_INACTIVE_MS;
-        view->state = is_away ? WORKER_AWAY : WORKER_INACTIVE;
-        view->since = worker->seen_at.ms > share_at.ms ? worker->seen_at : share_at;
-    } else if (worker_is_silent(worker, now)) {
-        view->state = WORKER_SILENT;
-        view->since = to_wall(worker->silent_since, now);
-    } else if (worker->pace.is_low) {
-        view->state = WORKER_LOW;
-        view->since = to_wall(worker->pace.low_since, now);
-    } else {
-        view->state = WORKER_MINING;
-        view->since = worker->mining_since;
+        *since = worker->seen_at.ms > share_at.ms ? worker->seen_at : share_at;
+        return now.wall.ms - share_at.ms < WORKER_INACTIVE_MS ? WORKER_AWAY : WORKER_INACTIVE;
     }
+    if (worker_is_silent(worker, now)) {
+        *since = to_wall(worker->silent_since, now);
+        return WORKER_SILENT;
+    }
+    *since = worker->pace.is_low ? to_wall(worker->pace.low_since, now) : worker->mining_since;
+    return worker->pace.is_low ? WORKER_LOW : WORKER_MINING;
 }
 
-void miner_book_view_worker(const struct miner_book *book, const struct worker *worker,
-                            struct now now, struct worker_view *view)
+enum worker_state worker_state_of(const struct worker *worker, struct now now)
+{
+    struct wall_time since;
+    return find_state(worker, now, &since);
+}
+
+void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view)
 {
     *view = (struct worker_view){
-        .name = worker->name,
-        .facts = &worker->facts,
-        .connections = worker_connections(book, worker, now),
+        .name = worker->entry->name,
+        .facts = worker->facts,
+        .connections = worker_connections(worker, now),
         .is_guest = worker->origin == ORIGIN_GUEST,
         .pace = &worker->pace,
     };
-    view_state(worker, now, view);
+    view->state = find_state(worker, now, &view->since);
     view_tally(&worker->tally, now, &view->figures);
 }
 
@@ -124,7 +125,7 @@ bool miner_book_find_worker(const struct miner_book *book, const struct script *
 {
     const struct worker *worker = miner_book_worker(book, payout, name);
     if (worker != NULL)
-        miner_book_view_worker(book, worker, now, view);
+        miner_book_view_worker(worker, now, view);
     return worker != NULL;
 }
 
@@ -146,7 +147,7 @@ void miner_book_each_worker(const struct miner_book *book, const struct script *
     struct worker_walk walk = walk_of(book, payout);
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         struct worker_view view;
-        miner_book_view_worker(book, worker, now, &view);
+        miner_book_view_worker(worker, now, &view);
         visit(context, &view);
     }
 }
@@ -166,33 +167,9 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
     }
     if (last != NULL) {
         place->payout = last->group->payout;
-        memcpy(place->name, last->name, sizeof(place->name));
+        memcpy(place->name, last->entry->name, strlen(last->entry->name) + 1);
     }
     return count;
-}
-
-struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
-                                    enum rate_span span, struct now now)
-{
-    if (payout == NULL && !mono_is_due(book->parts_until, now))
-        return book->parts;
-    struct worker_walk walk = walk_of(book, payout);
-    struct miner_parts sums = {.pool = 0};
-    double all = 0;
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        double hashrate = rate_get(&worker->tally.rate, span, now.mono);
-        double solo = worker->facts.solo_percent / 100.0,
-               foreign = worker->facts.foreign_percent / 100.0;
-        sums.pool += hashrate * (1 - foreign) * (1 - solo);
-        sums.solo_here += hashrate * (1 - foreign) * solo;
-        sums.foreign += hashrate * foreign;
-        sums.solo += hashrate * solo;
-        all += hashrate;
-    }
-    if (!(all > 0))
-        return (struct miner_parts){.pool = 1};
-    return (struct miner_parts){sums.pool / all, sums.solo_here / all, sums.foreign / all,
-                                sums.solo / all};
 }
 
 size_t miner_book_next_lines(const struct miner_book *book, const struct script *payout,
@@ -205,38 +182,23 @@ size_t miner_book_next_lines(const struct miner_book *book, const struct script 
     if (place->payout.size > 0)
         walk = worker_order_walk_after(walk.order, &place->payout, place->name);
     for (; i < WORKER_LINES_MAX && (worker = worker_order_next(&walk)) != NULL; i++) {
-        struct worker_view view = {.connections = worker_connections(book, worker, now)};
-        view_state(worker, now, &view);
+        struct wall_time since;
+        enum worker_state state = find_state(worker, now, &since);
         lines[i] = (struct worker_line){.worker = worker,
                                         .payout = &worker->group->payout,
-                                        .name = worker->name,
-                                        .device = worker->facts.device,
+                                        .name = worker->entry->name,
+                                        .device = worker->facts->device,
                                         .rate = &worker->tally.rate,
                                         .share_at = &worker->tally.share_at,
-                                        .state = view.state,
+                                        .state = state,
                                         .has_separator = worker->has_separator,
-                                        .since = view.since};
+                                        .since = since};
     }
     if (i > 0) {
         place->payout = *lines[i - 1].payout;
         memcpy(place->name, lines[i - 1].name, strlen(lines[i - 1].name) + 1);
     }
     return i;
-}
-
-struct worker_counts miner_book_count_workers(const struct miner_book *book,
-                                              const struct script *payout, struct now now)
-{
-    struct worker_counts counts = {{0}};
-    if (payout == NULL && !mono_is_due(book->counts_until, now))
-        return book->counts;
-    struct worker_walk walk = walk_of(book, payout);
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        struct worker_view view = {.connections = worker_connections(book, worker, now)};
-        view_state(worker, now, &view);
-        counts.of[view.state]++;
-    }
-    return counts;
 }
 
 // The time before the first share does not count as idle. After a jump of the clock the whole
@@ -256,7 +218,28 @@ static int64_t passed_seconds(const struct tally *tally, const struct miner_stre
     return end > begin ? end - begin : stretch->length_s;
 }
 
-void miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
+// Fills the buckets of the history. False if a read is late.
+static bool read_history(const struct miner_book *book, const struct worker *worker,
+                         const struct miner_span *span, struct history *history)
+{
+    struct bucket steps[CHART_WEEK_STEPS] = {{0}};
+    const struct chart_query query = {
+        .worker = stored_key_of(&worker->group->payout, worker->entry->name),
+        .logged = worker->entry->periods,
+        .unlogged = &worker->entry->unlogged,
+        .first_day = worker->first_day,
+        .is_week = span->history == MINER_WEEK,
+        .first = history->number - history->count + 1,
+        .hashes_per_difficulty = book->options.hashes_per_difficulty,
+    };
+    if (!work_chart_read(book->options.store, &query, steps))
+        return false;
+    for (int64_t i = 0; i < history->count; i++)
+        history_set(history, history->number + 1 + i, steps[i]);
+    return true;
+}
+
+bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
                              const struct miner_span *span,
                              void (*visit)(void *context, const struct miner_stretch *stretch),
                              void *context)
@@ -266,19 +249,26 @@ void miner_book_each_stretch(const struct miner_book *book, const struct script 
                                 ? NULL
                                 : miner_book_worker(book, payout, span->worker);
     if (group == NULL || book->groups_count == 0 || (span->worker != NULL && worker == NULL))
-        return;
+        return true;
     const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
-    struct history *histories = worker == NULL ? group->histories : worker->histories;
     struct history *history =
-        span->history == MINER_HOUR ? &group->hour : &histories[span->history];
+        span->history == MINER_HOUR ? &group->hour : &group->histories[span->history];
     history_settle(history);
     int64_t jumped_s = span->history == MINER_HOUR ? miner_book_jumped_s(book, span->now) : 0;
     int64_t last = (wall_seconds(span->now.wall) - jumped_s) / history->length_s;
     if (history->number > last)
         last = history->number; // the clock was set back
+    struct bucket buckets[CHART_WEEK_STEPS];
+    struct history of_worker = {
+        .number = last, .buckets = buckets, .count = history->count, .length_s = history->length_s};
+    if (worker != NULL && span->history != MINER_HOUR) {
+        history = &of_worker;
+        if (!read_history(book, worker, span, history))
+            return false;
+    }
     for (int64_t number = last - history->count + 1; number <= last; number++) {
         bool is_kept = history->buckets != NULL && number <= history->number &&
-                       number > history->number - history->count;
+                       number > history->number - history->count && number >= 0;
         struct bucket bucket =
             is_kept ? history_get(history, number) : (struct bucket){.hashes = 0};
         struct miner_stretch stretch = {
@@ -291,4 +281,5 @@ void miner_book_each_stretch(const struct miner_book *book, const struct script 
         stretch.passed_s = passed_seconds(tally, &stretch, span->now);
         visit(context, &stretch);
     }
+    return true;
 }

@@ -1,6 +1,7 @@
-// The workers in the book of miners. Maps find them by address and name, so that a share or a
+// The workers in the book of miners. A table finds them by address and name, so that a share or a
 // connection costs the same for a farm of any size. Lists keep them in the order of their names and
 // in the order in which they are forgotten.
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -40,7 +41,7 @@ void worker_set_origin(struct miner_book *book, struct worker *worker, enum mine
         idle_remove(book, worker);
     book->guest_workers_count -= worker->origin == ORIGIN_GUEST ? 1 : 0;
     book->guest_workers_count += origin == ORIGIN_GUEST ? 1 : 0;
-    worker->origin = (uint8_t)origin;
+    worker->origin = origin & 3u;
     if (worker->connections == 0)
         idle_add(book, worker);
 }
@@ -81,13 +82,14 @@ static struct worker_host *get_host(struct miner_book *book, const struct worker
     if (port == NULL || strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]", 5) == 0)
         return NULL;
     snprintf(text, sizeof(text), "%.*s", (int)(port - address), address);
-    struct hash256 key = worker_key(&worker->group->payout, text);
-    struct worker_host *host = map_find(book->hosts, &key);
+    const struct stored_key bytes = stored_key_of(&worker->group->payout, text);
+    uint64_t key = map_number_of(book->hosts, bytes.bytes, bytes.size);
+    struct worker_host *host = map_find_number(book->hosts, key);
     if (host != NULL)
         return host;
     host = memory_new(1, sizeof(*host));
     host->key = key;
-    map_set(book->hosts, &key, host);
+    map_set_number(book->hosts, key, host);
     return host;
 }
 
@@ -95,15 +97,15 @@ static void release_host(struct miner_book *book, struct worker_host *host)
 {
     if (host == NULL || host->present.first != NULL || host->absent.first != NULL)
         return;
-    map_remove(book->hosts, &host->key);
+    map_remove_number(book->hosts, host->key);
     free(host);
 }
 
 struct worker *miner_book_worker(const struct miner_book *book, const struct script *payout,
                                  const char *name)
 {
-    struct hash256 key = worker_key(payout, name);
-    return map_find(book->by_name, &key);
+    const struct work_entry *entry = work_table_find(&book->days->table, payout, name);
+    return entry == NULL ? NULL : entry->worker;
 }
 
 void worker_begin(struct worker *worker, struct now now)
@@ -112,18 +114,17 @@ void worker_begin(struct worker *worker, struct now now)
     worker_pace_restart(&worker->pace, now);
 }
 
-static void worker_free(struct worker *worker)
+static void worker_free(struct miner_book *book, struct worker *worker)
 {
-    histories_clear(worker->histories);
+    worker_facts_set(book->facts, &worker->facts, NULL);
     free(worker);
 }
 
 void worker_forget(struct miner_book *book, struct worker *worker)
 {
-    struct hash256 key = worker_key(&worker->group->payout, worker->name);
     miner_book_drop_worker(book, worker);
     worker_leave_proxy(worker);
-    map_remove(book->by_name, &key);
+    worker_leave_counts(book, worker);
     book->guest_workers_count -= worker->origin == ORIGIN_GUEST ? 1 : 0;
     worker_order_remove(&worker->group->workers, worker);
     worker_order_remove(&book->workers, worker);
@@ -131,7 +132,8 @@ void worker_forget(struct miner_book *book, struct worker *worker)
         idle_remove(book, worker);
     neighbor_remove(worker);
     release_host(book, worker->host);
-    worker_free(worker);
+    work_days_release(book->days, worker->entry, worker->tally.work_accepted > 0);
+    worker_free(book, worker);
 }
 
 static bool forget_idlest_guest(struct miner_book *book)
@@ -162,19 +164,33 @@ static void release_guest(struct miner_book *book, struct now now)
     }
 }
 
-// Clients can invent names, so after the guests the address with most workers makes room.
+// The worker that has been idle longest, weighted by the size of its address. An address that a
+// farm has left so gives way to the new one, and invented names displace mostly each other.
+static struct worker *find_idlest(const struct miner_book *book, struct now now)
+{
+    struct worker *idlest = NULL;
+    double most = 0;
+    for (size_t i = 0; i < book->groups_count; i++) {
+        struct worker *worker = book->groups[i]->idle.first;
+        if (worker == NULL)
+            continue;
+        double idle_ms = fmax((double)now.wall.ms - (double)worker->seen_at.ms, 1);
+        double weight = idle_ms * (double)book->groups[i]->workers.count;
+        if (weight > most) {
+            most = weight;
+            idlest = worker;
+        }
+    }
+    return idlest;
+}
+
 static bool make_room(struct miner_book *book, struct now now)
 {
     if (book->guest_workers_count > 0 && TAILQ_EMPTY(&book->idle_guests))
         release_guest(book, now);
     if (book->workers.count < book->options.workers_max || forget_idlest_guest(book))
         return true;
-    const struct payout_group *most = book->groups[0];
-    for (size_t i = 1; i < book->groups_count; i++) {
-        if (book->groups[i]->workers.count > most->workers.count)
-            most = book->groups[i];
-    }
-    struct worker *idlest = most->idle.first;
+    struct worker *idlest = find_idlest(book, now);
     miner_book_left_out(book, idlest == NULL ? now.wall : idlest->seen_at, now);
     if (idlest != NULL)
         worker_forget(book, idlest);
@@ -185,16 +201,16 @@ struct worker *group_load_worker(struct miner_book *book, struct payout_group *g
                                  const char *name, struct now now)
 {
     struct worker *worker = memory_new(1, sizeof(*worker));
-    snprintf(worker->name, sizeof(worker->name), "%s", name);
-    worker->has_separator = worker->name[worker_group_size(worker->name, 0)] != '\0';
+    worker->entry = work_table_get(&book->days->table, group->address, name);
+    worker->entry->worker = worker;
+    worker_facts_set(book->facts, &worker->facts, &(struct worker_facts){.device = ""});
+    worker->has_separator = worker->entry->name[worker_group_size(worker->entry->name, 0)] != '\0';
     worker->group = group;
     worker->seen_at = now.wall;
     worker->silent_since = now.mono;
     worker_begin(worker, now);
     rate_init(&worker->tally.rate, now.mono);
-    histories_init(worker->histories);
-    struct hash256 key = worker_key(&group->payout, worker->name);
-    map_set(book->by_name, &key, worker);
+    worker_enter_counts(book, worker);
     worker_order_add(&group->workers, worker);
     worker_order_add(&book->workers, worker);
     idle_add(book, worker);
@@ -222,10 +238,13 @@ struct worker *group_claim_worker(struct miner_book *book, const struct session_
                                   const char *name, bool may_add, struct now now)
 {
     struct worker *worker = miner_book_worker(book, &owner->group->payout, name);
-    if (worker == NULL && may_add && find_room(book, owner->origin, now))
+    if (worker == NULL && may_add && find_room(book, owner->origin, now)) {
         worker = group_load_worker(book, owner->group, name, now);
+        worker->first_day = (uint16_t)(wall_seconds(now.wall) / WORK_DAY_S);
+    }
     if (worker == NULL || (owner->origin == ORIGIN_GUEST && is_reserved(worker, now)))
         return NULL;
+    worker->is_changed |= worker->origin != owner->origin; // also a new one
     worker_set_origin(book, worker, owner->origin);
     return worker;
 }
@@ -249,7 +268,7 @@ static void forget_renamed(struct miner_book *book, const struct worker_host *ho
     const struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
     struct worker *old = only_one(&host->absent, (struct wall_time){now.wall.ms - WORKER_AWAY_MS});
     if (fresh != NULL && old != NULL && old->origin == fresh->origin &&
-        strcmp(old->facts.device, fresh->facts.device) == 0 &&
+        strcmp(old->facts->device, fresh->facts->device) == 0 &&
         fresh->tally.rate.started.ms >= old->silent_since.ms)
         worker_forget(book, old);
 }
@@ -279,6 +298,7 @@ void worker_arrive(struct miner_book *book, struct worker *worker, const char *a
     worker->is_changed = true;
     worker->host = get_host(book, worker, address);
     neighbor_add(worker);
+    worker_recount(book, worker, now);
     if (before != worker->host)
         release_host(book, before);
     forget_renamed(book, worker->host, now);
@@ -291,6 +311,7 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
     miner_book_see(book, &worker->seen_at, now);
     worker->is_changed = true;
     neighbor_add(worker);
+    worker_recount(book, worker, now);
     if (worker->connections == 0)
         idle_add(book, worker);
     // Connections are cheap to make, so names without accepted work are not saved.
@@ -326,6 +347,7 @@ void miner_book_settle(struct miner_book *book, struct now now)
     for (size_t i = 0; i < count; i++) {
         idle_remove(book, sorted[i]);
         idle_add(book, sorted[i]);
+        worker_recount(book, sorted[i], now);
     }
     free(sorted);
     while (book->workers.count > book->options.workers_max && make_room(book, now))
@@ -341,6 +363,6 @@ void miner_book_clear_workers(struct miner_book *book)
         free(host);
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
     for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
-        worker_free(worker);
+        worker_free(book, worker);
     worker_order_clear(&book->workers);
 }

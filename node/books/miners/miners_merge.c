@@ -35,6 +35,7 @@ int64_t miners_merge_last_share_s(struct pool_merge *merge)
 struct days_merge {
     struct pool_merge *merge;
     struct merge_coin coin;
+    struct work_days *earlier;
     bool adds;
 };
 
@@ -44,20 +45,33 @@ static struct merge_place days_of(enum coin coin)
                             : (struct merge_place){RECORD_EARLIER_WORK, true, coin};
 }
 
-// Adds the work of a record, in the store in use or in the earlier one.
-static void add_record(struct pool_merge *merge, bool is_own, struct merge_place place,
-                       struct bytes_view key, struct work_list *list)
+// Opens the work of a store, with all of its log as rests of the days. NULL after a failure.
+static struct work_days *open_days(struct pool_merge *merge, const struct env *env,
+                                   struct store *store)
 {
-    struct buffer value;
-    struct work_list part = {0};
-    buffer_init(&value, SIZE_MAX);
-    enum found found = is_own ? pool_merge_get(merge, place, key, &value)
-                              : pool_merge_get_earlier(merge, place, key, &value);
-    if (found == FOUND_YES)
-        work_list_decode(&part, (struct bytes_view){value.data, value.size});
-    work_list_add(list, &part);
-    work_list_clear(&part);
-    buffer_clear(&value);
+    if (merge->result != POOL_MERGE_OK)
+        return NULL;
+    struct work_days *days = work_days_new(env, store);
+    if (days == NULL) {
+        merge->result = POOL_MERGE_READ_FAILED;
+        return NULL;
+    }
+    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
+         address = TAILQ_NEXT(address, in_all))
+        work_days_close_days(days, address);
+    return days;
+}
+
+// Afterwards the records of days in the store in use have all of its work.
+static void settle_own(struct pool_merge *merge, const struct env *env)
+{
+    struct work_days *days = open_days(merge, env, merge->to);
+    while (days != NULL && merge->result == POOL_MERGE_OK &&
+           !work_records_is_settled(days->records)) {
+        if (!work_records_settle(days->records))
+            merge->result = POOL_MERGE_READ_FAILED;
+    }
+    work_days_free(days);
 }
 
 // Leaves the work by which each worker of `more` exceeds that of `known`.
@@ -76,34 +90,46 @@ static void subtract(struct work_list *more, const struct work_list *known)
     more->count = kept;
 }
 
-// The rest of a day (work_records.h) counts on both sides, and stays as it is.
+// The day keeps its mark, which refers to the log of the store in use.
 static bool merge_day(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct days_merge *days = context;
-    const struct merge_place rests = {.kind = RECORD_WORK_REST};
-    struct work_list more = {0}, day = {0}, rest = {0};
-    struct buffer merged;
-    (void)value;
-    add_record(days->merge, false, days_of(days->coin.from), key, &more);
-    if (days->coin.from == COIN_OWN)
-        add_record(days->merge, false, rests, key, &more);
-    add_record(days->merge, true, days_of(days->coin.to), key, &day);
-    if (days->coin.to == COIN_OWN)
-        add_record(days->merge, true, rests, key, &rest);
-    if (!days->adds) {
-        subtract(&more, &day);
-        subtract(&more, &rest);
+    struct work_list more = {0}, day = {0};
+    struct work_key place;
+    struct buffer record;
+    uint64_t mark = 0;
+    if (days->coin.from != COIN_OWN || !work_key_decode(key, &place))
+        work_list_decode(&more, value);
+    else if (work_days_read(days->earlier, &place.payout, place.day, &more) == FOUND_LATER)
+        days->merge->result = POOL_MERGE_READ_FAILED;
+    buffer_init(&record, SIZE_MAX);
+    if (pool_merge_get(days->merge, days_of(days->coin.to), key, &record) == FOUND_YES) {
+        work_list_decode(&day, (struct bytes_view){record.data, record.size});
+        mark = work_list_decode_mark((struct bytes_view){record.data, record.size});
     }
+    if (!days->adds)
+        subtract(&more, &day);
     work_list_add(&day, &more);
-    buffer_init(&merged, SIZE_MAX);
-    work_list_encode(&day, &merged);
+    buffer_reset(&record);
+    work_list_encode(&day, mark, &record);
     if (more.count > 0)
         pool_merge_put(days->merge, days_of(days->coin.to), key,
-                       (struct bytes_view){merged.data, merged.size});
-    buffer_clear(&merged);
+                       (struct bytes_view){record.data, record.size});
+    buffer_clear(&record);
     work_list_clear(&more);
     work_list_clear(&day);
-    work_list_clear(&rest);
+    return true;
+}
+
+// A day that has a record is merged already, with its rest.
+static bool merge_rest(void *context, struct bytes_view key, struct bytes_view value)
+{
+    const struct days_merge *days = context;
+    struct buffer record;
+    buffer_init(&record, SIZE_MAX);
+    if (pool_merge_get_earlier(days->merge, days_of(COIN_OWN), key, &record) == FOUND_NO)
+        merge_day(context, key, value);
+    buffer_clear(&record);
     return true;
 }
 
@@ -124,9 +150,13 @@ static bool begin_adding(struct pool_merge *merge)
 
 // A store that has taken in another one goes on counting from that work, so the larger number of a
 // worker includes the smaller. Only separate stores have different parts of a day.
-void miners_merge(struct pool_merge *merge, bool is_separate)
+void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separate)
 {
-    struct days_merge days = {.merge = merge, .adds = is_separate && begin_adding(merge)};
+    settle_own(merge, env);
+    struct days_merge days = {.merge = merge, .earlier = open_days(merge, env, merge->from)};
+    if (days.earlier == NULL)
+        return;
+    days.adds = is_separate && begin_adding(merge);
     pool_merge_kind(merge, RECORD_WORK_ADDED);
     pool_merge_each(merge, (struct merge_place){.kind = RECORD_ADDRESS}, add_address, merge);
     for (unsigned i = 0; i < COINS_RECORDED_MAX; i++) {
@@ -134,7 +164,7 @@ void miners_merge(struct pool_merge *merge, bool is_separate)
             continue;
         pool_merge_each(merge, days_of(days.coin.from), merge_day, &days);
         if (days.coin.from == COIN_OWN)
-            pool_merge_each(merge, (struct merge_place){.kind = RECORD_WORK_REST}, merge_day,
-                            &days);
+            work_records_each_rest(days.earlier->records, merge_rest, &days);
     }
+    work_days_free(days.earlier);
 }

@@ -3,10 +3,11 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINERS_MERGE_H
 #define SHOAL_NODE_BOOKS_MINERS_MINERS_MERGE_H
 
+#include "node/base/env.h"
 #include "node/io/pool/pool_merge.h"
 
 // is_separate: the earlier store has never taken in the work of another one.
-void miners_merge(struct pool_merge *merge, bool is_separate);
+void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separate);
 // The Unix time of the last share that the earlier store has of any miner; 0: none.
 int64_t miners_merge_last_share_s(struct pool_merge *merge);
 

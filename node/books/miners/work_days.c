@@ -1,299 +1,495 @@
-#include "node/books/miners/work_days.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
-#include "node/base/token_bucket.h"
+#include "node/books/miners/work_days_parts.h"
 
-#define DAY_S 86400
+// Names of all addresses on one day. The largest farm can change its address three times.
+#define NAMES_MAX (4 * (size_t)WORK_WORKERS_MAX)
 // Each address has room for this number, also if others have invented names.
 #define WORKERS_SURE  2048
 #define SAVE_MS       60000
-#define SAVED_AT_ONCE 64   // addresses
-#define UNSORTED_MAX  1024 // workers of an address; 100,000 would take a long turn to sort
+#define ENTRIES_AHEAD 8 // a walk loads the entry so many places ahead
 // A day takes about 30 us to read, and as long again for so many workers.
 #define WORKERS_PER_READ 64
 #define READS_PER_MS     2
 #define READS_MAX        (4 * WORK_DAYS_KEPT) // at once
 
-// A save adds its record to a commit, with about WORKER_BYTES for each worker, and the pages that
-// lead to it.
-#define WORKER_BYTES 24
-#define PAGES_BYTES  8192
+// A save adds a record of the log to a commit, with about WORKER_BYTES for each worker and
+// ADDRESS_BYTES for each address, and the pages that lead to it.
+#define ADDRESS_BYTES 48
+#define WORKER_BYTES  24
+#define PAGES_BYTES   8192
 
 // Bytes for saves with the commits of shares: a tenth of what a node may write in a day.
 static const struct token_limit commit_limit = {
-    .count = 100e6, .per_ms = 1000.0 * DAY_S, .burst = 512e3};
+    .count = 100e6, .per_ms = 1000.0 * WORK_DAY_S, .burst = 512e3};
 
 // Each address costs a record that stays for years, and a guest can invent one for each share.
-static const struct token_limit guests_limit = {
-    .count = WORK_ADDRESSES_MAX / 2.0, .per_ms = 1000.0 * DAY_S, .burst = WORK_ADDRESSES_MAX / 2.0};
+static const struct token_limit guests_limit = {.count = WORK_ADDRESSES_MAX / 2.0,
+                                                .per_ms = 1000.0 * WORK_DAY_S,
+                                                .burst = WORK_ADDRESSES_MAX / 2.0};
 
-// The work of a worker since the last save.
-struct unsaved {
-    struct hash256 key; // in by_name
-    int64_t number;     // of its day, so that a share need not read that
-    struct work_day *day;
-    struct worker_work work;
-};
-
-// The newest day of an address.
-struct work_day {
-    struct script payout;
-    int64_t day;
-    struct unsaved **workers; // all of the day, also those without work since the last save
-    size_t count, capacity;
-    size_t sorted_count; // the first workers are in the order of their names
-    bool has_unsaved;
-    bool is_of_owner; // not only guests have used the address
-};
-
-struct work_days {
-    struct work_records *records; // NULL: nothing is saved
-    struct work_day *items[WORK_ADDRESSES_MAX];
-    size_t count;
-    struct map *by_payout;    // SHA-256 of a script -> struct work_day
-    struct map *by_name;      // worker_key -> struct unsaved
-    struct mono_time save_at; // the next time
-    size_t unsaved;           // items below this index are still to be saved
-    struct token_bucket guest_addresses;
-    struct token_bucket commit_budget;
-    size_t commit_turn; // counts the items that commits have visited
-    int64_t reads;      // since reads_at, and those before that time has not made up for
-    struct mono_time reads_at;
-};
-
-static int compare_unsaved(const void *a, const void *b)
+static size_t place_of(const struct work_sum *sum)
 {
-    const struct unsaved *left = *(struct unsaved *const *)a, *right = *(struct unsaved *const *)b;
-    return strcmp(left->work.name, right->work.name);
+    return sum->at_s / WORK_DAY_S % OPEN_DAYS;
 }
 
-static bool is_before(const void *worker, const void *other)
+static struct work_entry *entry_at(const struct work_address *address, size_t index)
 {
-    return compare_unsaved(worker, other) < 0;
+    if (index + ENTRIES_AHEAD < address->count)
+        memory_prefetch(address->entries[index + ENTRIES_AHEAD], sizeof(struct work_entry));
+    return address->entries[index];
 }
 
-// Sorts the new workers, and merges them into the others from the end.
-static void sort_workers(struct work_day *day)
+static void add_to_chart(struct work_entry *entry, const struct work_sum *sum)
 {
-    const size_t size = sizeof(struct unsaved *);
-    size_t left = day->sorted_count, count = day->count - left;
-    if (count == 0)
+    if (entry->worker != NULL && sum->accepted + sum->rejected > 0)
+        chart_periods_add(&entry->periods, sum);
+}
+
+static void log_entry(struct work_days *days, struct work_entry *entry, double best_difficulty)
+{
+    struct work_sum *sum = &entry->unlogged;
+    if (work_sum_is_empty(sum))
         return;
-    struct unsaved **added = memory_copy(day->workers + left, count * size);
-    qsort(added, count, size, compare_unsaved);
-    for (; count > 0; count--) {
-        size_t at = sorted_index(&added[count - 1], day->workers, left, size, is_before);
-        memmove(day->workers + at + count, day->workers + at, (left - at) * size);
-        day->workers[at + count - 1] = added[count - 1];
-        left = at;
-    }
-    free(added);
-    day->sorted_count = day->count;
+    work_log_append(&days->log, &(struct work_row){WORK_OF_WORKER, &entry->address->payout,
+                                                   entry->name, *sum, best_difficulty});
+    entry->day_work[place_of(sum)] += sum->own_work;
+    add_to_chart(entry, sum);
+    *sum = (struct work_sum){0};
 }
 
-static bool is_skipped(const void *worker, const void *part)
+static void log_address(struct work_days *days, struct work_address *address, const char *name,
+                        double best_difficulty)
 {
-    return work_part_skips(*(const struct work_part *)part,
-                           &(*(struct unsaved *const *)worker)->work);
+    if (!work_sum_is_empty(&address->unlogged))
+        work_log_append(&days->log, &(struct work_row){WORK_OF_ADDRESS, &address->payout, name,
+                                                       address->unlogged, best_difficulty});
+    address->unlogged = (struct work_sum){0};
 }
 
-// The work of the day since the last save. Clear the list afterwards.
-static struct work_list list_unsaved(struct work_day *day, struct work_part part)
+void work_days_log(struct work_days *days, struct work_entry *entry)
 {
+    log_entry(days, entry, 0);
+}
+
+void work_days_log_address(struct work_days *days, struct work_address *address)
+{
+    log_address(days, address, "", 0);
+}
+
+// The walk of the minute resets has_unlogged when it enters an address.
+static bool has_unlogged(const struct work_days *days, const struct work_address *address)
+{
+    const struct work_cursor *cursor = &days->table.cursors[WALK_LOG];
+    return address->has_unlogged || (cursor->address == address && cursor->has_name);
+}
+
+static void log_all_of(struct work_days *days, struct work_address *address)
+{
+    if (!has_unlogged(days, address))
+        return;
+    work_days_log_address(days, address);
+    for (size_t i = work_address_seek(address, NULL); i < address->count; i++)
+        work_days_log(days, entry_at(address, i));
+    address->has_unlogged = false;
+}
+
+static void append_work(struct work_list *list, const struct work_entry *entry, double shares)
+{
+    struct worker_work work = {.shares = shares};
+    if (shares <= 0)
+        return;
+    memcpy(work.name, entry->name, strlen(entry->name));
+    work_list_append(list, &work);
+}
+
+static double unlogged_work(const struct work_entry *entry, size_t place)
+{
+    return place_of(&entry->unlogged) == place ? entry->unlogged.own_work : 0;
+}
+
+// A replay closes a day at the same row as the node did. The mark has ended a record there, so it
+// is right then, too.
+static void close_day(struct work_days *days, struct work_address *address, size_t place)
+{
+    struct open_day *day = &address->days[place];
     struct work_list list = {0};
-    sort_workers(day);
-    size_t first =
-        sorted_index(&part, day->workers, day->count, sizeof(struct unsaved *), is_skipped);
-    for (size_t i = first; i < day->count && list.count < part.count_max; i++) {
-        if (day->workers[i]->work.shares > 0)
-            work_list_append(&list, &day->workers[i]->work);
+    if (!day->has_work)
+        return;
+    day->has_work = false;
+    for (size_t i = work_address_seek(address, NULL); i < address->count; i++) {
+        struct work_entry *entry = entry_at(address, i);
+        append_work(&list, entry, entry->day_work[place]);
+        entry->day_work[place] = 0;
+        day->has_work |= unlogged_work(entry, place) > 0;
     }
-    return list;
+    if (list.count > 0)
+        work_records_add(days->records, &(struct work_key){day->number, address->payout}, &list,
+                         work_log_mark(&days->log));
 }
 
-// Adds the unsaved work to the store. Returns the size of the record; 0 if none was written.
-static size_t save(struct work_days *days, struct work_day *day)
+void work_days_close_days(struct work_days *days, struct work_address *address)
 {
-    if (days->records == NULL || !day->has_unsaved)
-        return 0;
-    struct work_list list = list_unsaved(day, WORK_WHOLE);
-    size_t size = work_records_add(days->records, &day->payout, day->day, &list);
-    work_list_clear(&list);
-    for (size_t i = 0; i < day->count; i++)
-        day->workers[i]->work.shares = 0;
-    day->has_unsaved = false;
-    return size;
+    for (size_t place = 0; place < OPEN_DAYS; place++)
+        close_day(days, address, place);
+}
+
+// The place of the day is free unless the clock has jumped, or merges have stalled for a day.
+static struct open_day *open_day(struct work_days *days, struct work_address *address,
+                                 int64_t number)
+{
+    struct open_day *day = &address->days[number % OPEN_DAYS];
+    if (day->number != number && day->has_work) {
+        log_all_of(days, address);
+        close_day(days, address, (size_t)(number % OPEN_DAYS));
+    }
+    day->number = number;
+    return day;
+}
+
+static size_t names_of(const struct day_names *names, int64_t day)
+{
+    return names->day == day ? names->count : 0;
+}
+
+static void count_name(struct work_days *days, struct work_entry *entry, int64_t day)
+{
+    if (entry->named_day == day)
+        return;
+    entry->named_day = (uint16_t)day;
+    entry->address->names = (struct day_names){day, names_of(&entry->address->names, day) + 1};
+    days->table.names = (struct day_names){day, names_of(&days->table.names, day) + 1};
+}
+
+// Clients can invent names: beyond the limit, work counts for the name "".
+static bool has_room(const struct work_days *days, const struct work_address *address,
+                     bool is_guest, int64_t day)
+{
+    size_t all = names_of(&days->table.names, day), own = names_of(&address->names, day);
+    if (is_guest)
+        return all < WORK_WORKERS_MAX / 2;
+    return own < WORKERS_SURE || (own < WORK_WORKERS_MAX && all < NAMES_MAX);
+}
+
+// Keeps the addresses outside the statistics below their limit. The next share adds one again.
+static void remove_idlest(struct work_days *days)
+{
+    if (days->table.unlisted_count < WORK_ADDRESSES_MAX)
+        return;
+    struct work_address *idlest = TAILQ_FIRST(&days->table.unlisted);
+    log_all_of(days, idlest);
+    work_days_close_days(days, idlest);
+    work_table_remove(&days->table, idlest);
+}
+
+// The entry whose row in the statement gets the share; NULL if a guest gets no statement.
+static struct work_entry *find_row(struct work_days *days,
+                                   const struct stratum_checked_share *share, int64_t day,
+                                   struct now now)
+{
+    struct work_table *table = &days->table;
+    struct work_address *address = work_table_find_address(table, share->payout);
+    if (share->is_guest && (address == NULL || address->names.count == 0) &&
+        !token_bucket_take(&days->guest_addresses, &guests_limit, 1, now.mono))
+        return NULL;
+    if (address == NULL) {
+        remove_idlest(days);
+        address = work_table_get_address(table, share->payout);
+    }
+    work_table_set_group(table, address, address->group);
+    struct work_entry *entry = work_table_find(table, share->payout, share->worker);
+    if (entry == NULL || entry->named_day != day)
+        entry = work_table_get(table, address,
+                               has_room(days, address, share->is_guest, day) ? share->worker : "");
+    count_name(days, entry, day);
+    return entry;
+}
+
+static bool fits(const struct work_sum *sum, enum stratum_verdict verdict, int64_t at_s)
+{
+    if (sum->at_s / WORK_PERIOD_S != (uint32_t)at_s / WORK_PERIOD_S)
+        return false;
+    if (verdict == STRATUM_ACCEPTED)
+        return sum->accepted < UINT16_MAX;
+    return sum->rejected < UINT8_MAX;
+}
+
+void work_days_add_at(struct work_days *days, struct work_entry *entry,
+                      const struct stratum_checked_share *share, struct now now)
+{
+    uint32_t at_s = (uint32_t)wall_seconds(now.wall), day = at_s / WORK_DAY_S;
+    work_days_see_time(days, now.wall);
+    if (entry == NULL || entry->named_day != day ||
+        !script_equal(share->payout, &entry->address->payout))
+        entry = find_row(days, share, day, now);
+    if (entry == NULL)
+        return;
+    open_day(days, entry->address, day)->has_work = true;
+    if (!fits(&entry->unlogged, STRATUM_ACCEPTED, at_s))
+        work_days_log(days, entry);
+    entry->unlogged.own_work += share->difficulty;
+    entry->unlogged.at_s = at_s;
+    entry->address->has_unlogged = true;
+    entry->address->is_of_owner |= !share->is_guest;
+}
+
+void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
+                   struct now now)
+{
+    work_days_add_at(days, NULL, share, now);
+}
+
+// A row names one reason for its rejected shares. A row for each change of the reason would let a
+// client fill the log without any work.
+static void add_share(struct work_sum *sum, const struct stratum_checked_share *share, int64_t at_s)
+{
+    sum->at_s = (uint32_t)at_s;
+    if (share->verdict == STRATUM_ACCEPTED) {
+        sum->work += share->difficulty;
+        sum->accepted++;
+    } else if (sum->rejected++ == 0) {
+        sum->verdict = (uint8_t)share->verdict;
+    }
+}
+
+void work_days_count(struct work_days *days, struct work_entry *entry,
+                     const struct stratum_checked_share *share, bool is_best, int64_t at_s)
+{
+    if (!fits(&entry->unlogged, share->verdict, at_s))
+        work_days_log(days, entry);
+    add_share(&entry->unlogged, share, at_s);
+    entry->address->has_unlogged = true;
+    if (is_best)
+        log_entry(days, entry, share->hash_difficulty);
+}
+
+void work_days_count_address(struct work_days *days, struct work_address *address,
+                             const struct stratum_checked_share *share, bool is_best, int64_t at_s)
+{
+    if (!fits(&address->unlogged, share->verdict, at_s))
+        work_days_log_address(days, address);
+    add_share(&address->unlogged, share, at_s);
+    if (share->verdict == STRATUM_ACCEPTED)
+        address->unlogged.own_work += share->difficulty * (1 - share->foreign_percent / 100.0);
+    address->has_unlogged = true;
+    if (is_best)
+        log_address(days, address, share->worker, share->hash_difficulty);
+}
+
+static void drop_periods(struct work_entry *entry)
+{
+    free(entry->periods);
+    entry->periods = NULL;
+}
+
+void work_days_release(struct work_days *days, struct work_entry *entry, bool has_chart)
+{
+    struct work_address *address = entry->address;
+    entry->worker = NULL;
+    entry->unlogged =
+        (struct work_sum){.own_work = entry->unlogged.own_work, .at_s = entry->unlogged.at_s};
+    if (entry->periods != NULL || has_chart) {
+        const struct stored_key key = stored_key_of(&address->payout, entry->name);
+        work_log_append(&days->log, &(struct work_row){.kind = WORK_FORGOTTEN,
+                                                       .payout = &address->payout,
+                                                       .name = entry->name});
+        work_chart_remove(days->log.store, &key, days->table.names.day);
+    }
+    drop_periods(entry);
+    if (++address->released_count > address->count / 2)
+        work_table_tidy(&days->table, address);
+}
+
+void work_days_release_address(struct work_days *days, struct work_address *address)
+{
+    address->unlogged = (struct work_sum){0};
+    work_table_tidy(&days->table, address);
+    if (address->count == 0) {
+        work_table_remove(&days->table, address);
+        return;
+    }
+    remove_idlest(days);
+    work_table_set_group(&days->table, address, NULL);
+}
+
+struct days_load {
+    struct work_days *days;
+    struct work_address *address; // of the last row
+    size_t next;                  // index of the likely entry of the next row
+    bool has_failed;
+};
+
+// Most rows are in the order of the entries, which saves their search.
+static struct work_entry *entry_of_row(struct days_load *load, const struct work_row *row)
+{
+    struct work_address *address = load->address;
+    for (size_t i = load->next; i < address->count && i < load->next + ENTRIES_AHEAD; i++) {
+        if (strcmp(entry_at(address, i)->name, row->name) != 0)
+            continue;
+        load->next = i + 1;
+        return address->entries[i];
+    }
+    return work_table_get(&load->days->table, address, row->name);
+}
+
+static void replay_own_work(struct days_load *load, struct work_entry *entry,
+                            const struct work_sum *sum)
+{
+    struct work_days *days = load->days;
+    struct work_address *address = entry->address;
+    int64_t number = sum->at_s / WORK_DAY_S;
+    bool is_new = address->days[place_of(sum)].number != number;
+    struct open_day *day = open_day(days, address, number);
+    if (is_new && !work_records_read_mark(days->records,
+                                          &(struct work_key){number, address->payout}, &day->mark))
+        load->has_failed = true;
+    count_name(days, entry, number);
+    if (work_log_is_included(&days->log, day->mark))
+        return;
+    entry->day_work[place_of(sum)] += sum->own_work;
+    day->has_work = true;
+}
+
+static void replay_row(void *context, const struct work_row *row)
+{
+    struct days_load *load = context;
+    struct work_days *days = load->days;
+    const struct work_statistics *statistics = &days->statistics;
+    if (load->address == NULL || !script_equal(&load->address->payout, row->payout))
+        load->address = work_table_get_address(&days->table, row->payout);
+    if (row->kind == WORK_OF_ADDRESS) {
+        load->next = 0;
+        if (load->address->group != NULL)
+            statistics->replay_group(statistics->context, load->address->group, row);
+        return;
+    }
+    struct work_entry *entry = entry_of_row(load, row);
+    if (row->kind == WORK_FORGOTTEN) {
+        drop_periods(entry);
+        return;
+    }
+    uint32_t period = row->sum.at_s / WORK_PERIOD_S;
+    if (days->merge.period == 0 || period < days->merge.first_period)
+        days->merge.first_period = period;
+    if (period > days->merge.period)
+        days->merge.period = period;
+    if (row->sum.own_work > 0)
+        replay_own_work(load, entry, &row->sum);
+    add_to_chart(entry, &row->sum);
+    if (entry->worker != NULL)
+        statistics->replay_worker(statistics->context, entry->worker, row);
+}
+
+struct work_days *work_days_new_empty(const struct env *env, struct store *store,
+                                      const struct work_statistics *statistics)
+{
+    struct work_records *records = work_records_new(env, store);
+    if (records == NULL)
+        return NULL;
+    struct work_days *days = memory_new(1, sizeof(*days));
+    days->records = records;
+    days->statistics = *statistics;
+    work_table_init(&days->table, env);
+    work_log_init(&days->log, env, store);
+    return days;
+}
+
+bool work_days_load(struct work_days *days)
+{
+    struct days_load load = {.days = days};
+    bool is_read = work_log_replay(&days->log, replay_row, &load);
+    int64_t day = days->merge.period / CHART_DAY_STEPS;
+    days->table.names = (struct day_names){day, names_of(&days->table.names, day)};
+    return is_read && !load.has_failed;
 }
 
 struct work_days *work_days_new(const struct env *env, struct store *store)
 {
-    struct work_records *records = store == NULL ? NULL : work_records_new(env, store);
-    if (store != NULL && records == NULL)
-        return NULL;
-    struct work_days *days = memory_new(1, sizeof(*days));
-    days->records = records;
-    days->by_payout = map_new(env);
-    days->by_name = map_new_of_keyed(env);
-    return days;
-}
-
-static void forget_workers(struct work_days *days, struct work_day *day)
-{
-    for (size_t i = 0; i < day->count; i++)
-        free(map_remove(days->by_name, &day->workers[i]->key));
-    day->count = day->sorted_count = 0;
-}
-
-// Saves an address and forgets it. Its next share adds it again.
-static void remove_last(struct work_days *days)
-{
-    struct work_day *day = days->items[--days->count];
-    struct hash256 key = worker_key(&day->payout, "");
-    save(days, day);
-    map_remove(days->by_payout, &key);
-    forget_workers(days, day);
-    free(day->workers);
-    free(day);
+    struct work_days *days = work_days_new_empty(env, store, &(struct work_statistics){0});
+    if (days == NULL || work_days_load(days))
+        return days;
+    work_days_free(days);
+    return NULL;
 }
 
 void work_days_free(struct work_days *days)
 {
     if (days == NULL)
         return;
-    while (days->count > 0)
-        remove_last(days);
+    work_days_save(days);
+    work_table_clear(&days->table);
+    work_log_clear(&days->log);
     work_records_free(days->records);
-    map_free(days->by_payout);
-    map_free(days->by_name);
     free(days);
-}
-
-// Addresses in use would otherwise displace each other, with a save for each share.
-static void remove_stalest(struct work_days *days)
-{
-    size_t last = days->count - 1, stalest = last;
-    for (size_t i = 0; i < last; i++) {
-        if (days->items[i]->day < days->items[stalest]->day)
-            stalest = i;
-    }
-    struct work_day *day = days->items[stalest];
-    days->items[stalest] = days->items[last];
-    days->items[last] = day;
-    remove_last(days);
-}
-
-static struct work_day *get_day(struct work_days *days, const struct script *payout)
-{
-    struct hash256 key = worker_key(payout, "");
-    struct work_day *day = map_find(days->by_payout, &key);
-    if (day != NULL)
-        return day;
-    if (days->count == WORK_ADDRESSES_MAX)
-        remove_stalest(days);
-    day = memory_new(1, sizeof(*day));
-    day->payout = *payout;
-    days->items[days->count++] = day;
-    map_set(days->by_payout, &key, day);
-    return day;
-}
-
-// Clients can invent names: beyond the limit, work counts for the name "".
-static struct unsaved *get_worker(struct work_days *days, const struct stratum_checked_share *share,
-                                  const char *name)
-{
-    const struct script *payout = share->payout;
-    struct hash256 key = worker_key(payout, name);
-    struct unsaved *worker = map_find(days->by_name, &key);
-    if (worker != NULL)
-        return worker;
-    struct work_day *day = get_day(days, payout);
-    size_t names = map_count(days->by_name);
-    bool is_full = share->is_guest ? names >= WORK_WORKERS_MAX / 2
-                                   : day->count >= WORKERS_SURE && names >= WORK_WORKERS_MAX;
-    if (name[0] != '\0' && is_full)
-        return get_worker(days, share, "");
-    day->workers = memory_grow(day->workers, day->count, &day->capacity, sizeof(struct unsaved *));
-    worker = memory_new(1, sizeof(*worker));
-    *worker = (struct unsaved){.key = key, .number = day->day, .day = day};
-    memcpy(worker->work.name, name, strnlen(name, LIMIT_WORKER_NAME));
-    day->workers[day->count++] = worker;
-    if (day->count - day->sorted_count == UNSORTED_MAX)
-        sort_workers(day);
-    map_set(days->by_name, &key, worker);
-    return worker;
-}
-
-static bool admits_guest(struct work_days *days, const struct script *payout, struct now now)
-{
-    struct hash256 key = worker_key(payout, "");
-    return map_find(days->by_payout, &key) != NULL ||
-           token_bucket_take(&days->guest_addresses, &guests_limit, 1, now.mono);
-}
-
-void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
-                   struct now now)
-{
-    if (share->is_guest && !admits_guest(days, share->payout, now))
-        return;
-    int64_t today = wall_seconds(now.wall) / DAY_S;
-    struct unsaved *worker = get_worker(days, share, share->worker);
-    if (worker->number != today) {
-        save(days, worker->day);
-        worker->day->day = today;
-        forget_workers(days, worker->day);
-        worker = get_worker(days, share, share->worker);
-    }
-    worker->work.shares += share->difficulty;
-    worker->day->has_unsaved = true;
-    worker->day->is_of_owner |= !share->is_guest;
 }
 
 void work_days_save(struct work_days *days)
 {
-    for (size_t i = 0; i < days->count; i++)
-        save(days, days->items[i]);
+    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
+         address = TAILQ_NEXT(address, in_all))
+        log_all_of(days, address);
+    work_log_mark(&days->log);
 }
 
 void work_days_join_commit(struct work_days *days, struct now now)
 {
-    double left = token_bucket_fill(&days->commit_budget, &commit_limit, now.mono);
-    for (size_t i = 0; i < days->count; i++, days->commit_turn++) {
-        struct work_day *day = days->items[days->commit_turn % days->count];
-        double expected = (double)(PAGES_BYTES + WORKER_BYTES * day->count);
-        double most = day->is_of_owner ? commit_limit.burst : left - commit_limit.burst / 2;
-        if (!day->has_unsaved || expected > most)
-            continue;
-        if (expected > left)
-            return;
-        double bytes = (double)(PAGES_BYTES + save(days, day));
-        token_bucket_charge(&days->commit_budget, &commit_limit, bytes);
-        left -= bytes;
+    struct work_cursor *cursor = &days->table.cursors[WALK_COMMIT];
+    double budget = token_bucket_fill(&days->commit_budget, &commit_limit, now.mono);
+    double bytes = PAGES_BYTES;
+    for (size_t i = 0; i < map_count(days->table.addresses); i++) {
+        if (cursor->address == NULL)
+            cursor->address = TAILQ_FIRST(&days->table.all);
+        struct work_address *address = cursor->address;
+        double expected = (double)(ADDRESS_BYTES + WORKER_BYTES * address->names.count);
+        double most = address->is_of_owner ? commit_limit.burst - PAGES_BYTES
+                                           : budget - bytes - commit_limit.burst / 2;
+        bool is_wanted = has_unlogged(days, address) && expected <= most;
+        if (is_wanted && bytes + expected > budget)
+            break;
+        if (is_wanted) {
+            log_all_of(days, address);
+            bytes += expected;
+        }
+        work_cursor_move(cursor, address->count);
     }
+    if (bytes == PAGES_BYTES)
+        return;
+    token_bucket_charge(&days->commit_budget, &commit_limit, bytes);
+    work_log_mark(&days->log);
+}
+
+static void log_some(struct work_days *days, struct work_cursor *cursor)
+{
+    for (size_t left = WORK_SAVED_AT_ONCE; cursor->address != NULL && left > 0;) {
+        struct work_address *address = cursor->address;
+        size_t i = has_unlogged(days, address) ? work_cursor_index(cursor) : address->count;
+        if (!cursor->has_name) {
+            work_days_log_address(days, address);
+            address->has_unlogged = false;
+        }
+        for (; i < address->count && left > 0; i++, left--)
+            work_days_log(days, entry_at(address, i));
+        work_cursor_move(cursor, i);
+    }
+    work_log_mark(&days->log);
 }
 
 void work_days_tick(struct work_days *days, struct now now)
 {
-    if (days->records == NULL)
-        return;
+    struct work_cursor *cursor = &days->table.cursors[WALK_LOG];
+    work_days_see_time(days, now.wall);
     work_records_settle(days->records);
-    if (days->unsaved == 0 && !mono_is_due(days->save_at, now))
+    work_days_merge(days, now);
+    if (cursor->address == NULL && !mono_is_due(days->log_at, now))
         return;
-    if (days->unsaved == 0) {
-        days->save_at = mono_after(now.mono, SAVE_MS);
-        days->unsaved = days->count;
-        work_records_remove_before(days->records, wall_seconds(now.wall) / DAY_S - WORK_DAYS_KEPT);
+    if (cursor->address == NULL) {
+        int64_t today = wall_seconds(book_clock_reached(days->statistics.clock, now)) / WORK_DAY_S;
+        days->log_at = mono_after(now.mono, SAVE_MS);
+        cursor->address = TAILQ_FIRST(&days->table.all);
+        work_records_remove_before(days->records, today - WORK_DAYS_KEPT);
     }
-    if (days->unsaved > days->count)
-        days->unsaved = days->count;
-    for (size_t i = 0, workers = 0;
-         i < SAVED_AT_ONCE && workers < WORK_SAVED_AT_ONCE && days->unsaved > 0; i++) {
-        struct work_day *day = days->items[--days->unsaved];
-        workers += day->count;
-        save(days, day);
-    }
+    log_some(days, cursor);
 }
 
 bool work_days_may_read(struct work_days *days, struct now now)
@@ -318,30 +514,34 @@ enum found work_days_read(struct work_days *days, const struct script *payout, i
 enum found work_days_read_part(struct work_days *days, const struct script *payout, int64_t day,
                                struct work_part part, struct work_list *list)
 {
-    struct hash256 key = worker_key(payout, "");
-    struct work_day *newest = map_find(days->by_payout, &key);
-    list->count = 0;
-    enum found found = days->records == NULL
-                           ? FOUND_NO
-                           : work_records_read(days->records, payout, day, part, list);
-    if (found == FOUND_LATER || newest == NULL || newest->day != day || !newest->has_unsaved)
+    struct work_address *address = work_table_find_address(&days->table, payout);
+    struct work_list open = {0};
+    size_t place = (size_t)day % OPEN_DAYS;
+    enum found found = work_records_read(days->records, payout, day, part, list);
+    if (found == FOUND_LATER || address == NULL || address->days[place].number != day ||
+        !address->days[place].has_work)
         return found;
-    struct work_list unsaved = list_unsaved(newest, part);
-    work_list_add(list, &unsaved);
+    for (size_t i = work_address_seek(address, part.after);
+         i < address->count && open.count < part.count_max; i++) {
+        const struct work_entry *entry = entry_at(address, i);
+        append_work(&open, entry, entry->day_work[place] + unlogged_work(entry, place));
+    }
+    work_list_take(list, &open);
     work_list_cut(list, part);
-    work_list_clear(&unsaved);
     return FOUND_YES;
 }
 
 enum found work_days_next(const struct work_days *days, struct work_key *key)
 {
     struct work_key next = {.day = INT64_MAX};
-    if (days->records != NULL && !work_records_narrow(days->records, key, &next))
+    if (!work_records_narrow(days->records, key, &next))
         return FOUND_LATER;
-    for (size_t i = 0; i < days->count; i++) {
-        const struct work_day *day = days->items[i];
-        if (day->has_unsaved && day->day <= next.day)
-            work_key_narrow(key, &(struct work_key){day->day, day->payout}, &next);
+    for (const struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
+         address = TAILQ_NEXT(address, in_all)) {
+        for (const struct open_day *day = address->days; day < address->days + OPEN_DAYS; day++) {
+            if (day->has_work && day->number <= next.day)
+                work_key_narrow(key, &(struct work_key){day->number, address->payout}, &next);
+        }
     }
     if (next.day == INT64_MAX)
         return FOUND_NO;

@@ -1,8 +1,8 @@
 // Accepted work per worker and day, for statements of sites that mine for several owners under one
 // address. Days are those of UTC, and are kept for three years (work_records.h).
 //
-// Work is counted in shares of difficulty 1. The current day is saved once a minute, at the end,
-// and with the commits of credited shares as far as a budget of disk writes allows.
+// Work is counted in shares of difficulty 1. It is appended to the log (work_log.h) once a minute,
+// at the end, and with the commits of credited shares as far as a budget of disk writes allows.
 // Guests of a public node get half of that budget and of the names, and a number of new addresses a
 // day.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
@@ -16,13 +16,14 @@
 #include "stratum/stratum.h"
 
 #define WORK_DAYS_KEPT     1100
-#define WORK_WORKERS_MAX   131072 // on one day, as many as the node lists
-#define WORK_ADDRESSES_MAX 4096   // in memory; the others are on disk
-#define WORK_SAVED_AT_ONCE 4096   // workers, after which a tick saves no further address
+#define WORK_WORKERS_MAX   131072 // of an address on one day, as many as the node lists
+#define WORK_ADDRESSES_MAX 4096   // in memory besides those of the statistics
+#define WORK_SAVED_AT_ONCE 4096   // workers, in a tick
 
 struct work_days;
 
-// The store is borrowed; NULL: nothing is saved. Returns NULL if the store cannot be read.
+// Opens the work of a store without its statistics; a node uses miner_book_days. The store is
+// borrowed. Returns NULL if it cannot be read.
 struct work_days *work_days_new(const struct env *env, struct store *store);
 // Saves all changes. Accepts NULL.
 void work_days_free(struct work_days *days);
@@ -32,8 +33,7 @@ void work_days_add(struct work_days *days, const struct stratum_checked_share *s
 void work_days_save(struct work_days *days); // all changes at once
 // Saves changes for a commit that begins anyway. Addresses take turns while the budget is short.
 void work_days_join_commit(struct work_days *days, struct now now);
-// Saves changes and removes old days. Call it regularly. now.wall must be a time that has surely
-// been reached (book_clock_reached).
+// Saves changes, merges the log and removes old days. Call it regularly.
 void work_days_tick(struct work_days *days, struct now now);
 // Fills the list with the work of an address on a day.
 MUST_USE enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,

@@ -5,6 +5,8 @@
 #include "node/base/memory.h"
 
 #define VERSION 1
+// Precedes the mark. No name has this size, so the list ends there, also for earlier releases.
+#define END_OF_NAMES 0xfc
 
 static void reserve(struct work_list *list, size_t count)
 {
@@ -54,6 +56,17 @@ void work_list_add(struct work_list *list, const struct work_list *more)
     memmove(items, items + begin, list->count * sizeof(*items));
 }
 
+void work_list_take(struct work_list *list, struct work_list *more)
+{
+    if (list->count == 0) {
+        const struct work_list empty = *list;
+        *list = *more;
+        *more = empty;
+    }
+    work_list_add(list, more);
+    work_list_clear(more);
+}
+
 void work_list_cut(struct work_list *list, struct work_part part)
 {
     size_t first = 0;
@@ -70,12 +83,26 @@ static void worker_work_fields(struct codec *codec, struct worker_work *work)
     codec_double(codec, "shares", &work->shares);
 }
 
-void work_list_encode(const struct work_list *list, struct buffer *out)
+void work_list_encode(const struct work_list *list, uint64_t mark, struct buffer *out)
 {
     struct codec codec = codec_writer(CODEC_PACKED, out);
     codec_version(&codec, VERSION);
     for (size_t i = 0; i < list->count; i++)
         worker_work_fields(&codec, &list->items[i]);
+    write_u8(out, END_OF_NAMES);
+    write_u64(out, mark);
+}
+
+uint64_t work_list_decode_mark(struct bytes_view value)
+{
+    struct reader reader = reader_init(value.data, value.size);
+    if (read_u8(&reader) != VERSION)
+        return 0;
+    for (uint8_t size; (size = read_u8(&reader)) != END_OF_NAMES;) {
+        if (read_view(&reader, size + sizeof(double)) == NULL)
+            return 0;
+    }
+    return read_u64(&reader);
 }
 
 void work_list_decode(struct work_list *list, struct bytes_view value)

@@ -1,5 +1,5 @@
 // The work of the workers of one address, sorted by name, and its form in the store: a version,
-// then the name and the work of each worker. No I/O.
+// then the name and the work of each worker, then a mark of the log (work_log.h). No I/O.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_LIST_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_LIST_H
 
@@ -30,10 +30,14 @@ void work_list_clear(struct work_list *list);
 void work_list_append(struct work_list *list, const struct worker_work *work);
 // Adds the work of each worker of `more` to that of the same name.
 void work_list_add(struct work_list *list, const struct work_list *more);
+// The same, and clears `more`.
+void work_list_take(struct work_list *list, struct work_list *more);
 // Keeps only this part.
 void work_list_cut(struct work_list *list, struct work_part part);
 
-void work_list_encode(const struct work_list *list, struct buffer *out);
+void work_list_encode(const struct work_list *list, uint64_t mark, struct buffer *out);
+// 0 for the value of an earlier release.
+uint64_t work_list_decode_mark(struct bytes_view value);
 // Replaces the list by the readable part of the value.
 void work_list_decode(struct work_list *list, struct bytes_view value);
 void work_list_decode_part(struct work_list *list, struct bytes_view value, struct work_part part);

@@ -7,7 +7,8 @@
 
 #define KEY_SIZE_MAX    (4 + SCRIPT_SIZE_MAX)
 #define VALUE_SIZE_MAX  (256u << 20)
-#define SETTLED_AT_ONCE 16
+#define SETTLED_AT_ONCE 4096 // workers
+#define RECORD_WEIGHT   64   // a record takes as long as so many workers
 #define REMOVED_AT_ONCE 64
 
 struct day_key {
@@ -18,11 +19,14 @@ struct day_key {
 struct work_rest {
     struct day_key key;
     struct work_list work;
+    uint64_t mark;
+    bool is_stored; // by an earlier release
 };
 
 struct work_records {
     struct store *store;
     struct map *rests; // SHA-256 of the key -> struct work_rest
+    bool has_failed;   // a read at the start
 };
 
 static struct day_key key_of(const struct script *payout, int64_t day)
@@ -75,11 +79,37 @@ static void rest_free(struct work_rest *rest)
     free(rest);
 }
 
+static bool read_mark(const struct work_records *records, struct bytes_view key, uint64_t *mark)
+{
+    struct buffer value;
+    buffer_init(&value, VALUE_SIZE_MAX);
+    enum found found = record_get(records->store, RECORD_WORK_DAY, key, &value);
+    *mark =
+        found == FOUND_YES ? work_list_decode_mark((struct bytes_view){value.data, value.size}) : 0;
+    buffer_clear(&value);
+    return found != FOUND_LATER;
+}
+
+bool work_records_read_mark(const struct work_records *records, const struct work_key *day,
+                            uint64_t *mark)
+{
+    struct day_key key = key_of(&day->payout, day->day);
+    return read_mark(records, view_of(&key), mark);
+}
+
 static bool load_rest(void *context, struct bytes_view stored, struct bytes_view value)
 {
+    struct work_records *records = context;
     struct day_key key;
-    if (copy_key(stored, &key))
-        work_list_decode(&get_rest(context, &key)->work, value);
+    if (!copy_key(stored, &key))
+        return true;
+    struct work_rest *rest = get_rest(records, &key);
+    rest->is_stored = true;
+    records->has_failed |= !read_mark(records, stored, &rest->mark);
+    if (rest->mark == 0) {
+        work_list_decode(&rest->work, value);
+        rest->mark = 1;
+    }
     return true;
 }
 
@@ -89,7 +119,7 @@ struct work_records *work_records_new(const struct env *env, struct store *store
     *records = (struct work_records){.store = store, .rests = map_new(env)};
     const struct record_walk walk = {
         .kind = RECORD_WORK_REST, .visitor = load_rest, .context = records};
-    if (record_each(store, &walk) != FOUND_LATER)
+    if (record_each(store, &walk) != FOUND_LATER && !records->has_failed)
         return records;
     work_records_free(records);
     return NULL;
@@ -137,61 +167,63 @@ enum found work_records_read(const struct work_records *records, const struct sc
     return read_day(records, &key, part, list);
 }
 
-static size_t put(const struct work_records *records, enum record_kind kind,
-                  const struct day_key *key, const struct work_list *list)
+void work_records_add(struct work_records *records, const struct work_key *day,
+                      struct work_list *work, uint64_t mark)
+{
+    struct day_key key = key_of(&day->payout, day->day);
+    struct work_rest *rest = get_rest(records, &key);
+    work_list_take(&rest->work, work);
+    rest->mark = mark;
+}
+
+// The list includes the rest.
+static void put_day(struct work_records *records, const struct work_rest *rest,
+                    const struct work_list *list)
 {
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
-    work_list_encode(list, &value);
-    size_t size = value.size;
+    work_list_encode(list, rest->mark, &value);
     if (!value.failed)
-        record_put(records->store, kind, view_of(key), (struct bytes_view){value.data, size});
+        record_put(records->store, RECORD_WORK_DAY, view_of(&rest->key),
+                   (struct bytes_view){value.data, value.size});
+    if (rest->is_stored)
+        record_remove(records->store, RECORD_WORK_REST, view_of(&rest->key));
     buffer_clear(&value);
-    return size;
 }
 
-// The list includes the rest of the day. The rest is removed first, so that no crash counts it
-// twice.
-static size_t put_day(struct work_records *records, const struct day_key *key,
-                      const struct work_list *list)
-{
-    struct hash256 hash = hash_of(key);
-    struct work_rest *rest = map_remove(records->rests, &hash);
-    if (rest != NULL) {
-        record_remove(records->store, RECORD_WORK_REST, view_of(key));
-        rest_free(rest);
-    }
-    return put(records, RECORD_WORK_DAY, key, list);
-}
-
-size_t work_records_add(struct work_records *records, const struct script *payout, int64_t day,
-                        const struct work_list *work)
-{
-    struct day_key key = key_of(payout, day);
-    struct work_list whole = {0};
-    if (read_day(records, &key, WORK_WHOLE, &whole) == FOUND_LATER) {
-        struct work_rest *rest = get_rest(records, &key);
-        work_list_add(&rest->work, work);
-        return put(records, RECORD_WORK_REST, &key, &rest->work);
-    }
-    work_list_add(&whole, work);
-    size_t size = put_day(records, &key, &whole);
-    work_list_clear(&whole);
-    return size;
-}
-
-void work_records_settle(struct work_records *records)
+bool work_records_settle(struct work_records *records)
 {
     struct work_list whole = {0};
     size_t cursor = 0;
     struct hash256 hash;
     void *rest;
-    for (int i = 0; i < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &rest); i++) {
-        struct day_key key = ((const struct work_rest *)rest)->key;
-        if (read_day(records, &key, WORK_WHOLE, &whole) != FOUND_LATER)
-            put_day(records, &key, &whole);
+    bool is_read = true;
+    for (size_t done = 0; done < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &rest);
+         done += RECORD_WEIGHT + whole.count) {
+        if (read_day(records, &((struct work_rest *)rest)->key, WORK_WHOLE, &whole) ==
+            FOUND_LATER) {
+            is_read = false;
+            continue;
+        }
+        put_day(records, rest, &whole);
+        rest_free(map_remove(records->rests, &hash));
     }
     work_list_clear(&whole);
+    return is_read;
+}
+
+bool work_records_is_settled(const struct work_records *records)
+{
+    return map_count(records->rests) == 0;
+}
+
+void work_records_each_rest(const struct work_records *records, record_visitor *visitor,
+                            void *context)
+{
+    struct hash256 hash;
+    void *rest;
+    for (size_t cursor = 0; map_next(records->rests, &cursor, &hash, &rest);)
+        visitor(context, view_of(&((struct work_rest *)rest)->key), RECORD_NO_KEY);
 }
 
 struct old_keys {
@@ -242,13 +274,19 @@ struct key_search {
     struct work_key *next;
 };
 
+bool work_key_decode(struct bytes_view stored, struct work_key *key)
+{
+    struct reader reader = reader_init(stored.data, stored.size);
+    *key = (struct work_key){.day = read_u32_be(&reader)};
+    return stored.size > 4 && script_from_bytes(&key->payout, stored.data + 4, stored.size - 4);
+}
+
 static bool narrow_stored(void *context, struct bytes_view stored, struct bytes_view value)
 {
     const struct key_search *search = context;
-    struct reader reader = reader_init(stored.data, stored.size);
-    struct work_key key = {.day = read_u32_be(&reader)};
+    struct work_key key;
     (void)value;
-    if (stored.size > 4 && script_from_bytes(&key.payout, stored.data + 4, stored.size - 4))
+    if (work_key_decode(stored, &key))
         work_key_narrow(search->after, &key, search->next);
     return true;
 }
@@ -259,11 +297,7 @@ bool work_records_narrow(const struct work_records *records, const struct work_k
     struct key_search search = {after, next};
     struct day_key key = key_of(&after->payout, after->day);
     uint8_t above[KEY_SIZE_MAX + 1] = {0};
-    size_t cursor = 0;
-    struct hash256 hash;
-    void *rest;
-    while (map_next(records->rests, &cursor, &hash, &rest))
-        narrow_stored(&search, view_of(&((struct work_rest *)rest)->key), RECORD_NO_KEY);
+    work_records_each_rest(records, narrow_stored, &search);
     memcpy(above, key.bytes, key.size);
     const struct record_walk walk = {.kind = RECORD_WORK_DAY,
                                      .from = {above, key.size + 1},

@@ -1,9 +1,10 @@
 // The stored work of each address and day, for work_days.c. Both kinds of records have the key
 // be32 day since 1970 || script, and a work_list as their value.
 //
-// Adding work to a day (RECORD_WORK_DAY) needs its record. While that read is late, the work is
-// stored as a rest (RECORD_WORK_REST), which needs no read. The work of a day is always its record
-// plus its rest, and all rests are in memory too.
+// Adding work to a day (RECORD_WORK_DAY) needs its record. Until that is read, the work waits in
+// memory as a rest, and the log keeps its rows. The work of a day is its record plus its rest.
+//
+// Earlier releases stored their rests (RECORD_WORK_REST). A day with a mark includes such a rest.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 
@@ -26,9 +27,13 @@ void work_key_narrow(const struct work_key *after, const struct work_key *key,
 // The store is borrowed. NULL if it cannot be read.
 struct work_records *work_records_new(const struct env *env, struct store *store);
 void work_records_free(struct work_records *records);
-// Puts the work into the store, also if reads are late. Returns the size of the record.
-size_t work_records_add(struct work_records *records, const struct script *payout, int64_t day,
-                        const struct work_list *work);
+// Adds the work to the rest of its day, and clears the list. The day then includes the log up to
+// the mark. Does not use the store.
+void work_records_add(struct work_records *records, const struct work_key *day,
+                      struct work_list *work, uint64_t mark);
+// The mark of the stored day; 0: none. False if the read is late.
+bool work_records_read_mark(const struct work_records *records, const struct work_key *day,
+                            uint64_t *mark);
 // Replaces the list by this part of the work of the day.
 MUST_USE enum found work_records_read(const struct work_records *records,
                                       const struct script *payout, int64_t day,
@@ -37,8 +42,14 @@ MUST_USE enum found work_records_read(const struct work_records *records,
 // if the read is late.
 bool work_records_narrow(const struct work_records *records, const struct work_key *after,
                          struct work_key *next);
-// Adds a few rests to their days. Call it regularly.
-void work_records_settle(struct work_records *records);
+// Adds a few rests to their days. Call it regularly. False if a read was late.
+bool work_records_settle(struct work_records *records);
+bool work_records_is_settled(const struct work_records *records);
+// Visits the key of each rest, without a value.
+void work_records_each_rest(const struct work_records *records, record_visitor *visitor,
+                            void *context);
+// False if the bytes are not the key of a record.
+bool work_key_decode(struct bytes_view stored, struct work_key *key);
 // Removes a few records of days before this one. Call it regularly.
 void work_records_remove_before(struct work_records *records, int64_t day);
 

@@ -14,7 +14,7 @@ static bool is_worker_up_to(const void *item, const void *context)
 {
     const struct worker *worker = *(struct worker *const *)item;
     const struct order_key *key = context;
-    int order = strverscmp(worker->name, key->name);
+    int order = strverscmp(worker->entry->name, key->name);
     return (order != 0 ? order : script_compare(&worker->group->payout, key->payout)) <= 0;
 }
 
@@ -57,7 +57,7 @@ struct worker *worker_order_next(struct worker_walk *walk)
     const struct worker_block *block = &order->blocks[walk->block];
     if (walk->at + WORKERS_AHEAD < block->count) {
         const struct worker *ahead = block->items[walk->at + WORKERS_AHEAD];
-        memory_prefetch(ahead, offsetof(struct worker, name));
+        memory_prefetch(ahead, offsetof(struct worker, tally));
         memory_prefetch(&ahead->pace.is_low, 1);
     }
     return block->items[walk->at++];
@@ -83,7 +83,8 @@ static void split_block(struct worker_order *order, size_t index)
 
 void worker_order_add(struct worker_order *order, struct worker *worker)
 {
-    struct worker_walk place = worker_order_walk_after(order, &worker->group->payout, worker->name);
+    struct worker_walk place =
+        worker_order_walk_after(order, &worker->group->payout, worker->entry->name);
     if (order->blocks_count == 0)
         insert_block(order, 0, (struct worker_block){.items = NULL});
     struct worker_block *block = &order->blocks[place.block];
@@ -99,7 +100,8 @@ void worker_order_add(struct worker_order *order, struct worker *worker)
 
 void worker_order_remove(struct worker_order *order, const struct worker *worker)
 {
-    struct worker_walk after = worker_order_walk_after(order, &worker->group->payout, worker->name);
+    struct worker_walk after =
+        worker_order_walk_after(order, &worker->group->payout, worker->entry->name);
     struct worker_block *block = &order->blocks[after.block];
     struct worker **at = block->items + after.at;
     memmove(at - 1, at, (block->count-- - after.at) * sizeof(struct worker *));

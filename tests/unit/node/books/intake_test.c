@@ -127,11 +127,19 @@ static int tear_down(void **state)
     return 0;
 }
 
+static void fill(void *context, void *out, size_t size)
+{
+    (void)context;
+    memset(out, 1, size);
+}
+
 static bool start(struct fixture *fixture, struct store *store, bool is_live)
 {
     struct error error = {0};
     struct log *log = test_log_new(&fixture->lines, LOG_INFO);
-    struct intake intake = {.log = log,
+    const struct env env = {fill, NULL, log};
+    struct intake intake = {.env = &env,
+                            .log = log,
                             .data = fixture->data.path,
                             .pool = &fixture->pool,
                             .store = store,

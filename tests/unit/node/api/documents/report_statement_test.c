@@ -130,17 +130,17 @@ static void large_addresses_are_saved_in_a_tick_each(void **state)
     enum { ADDRESSES = 3 };
     struct node_fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
-    struct work_days *stored = work_days_new(&fixture->node.env, fixture->node.store);
     for (uint32_t script = 1; script <= ADDRESSES; script++)
         add_site(days, script, WORK_SAVED_AT_ONCE, time_of(20000, 0));
     for (int ticks = 1; ticks <= ADDRESSES; ticks++) {
         double saved = 0;
         work_days_tick(days, time_of(20000, 0));
+        struct work_days *stored = work_days_new(&fixture->node.env, fixture->node.store);
         for (uint32_t script = 1; script <= ADDRESSES; script++)
             saved += read_shares(stored, script, 20000, "rig0");
         assert_shares(saved, ticks);
+        work_days_free(stored);
     }
-    work_days_free(stored);
     work_days_free(days);
 }
 
@@ -175,7 +175,6 @@ static void work_is_saved_at_a_stop_while_reads_are_late(void **state)
     add(days, 1, "a", 8, now);
     work_days_free(days);
     hanging_store_respond(&hanging, store);
-    // The first start finds the rest and adds it to its day. The second must not add it again.
     for (int start = 0; start < 2; start++) {
         days = work_days_new(&fixture->node.env, store);
         assert_shares(read_shares(days, 1, 20000, "b"), 7);
@@ -186,6 +185,12 @@ static void work_is_saved_at_a_stop_while_reads_are_late(void **state)
     }
 }
 
+static bool add_size(void *sum, struct bytes_view key, struct bytes_view value)
+{
+    *(size_t *)sum += key.size + value.size;
+    return true;
+}
+
 // Commits come every ten seconds for an hour, and each address has new work at each of them.
 static void commits_of_a_farm_save_work_in_turns_within_their_budget(void **state)
 {
@@ -193,14 +198,17 @@ static void commits_of_a_farm_save_work_in_turns_within_their_budget(void **stat
     struct node_fixture *fixture = *state;
     struct store *store = fixture->node.store;
     struct work_days *days = work_days_new(&fixture->node.env, store);
-    uint64_t before = store_durable(store);
     for (int64_t commit = 0; commit < COMMITS; commit++) {
         for (uint32_t i = 1; i <= ADDRESSES; i++)
             add(days, i, "a", 1, time_of(20000, 10 * commit));
         work_days_join_commit(days, time_of(20000, 10 * commit));
     }
-    // Each put costs two pages, of 100 MB a day and a burst of half a megabyte.
-    assert_in_range((store_durable(store) - before) * 8192, 4000000, 4700000);
+    // The budget is 100 MB a day and a burst of half a megabyte. Each commit costs two more pages.
+    size_t bytes = COMMITS * 8192;
+    const struct record_walk walk = {
+        .kind = RECORD_WORK_LOG, .visitor = add_size, .context = &bytes};
+    assert_int_equal(record_each(store, &walk), FOUND_YES);
+    assert_in_range(bytes, 3500000, 4700000);
     struct work_days *after_crash = work_days_new(&fixture->node.env, store);
     for (uint32_t i = 1; i <= ADDRESSES; i++)
         assert_true(read_shares(after_crash, i, 20000, "a") > (double)COMMITS / 2);

@@ -105,7 +105,7 @@ static void pages_of_one_address_add_up_the_work_from_all_places(void **state)
     assert_int_equal((int)reading.shares, shares);
 }
 
-// Of the second day, a third each is stored, in memory, and a rest that waits for a late read.
+// Of the second day, two thirds are in the log, and a third is only in memory.
 static void add_two_days(struct node_fixture *fixture, uint32_t addresses)
 {
     struct hanging_store hanging;

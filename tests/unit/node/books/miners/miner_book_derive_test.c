@@ -166,6 +166,7 @@ static void record_of_an_earlier_release_gives_its_best_share(void **state)
     miner_book_save(fixture->book, fixture->now);
     buffer_init(&value, SIZE_MAX);
     assert_int_equal(record_get(fixture->store, RECORD_ADDRESS, key, &value), FOUND_YES);
+    work_log_remove_before(&fixture->book->days->log, fixture->book->days->log.next);
     record_put(fixture->store, RECORD_ADDRESS, key,
                (struct bytes_view){value.data, value.size - 1});
     buffer_clear(&value);

@@ -84,7 +84,7 @@ static bool add_work(struct fixture *fixture, struct work_days *days, uint32_t s
 static void statements_take_a_limited_number_of_new_guests_a_day(void **state)
 {
     struct fixture *fixture = *state;
-    struct work_days *days = work_days_new(&fixture->env, NULL);
+    struct work_days *days = work_days_new(&fixture->env, fixture->store);
     fixture->is_guest = true;
     for (uint32_t i = 1; i <= WORK_ADDRESSES_MAX / 2; i++)
         assert_true(add_work(fixture, days, i));
@@ -153,7 +153,7 @@ static size_t add_names(struct fixture *fixture, struct work_days *days, uint32_
 static void guests_get_half_of_the_names_in_statements(void **state)
 {
     struct fixture *fixture = *state;
-    struct work_days *days = work_days_new(&fixture->env, NULL);
+    struct work_days *days = work_days_new(&fixture->env, fixture->store);
     fixture->is_guest = true;
     // The further ones share the empty name.
     assert_int_equal(add_names(fixture, days, 2, WORK_WORKERS_MAX / 2 + 9),
@@ -167,13 +167,14 @@ static void guests_leave_half_of_the_budget_for_commits_of_statements(void **sta
 {
     struct fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->env, fixture->store);
-    for (uint32_t side = 0; side < 2; side++) {
+    for (uint32_t script = 1; script <= 2; script++) {
         uint64_t before = store_durable(fixture->store);
-        fixture->is_guest = side == 0;
-        for (uint32_t i = 1; i <= 100; i++)
-            add_work(fixture, days, 100 * side + i);
-        work_days_join_commit(days, fixture->now);
-        assert_in_range(store_durable(fixture->store) - before, 29, 33); // of 62 saves
+        fixture->is_guest = script == 1;
+        for (int commit = 0; commit < 100; commit++) {
+            add_work(fixture, days, script);
+            work_days_join_commit(days, fixture->now);
+        }
+        assert_in_range(store_durable(fixture->store) - before, 29, 33);
     }
     work_days_free(days);
 }

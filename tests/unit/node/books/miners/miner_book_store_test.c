@@ -133,8 +133,7 @@ static void worker_saved_with_other_verdicts_and_spans_is_kept(void **state)
     }
 }
 
-#define RELEASED_STORE SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data/node/chain/store.mdb"
-#define RELEASED_AT_S  INT64_C(1798237331)
+#define RELEASED_AT_S INT64_C(1798237331)
 
 static void copy_file(const char *from, const char *to)
 {
@@ -160,12 +159,15 @@ static bool copy_record(void *store, const void *key, size_t key_size, const voi
 }
 
 // Returns the records of workers that the release has written, in a store in memory.
-static struct store *released_records(void)
+static struct store *released_records(const char *release)
 {
     const struct test_folder folder = test_folder_new();
     char file[TEST_PATH_SIZE];
     struct error error;
-    copy_file(RELEASED_STORE, test_folder_file(&folder, "store.mdb", file));
+    char from[4096];
+    snprintf(from, sizeof(from), "%s/tests/released/%s/data/node/chain/store.mdb", SHOAL_SOURCE_DIR,
+             release);
+    copy_file(from, test_folder_file(&folder, "store.mdb", file));
     struct store_lmdb_options options = {.path = folder.path, .wake = ignore_wake};
     struct store *disk = store_lmdb_open(&options, &error);
     struct store *records = store_memory_new();
@@ -181,6 +183,8 @@ static bool assert_saved_again(void *store, const void *key, size_t key_size, co
                                size_t value_size)
 {
     struct buffer again;
+    if (*(const uint8_t *)key == record_prefix(RECORD_WORKER_HISTORY).data[0])
+        return true;
     buffer_init(&again, 1 << 20);
     assert_true(raw_get(store, STORE_WORKERS, key, key_size, &again));
     assert_true(again.size >= value_size);
@@ -195,7 +199,7 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
 {
     struct fixture *fixture = *state;
     struct now now = {{5000}, {RELEASED_AT_S * 1000}};
-    struct store *records = released_records();
+    struct store *records = released_records("7abf79fc");
     struct miner_book_options options = {
         .env = &fixture->env, .store = records, .addresses_max = 9, .workers_max = 9};
     struct miner_book *book = miner_book_new(&options, now);
@@ -203,7 +207,7 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
     assert_int_equal(book->workers.count, 5);
     struct worker_walk walk = worker_order_walk(&book->workers, 1);
     const struct worker *hall = worker_order_next(&walk);
-    assert_string_equal(hall->name, "hall-1");
+    assert_string_equal(hall->entry->name, "hall-1");
     assert_int_equal(hall->tally.shares[STRATUM_ACCEPTED], 55);
     assert_near(hall->tally.best_difficulty, 0.04314045423022837);
     assert_int_equal(wall_seconds(hall->tally.best_at), 1798237068);
@@ -213,33 +217,80 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
     for (size_t i = 0; i < book->groups_count; i++)
         miner_book_keep_group(book, book->groups[i], now);
     walk = worker_order_walk(&book->workers, 0);
-    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
         miner_book_keep_worker(book, worker, now);
-        miner_book_keep_history(book, worker, now);
-    }
     raw_each(records, STORE_WORKERS, NULL, 0, assert_saved_again, fixture->store);
     miner_book_free(book, now);
     store_close(records);
 }
 
-static void counts_of_a_history_are_small_until_one_needs_more_bits(void **state)
+struct chart_sum {
+    int64_t sign;
+    size_t count;
+    int64_t accepted[CHART_WEEK_STEPS], seen;
+};
+
+static void add_stretch(void *context, const struct miner_stretch *stretch)
 {
+    struct chart_sum *sum = context;
+    sum->accepted[sum->count++] += sum->sign * stretch->accepted;
+    sum->seen += stretch->accepted;
+}
+
+static void assert_workers_add_up_to_the_node(struct fixture *fixture, enum miner_history history)
+{
+    struct chart_sum sum = {.sign = -1};
+    struct miner_span span = {history, fixture->now, NULL};
+    struct worker_walk walk = worker_order_walk(&fixture->book->workers, 0);
+    miner_book_each_stretch(fixture->book, NULL, &span, add_stretch, &sum);
+    sum.sign = 1;
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+        sum.count = 0;
+        span.worker = worker->entry->name;
+        assert_true(miner_book_each_stretch(fixture->book, &worker->group->payout, &span,
+                                            add_stretch, &sum));
+    }
+    assert_true(sum.seen > 0);
+    for (size_t i = 0; i < CHART_WEEK_STEPS; i++)
+        assert_int_equal(sum.accepted[i], 0);
+}
+
+static void mine_as_first_worker(struct fixture *fixture)
+{
+    const struct worker *worker = fixture->book->workers.blocks[0].items[0];
+    const struct stratum_session_view view = {.channel = {1},
+                                              .worker = worker->entry->name,
+                                              .kind = "",
+                                              .team = "",
+                                              .payout = &worker->group->payout};
+    miner_book_connected(fixture->book, &view, fixture->now);
+    fixture->workers[1] = view.worker;
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    for (int i = 0; i < 10; i++) {
+        pass_s(fixture, 1);
+        miner_book_tick(fixture->book, fixture->now);
+    }
+}
+
+static void charts_of_releases_go_on_and_their_rings_expire(void **state)
+{
+    static const char *const releases[] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1"};
     struct fixture *fixture = *state;
-    const struct script payout = maker_script(1);
-    const int64_t hour = BEGIN_S / 3600;
-    connect_as(fixture, 1, 1, "hall");
-    judge(fixture, 1, STRATUM_STALE, 2);
-    pass_s(fixture, 3600);
-    for (uint32_t count = UINT16_MAX; count <= UINT16_MAX + 1; count++) {
-        connect_as(fixture, 1, 1, "hall");
-        for (uint32_t i = count == UINT16_MAX ? 0 : UINT16_MAX; i < count; i++)
-            judge(fixture, 1, STRATUM_ACCEPTED, 2);
-        restart(fixture, 0);
-        const struct worker *worker = miner_book_worker(fixture->book, &payout, "hall");
-        const struct history *week = &worker->histories[MINER_WEEK];
-        assert_int_equal(week->has_large_counts, count > UINT16_MAX);
-        assert_int_equal(history_get(week, hour + 1).accepted, count);
-        assert_int_equal(history_get(week, hour).rejected, 1);
+    fixture->addresses_max = 100;
+    for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
+        miner_book_free(fixture->book, fixture->now);
+        store_close(fixture->store);
+        fixture->store = released_records(releases[i]);
+        open_book(fixture);
+        fixture->now.wall = fixture->book->loaded.wall;
+        for (int hours = 0; hours < 9 * 24; hours += 5) {
+            restart(fixture, hours == 0 ? 0 : 5 * 3600);
+            mine_as_first_worker(fixture);
+            assert_workers_add_up_to_the_node(fixture, MINER_DAY);
+            assert_workers_add_up_to_the_node(fixture, MINER_WEEK);
+        }
+        assert_int_equal(record_any(fixture->store, RECORD_WORKER_HISTORY, RECORD_NO_KEY),
+                         FOUND_NO);
     }
 }
 
@@ -249,8 +300,7 @@ int main(void)
         BOOK_TEST(old_record_of_a_large_farm_opens_whole),
         BOOK_TEST(worker_saved_with_other_verdicts_and_spans_is_kept),
         BOOK_TEST(records_of_a_release_are_read_and_written_alike),
-        cmocka_unit_test_setup_teardown(counts_of_a_history_are_small_until_one_needs_more_bits,
-                                        set_up, tear_down),
+        BOOK_TEST(charts_of_releases_go_on_and_their_rings_expire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

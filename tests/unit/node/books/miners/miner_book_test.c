@@ -249,7 +249,7 @@ static void each_worker_has_a_history_that_outlives_a_restart(void **state)
     assert_int_equal(count_accepted(fixture, "b"), 1);
 }
 
-static void crash_loses_an_hour_of_the_histories_at_most(void **state)
+static void crash_loses_a_minute_of_the_histories_at_most(void **state)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -261,7 +261,7 @@ static void crash_loses_an_hour_of_the_histories_at_most(void **state)
     struct miner_book *crashed = fixture->book;
     open_book(fixture);
     uint32_t accepted = count_accepted(fixture, "a");
-    assert_true(accepted > 70 && accepted <= 130);
+    assert_int_equal(accepted, 130);
     miner_book_free(crashed, fixture->now);
 }
 
@@ -569,7 +569,7 @@ int main(void)
         BOOK_TEST(what_is_older_than_the_history_falls_out_of_it),
         BOOK_TEST(restart_loses_nothing),
         BOOK_TEST(each_worker_has_a_history_that_outlives_a_restart),
-        BOOK_TEST(crash_loses_an_hour_of_the_histories_at_most),
+        BOOK_TEST(crash_loses_a_minute_of_the_histories_at_most),
         BOOK_TEST(changes_are_kept_within_a_minute),
         BOOK_TEST(speed_of_a_device_is_known_when_it_comes_back),
         BOOK_TEST(workers_that_have_no_place_any_more_leave_others_their_speed),

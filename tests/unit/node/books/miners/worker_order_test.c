@@ -19,7 +19,7 @@ static void connect_all(struct fixture *fixture)
 
 static size_t number_of(const struct worker *worker)
 {
-    return strtoul(worker->name + 1, NULL, 10);
+    return strtoul(worker->entry->name + 1, NULL, 10);
 }
 
 static void new_name_moves_the_pointers_of_one_small_block(void **state)
@@ -80,17 +80,29 @@ static void make_large(struct fixture *fixture)
     }
 }
 
-static void large_book_counts_its_workers_once_a_second(void **state)
+static void large_book_counts_events_at_once_and_silence_in_a_round(void **state)
 {
     struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
     make_large(fixture);
-    for (size_t gone = 0; gone < 2; gone++) {
+    connect_as(fixture, 1, 1, "w0");
+    pass_s(fixture, 1);
+    fixture->foreign_percent = 25;
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    assert_int_equal(count_mining(fixture), WORKERS_COUNTED_AHEAD);
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
+    miner_book_gone(fixture->book, (struct channel_id){100}, fixture->now);
+    assert_int_equal(count_mining(fixture), WORKERS_COUNTED_AHEAD - 1);
+    assert_int_equal(miner_book_count_workers(fixture->book, &payout, fixture->now).of[WORKER_AWAY],
+                     1);
+    for (int seconds = 2; seconds <= 305; seconds++) {
         pass_s(fixture, 1);
         miner_book_tick(fixture->book, fixture->now);
-        miner_book_gone(fixture->book, (struct channel_id){gone + 100}, fixture->now);
-        // With one worker less, the book is small enough to count at each question.
-        assert_int_equal(count_mining(fixture), WORKERS_COUNTED_AHEAD - 2 * gone);
+        if (seconds == 300)
+            assert_in_range(count_mining(fixture), 1, WORKERS_COUNTED_AHEAD - 2);
     }
+    assert_int_equal(count_mining(fixture), 0);
+    assert_near(miner_book_parts(fixture->book, &payout, RATE_1H, fixture->now).foreign, 0.25);
 }
 
 static void large_book_saves_its_workers_in_small_steps(void **state)
@@ -113,8 +125,8 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(walk_in_steps_finds_each_worker_once_while_others_leave,
                                         set_up, tear_down),
-        cmocka_unit_test_setup_teardown(large_book_counts_its_workers_once_a_second, set_up,
-                                        tear_down),
+        cmocka_unit_test_setup_teardown(large_book_counts_events_at_once_and_silence_in_a_round,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(large_book_saves_its_workers_in_small_steps, set_up,
                                         tear_down),
     };

@@ -1,0 +1,82 @@
+// Internal to this folder: the way of a share from the table through the log into the records.
+//
+//   at once        it is added to `unlogged` of its entry and of its address (work_days.c)
+//   each minute    these sums become rows of the log; the entry keeps their total
+//   each hour      the totals go into the records of charts and days, the statistics save their
+//                  figures, and then the rows are removed (work_days_merge.c)
+//
+// Only the last step reads the store, and it can wait. A stop needs just the second one.
+#ifndef SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_PARTS_H
+#define SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_PARTS_H
+
+#include "node/base/token_bucket.h"
+#include "node/books/book_clock.h"
+#include "node/books/miners/work_days.h"
+#include "node/books/miners/work_table.h"
+
+// The statistics. They get calls only for the workers and groups that they have put into the table.
+struct work_statistics {
+    void *context;
+    const struct book_clock *clock;
+    // A row of the log, at the start.
+    void (*replay_worker)(void *context, struct worker *worker, const struct work_row *row);
+    void (*replay_group)(void *context, struct payout_group *group, const struct work_row *row);
+    // Its rows will be removed, so changed figures must be saved.
+    void (*save_worker)(void *context, struct worker *worker, struct now now);
+    void (*save_group)(void *context, struct payout_group *group, struct now now);
+};
+
+struct work_merge {
+    enum { MERGE_IDLE, MERGE_ENTRIES, MERGE_LOG, MERGE_OLD_CHARTS } stage;
+    uint32_t period;       // the present one; 0: no share or tick yet
+    uint32_t first_period; // of the last merge; after a start, of the oldest row
+    uint64_t cut;          // the mark of the log at the beginning of that period
+    int64_t oldest_day;    // of the rows that can be in the log after the cut
+    struct mono_time step_at;
+    struct chart_sweep sweep;
+    int64_t swept_day;
+};
+
+struct work_days {
+    struct work_table table;
+    struct work_log log;
+    struct work_records *records;
+    struct work_statistics statistics;
+    struct work_merge merge;
+    struct mono_time log_at; // the next walk that logs all entries
+    struct token_bucket guest_addresses;
+    struct token_bucket commit_budget;
+    int64_t reads; // since reads_at, and those before that time has not made up for
+    struct mono_time reads_at;
+};
+
+// work_days.c
+// The two halves of work_days_new. Between them, the statistics enter their workers. Neither
+// writes.
+struct work_days *work_days_new_empty(const struct env *env, struct store *store,
+                                      const struct work_statistics *statistics);
+bool work_days_load(struct work_days *days);
+// work_days_add with the likely entry of the share, which saves the search; NULL: unknown.
+void work_days_add_at(struct work_days *days, struct work_entry *entry,
+                      const struct stratum_checked_share *share, struct now now);
+// A share with any verdict, for the statistics. is_best: it has entered the best shares.
+void work_days_count(struct work_days *days, struct work_entry *entry,
+                     const struct stratum_checked_share *share, bool is_best, int64_t at_s);
+void work_days_count_address(struct work_days *days, struct work_address *address,
+                             const struct stratum_checked_share *share, bool is_best, int64_t at_s);
+// Appends the unlogged sum. Figures that include it can then be saved with work_log_mark.
+void work_days_log(struct work_days *days, struct work_entry *entry);
+void work_days_log_address(struct work_days *days, struct work_address *address);
+// The statistics have removed the worker or the group. Both may free their argument.
+void work_days_release(struct work_days *days, struct work_entry *entry, bool has_chart);
+void work_days_release_address(struct work_days *days, struct work_address *address);
+// Passes the logged work of the address on to work_records. Writes nothing but appended rows.
+void work_days_close_days(struct work_days *days, struct work_address *address);
+
+// work_days_merge.c
+// Begins a merge in a new hour. Call it before a share of this time is counted.
+void work_days_see_time(struct work_days *days, struct wall_time time);
+// One short step of the merge.
+void work_days_merge(struct work_days *days, struct now now);
+
+#endif

@@ -1,0 +1,95 @@
+// Internal to this folder: the one table of addresses and workers' names. An entry has the work
+// that is not merged from the log yet, and points to the statistics of its worker. Statements also
+// count names that the statistics have removed or left out; such an entry stays until its day is
+// merged. No I/O.
+#ifndef SHOAL_NODE_BOOKS_MINERS_WORK_TABLE_H
+#define SHOAL_NODE_BOOKS_MINERS_WORK_TABLE_H
+
+#include <sys/queue.h>
+#include "node/base/map.h"
+#include "node/books/miners/work_chart.h"
+
+// Around midnight, the log has rows of two days. Each day uses the place of its number % OPEN_DAYS.
+#define OPEN_DAYS 2
+
+struct work_entry {
+    uint64_t key;
+    struct work_address *address;
+    struct worker *worker; // NULL: not in the statistics
+    struct chart_periods *periods;
+    double day_work[OPEN_DAYS]; // in the log, but not in the record of the day
+    struct work_sum unlogged;
+    uint16_t named_day; // the last one on which it had a row in the statement
+    char name[];
+};
+
+// How many names have a row in the statements of a day.
+struct day_names {
+    int64_t day;
+    size_t count;
+};
+
+struct work_address {
+    uint64_t key;
+    struct script payout;
+    bool has_unlogged; // or one of its entries has
+    bool is_of_owner;  // not only guests have work in its statement
+    struct work_sum unlogged;
+    struct open_day {
+        int64_t number;
+        bool has_work; // in day_work or unlogged of an entry
+        uint64_t mark; // of its record, during the replay
+    } days[OPEN_DAYS];
+    struct day_names names;
+    struct payout_group *group; // NULL: not in the statistics
+    struct work_entry **entries;
+    size_t count, capacity;
+    size_t sorted_count;   // the first entries are in the order of strcmp, as in the store
+    size_t released_count; // entries that have lost their worker since the last tidying
+    TAILQ_ENTRY(work_address) in_all, in_unlisted;
+};
+
+// A walk through all entries that takes several turns.
+struct work_cursor {
+    struct work_address *address; // NULL: at the end
+    bool has_name;
+    char name[LIMIT_WORKER_NAME + 1]; // the last one visited in that address
+};
+enum work_walk { WALK_LOG, WALK_COMMIT, WALK_MERGE, WALKS_COUNT };
+
+struct work_table {
+    struct map *addresses, *entries;
+    TAILQ_HEAD(, work_address) all;
+    TAILQ_HEAD(, work_address) unlisted; // those without a group, the idlest first
+    size_t unlisted_count;
+    struct day_names names; // of today
+    struct work_cursor cursors[WALKS_COUNT];
+};
+
+void work_table_init(struct work_table *table, const struct env *env);
+void work_table_clear(struct work_table *table);
+
+// The `get` functions add what is missing.
+struct work_address *work_table_find_address(const struct work_table *table,
+                                             const struct script *payout);
+struct work_address *work_table_get_address(struct work_table *table, const struct script *payout);
+struct work_entry *work_table_find(const struct work_table *table, const struct script *payout,
+                                   const char *name);
+struct work_entry *work_table_get(struct work_table *table, struct work_address *address,
+                                  const char *name);
+// NULL makes it the last of the unlisted addresses.
+void work_table_set_group(struct work_table *table, struct work_address *address,
+                          struct payout_group *group);
+// Frees the entries without a worker and without work.
+void work_table_tidy(struct work_table *table, struct work_address *address);
+// Frees an address with all its entries.
+void work_table_remove(struct work_table *table, struct work_address *address);
+
+// Sorts the entries, and returns the index of the first one after the name; for NULL, 0.
+size_t work_address_seek(struct work_address *address, const char *after);
+// The index of the next entry of the cursor's address.
+size_t work_cursor_index(const struct work_cursor *cursor);
+// Moves behind so many entries of its address; behind all, to the next address.
+void work_cursor_move(struct work_cursor *cursor, size_t count);
+
+#endif

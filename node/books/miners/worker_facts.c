@@ -1,0 +1,37 @@
+#include "node/books/miners/worker_facts.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+
+_Static_assert(_Alignof(struct worker_facts) == 1, "facts are compared as bytes, without padding");
+
+struct facts_copy {
+    uint64_t key;
+    size_t users;
+    struct worker_facts facts;
+};
+
+static struct facts_copy *get_copy(struct map *copies, const struct worker_facts *facts)
+{
+    uint64_t key = map_number_of(copies, facts, sizeof(*facts));
+    struct facts_copy *copy = map_find_number(copies, key);
+    if (copy == NULL) {
+        copy = memory_copy(&(struct facts_copy){key, 0, *facts}, sizeof(*copy));
+        map_set_number(copies, key, copy);
+    }
+    return copy;
+}
+
+void worker_facts_set(struct map *copies, const struct worker_facts **shared,
+                      const struct worker_facts *facts)
+{
+    if (*shared != NULL && facts != NULL && memcmp(*shared, facts, sizeof(*facts)) == 0)
+        return;
+    struct facts_copy *before = *shared == NULL ? NULL : get_copy(copies, *shared);
+    struct facts_copy *after = facts == NULL ? NULL : get_copy(copies, facts);
+    *shared = after == NULL ? NULL : &after->facts;
+    if (after != NULL)
+        after->users++;
+    if (before != NULL && --before->users == 0)
+        free(map_remove_number(copies, before->key));
+}

@@ -1,0 +1,452 @@
+// The log of work: statements, charts and figures agree after any crash, and the store stays small.
+#include "node/base/memory.h"
+#include "node/books/miners/miner_book_parts.h"
+#include "node/books/miners/miners_merge.h"
+#include "tests/support/hanging_store.h"
+#include "tests/unit/node/books/miners/miner_book_fixture.h"
+
+#define FIRST_DAY  (BEGIN_S / WORK_DAY_S) // it ends 100 minutes after BEGIN_S
+#define DIFFICULTY 0.1                    // which a float would round
+
+static void submit(struct fixture *fixture, uint64_t session, uint32_t script, const char *worker)
+{
+    const struct script payout = maker_script(script);
+    const struct stratum_checked_share share = {.channel = {session},
+                                                .worker = worker,
+                                                .payout = &payout,
+                                                .difficulty = DIFFICULTY,
+                                                .is_own = true};
+    miner_book_checked(fixture->book, &share, fixture->now);
+}
+
+static void tick(struct fixture *fixture, int ticks, int64_t step_s)
+{
+    for (int i = 0; i < ticks; i++) {
+        pass_s(fixture, step_s);
+        miner_book_tick(fixture->book, fixture->now);
+    }
+}
+
+static void merge_log(struct fixture *fixture)
+{
+    pass_s(fixture, 3600);
+    do
+        tick(fixture, 1, 1);
+    while (fixture->book->days->merge.stage != MERGE_IDLE);
+}
+
+static int64_t today(const struct fixture *fixture)
+{
+    return wall_seconds(fixture->now.wall) / WORK_DAY_S;
+}
+
+static long in_statement(struct fixture *fixture, uint32_t script, const char *worker)
+{
+    const struct script payout = maker_script(script);
+    struct work_list list = {0};
+    double work = 0;
+    for (int64_t day = FIRST_DAY; day <= today(fixture); day++) {
+        assert_int_not_equal(work_days_read(fixture->book->days, &payout, day, &list), FOUND_LATER);
+        for (size_t i = 0; i < list.count; i++)
+            work += strcmp(list.items[i].name, worker) == 0 ? list.items[i].shares : 0;
+    }
+    work_list_clear(&list);
+    assert_true(fabs(work / DIFFICULTY - round(work / DIFFICULTY)) <= 1e-10 * work);
+    return lround(work / DIFFICULTY);
+}
+
+static void add_accepted(void *sum, const struct miner_stretch *stretch)
+{
+    *(long *)sum += stretch->accepted;
+    assert_true(fabs(stretch->hashes - stretch->accepted * DIFFICULTY * HASHES) <=
+                1e-2 * stretch->hashes);
+}
+
+static long in_chart(struct fixture *fixture, const char *worker, enum miner_history history)
+{
+    const struct script payout = maker_script(1);
+    const struct miner_span span = {history, fixture->now, worker};
+    long sum = 0;
+    assert_true(miner_book_each_stretch(fixture->book, &payout, &span, add_accepted, &sum));
+    return sum;
+}
+
+static void assert_shares(struct fixture *fixture, const char *name, long shares)
+{
+    struct worker_view worker;
+    assert_true(find_worker(fixture, 1, name, &worker));
+    assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], shares);
+    assert_int_equal(in_chart(fixture, name, MINER_WEEK), shares);
+    assert_int_equal(in_statement(fixture, 1, name), shares);
+}
+
+static bool add_size(void *sum, struct bytes_view key, struct bytes_view value)
+{
+    *(size_t *)sum += key.size + value.size;
+    return true;
+}
+
+static size_t bytes_of(struct store *store, enum record_kind kind)
+{
+    size_t sum = 0;
+    const struct record_walk walk = {.kind = kind, .visitor = add_size, .context = &sum};
+    assert_int_not_equal(record_each(store, &walk), FOUND_LATER);
+    return sum;
+}
+
+// Remembers the writes to a store, each with the shares that a worker had sent by then.
+struct recorder {
+    struct store_kind kind; // must be first
+    const struct store_kind *memory;
+    struct recorded_write {
+        struct store_entry *entry;
+        long sent;
+    } *writes;
+    size_t count, capacity;
+    long sent;
+    uint64_t pending_bytes;
+};
+
+static struct recorder *recorder_of(const struct store *store)
+{
+    return (struct recorder *)(uintptr_t)store->kind;
+}
+
+static struct store_entry *copy_of(const struct store_entry *entry)
+{
+    return memory_copy(entry, sizeof(*entry) + entry->key_size + entry->value_size);
+}
+
+static uint64_t record_write(struct store *store, struct store_entry *entry)
+{
+    struct recorder *recorder = recorder_of(store);
+    recorder->writes = memory_grow(recorder->writes, recorder->count, &recorder->capacity,
+                                   sizeof(*recorder->writes));
+    recorder->writes[recorder->count++] = (struct recorded_write){copy_of(entry), recorder->sent};
+    return recorder->memory->add(store, entry);
+}
+
+static uint64_t pending_bytes(const struct store *store)
+{
+    return recorder_of(store)->pending_bytes;
+}
+
+static void recorder_init(struct recorder *recorder, struct store *store)
+{
+    *recorder = (struct recorder){.kind = *store->kind, .memory = store->kind};
+    recorder->kind.add = record_write;
+    recorder->kind.pending_bytes = pending_bytes;
+    store->kind = &recorder->kind;
+}
+
+static void recorder_clear(struct recorder *recorder, struct store *store)
+{
+    store->kind = recorder->memory;
+    for (size_t i = 0; i < recorder->count; i++)
+        free(recorder->writes[i].entry);
+    free(recorder->writes);
+}
+
+// Starts a second node on the first writes of the fixture's.
+static void start_after(const struct fixture *fixture, size_t writes, struct fixture *after)
+{
+    *after = *fixture;
+    after->store = store_memory_new();
+    for (size_t i = 0; i < writes; i++)
+        after->store->kind->add(after->store,
+                                copy_of(recorder_of(fixture->store)->writes[i].entry));
+    open_book(after);
+}
+
+static void stop(struct fixture *fixture)
+{
+    miner_book_free(fixture->book, fixture->now);
+    store_close(fixture->store);
+}
+
+static void put_as_released(struct store *store, enum record_kind kind, double work)
+{
+    const struct script payout = maker_script(1);
+    uint8_t key[4 + SCRIPT_SIZE_MAX] = {0, 0, FIRST_DAY >> 8, FIRST_DAY & 0xff};
+    uint8_t value[13] = {1, 3, 'o', 'l', 'd'};
+    memcpy(key + 4, payout.bytes, payout.size);
+    memcpy(value + 5, &work, sizeof(work));
+    record_put(store, kind, (struct bytes_view){key, 4u + payout.size},
+               (struct bytes_view){value, sizeof(value)});
+}
+
+// A share comes every 30 s, so a minute has two.
+static void check_crash(const struct fixture *fixture, size_t writes, long sent)
+{
+    struct fixture after;
+    start_after(fixture, writes, &after);
+    long kept = in_statement(&after, 1, "rig"), of_address = in_chart(&after, NULL, MINER_WEEK);
+    assert_true(kept >= sent - 2 && kept <= sent);
+    assert_true(of_address >= 2 * (sent - 2) && of_address <= 2 * sent);
+    for (int start = 0; start < 3; start++) {
+        assert_shares(&after, "rig", kept + start);
+        assert_int_equal(in_statement(&after, 1, "old"), 30);
+        assert_int_equal(get_miner(&after, 1).figures.shares[STRATUM_ACCEPTED], of_address + start);
+        connect_as(&after, 1, 1, "rig");
+        submit(&after, 1, 1, "rig");
+        if (start == 1)
+            merge_log(&after);
+        restart(&after, 1);
+    }
+    stop(&after);
+}
+
+// The run has a rest of a release, merges, midnight, a restart and a jump of two days.
+static void crash_at_any_write_counts_each_share_once(void **state)
+{
+    struct fixture *fixture = *state;
+    struct recorder recorder;
+    recorder_init(&recorder, fixture->store);
+    put_as_released(fixture->store, RECORD_WORK_DAY, 10 * DIFFICULTY);
+    put_as_released(fixture->store, RECORD_WORK_REST, 20 * DIFFICULTY);
+    connect_as(fixture, 1, 1, "rig");
+    restart(fixture, 1800);
+    size_t first = recorder.count;
+    for (int i = 0; i < 200; i++) {
+        if (i == 90)
+            restart(fixture, 0);
+        if (i == 170)
+            pass_s(fixture, 2 * WORK_DAY_S);
+        connect_as(fixture, 1, 1, "rig");
+        recorder.sent++;
+        submit(fixture, 1, 1, "rig");
+        submit(fixture, 1, 1, "rig-behind");
+        tick(fixture, 1, 30);
+    }
+    assert_int_equal(bytes_of(fixture->store, RECORD_WORK_REST), 0);
+    for (size_t i = first; i < recorder.count; i++)
+        check_crash(fixture, i, recorder.writes[i].sent);
+    recorder_clear(&recorder, fixture->store);
+}
+
+static void crash_keeps_hashrate_rejects_and_best_share(void **state)
+{
+    struct fixture *fixture = *state, after;
+    struct recorder recorder;
+    struct worker_view before, worker;
+    struct best_shares best;
+    recorder_init(&recorder, fixture->store);
+    connect_as(fixture, 1, 1, "rig");
+    for (int i = 0; i <= 300; i++) {
+        judge(fixture, 1, i % 50 == 49 ? STRATUM_STALE : STRATUM_ACCEPTED, i == 200 ? 99 : 3);
+        tick(fixture, 1, 4);
+    }
+    start_after(fixture, recorder.count, &after);
+    assert_true(find_worker(fixture, 1, "rig", &before));
+    assert_true(find_worker(&after, 1, "rig", &worker));
+    assert_memory_equal(worker.figures.shares, before.figures.shares,
+                        sizeof(before.figures.shares));
+    assert_int_equal(worker.figures.share_at.ms, before.figures.share_at.ms);
+    assert_near(worker.figures.best_difficulty, 99);
+    assert_true(fabs(worker.figures.hashrates[RATE_10M] / before.figures.hashrates[RATE_10M] - 1) <
+                0.01);
+    miner_book_best_shares(after.book, NULL, &best);
+    assert_near(best.items[0].difficulty, 99);
+    assert_string_equal(best.items[0].worker, "rig");
+    assert_int_equal(in_statement(&after, 1, "rig"), 0); // the work was for a fall-back pool
+    stop(&after);
+    recorder_clear(&recorder, fixture->store);
+}
+
+static void mine(struct fixture *fixture, int periods)
+{
+    connect_as(fixture, 1, 1, "rig");
+    for (int i = 0; i < periods; i++) {
+        submit(fixture, 1, 1, "rig");
+        tick(fixture, 2, WORK_PERIOD_S / 2);
+    }
+}
+
+static void late_reads_for_days_lose_nothing(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    struct hanging_store hanging;
+    for (int round = 1; round <= 2; round++) {
+        hanging_store_hang(&hanging, fixture->store);
+        mine(fixture, 400);
+        const struct miner_span span = {MINER_DAY, fixture->now, "rig"};
+        assert_false(miner_book_each_stretch(fixture->book, &payout, &span, NULL, NULL));
+        hanging_store_respond(&hanging, fixture->store);
+        if (round == 2)
+            restart(fixture, 0);
+        assert_shares(fixture, "rig", 400 * round);
+        merge_log(fixture);
+        restart(fixture, 0);
+        merge_log(fixture);
+        assert_shares(fixture, "rig", 400 * round);
+    }
+}
+
+static void full_disk_holds_back_all_but_the_log(void **state)
+{
+    struct fixture *fixture = *state;
+    struct recorder recorder;
+    recorder_init(&recorder, fixture->store);
+    recorder.pending_bytes = 100 << 20;
+    mine(fixture, 30);
+    assert_int_equal(bytes_of(fixture->store, RECORD_WORKER_CHART), 0);
+    assert_shares(fixture, "rig", 30);
+    recorder_clear(&recorder, fixture->store);
+    merge_log(fixture);
+    merge_log(fixture);
+    assert_int_equal(bytes_of(fixture->store, RECORD_WORK_LOG), 0);
+    assert_shares(fixture, "rig", 30);
+}
+
+static void old_periods_merge_into_hours_and_days(void **state)
+{
+    struct fixture *fixture = *state;
+    mine(fixture, 30 * CHART_DAY_STEPS);
+    assert_in_range(bytes_of(fixture->store, RECORD_WORKER_CHART), 3000, 3300);
+    assert_in_range(bytes_of(fixture->store, RECORD_WORK_LOG), 1, 600);
+    assert_int_equal(in_chart(fixture, "rig", MINER_DAY), CHART_DAY_STEPS - 1);
+    assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), in_chart(fixture, NULL, MINER_WEEK));
+    pass_s(fixture, 8 * WORK_DAY_S);
+    merge_log(fixture);
+    merge_log(fixture);
+    assert_int_equal(bytes_of(fixture->store, RECORD_WORKER_CHART), 0);
+    assert_int_equal(in_statement(fixture, 1, "rig"), 30 * CHART_DAY_STEPS);
+}
+
+static void removed_worker_keeps_its_statement_and_loses_its_chart(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    mine(fixture, 30);
+    submit(fixture, 1, 1, "rig");
+    miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
+    assert_int_equal(miner_book_remove(fixture->book, &payout, "rig", fixture->now), 1);
+    mine(fixture, 1);
+    restart(fixture, 0);
+    assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), 1);
+    assert_int_equal(in_statement(fixture, 1, "rig"), 32);
+}
+
+static void counts_of_a_period_can_exceed_16_bits(void **state)
+{
+    struct fixture *fixture = *state;
+    connect_as(fixture, 1, 1, "rig");
+    for (int i = 0; i < 70000; i++)
+        submit(fixture, 1, 1, "rig");
+    merge_log(fixture);
+    assert_shares(fixture, "rig", 70000);
+}
+
+static void farm_mines(struct fixture *fixture, uint32_t script, size_t workers)
+{
+    const struct script payout = maker_script(script);
+    struct work_list list = {0};
+    for (size_t i = 1; i <= workers; i++) {
+        char name[24];
+        snprintf(name, sizeof(name), "s%06zu", i);
+        if (workers <= fixture->workers_max)
+            connect_as(fixture, i + 100, script, name);
+        submit(fixture, i + 100, script, name);
+    }
+    assert_int_equal(work_days_read(fixture->book->days, &payout, today(fixture), &list),
+                     FOUND_YES);
+    assert_int_equal(list.count, workers);
+    work_list_clear(&list);
+    for (size_t i = 1; i <= workers; i++)
+        miner_book_gone(fixture->book, (struct channel_id){i + 100}, fixture->now);
+}
+
+static void largest_farm_keeps_all_rows_on_the_day_of_a_new_address(void **state)
+{
+    farm_mines(*state, 1, 100000);
+    farm_mines(*state, 2, 100000);
+}
+
+static void past_addresses_give_way_to_the_new_one(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct work_table *table = &fixture->book->days->table;
+    for (uint32_t script = 1; script <= 20; script++) {
+        farm_mines(fixture, script, 77);
+        assert_int_equal(get_miner(fixture, script).workers_count, 77);
+        pass_s(fixture, 7 * WORK_DAY_S);
+        merge_log(fixture);
+        assert_in_range(map_count(table->entries), 77, fixture->workers_max);
+        assert_int_equal(table->unlisted_count, 0);
+    }
+    assert_int_equal(in_statement(fixture, 1, "s000077"), 1);
+}
+
+static void shares_write_nothing_after_many_addresses_have_passed(void **state)
+{
+    struct fixture *fixture = *state;
+    for (uint32_t script = WORK_ADDRESSES_MAX + 100; script > 0; script--)
+        submit(fixture, 1, script, "rig");
+    uint64_t writes = store_durable(fixture->store);
+    for (uint32_t i = 0; i < 100; i++)
+        submit(fixture, 1, 1 + i % 2, "rig");
+    assert_int_equal(store_durable(fixture->store), writes);
+    assert_int_equal(fixture->book->days->table.unlisted_count, WORK_ADDRESSES_MAX);
+    tick(fixture, 1, 1);
+    restart(fixture, 0);
+    for (uint32_t script = 1; script <= WORK_ADDRESSES_MAX + 100; script++)
+        assert_int_equal(in_statement(fixture, script, "rig"), script <= 2 ? 51 : 1);
+}
+
+static void names_without_work_leave_the_table(void **state)
+{
+    struct fixture *fixture = *state;
+    for (uint32_t i = 0; i < 1000; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "%u", i);
+        connect_as(fixture, 1, 1 + i / 100, name);
+        judge(fixture, 1, STRATUM_MALFORMED, 0);
+        miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
+    }
+    assert_int_equal(map_count(fixture->book->days->table.entries), 0);
+    assert_int_equal(map_count(fixture->book->facts), 0);
+    assert_int_equal(fixture->book->days->table.unlisted_count, 0);
+}
+
+// Each store has work in its days, and more in its log.
+static void changes_of_the_pool_count_each_share_once(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct pool pool = {.chain = chain_params_row(0)};
+    struct store *other = store_memory_new();
+    for (long change = 1; change <= 5; change++) {
+        struct pool_merge merge = {
+            .from = fixture->store, .to = other, .from_pool = &pool, .to_pool = &pool};
+        mine(fixture, 3);
+        miner_book_free(fixture->book, fixture->now);
+        uint64_t writes = store_durable(merge.from);
+        for (int again = 0; again < 2; again++)
+            miners_merge(&merge, &fixture->env, false);
+        assert_int_equal(store_durable(merge.from), writes);
+        other = merge.from;
+        fixture->store = merge.to;
+        open_book(fixture);
+        assert_int_equal(in_statement(fixture, 1, "rig"), 3 * change);
+    }
+    store_close(other);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        BOOK_TEST(crash_at_any_write_counts_each_share_once),
+        BOOK_TEST(crash_keeps_hashrate_rejects_and_best_share),
+        BOOK_TEST(late_reads_for_days_lose_nothing),
+        BOOK_TEST(full_disk_holds_back_all_but_the_log),
+        BOOK_TEST(old_periods_merge_into_hours_and_days),
+        BOOK_TEST(removed_worker_keeps_its_statement_and_loses_its_chart),
+        BOOK_TEST(counts_of_a_period_can_exceed_16_bits),
+        BOOK_TEST(largest_farm_keeps_all_rows_on_the_day_of_a_new_address),
+        BOOK_TEST(past_addresses_give_way_to_the_new_one),
+        BOOK_TEST(shares_write_nothing_after_many_addresses_have_passed),
+        BOOK_TEST(names_without_work_leave_the_table),
+        BOOK_TEST(changes_of_the_pool_count_each_share_once),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
