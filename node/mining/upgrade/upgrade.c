@@ -185,10 +185,13 @@ static void save_all(struct hand_over *hand_over, uint64_t frozen_ns, struct buf
     upgrade_connection_records(&state, &hand_over->connections);
 }
 
-static bool send_state(int socket, const struct buffer *state)
+// Clears the state before the new process makes its copy.
+static bool send_state(int socket, struct buffer *state)
 {
     struct net_message message = {.text = UPGRADE_STATE, .files_count = 1};
-    message.files[0] = net_memory_file(state->data, state->size);
+    message.files[0] = state->failed ? -1 : net_memory_file(state->data, state->size);
+    sodium_memzero(state->data, state->size);
+    buffer_clear(state);
     bool is_sent = message.files[0] >= 0 && net_message_send(socket, &message);
     if (message.files[0] >= 0)
         close(message.files[0]);
@@ -214,11 +217,8 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     struct buffer state;
     buffer_init(&state, SIZE_MAX);
     save_all(&hand_over, frozen_ns, &state);
-    bool is_sent =
-        !state.failed && send_state(socket, &state) && send_connections(socket, &hand_over);
+    bool is_sent = send_state(socket, &state) && send_connections(socket, &hand_over);
     free(hand_over.connections.items);
-    sodium_memzero(state.data, state.size);
-    buffer_clear(&state);
     return is_sent;
 }
 
