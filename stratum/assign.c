@@ -25,14 +25,13 @@
 void assign_drop_stale(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
-    while (channel->jobs_count > 0) {
-        struct job *oldest = channel->jobs[channel->jobs_count - 1];
+    while (channel->jobs.count > 0) {
+        const struct job *oldest = channel->jobs.items[channel->jobs.count - 1].job;
         const struct stratum_feed *feed = oldest->work->feed;
         if (oldest->work->era == feed->era ||
             stratum->now.mono.ms - feed->era_begun.ms < STALE_KEEP_MS)
             return;
-        channel->jobs_count--;
-        engine_release_job(stratum, oldest);
+        engine_release_job(stratum, sent_jobs_remove(&channel->jobs, channel->jobs.count - 1));
     }
 }
 
@@ -40,47 +39,17 @@ void assign_drop_stale(struct channel *channel)
 void assign_limit_templates(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
-    for (size_t i = channel->jobs_count; i-- > 0;) {
-        struct job *job = channel->jobs[i];
+    for (size_t i = channel->jobs.count; i-- > 0;) {
+        const struct job *job = channel->jobs.items[i].job;
         if (job->work->feed != stratum->own)
             continue;
         if (stratum->own->templates_size - job->work->templates_size <= LIMIT_NEWER_TEMPLATES_SIZE)
             return;
-        channel->jobs_count--;
-        memmove(&channel->jobs[i], &channel->jobs[i + 1],
-                (channel->jobs_count - i) * sizeof(struct job *));
-        engine_release_job(stratum, job);
+        engine_release_job(stratum, sent_jobs_remove(&channel->jobs, i));
     }
 }
 
-// The easiest target that earns credit or finds a block. A miner must not hold back shares that
-// meet it.
-static struct u256 easiest_target(const struct workbase *work,
-                                  const struct stratum_commitment *commitment)
-{
-    struct u256 easiest = u256_shift_right(&commitment->grain_target, commitment->surge_shift);
-    if (work->has_toy_blocks)
-        return easiest;
-    if (u256_compare(&work->network_target, &easiest) > 0)
-        easiest = work->network_target;
-    return u256_compare(&work->aux_target, &easiest) > 0 ? work->aux_target : easiest;
-}
-
-static void fill_target(const struct channel *channel, const struct u256 *easiest, double wanted,
-                        struct job_options *options)
-{
-    const struct stratum *stratum = channel->session->engine;
-    double ceiling = target_to_difficulty(easiest, stratum->algorithm);
-    bool wants_powers_of_two = channel->vardiff.wants_powers_of_two;
-    options->difficulty =
-        vardiff_round(fmax(wanted, channel->vardiff.floor), ceiling, wants_powers_of_two);
-    options->target = target_from_difficulty(options->difficulty, stratum->algorithm);
-    // A rounding error must not lose a share at the limit.
-    if (u256_compare(&options->target, easiest) < 0)
-        options->target = *easiest;
-}
-
-static struct job *make_job(struct channel *channel, double wanted, double *ceiling)
+static struct job *hold_job(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     struct workbase *work = channel->feed->work;
@@ -89,7 +58,7 @@ static struct job *make_job(struct channel *channel, double wanted, double *ceil
     struct stratum_commitment commitment = {.tag = 0};
     struct stratum_job_request request = {.owner = work->owner,
                                           .channel = channel->id,
-                                          .payee = &channel->paid->payee,
+                                          .payee = &channel->payee,
                                           .team = &channel->team,
                                           .is_solo = slice_solo_of(channel).is_apart,
                                           .hashrate = channel_hashrate(channel),
@@ -105,19 +74,13 @@ static struct job *make_job(struct channel *channel, double wanted, double *ceil
     bool is_made = events->job_commitment(events->context, &request, &commitment, &own_prefix);
     struct job *job = NULL;
     if (is_made && !own_prefix.failed) {
-        struct u256 easiest = easiest_target(work, &commitment);
-        struct job_options options = {.id = stratum->next_job++,
-                                      .commitment = &commitment,
-                                      .own_prefix = &own_prefix,
-                                      .payee = &channel->paid->payee,
-                                      .known = channel->paid,
-                                      .number = channel->number,
-                                      .extranonce = channel->extranonce,
-                                      .is_early = channel->is_early,
-                                      .is_complete = channel->is_standard};
-        fill_target(channel, &easiest, wanted, &options);
-        *ceiling = target_to_difficulty(&easiest, stratum->algorithm);
-        job = job_new(work, &options, stratum->now.mono);
+        const struct job wanted = {.work = work,
+                                   .is_early = channel->is_early,
+                                   .is_complete = channel->is_standard,
+                                   .payee = channel->payee,
+                                   .commitment = commitment};
+        job = job_hold(&wanted, (struct bytes_view){own_prefix.data, own_prefix.size},
+                       &stratum->secret);
     }
     engine_release_work(stratum, work);
     return job;
@@ -135,34 +98,62 @@ static int64_t job_lifetime_ms(const struct channel *channel)
                                           : (int64_t)fmin(exhausted_ms, (double)most);
 }
 
-static void adopt_job(struct channel *channel, struct job *job, double ceiling)
+// A refreshed job uses the present time, not the time at which the work was created.
+static uint32_t present_time(const struct job *job, struct mono_time now)
+{
+    int64_t passed_ms = now.ms - job->work->made.ms;
+    uint32_t time = job->work->time + (uint32_t)(passed_ms > 0 ? passed_ms / 1000 : 0);
+    return time < job->commitment.time_max ? time : job->commitment.time_max;
+}
+
+static uint32_t choose_time(const struct channel *channel, const struct job *job, uint32_t time)
+{
+    // Some firmware starts each job at the same extranonce2. If two jobs differed only in the
+    // header time, it would repeat the same work.
+    const struct sent_job *before = channel->jobs.items;
+    if (channel->jobs.count > 0 && time <= before->time &&
+        before->time < job->commitment.time_max && job_is_alike(job, before->job))
+        time = before->time + 1;
+    // If the median time is far ahead, a fast block must have exactly the least time.
+    int64_t fast_max = job_fast_time_max(job->work->min_time, channel->session->engine->now.wall);
+    return job->commitment.is_fast && time > fast_max ? (uint32_t)fast_max : time;
+}
+
+// Most jobs keep the difficulty of the one before, which has been rounded already.
+static double choose_difficulty(const struct channel *channel, double wanted, double ceiling)
+{
+    const struct vardiff *vardiff = &channel->vardiff;
+    double difficulty = fmax(wanted, vardiff->floor);
+    if (difficulty == channel->difficulty_sent && difficulty <= ceiling &&
+        !vardiff->wants_powers_of_two)
+        return difficulty;
+    return vardiff_round(difficulty, ceiling, vardiff->wants_powers_of_two);
+}
+
+// Completes `sent`, which has its job, id and earliest time, and makes it the channel's newest job.
+static void adopt_job(struct channel *channel, struct sent_job *sent, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
+    struct u256 target_min = job_target_min(sent->job);
+    double ceiling = target_to_difficulty(&target_min, stratum->algorithm);
+    sent->difficulty = choose_difficulty(channel, wanted, ceiling);
+    sent->time = choose_time(channel, sent->job, sent->time);
+    sent->made_ms = (uint32_t)stratum->now.mono.ms;
+    sent->extranonce = channel->extranonce;
+    sent->job->refs++;
     channel->is_offered = false;
     channel->is_job_due = false;
     channel->is_job_clean = false;
     channel->job_until = mono_min(mono_after(stratum->now.mono, job_lifetime_ms(channel)),
                                   slice_solo_of(channel).until);
-    // Some firmware starts each job at the same extranonce2. If two jobs differed only in the
-    // header time, it would repeat the same work.
-    const struct job *before = channel->jobs_count > 0 ? channel->jobs[0] : NULL;
-    if (before != NULL && job_is_alike(job, before) && job->time <= before->time &&
-        before->time < job->commitment.time_max)
-        job->time = before->time + 1;
-    // If the median time is far ahead, a fast block must have exactly the least time.
-    int64_t fast_max = job_fast_time_max(job->work->min_time, stratum->now.wall);
-    if (job->commitment.is_fast && job->time > fast_max)
-        job->time = (uint32_t)fast_max;
     assign_limit_templates(channel);
-    if (channel->jobs_count == LIMIT_SESSION_JOBS)
-        engine_release_job(stratum, channel->jobs[--channel->jobs_count]);
-    memmove(&channel->jobs[1], &channel->jobs[0], channel->jobs_count * sizeof(struct job *));
-    channel->jobs[0] = job;
-    channel->jobs_count++;
-    vardiff_sent(&channel->vardiff, job->difficulty, ceiling, stratum->now.mono);
-    if (job->difficulty < channel->difficulty_min)
-        device_report_too_easy(channel, job->difficulty);
-    watch_note_job(channel, job);
+    while (channel->jobs.count == LIMIT_SESSION_JOBS)
+        engine_release_job(stratum, sent_jobs_remove(&channel->jobs, LIMIT_SESSION_JOBS - 1));
+    sent_jobs_add(&channel->jobs, sent);
+    vardiff_sent(&channel->vardiff, sent->difficulty, ceiling, stratum->now.mono);
+    if (sent->difficulty < channel->difficulty_min)
+        device_report_too_easy(channel, sent->difficulty);
+    watch_note_job(channel, sent);
     stratum->totals.jobs_sent++;
     channel_reschedule(channel);
 }
@@ -170,33 +161,32 @@ static void adopt_job(struct channel *channel, struct job *job, double ceiling)
 static void send_job(struct channel *channel, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
-    double ceiling;
-    if (channel->jobs_count > 0) { // adopt_job reads the newest and may free the oldest
-        memory_prefetch(channel->jobs[0], sizeof(struct job));
-        memory_prefetch(channel->jobs[channel->jobs_count - 1], sizeof(struct job));
-    }
+    sent_jobs_prefetch(&channel->jobs, LIMIT_SESSION_JOBS - 1); // adopt_job removes it
     if (!feed_prepare(channel))
         return;
-    struct job *job = make_job(channel, wanted, &ceiling);
+    struct job *job = hold_job(channel);
     if (channel->is_closed || job == NULL) {
         engine_release_job(stratum, job);
         channel_end(channel, STRATUM_CLOSE_NO_JOB);
         return;
     }
+    struct sent_job sent = {
+        .job = job, .id = stratum->next_job++, .time = present_time(job, stratum->now.mono)};
     bool is_clean = channel->is_job_clean;
-    adopt_job(channel, job, ceiling);
-    channel->session->dialect->job(channel, job, is_clean);
-    channel->difficulty_sent = job->difficulty;
+    adopt_job(channel, &sent, wanted);
+    channel->session->dialect->job(channel, &sent, is_clean);
+    struct sent_job *kept = sent_jobs_find(&channel->jobs, sent.id);
+    if (kept != NULL)
+        kept->time = sent.time;
+    channel->difficulty_sent = sent.difficulty;
+    engine_release_job(stratum, job);
 }
 
-const struct job *assign_copy(struct channel *channel, const struct job *job)
+struct sent_job assign_same(struct channel *channel, const struct sent_job *other)
 {
-    struct u256 easiest = easiest_target(job->work, &job->commitment);
-    struct job_options options = {.extranonce = channel->extranonce};
-    fill_target(channel, &easiest, channel->vardiff.difficulty, &options);
-    struct job *copy = job_copy(job, &options);
-    adopt_job(channel, copy, target_to_difficulty(&easiest, channel->session->engine->algorithm));
-    return copy;
+    struct sent_job sent = *other;
+    adopt_job(channel, &sent, channel->vardiff.difficulty);
+    return sent;
 }
 
 static void assign_difficulty(struct channel *channel, bool is_clean, double wanted)
@@ -388,7 +378,8 @@ static enum rank_class choose_mining(void *context, struct channel *channel)
 }
 
 // Asks the largest miners for fewer, harder shares. They lose least by it.
-static void lower_rates(const struct stratum *stratum, struct channel *const *channels, double sum)
+static void lower_rates(const struct stratum *stratum, struct channel *const *channels,
+                        size_t count, double sum)
 {
     double limit = stratum->config.shares_per_second_max;
     // Steps that concern all miners need no order.
@@ -397,7 +388,7 @@ static void lower_rates(const struct stratum *stratum, struct channel *const *ch
         part /= RATE_STEP;
         sum /= RATE_STEP;
     }
-    struct channel_ranking ranking = rank_channels(stratum, choose_mining, NULL);
+    struct channel_ranking ranking = rank_channels(stratum, channels, count, choose_mining, NULL);
     for (size_t i = 0; i < ranking.count; i++) {
         if (i + CHANNELS_AHEAD < ranking.count)
             memory_prefetch(&channels[ranking.items[i + CHANNELS_AHEAD].index]->vardiff.rate_wanted,
@@ -419,6 +410,6 @@ void assign_rebalance(struct stratum *stratum)
     double sum = reset_rates(channels, count);
     sum -= guests_limit_rates(stratum);
     if (sum > stratum->config.shares_per_second_max)
-        lower_rates(stratum, channels, sum);
+        lower_rates(stratum, channels, count, sum);
     free(channels);
 }

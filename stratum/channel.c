@@ -41,7 +41,6 @@ void channel_open(struct channel *channel, struct session *session, struct chann
     channel->switch_at = MONO_NEVER;
     channel->rejects_since = MONO_NEVER;
     channel->rate_sent_at = stratum->now.mono;
-    channel_set_payee(channel, &(struct payee){0});
     rate_init(&channel->rate, stratum->now.mono);
     set_number(channel, stratum);
     schedule_add(&stratum->channels_schedule, &channel->node, MONO_NEVER);
@@ -75,21 +74,12 @@ void channel_end(struct channel *channel, enum stratum_close reason)
 
 void channel_clear(struct channel *channel)
 {
-    for (size_t i = 0; i < channel->jobs_count; i++)
-        engine_release_job(channel->session->engine, channel->jobs[i]);
+    while (channel->jobs.count > 0)
+        engine_release_job(channel->session->engine, sent_jobs_remove(&channel->jobs, 0));
     feed_release(channel->assigned);
-    job_payee_release(channel->paid);
-    channel->paid = NULL;
     names_clear(&channel->users);
     free(channel->ignored_options);
     channel->ignored_options = NULL;
-}
-
-void channel_set_payee(struct channel *channel, const struct payee *payee)
-{
-    struct job_payee *before = channel->paid;
-    channel->paid = job_payee_hold(before, payee);
-    job_payee_release(before);
 }
 
 void channel_set_authorized(struct channel *channel, bool is_authorized)

@@ -26,7 +26,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
                                             .is_guest = channel->session->peer.is_guest};
     _Static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
     if (aux != NULL)
-        address_encode(&aux->params, &channel->paid->payee.aux, device.aux_address);
+        address_encode(&aux->params, &channel->payee.aux, device.aux_address);
     snprintf(device.address, sizeof(device.address), "%s", channel->session->peer.text);
     snprintf(device.user, sizeof(device.user), "%s", channel->user.text);
     snprintf(device.user_agent, sizeof(device.user_agent), "%s", channel->session->user_agent);

@@ -68,11 +68,11 @@ void engine_prefetch(const struct stratum *stratum, uint64_t id)
         memory_prefetch(stratum->slots[slot], sizeof(struct session));
 }
 
-static int compare_id(const void *id, const void *element)
+// The part for Stratum V2 stands behind the channel.
+void engine_prefetch_channel(const struct channel *channel)
 {
-    uint64_t wanted = *(const uint64_t *)id;
-    const struct channel *channel = *(struct channel *const *)element;
-    return (wanted > channel->id.number) - (wanted < channel->id.number);
+    if (channel != NULL)
+        memory_prefetch(channel, sizeof(*channel) + sizeof(*channel->v2));
 }
 
 struct channel *engine_channel(const struct stratum *stratum, struct channel_id id)
@@ -81,11 +81,7 @@ struct channel *engine_channel(const struct stratum *stratum, struct channel_id 
     struct session *session = slot < stratum->slots_count ? stratum->slots[slot] : NULL;
     if (session == NULL || session->id == id.number)
         return session != NULL ? &session->channel : NULL;
-    struct channel **found = session->channels_count == 0
-                                 ? NULL
-                                 : bsearch(&id.number, session->channels, session->channels_count,
-                                           sizeof(struct channel *), compare_id);
-    return found != NULL ? *found : NULL;
+    return v2_channel_find_id(session, id);
 }
 
 uint64_t stratum_session_of(const struct stratum *stratum, struct channel_id id)
@@ -97,6 +93,16 @@ uint64_t stratum_session_of(const struct stratum *stratum, struct channel_id id)
 struct channel_id stratum_v1_channel(uint64_t session)
 {
     return (struct channel_id){session};
+}
+
+// No branch depends on the numbers, because the processor would mispredict half of those.
+size_t engine_find_place(const uint64_t *numbers, size_t first, size_t end, uint64_t wanted)
+{
+    if (first == end)
+        return end;
+    for (size_t count = end - first; count > 1; count -= count / 2)
+        first += count / 2 * (size_t)(numbers[first + count / 2] < wanted);
+    return first + (size_t)(numbers[first] < wanted);
 }
 
 size_t engine_miners(const struct stratum *stratum)

@@ -1,7 +1,7 @@
 // Internal state of the Stratum engine and the functions that its files share.
 //
 // A *session* is a connection, and a *channel* one miner on it. A *feed* is a source of work. A
-// *job* is that work as one channel receives it.
+// *job* is that work for one payee, whose channels share it.
 //
 // The engine as a whole
 //   stratum.c      calls of the node: connections, ticks, limits, totals
@@ -15,7 +15,7 @@
 //   resume.c       lost sessions that a miner may continue
 //   receive.c      from bytes to messages; protocol.c names those of other protocols
 //   v1.c           Stratum V1; line.c parses its JSON
-//   v2/            Stratum V2: handshake, certificates, frames, messages, channels and jobs
+//   v2/            Stratum V2: handshake, certificates, frames, messages, channels, groups, jobs
 // Admission
 //   login/         user names, passwords and the options in them
 //   ban.c          offences and limits by address
@@ -30,7 +30,7 @@
 //   offer.c        the queue of miners that lack new work; rank.c sorts it
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
 //   job.c          coinbases, headers and the texts of jobs
-//   submit.c       checks and answers; duplicates.c finds repeated shares
+//   submit.c       checks and answers; sent_jobs.c finds repeated shares
 // Independent of this state
 //   schedule.c     a heap of deadlines
 //   client/        the other side of Stratum V1, for fall-back pools
@@ -53,6 +53,7 @@
 #include "stratum/miner_kind.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
+#include "stratum/sent_jobs.h"
 #include "stratum/service.h"
 #include "stratum/stratum.h"
 #include "stratum/suspects.h"
@@ -66,6 +67,7 @@
 #define SESSION_USER_AGENT_MAX 96
 #define SESSION_LINES_PER_MS   1000 // the limit of lines is a number in this time
 #define STRATUM_REFUSED_MAX    32
+#define RECENT_BLOCKS          32
 #define CHANNELS_AHEAD         12 // a walk over all channels loads the one so many places ahead
 #define SESSION_SLOT_BITS      24 // low bits of an id; above them, a serial number never reused
 
@@ -82,10 +84,15 @@ struct difficulty_wishes {
 // The part of a channel that only Stratum V2 has.
 struct v2_channel {
     uint32_t number;        // its id on the connection
-    uint32_t group;         // see find_group in v2_job.c
+    uint32_t group_id;      // 0 while it is opening
+    struct v2_group *group; // NULL then, and for a standard channel
+    uint32_t member_index;  // in the group
     uint32_t request;       // to answer
     bool is_opening;        // its answer comes with the first job
     uint8_t rolled_min;     // bytes of the extranonce that it asked for
+    bool has_root;
+    uint32_t root_job;   // id of the last complete job
+    struct hash256 root; // of that job; shares of earlier ones are rare, and compute theirs again
     struct u256 max_target; // the easiest that the miner accepts
     struct u256 target;     // sent last
     uint64_t era;           // of the last job sent; 0: none of this feed
@@ -128,7 +135,6 @@ struct channel {
     // stratum_each_line reads only the members from here to `user.text`.
     struct rate rate;
     struct mono_time opened;
-    struct job_payee *paid; // holds a reference; its scripts are empty before the first user name
     struct channel_id id;
     struct session *session;
     struct stratum_feed *assigned; // by the owner; holds a reference
@@ -148,6 +154,7 @@ struct channel {
     bool must_reconnect; // at switch_at, to get an extranonce that fits the split
     uint8_t reject_tier;
     uint32_t answers_held;
+    uint32_t feed_index; // in assigned->miners
 
     bool is_standard;                       // receives merkle roots instead of coinbases
     uint8_t number[EXTRANONCE_NUMBER_SIZE]; // in its extranonces
@@ -155,15 +162,14 @@ struct channel {
     bool is_early;                          // jobs of this pool have it in the scriptSig
     bool rolls_seven;      // in jobs of this pool, see extranonce2_size in miner_kind.h
     struct user_name user; // first authorized name; size 0 before
+    struct payee payee;    // its scripts are empty before the first user name
     struct team team;      // of the first user name
     uint8_t solo_percent;  // part of the time in which it works for itself; of the first user name
     uint8_t split_percent; // part of the time for its assigned feed; 0: no split applies to it
     struct names users;    // all authorized ones
     char *ignored_options; // of all of them; NULL: none
 
-    struct job *jobs[LIMIT_SESSION_JOBS]; // newest first
-    uint32_t jobs_count;
-    uint32_t feed_index; // in assigned->miners
+    struct sent_jobs jobs;
     struct difficulty_wishes wishes;
     double difficulty_min; // wanted, rounded to a value that can be sent; 0: none
     double difficulty_sent;
@@ -253,7 +259,7 @@ struct dialect {
     // False if the extranonce of an open channel cannot change. The next job uses it.
     bool (*extranonce)(struct channel *channel);
     // A job, and before it the difficulty if that has changed. May raise the job's time.
-    void (*job)(struct channel *channel, struct job *job, bool is_clean);
+    void (*job)(struct channel *channel, struct sent_job *sent, bool is_clean);
     void (*accepted)(struct channel *channel, const struct request_id *id, double difficulty);
     void (*rejected)(struct channel *channel, const struct request_id *id,
                      enum stratum_verdict verdict);
@@ -287,7 +293,7 @@ struct channel_ranking {
     struct ranked {
         struct channel_id channel;
         uint32_t key;
-        uint32_t index; // in rank_list_channels
+        uint32_t index; // among the channels that were ranked
     } *items;
     size_t count;
     size_t first_count;
@@ -364,7 +370,8 @@ struct stratum {
     struct stratum_config config;
     const struct pow_algorithm *algorithm;
     double hashes_per_difficulty;
-    uint64_t duplicates_seed; // also of names
+    uint64_t names_seed;
+    struct job_secret secret;
 
     // State of the call in progress.
     struct now now;
@@ -384,6 +391,7 @@ struct stratum {
     size_t slots_cursor;     // where to search for a free slot
     size_t channels_further; // beyond one for each connection
     uint32_t channels_authorized;
+    size_t channels_ended;     // of Stratum V2, with their connection, since the last tick began
     struct map *by_resume_key; // open sessions
     uint64_t next_serial;
     uint32_t next_extranonce;
@@ -412,6 +420,7 @@ struct stratum {
     bool are_jobs_deferred;
     struct answer_queue answers;
     struct hashing hashing;
+    struct hash256 blocks[RECENT_BLOCKS]; // the last ones reported, newest first
     struct entrance entrance; // of the owner's miners; its table also has the operator's bans
     struct guests guests;
     struct mono_time refusing_until; // see `refusing` in struct stratum_totals
@@ -428,7 +437,11 @@ void engine_enter(struct stratum *stratum, struct now now);
 void engine_leave(struct stratum *stratum);
 struct session *engine_session(const struct stratum *stratum, uint64_t id); // NULL if closed
 struct channel *engine_channel(const struct stratum *stratum, struct channel_id id); // the same
-void engine_prefetch(const struct stratum *stratum, uint64_t id); // of a session or its channel
+void engine_prefetch(const struct stratum *stratum, uint64_t id);                    // of a session
+void engine_prefetch_channel(const struct channel *channel);                         // accepts NULL
+// The index of the first of these sorted numbers that is not below `wanted`; `end` if there is
+// none.
+size_t engine_find_place(const uint64_t *numbers, size_t first, size_t end, uint64_t wanted);
 // Connections without a channel count as one.
 size_t engine_miners(const struct stratum *stratum);
 struct entrance *engine_entrance(struct stratum *stratum, bool is_guest);
@@ -458,8 +471,8 @@ uint32_t guests_part(const struct stratum_peer *peer, uint32_t limit);
 struct channel **rank_list_channels(const struct stratum *stratum, size_t *count);
 enum rank_class { RANK_NONE, RANK_FIRST, RANK_LATER };
 typedef enum rank_class rank_choose(void *context, struct channel *channel);
-struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose *choose,
-                                     void *context);
+struct channel_ranking rank_channels(const struct stratum *stratum, struct channel *const *channels,
+                                     size_t count, rank_choose *choose, void *context);
 
 // session.c
 struct session *session_open(struct stratum *stratum, const struct stratum_peer *peer);
@@ -469,6 +482,8 @@ enum log_level session_log_level(const struct session *session,
                                  enum log_level level); // see stratum_log_level
 // Reports the closing by event. The memory is freed in engine_leave.
 void session_close(struct session *session, enum stratum_close reason);
+// The connection has ended. Closes the session now, or in one of the next ticks.
+void session_lose(struct session *session);
 // The buffer for the session's next bytes. Write complete lines or frames only.
 struct buffer *session_out(struct session *session);
 void session_flush(struct stratum *stratum);
@@ -498,7 +513,6 @@ void channel_close(struct channel *channel, enum stratum_close reason);
 // Ends work with a miner: closes its channel if the connection has others, else the connection.
 void channel_end(struct channel *channel, enum stratum_close reason);
 void channel_clear(struct channel *channel); // frees its content
-void channel_set_payee(struct channel *channel, const struct payee *payee);
 void channel_set_authorized(struct channel *channel, bool is_authorized);
 double channel_hashrate(const struct channel *channel);
 uint8_t channel_foreign_percent(const struct channel *channel); // see struct stratum_session_view
@@ -579,8 +593,8 @@ void resume_expire(struct stratum *stratum, bool is_all);
 // assign.c
 // Sends a job, now or as soon as the transport's queue is empty.
 void assign_job(struct channel *channel, bool is_clean);
-// Gives the channel a job that another one has, with a target of its own. The caller sends it.
-const struct job *assign_copy(struct channel *channel, const struct job *job);
+// Gives the channel a job that another one has, with a difficulty of its own. The caller sends it.
+struct sent_job assign_same(struct channel *channel, const struct sent_job *other);
 // Call after subscribe and authorize: chooses a difficulty and sends the first job.
 void assign_begin(struct channel *channel);
 // Sends a job if vardiff wants another difficulty.

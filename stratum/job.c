@@ -1,16 +1,19 @@
 #include "stratum/job.h"
 
 #include <assert.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/memory.h"
+#include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 
 // The coin allows 720 s. The rest is for the differences between clocks.
 #define FAST_TIME_AHEAD_S 600
 
+#define CHAINS_FIRST  16
 #define TAIL_SIZE_MAX (64 + MERKLE_BRANCH_MAX * 67 + 32)
 
 // `",[branches],"version","nbits","`
@@ -110,16 +113,17 @@ struct workbase *workbase_new(const struct stratum_work *source, uint64_t era, s
 
 void workbase_free(struct workbase *work)
 {
+    free(work->jobs);
     free(work);
 }
 
 static struct own_prefix *own_prefix_new(const struct coinbase_prefix *shared,
-                                         const struct buffer *bytes)
+                                         struct bytes_view bytes)
 {
-    struct own_prefix *own = memory_new(1, sizeof(*own) + bytes->size);
-    own->refs = 1;
-    memcpy(own->bytes, bytes->data, bytes->size);
-    coinbase_prefix_init(&own->prefix, own->bytes, bytes->size, shared->is_early);
+    struct own_prefix *own = memory_new(1, sizeof(*own) + bytes.size);
+    own->size = bytes.size;
+    memcpy(own->bytes, bytes.data, bytes.size);
+    coinbase_prefix_init(&own->prefix, own->bytes, bytes.size, shared->is_early);
     if (own->prefix.rest_size == 0)
         coinbase_prefix_join(&own->prefix, own->bytes, shared);
     return own;
@@ -130,7 +134,7 @@ const struct coinbase_prefix *job_prefix(const struct job *job)
     return job->own_prefix != NULL ? &job->own_prefix->prefix : &job->work->prefixes[job->is_early];
 }
 
-static void compute_root(const struct job *job, const uint8_t *extranonce, struct hash256 *root)
+void job_root(const struct job *job, const uint8_t *extranonce, struct hash256 *root)
 {
     struct coinbase_end end = {&job->commitment.share_info_hash, extranonce, job->work->height};
     struct hash256 txid;
@@ -146,80 +150,142 @@ static void compute_root(const struct job *job, const uint8_t *extranonce, struc
     merkle_branch_root(&job->work->branch, &txid, root);
 }
 
-// Each complete job has an extranonce of its own: its id stands for the rolled bytes.
-static void complete(struct job *job, const uint8_t *number)
+// The id stands for the rolled bytes.
+void job_complete_extranonce(const struct sent_job *sent, const uint8_t *number,
+                             uint8_t out[COINBASE_EXTRANONCE_SIZE])
 {
-    const uint8_t rolled[EXTRANONCE2_SIZE] = {(uint8_t)job->id, (uint8_t)(job->id >> 8),
-                                              (uint8_t)(job->id >> 16), (uint8_t)(job->id >> 24)};
-    extranonce_write(job->extranonce, number, rolled, job->complete->extranonce);
-    compute_root(job, job->complete->extranonce, &job->complete->root);
+    const uint8_t rolled[EXTRANONCE2_SIZE] = {(uint8_t)sent->id, (uint8_t)(sent->id >> 8),
+                                              (uint8_t)(sent->id >> 16), (uint8_t)(sent->id >> 24)};
+    extranonce_write(sent->extranonce, number, rolled, out);
 }
 
-struct job_payee *job_payee_hold(struct job_payee *known, const struct payee *payee)
+struct mono_time job_made(const struct sent_job *sent, struct mono_time now)
 {
-    if (known == NULL || !payee_equal(&known->payee, payee))
-        return memory_copy(&(struct job_payee){.refs = 1, .payee = *payee}, sizeof(*known));
-    known->refs++;
-    return known;
+    return (struct mono_time){now.ms - (int32_t)((uint32_t)now.ms - sent->made_ms)};
 }
 
-void job_payee_release(struct job_payee *paid)
+struct u256 job_target_min(const struct job *job)
 {
-    if (paid != NULL && --paid->refs == 0)
-        free(paid);
+    const struct workbase *work = job->work;
+    struct u256 easiest =
+        u256_shift_right(&job->commitment.grain_target, job->commitment.surge_shift);
+    if (work->has_toy_blocks)
+        return easiest;
+    if (u256_compare(&work->network_target, &easiest) > 0)
+        easiest = work->network_target;
+    return u256_compare(&work->aux_target, &easiest) > 0 ? work->aux_target : easiest;
 }
 
-struct job *job_new(struct workbase *work, const struct job_options *options, struct mono_time now)
+// A rounding error must not lose a share at the limit.
+struct u256 job_target(const struct sent_job *sent, const struct pow_algorithm *algorithm)
 {
-    struct job *job =
-        memory_new(1, sizeof(*job) + (options->is_complete ? sizeof(job->complete[0]) : 0));
-    if (options->own_prefix->size > 0)
-        job->own_prefix = own_prefix_new(&work->prefixes[options->is_early], options->own_prefix);
+    struct u256 target = target_from_difficulty(sent->difficulty, algorithm);
+    struct u256 least = job_target_min(sent->job);
+    return u256_compare(&target, &least) < 0 ? least : target;
+}
+
+uint64_t job_keyed_hash(const struct job_secret *secret, const void *data, size_t size)
+{
+    uint64_t hash;
+    crypto_shorthash_siphash24((uint8_t *)&hash, data, size, secret->bytes);
+    return hash;
+}
+
+// Solo jobs and those of other pools have no share_info, so the payee counts, too.
+static uint32_t hash_of(const struct job *job, const struct job_secret *secret)
+{
+    uint8_t bytes[2 * sizeof(uint64_t) + 2 * SCRIPT_SIZE_MAX];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    write_bytes(&out, job->commitment.share_info_hash.bytes, sizeof(uint64_t));
+    write_u64(&out, job->commitment.tag);
+    write_bytes(&out, job->payee.payout.bytes, job->payee.payout.size);
+    write_bytes(&out, job->payee.aux.bytes, job->payee.aux.size);
+    return (uint32_t)job_keyed_hash(secret, bytes, out.size);
+}
+
+static bool is_same_commitment(const struct stratum_commitment *a,
+                               const struct stratum_commitment *b)
+{
+    return hash_equal(&a->share_info_hash, &b->share_info_hash) &&
+           u256_compare(&a->grain_target, &b->grain_target) == 0 &&
+           u256_compare(&a->link_target, &b->link_target) == 0 &&
+           a->grain_shift == b->grain_shift && a->surge_shift == b->surge_shift &&
+           a->is_solo == b->is_solo && a->is_fast == b->is_fast && a->time_max == b->time_max &&
+           a->tag == b->tag;
+}
+
+static bool is_same(const struct job *job, const struct job *wanted, struct bytes_view own_prefix)
+{
+    const struct own_prefix *own = job->own_prefix;
+    return job->is_early == wanted->is_early && job->is_complete == wanted->is_complete &&
+           payee_equal(&job->payee, &wanted->payee) &&
+           is_same_commitment(&job->commitment, &wanted->commitment) &&
+
+           (own != NULL ? own->size : 0) == own_prefix.size &&
+           (own == NULL || memcmp(own->bytes, own_prefix.data, own->size) == 0);
+}
+
+static struct job **chain_of(const struct workbase *work, uint32_t hash)
+{
+    return &work->jobs[hash & (work->chains_count - 1)];
+}
+
+static void add_to_chain(struct job *job)
+{
+    struct job **chain = chain_of(job->work, job->hash);
+    job->next = *chain;
+    *chain = job;
+}
+
+static void grow_table(struct workbase *work)
+{
+    struct job **chains = work->jobs;
+    uint32_t count = work->chains_count;
+    work->chains_count = count == 0 ? CHAINS_FIRST : 2 * count;
+    work->jobs = memory_new(work->chains_count, sizeof(struct job *));
+    for (size_t i = 0; i < count; i++) {
+        for (struct job *job = chains[i], *next; job != NULL; job = next) {
+            next = job->next;
+            add_to_chain(job);
+        }
+    }
+    free(chains);
+}
+
+struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
+                     const struct job_secret *secret)
+{
+    struct workbase *work = wanted->work;
+    uint32_t hash = hash_of(wanted, secret);
+    if (work->jobs_count == work->chains_count)
+        grow_table(work);
+    for (struct job *job = *chain_of(work, hash); job != NULL; job = job->next) {
+        if (job->hash == hash && is_same(job, wanted, own_prefix)) {
+            job->refs++;
+            return job;
+        }
+    }
+    struct job *job = memory_copy(wanted, sizeof(*job));
     job->refs = 1;
-    job->id = options->id;
-    job->work = work;
-    job->target = options->target;
-    job->difficulty = options->difficulty;
-    job->made = now;
-    // A refreshed job uses the present time, not the time at which the work was created.
-    job->time =
-        work->time + (uint32_t)(now.ms > work->made.ms ? (now.ms - work->made.ms) / 1000 : 0);
-    job->commitment = *options->commitment;
-    job->paid = job_payee_hold(options->known, options->payee);
-    job->extranonce = options->extranonce;
-    job->is_early = options->is_early;
-    if (job->time > job->commitment.time_max)
-        job->time = job->commitment.time_max;
+    job->hash = hash;
+    job->own_prefix =
+        own_prefix.size > 0 ? own_prefix_new(&work->prefixes[job->is_early], own_prefix) : NULL;
+    add_to_chain(job);
+    work->jobs_count++;
     work->refs++;
-    job->is_complete = options->is_complete;
-    if (job->is_complete)
-        complete(job, options->number);
     return job;
-}
-
-struct job *job_copy(const struct job *job, const struct job_options *options)
-{
-    assert(!job->is_complete);
-    struct job *copy = memory_copy(job, sizeof(*job));
-    copy->refs = 1;
-    copy->extranonce = options->extranonce;
-    copy->difficulty = options->difficulty;
-    copy->target = options->target;
-    copy->seen = (struct duplicates){.count = 0};
-    copy->work->refs++;
-    copy->paid->refs++;
-    if (copy->own_prefix != NULL)
-        copy->own_prefix->refs++;
-    return copy;
 }
 
 struct workbase *job_free(struct job *job)
 {
     struct workbase *work = job->work;
-    duplicates_clear(&job->seen);
-    if (job->own_prefix != NULL && --job->own_prefix->refs == 0)
-        free(job->own_prefix);
-    job_payee_release(job->paid);
+    struct job **link = chain_of(work, job->hash);
+    while (*link != job)
+        link = &(*link)->next;
+    *link = job->next;
+    work->jobs_count--;
+    free(job->own_prefix);
     free(job);
     return work;
 }
@@ -262,7 +328,7 @@ bool job_is_alike(const struct job *a, const struct job *b)
 {
     return a->work == b->work && !a->is_complete && !b->is_complete &&
            hash_equal(&a->commitment.share_info_hash, &b->commitment.share_info_hash) &&
-           payee_equal(&a->paid->payee, &b->paid->payee) && a->is_early == b->is_early;
+           payee_equal(&a->payee, &b->payee) && a->is_early == b->is_early;
 }
 
 size_t job_notify_size_max(const struct workbase *work)
@@ -323,22 +389,22 @@ static void write_before(const struct job *job, byte_writer *put, struct buffer 
     }
 }
 
-static void write_after(const struct job *job, const uint8_t *number, byte_writer *put,
+static void write_after(const struct sent_job *sent, const uint8_t *number, byte_writer *put,
                         struct buffer *out)
 {
     static const uint8_t zeros[COINBASE_EXTRANONCE_SIZE];
-    const size_t given = (size_t)job->extranonce.fixed + job->extranonce.rolled;
+    const size_t given = (size_t)sent->extranonce.fixed + sent->extranonce.rolled;
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
-    const struct received_coinbase *received = job->work->received;
-    uint32_t locktime = (uint32_t)(job->work->height - 1);
-    extranonce_write(job->extranonce, number, NULL, extranonce);
-    put(out, extranonce + given, workbase_extranonce_size(job->work) - given);
+    const struct received_coinbase *received = sent->job->work->received;
+    uint32_t locktime = (uint32_t)(sent->job->work->height - 1);
+    extranonce_write(sent->extranonce, number, NULL, extranonce);
+    put(out, extranonce + given, workbase_extranonce_size(sent->job->work) - given);
     if (received != NULL) {
         put(out, received->after, received->after_size);
         return;
     }
-    if (job->is_early) {
-        write_rest(job, put, out);
+    if (sent->job->is_early) {
+        write_rest(sent->job, put, out);
         put(out, zeros, sizeof(zeros));
     }
     const uint8_t bytes[] = {(uint8_t)locktime, (uint8_t)(locktime >> 8), (uint8_t)(locktime >> 16),
@@ -346,29 +412,29 @@ static void write_after(const struct job *job, const uint8_t *number, byte_write
     put(out, bytes, sizeof(bytes));
 }
 
-void job_write_coinbase(const struct job *job, const uint8_t *number, struct buffer *before,
+void job_write_coinbase(const struct sent_job *sent, const uint8_t *number, struct buffer *before,
                         struct buffer *after)
 {
-    write_before(job, write_raw, before);
-    write_after(job, number, write_raw, after);
+    write_before(sent->job, write_raw, before);
+    write_after(sent, number, write_raw, after);
 }
 
-void job_write_notify(const struct job *job, const uint8_t *number, bool is_clean,
+void job_write_notify(const struct sent_job *sent, const uint8_t *number, bool is_clean,
                       struct buffer *out)
 {
-    const struct workbase *work = job->work;
+    const struct workbase *work = sent->job->work;
     if (!buffer_reserve(out, job_notify_size_max(work)))
         return;
     write_text(out, "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"");
-    write_hex_u32(out, job->id);
+    write_hex_u32(out, sent->id);
     write_bytes(out, "\",\"", 3);
     write_bytes(out, work->prev_text, sizeof(work->prev_text));
     write_bytes(out, "\",\"", 3);
-    write_before(job, write_hex, out);
+    write_before(sent->job, write_hex, out);
     write_bytes(out, "\",\"", 3);
-    write_after(job, number, write_hex, out);
+    write_after(sent, number, write_hex, out);
     write_bytes(out, work->tail, work->tail_size);
-    write_hex_u32(out, job->time);
+    write_hex_u32(out, sent->time);
     write_text(out, is_clean ? "\",true]}\n" : "\",false]}\n");
 }
 
@@ -381,10 +447,10 @@ void job_header(const struct job *job, const struct job_solution *solution,
                             .time = solution->time,
                             .bits = work->bits,
                             .nonce = solution->nonce};
-    if (job->is_complete)
-        header.merkle_root = job->complete->root;
+    if (solution->root != NULL)
+        header.merkle_root = *solution->root;
     else
-        compute_root(job, solution->extranonce, &header.merkle_root);
+        job_root(job, solution->extranonce, &header.merkle_root);
     header_encode(&header, header_bytes);
 }
 

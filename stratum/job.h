@@ -1,7 +1,7 @@
 // Workbases and jobs. A workbase is a block template as all miners of a feed share it, with its
-// texts and the hash state of its coinbase prefix prepared once. A job is that work as sent to one
-// miner: commitment, target, header time, and the shares received for it. Both are reference
-// counted.
+// texts and the hash state of its coinbase prefix prepared once. A job is that work with the
+// commitment of one payee. It never changes, so all miners with that commitment share it. Both are
+// reference counted. A *sent job* adds what differs between miners: id, time and difficulty.
 //
 // Only job.c distinguishes the two kinds of coinbase: that of this pool, and one of another pool,
 // whose bytes are taken as received.
@@ -14,8 +14,8 @@
 #include "node/base/bytes.h"
 #include "node/base/time.h"
 #include "node/coin/header.h"
+#include "node/coin/pow/pow.h"
 #include "node/coin/pow/sha256.h"
-#include "stratum/duplicates.h"
 #include "stratum/stratum.h"
 
 // The extranonce of a miner: a number that no other miner of this node has, and the bytes that the
@@ -70,6 +70,8 @@ struct workbase {
     char *prefix_hex;   // of the whole prefix, without a terminating zero
     char *tail;         // of the notify line: from the branches to before ntime
     char prev_text[64]; // as in mining.notify
+    struct job **jobs;  // a hash table with chains; it holds no references
+    uint32_t jobs_count, chains_count;
 };
 
 // Copies everything and returns one reference. The caller sets the feed.
@@ -85,74 +87,63 @@ size_t workbase_extranonce_size(const struct workbase *work);
 // A coinbase prefix for one miner. The bytes are the whole prefix, or its head before the work's
 // rest.
 struct own_prefix {
-    uint32_t refs;
     struct coinbase_prefix prefix;
+    size_t size;
     uint8_t bytes[];
 };
 
-// A channel and its jobs share their payee, which never changes. A miner that resumes with another
-// address gets a new one, and its earlier jobs keep theirs.
-struct job_payee {
-    uint32_t refs;
-    struct payee payee;
+// The key of hashes over values that miners choose, so that they cannot construct collisions.
+struct job_secret {
+    uint8_t bytes[16];
 };
-
-// A reference to `known` if that has this payee, else to a new one. `known` may be NULL.
-struct job_payee *job_payee_hold(struct job_payee *known, const struct payee *payee);
-void job_payee_release(struct job_payee *paid); // accepts NULL
-
-// A job whose extranonce the miner cannot change.
-struct complete_job {
-    uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
-    struct hash256 root;
-};
+uint64_t job_keyed_hash(const struct job_secret *secret, const void *data, size_t size);
 
 struct job {
     uint32_t refs;
+    uint32_t hash;                 // for the table of its work
+    struct job *next;              // in its chain there
+    struct workbase *work;         // holds a reference
+    struct own_prefix *own_prefix; // NULL: the work's prefix
+    bool is_early;                 // the extranonce stands in the scriptSig
+    bool is_complete;              // miners receive a merkle root, and cannot change the extranonce
+    struct payee payee;
+    struct stratum_commitment commitment;
+};
+
+struct sent_job {
+    struct job *job;
+    double difficulty;
+    uint32_t made_ms; // the low bits of the monotonic clock; see job_made
     uint32_t id;
-    struct workbase *work; // holds a reference
-    struct u256 target;
-    double difficulty; // as sent to the miner
-    struct mono_time made;
     uint32_t time; // first header time
     struct extranonce_parts extranonce;
-    bool is_early;    // the extranonce stands in the scriptSig
-    bool is_complete; // the miner receives the merkle root, not the coinbase
-    struct stratum_commitment commitment;
-    struct job_payee *paid;
-    struct own_prefix *own_prefix; // NULL: the work's prefix
-    struct duplicates seen;
-    struct complete_job complete[]; // one element if is_complete
+    uint16_t prints_count; // see struct sent_jobs
 };
 
-struct job_options {
-    uint32_t id;
-    const struct stratum_commitment *commitment;
-    const struct buffer *own_prefix; // size 0: the work's prefix
-    const struct payee *payee;
-    struct job_payee *known; // as in job_payee_hold
-    const uint8_t *number;   // of the miner, for a complete job
-    struct extranonce_parts extranonce;
-    bool is_early;
-    bool is_complete;
-    double difficulty;
-    struct u256 target;
-};
-
-// Holds a reference to the work.
-struct job *job_new(struct workbase *work, const struct job_options *options, struct mono_time now);
-// The same job for another miner, with its extranonce, difficulty and target.
-struct job *job_copy(const struct job *job, const struct job_options *options);
+// Returns a reference to the job that equals `wanted` from its member `work` on, and makes it if
+// the work has none. `own_prefix` stands for that member; it is empty for the work's prefix.
+struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
+                     const struct job_secret *secret);
 // Frees a job without references and returns its work, whose reference then belongs to the caller.
 struct workbase *job_free(struct job *job);
 const struct coinbase_prefix *job_prefix(const struct job *job);
 size_t job_coinbase_size(const struct job *job); // without witness data
 // True if both jobs lead to the same headers, so that a share of one is also a share of the other.
 bool job_is_alike(const struct job *a, const struct job *b);
-void job_write_notify(const struct job *job, const uint8_t *number, bool is_clean,
+// When the job was sent. Right for 24 days; a miner gets a new job each minute.
+struct mono_time job_made(const struct sent_job *sent, struct mono_time now);
+// The easiest target that earns credit or finds a block. A miner must not hold back shares that
+// meet it, so none gets a harder one.
+struct u256 job_target_min(const struct job *job);
+struct u256 job_target(const struct sent_job *sent, const struct pow_algorithm *algorithm);
+// The only extranonce of a complete job for the miner with this number.
+void job_complete_extranonce(const struct sent_job *sent, const uint8_t *number,
+                             uint8_t out[COINBASE_EXTRANONCE_SIZE]);
+void job_root(const struct job *job, const uint8_t *extranonce, struct hash256 *root);
+void job_write_notify(const struct sent_job *sent, const uint8_t *number, bool is_clean,
                       struct buffer *out);
 // Appends the bytes before and behind the fixed and the rolled bytes of the extranonce.
-void job_write_coinbase(const struct job *job, const uint8_t *number, struct buffer *before,
+void job_write_coinbase(const struct sent_job *sent, const uint8_t *number, struct buffer *before,
                         struct buffer *after);
 // Upper bound for the length of the line that job_write_notify writes.
 size_t job_notify_size_max(const struct workbase *work);
@@ -163,6 +154,7 @@ struct job_solution {
     uint32_t time;
     uint32_t nonce;
     uint32_t version;
+    const struct hash256 *root; // that the extranonce leads to; NULL if it is not known yet
 };
 void job_header(const struct job *job, const struct job_solution *solution,
                 uint8_t header[HEADER_SIZE]);

@@ -25,13 +25,51 @@ static enum rank_class offer(void *context, struct channel *channel)
 
 static void make_queue(struct stratum *stratum, struct offered_work work)
 {
+    size_t count;
+    struct channel **channels = rank_list_channels(stratum, &count);
     free(stratum->offers.queue.items);
-    stratum->offers = (struct offers){.queue = rank_channels(stratum, offer, &work)};
+    stratum->offers =
+        (struct offers){.queue = rank_channels(stratum, channels, count, offer, &work)};
+    free(channels);
+}
+
+// A miner that waits already needs another place only for a new block. Its old place is skipped.
+static enum rank_class offer_if_new(void *context, struct channel *channel)
+{
+    bool was_offered = channel->is_offered, was_clean = channel->is_job_clean;
+    enum rank_class class = offer(context, channel);
+    return was_offered && was_clean == channel->is_job_clean ? RANK_NONE : class;
+}
+
+// A site can have hundreds of connections to another pool, so the work of one visits only its
+// miners.
+static void extend_queue(struct stratum *stratum, struct offered_work work)
+{
+    const struct channel_ranking old = stratum->offers.queue;
+    const struct channel_ranking added =
+        rank_channels(stratum, work.feed->miners, work.feed->miners_count, offer_if_new, &work);
+    size_t next_old = stratum->offers.next, next_added = 0;
+    struct channel_ranking both = {.count = old.count - next_old + added.count,
+                                   .first_count = added.first_count};
+    both.first_count += old.first_count > next_old ? old.first_count - next_old : 0;
+    both.items = memory_resize(NULL, both.count + 1, sizeof(*both.items));
+    for (size_t i = 0; i < both.count; i++) {
+        bool is_old =
+            next_added == added.count ||
+            (next_old < old.count && old.items[next_old].key <= added.items[next_added].key);
+        both.items[i] = is_old ? old.items[next_old++] : added.items[next_added++];
+    }
+    free(old.items);
+    free(added.items);
+    stratum->offers = (struct offers){.queue = both};
 }
 
 void offer_work(struct stratum *stratum, const struct stratum_feed *feed, bool is_clean)
 {
-    make_queue(stratum, (struct offered_work){feed, is_clean});
+    if (feed == stratum->own)
+        make_queue(stratum, (struct offered_work){feed, is_clean});
+    else
+        extend_queue(stratum, (struct offered_work){feed, is_clean});
     offer_continue(stratum);
 }
 
@@ -40,10 +78,11 @@ void offer_restore(struct stratum *stratum)
     make_queue(stratum, (struct offered_work){.feed = NULL});
 }
 
-static int compare_indexes(const void *a, const void *b)
+static int compare_connections(const void *a, const void *b)
 {
-    const struct ranked *left = a, *right = b;
-    return (left->index > right->index) - (left->index < right->index);
+    uint64_t left = ((const struct ranked *)a)->channel.number << (64 - SESSION_SLOT_BITS);
+    uint64_t right = ((const struct ranked *)b)->channel.number << (64 - SESSION_SLOT_BITS);
+    return (left > right) - (left < right);
 }
 
 // Returns the number of jobs for this turn. The shares of a large site fill most of each turn, so
@@ -57,7 +96,7 @@ static size_t prepare_turn(struct offers *offers)
     size_t class_end = offers->next < queue->first_count ? queue->first_count : queue->count;
     size_t left = class_end - offers->next;
     qsort(queue->items + offers->next, part < left ? part : left, sizeof(*queue->items),
-          compare_indexes);
+          compare_connections);
     return part;
 }
 
@@ -70,10 +109,10 @@ void offer_continue(struct stratum *stratum)
     for (size_t sent = 0, seen = 0;
          sent < sent_max && seen < seen_max && offers->next < queue->count; seen++) {
         struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
-        if (offers->next < queue->count)
-            engine_prefetch(stratum, queue->items[offers->next].channel.number);
         if (channel == NULL || !channel->is_offered)
             continue;
+        if (offers->next < queue->count)
+            engine_prefetch_channel(engine_channel(stratum, queue->items[offers->next].channel));
         channel->is_offered = false;
         assign_job(channel, false);
         sent++;

@@ -52,11 +52,9 @@ static void sort_by_digit(const struct ranked *from, struct ranked *to, size_t c
         to[places[(from[i].key >> shift) % DIGITS]++] = from[i];
 }
 
-struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose *choose,
-                                     void *context)
+struct channel_ranking rank_channels(const struct stratum *stratum, struct channel *const *channels,
+                                     size_t count, rank_choose *choose, void *context)
 {
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
     struct channel_ranking ranking = {.items =
                                           memory_resize(NULL, count + 1, sizeof(*ranking.items))};
     for (size_t i = 0; i < count; i++) {
@@ -73,7 +71,6 @@ struct channel_ranking rank_channels(const struct stratum *stratum, rank_choose 
             channels[i]->id, make_key(channels[i], class, stratum->guests.count > 0), (uint32_t)i};
         ranking.first_count += class == RANK_FIRST ? 1 : 0;
     }
-    free(channels);
     struct ranked *spare = memory_resize(NULL, ranking.count + 1, sizeof(*spare));
     for (unsigned shift = 0; shift < 32; shift += 2 * DIGIT_BITS) {
         sort_by_digit(ranking.items, spare, ranking.count, shift);

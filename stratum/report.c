@@ -9,7 +9,7 @@ void report_channel(const struct channel *channel, struct now now,
 {
     const struct session *session = channel->session;
     const struct user_name *user = &channel->user;
-    bool has_aux = channel->is_authorized && channel->paid->payee.aux.size > 0;
+    bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
     *view = (struct stratum_session_view){
         .channel = channel->id,
         .feed = channel->assigned != session->engine->own ? channel->assigned : NULL,
@@ -28,9 +28,9 @@ void report_channel(const struct channel *channel, struct now now,
         .worker = user->text + user->worker_at,
         .team = channel->team.name,
         .solo_percent = channel->solo_percent,
-        .payout = channel->is_authorized ? &channel->paid->payee.payout : NULL,
-        .aux_payout = has_aux ? &channel->paid->payee.aux : NULL,
-        .options = {.aux = channel->paid->payee.aux,
+        .payout = channel->is_authorized ? &channel->payee.payout : NULL,
+        .aux_payout = has_aux ? &channel->payee.aux : NULL,
+        .options = {.aux = channel->payee.aux,
                     .solo_percent = channel->solo_percent,
                     .team = channel->team,
                     .fixed = channel->wishes.fixed,
@@ -56,7 +56,7 @@ void report_channel(const struct channel *channel, struct now now,
         .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
         .share_at = channel->share_at,
         .bytes_queued = session->queued,
-        .jobs_count = channel->jobs_count,
+        .jobs_count = channel->jobs.count,
     };
     for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
         view->shares[i] = channel->shares[i];
@@ -98,7 +98,7 @@ static void visit_line(const struct stratum *stratum, const struct channel *chan
         .peer = &channel->session->peer,
         .user_agent = channel->session->user_agent,
         .worker = channel->user.text + channel->user.worker_at,
-        .payee = channel->is_authorized ? &channel->paid->payee : NULL,
+        .payee = channel->is_authorized ? &channel->payee : NULL,
         .shares = channel->shares,
         .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
         .rate = &channel->rate,

@@ -12,6 +12,8 @@ struct stratum_restore {
     const struct stratum_restorer *restorer;
     struct workbase **works; // by index; NULL if its owner could not be restored
     size_t works_count;
+    struct job **jobs; // by index, with a reference; NULL if its work is
+    size_t jobs_count, jobs_capacity;
     bool is_serving;
 };
 
@@ -60,6 +62,9 @@ static bool restore_work(struct stratum_restore *restoring, struct codec *record
 static void settle_works(struct stratum_restore *restoring)
 {
     struct stratum *stratum = restoring->stratum;
+    for (size_t i = 0; i < restoring->jobs_count; i++)
+        engine_release_job(stratum, restoring->jobs[i]);
+    free(restoring->jobs);
     for (size_t i = 0; i < restoring->works_count; i++) {
         if (i == 0 && restoring->is_serving && restoring->works[0] != NULL) {
             stratum->own->work = restoring->works[0];
@@ -74,40 +79,46 @@ static void settle_works(struct stratum_restore *restoring)
     free(restoring->works);
 }
 
-static void restore_job(const struct stratum_restore *restoring, struct codec *record,
+static struct job *read_job(const struct stratum_restore *restoring, struct codec *record,
+                            const struct channel *channel)
+{
+    const struct stratum *stratum = restoring->stratum;
+    struct job job = {.is_complete = channel->is_standard};
+    struct saved_job parts = {.work = UINT32_MAX};
+    saved_job_fields(record, &job, &parts);
+    job.work = parts.work < restoring->works_count ? restoring->works[parts.work] : NULL;
+    if (!codec_is_ok(record) || job.work == NULL || parts.prefix.size > STRATUM_OWN_PREFIX_MAX)
+        return NULL;
+    // Earlier releases saved no surge_shift. The miner's target shows it wherever it matters.
+    for (; job.commitment.surge_shift < UINT8_MAX; job.commitment.surge_shift++) {
+        struct u256 least = job_target_min(&job);
+        if (u256_compare(&least, &parts.target) <= 0)
+            break;
+    }
+    return job_hold(&job, parts.prefix, &stratum->secret);
+}
+
+static void restore_job(struct stratum_restore *restoring, struct codec *record,
                         struct channel *channel)
 {
-    struct job saved = {.paid = &(struct job_payee){.refs = 1}};
-    struct saved_job parts = {.work = UINT32_MAX};
-    uint8_t prefix_bytes[STRATUM_OWN_PREFIX_MAX];
-    struct buffer prefix;
-    saved_job_fields(record, &saved, &parts);
-    buffer_init_fixed(&prefix, prefix_bytes, sizeof(prefix_bytes));
-    write_bytes(&prefix, parts.prefix.data, parts.prefix.size);
-    struct workbase *work =
-        parts.work < restoring->works_count ? restoring->works[parts.work] : NULL;
-    if (!codec_is_ok(record) || work == NULL || prefix.failed ||
-        channel->jobs_count == LIMIT_SESSION_JOBS)
+    struct sent_job sent = {.job = NULL};
+    uint32_t index = SAVED_JOB_NEW;
+    saved_sent_fields(record, &sent, &index, restoring->stratum->now.mono);
+    if (index == SAVED_JOB_NEW) {
+        restoring->jobs = memory_grow(restoring->jobs, restoring->jobs_count,
+                                      &restoring->jobs_capacity, sizeof(struct job *));
+        index = (uint32_t)restoring->jobs_count++;
+        restoring->jobs[index] = read_job(restoring, record, channel);
+    }
+    sent.job = index < restoring->jobs_count ? restoring->jobs[index] : NULL;
+    if (!codec_is_ok(record) || sent.job == NULL || channel->jobs.count == LIMIT_SESSION_JOBS)
         return;
-    const struct job_options options = {.id = saved.id,
-                                        .commitment = &saved.commitment,
-                                        .own_prefix = &prefix,
-                                        .payee = &saved.paid->payee,
-                                        .known = channel->paid,
-                                        .extranonce = saved.extranonce,
-                                        .number = channel->number,
-                                        .is_complete = channel->is_standard,
-                                        .is_early = saved.is_early,
-                                        .difficulty = saved.difficulty,
-                                        .target = saved.target};
-    struct job *job = job_new(work, &options, saved.made);
-    job->time = saved.time;
-    saved_seen_field(record, &job->seen, restoring->stratum->duplicates_seed);
-    channel->jobs[channel->jobs_count++] = job;
+    sent.job->refs++;
+    saved_prints_field(record, channel, sent_jobs_add_oldest(&channel->jobs, &sent));
 }
 
 // What follows from the saved fields, and the jobs.
-static void complete_channel(const struct stratum_restore *restoring, const struct codec *record,
+static void complete_channel(struct stratum_restore *restoring, const struct codec *record,
                              struct channel *channel)
 {
     struct codec job;
@@ -116,7 +127,7 @@ static void complete_channel(const struct stratum_restore *restoring, const stru
         restore_job(restoring, &job, channel);
 }
 
-static void fill_session(const struct stratum_restore *restoring, struct codec *record,
+static void fill_session(struct stratum_restore *restoring, struct codec *record,
                          struct session *session)
 {
     saved_session_fields(record, session);
@@ -124,12 +135,14 @@ static void fill_session(const struct stratum_restore *restoring, struct codec *
     complete_channel(restoring, record, &session->channel);
 }
 
-static bool restore_channel(const struct stratum_restore *restoring, struct codec *record,
+static bool restore_channel(struct stratum_restore *restoring, struct codec *record,
                             struct session *session)
 {
     struct channel *channel = v2_channel_new(session);
     saved_v2_channel_fields(record, channel);
     v2_channel_attach(channel);
+    if (!channel->v2->is_opening)
+        v2_group_join(channel);
     if (!channel->is_standard)
         session->kind = miner_kind_find_extended(session->user_agent, channel->v2->rolled_min);
     complete_channel(restoring, record, channel);
@@ -138,7 +151,7 @@ static bool restore_channel(const struct stratum_restore *restoring, struct code
     return codec_is_ok(record);
 }
 
-static bool fill_v2(const struct stratum_restore *restoring, struct codec *record,
+static bool fill_v2(struct stratum_restore *restoring, struct codec *record,
                     struct session *session)
 {
     struct codec channel;
@@ -162,7 +175,7 @@ static bool reserve_id(struct stratum *stratum, uint64_t id)
     return true;
 }
 
-static bool restore_session(const struct stratum_restore *restoring, struct codec *record)
+static bool restore_session(struct stratum_restore *restoring, struct codec *record)
 {
     struct stratum *stratum = restoring->stratum;
     struct stratum_peer peer = {.text = ""};
@@ -186,7 +199,7 @@ static bool restore_session(const struct stratum_restore *restoring, struct code
     return codec_is_ok(record);
 }
 
-static bool restore_lost(const struct stratum_restore *restoring, struct codec *record)
+static bool restore_lost(struct stratum_restore *restoring, struct codec *record)
 {
     struct session *session = memory_new(1, sizeof(*session));
     session->engine = restoring->stratum;
@@ -239,10 +252,10 @@ static bool restore_records(struct stratum_restore *restoring, const struct code
     bool is_whole = true;
     for (size_t cursor = 0; is_whole && codec_next(codec, SAVED_WORK, &cursor, &record);)
         is_whole = restore_work(restoring, &record);
-    for (size_t cursor = 0; is_whole && codec_next(codec, SAVED_LOST, &cursor, &record);)
-        is_whole = restore_lost(restoring, &record);
     for (size_t cursor = 0; is_whole && codec_next(codec, SAVED_SESSION, &cursor, &record);)
         is_whole = restore_session(restoring, &record);
+    for (size_t cursor = 0; is_whole && codec_next(codec, SAVED_LOST, &cursor, &record);)
+        is_whole = restore_lost(restoring, &record);
     return is_whole;
 }
 
@@ -255,6 +268,7 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     struct stratum_restore restoring = {
         .stratum = stratum, .restorer = restorer, .is_serving = outline.is_serving};
     engine_enter(stratum, now);
+    saved_secret_field(codec, &stratum->secret);
     restore_bans(stratum, codec);
     restore_suspects(stratum, codec);
     bool is_whole = make_slots(stratum, outline.slots_count) && restore_records(&restoring, codec);

@@ -15,7 +15,7 @@ bool resume_is_possible(const struct session *session)
         [STRATUM_CLOSE_SLOW_READER] = true,
     };
     // Jobs of Stratum V2 belong to channels, which clients open anew.
-    return session->channel.jobs_count > 0 && session->engine->config.resume_ms > 0 &&
+    return session->channel.jobs.count > 0 && session->engine->config.resume_ms > 0 &&
            is_loss[session->close_reason];
 }
 
@@ -114,11 +114,10 @@ static void adopt(struct session *session, struct session *lost)
     memcpy(channel->number, old->number, sizeof(channel->number));
     channel->extranonce = old->extranonce;
     channel->is_early = old->is_early;
-    memcpy(channel->jobs, old->jobs, sizeof(channel->jobs));
-    channel->jobs_count = old->jobs_count;
+    channel->jobs = old->jobs;
     // A miner that has logged in before it subscribes keeps the address of that login.
     if (!channel->is_authorized)
-        channel_set_payee(channel, &old->paid->payee);
+        channel->payee = old->payee;
     channel->vardiff = old->vardiff;
     channel->rate = old->rate;
     memcpy(channel->shares, old->shares, sizeof(channel->shares));
@@ -126,16 +125,16 @@ static void adopt(struct session *session, struct session *lost)
     channel->blocks = old->blocks;
     channel->work_accepted = old->work_accepted;
     channel->share_at = old->share_at;
-    channel->is_resumed = payee_equal(&channel->paid->payee, &old->paid->payee);
+    channel->is_resumed = payee_equal(&channel->payee, &old->payee);
     // Clears the old channel, so that closing it does not affect the moved data.
-    old->jobs_count = 0;
+    old->jobs = (struct sent_jobs){.count = 0};
 }
 
 bool resume_adopt(struct session *session, const struct line_value *text)
 {
     struct stratum *stratum = session->engine;
     uint8_t name[EXTRANONCE_NUMBER_SIZE + SESSION_RESUME_KEY_SIZE];
-    if (session->channel.jobs_count > 0 || session->channel.is_resumed ||
+    if (session->channel.jobs.count > 0 || session->channel.is_resumed ||
         !line_to_hex(text, name, sizeof(name)))
         return false;
     for (size_t i = 0; i < stratum->parked_count; i++) {
@@ -147,7 +146,7 @@ bool resume_adopt(struct session *session, const struct line_value *text)
     }
     struct session *living = find_connected(session, name);
     // A session with unprocessed shares still needs its jobs.
-    if (living == NULL || living->channel.jobs_count == 0 || living->unread != NULL)
+    if (living == NULL || living->channel.jobs.count == 0 || living->unread != NULL)
         return false;
     adopt(session, living);
     session_close(living, STRATUM_CLOSE_RESUMED);

@@ -1,5 +1,6 @@
 #include "stratum/save_fields.h"
 
+#include <math.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "stratum/v2/v2_session.h"
@@ -47,6 +48,7 @@ void saved_engine_fields(struct codec *codec, struct stratum *stratum)
     codec_mono(codec, "foreign_rate.started", &stratum->foreign_rate.started);
     codec_mono(codec, "foreign_rate.at", &stratum->foreign_rate.at);
     totals_fields(codec, &stratum->totals);
+    codec_bytes(codec, "recent_blocks", stratum->blocks, sizeof(stratum->blocks));
     codec_hash(codec, "prev", &stratum->own->prev);
     codec_u64(codec, "era", &stratum->own->era);
     codec_mono(codec, "era_begun", &stratum->own->era_begun);
@@ -96,14 +98,6 @@ static void payee_fields(struct codec *codec, struct payee *payee)
     codec_bytes(codec, "payee.aux.bytes", payee->aux.bytes, sizeof(payee->aux.bytes));
     codec_require(codec,
                   payee->payout.size <= SCRIPT_SIZE_MAX && payee->aux.size <= SCRIPT_SIZE_MAX);
-}
-
-static void channel_payee_fields(struct codec *codec, struct channel *channel)
-{
-    struct payee payee = codec_is_reading(codec) ? (struct payee){0} : channel->paid->payee;
-    payee_fields(codec, &payee);
-    if (codec_is_reading(codec))
-        channel_set_payee(channel, &payee);
 }
 
 static void extranonce_fields(struct codec *codec, struct extranonce_parts *parts)
@@ -225,8 +219,8 @@ void saved_suspect_fields(struct codec *codec, struct suspect_device *suspect, b
 // Jobs of other pools end with this process, so the next one owes their miners a clean job.
 static void owed_job_fields(struct codec *codec, struct channel *channel)
 {
-    bool is_foreign =
-        channel->jobs_count > 0 && channel->jobs[0]->work->feed != channel->session->engine->own;
+    bool is_foreign = channel->jobs.count > 0 &&
+                      channel->jobs.items[0].job->work->feed != channel->session->engine->own;
     bool is_offered = channel->is_offered || is_foreign;
     bool is_clean = channel->is_job_clean || is_foreign;
     codec_bool(codec, "is_offered", &is_offered);
@@ -254,7 +248,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_bool(codec, "is_early", &channel->is_early);
     codec_bool(codec, "rolls_seven", &channel->rolls_seven);
     user_fields(codec, &channel->user);
-    channel_payee_fields(codec, channel);
+    payee_fields(codec, &channel->payee);
     codec_text(codec, "team.name", channel->team.name, sizeof(channel->team.name));
     codec_u8(codec, "solo_percent", &channel->solo_percent);
     ignored_options_field(codec, channel);
@@ -275,7 +269,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_u64(codec, "grains", &channel->grains);
     codec_u64(codec, "blocks", &channel->blocks);
     codec_double(codec, "work_accepted", &channel->work_accepted);
-    users_field(codec, &channel->users, channel->session->engine->duplicates_seed);
+    users_field(codec, &channel->users, channel->session->engine->names_seed);
 }
 
 // After a job of another pool, the next one needs a SetNewPrevHash.
@@ -293,7 +287,7 @@ void saved_v2_channel_fields(struct codec *codec, struct channel *channel)
     codec_u64(codec, "id", &channel->id.number);
     codec_bool(codec, "is_standard", &channel->is_standard);
     codec_u32(codec, "v2.number", &v2->number);
-    codec_u32(codec, "v2.group", &v2->group);
+    codec_u32(codec, "v2.group", &v2->group_id);
     codec_u32(codec, "v2.request", &v2->request);
     codec_bool(codec, "v2.is_opening", &v2->is_opening);
     codec_u8(codec, "v2.rolled_min", &v2->rolled_min);
@@ -398,40 +392,71 @@ static void commitment_fields(struct codec *codec, struct stratum_commitment *co
     codec_u256(codec, "commitment.grain_target", &commitment->grain_target);
     codec_u256(codec, "commitment.link_target", &commitment->link_target);
     codec_u8(codec, "commitment.grain_shift", &commitment->grain_shift);
+    codec_u8(codec, "commitment.surge_shift", &commitment->surge_shift);
     codec_u32(codec, "commitment.time_max", &commitment->time_max);
     codec_u64(codec, "commitment.tag", &commitment->tag);
     codec_bool(codec, "commitment.is_solo", &commitment->is_solo);
     codec_bool(codec, "commitment.is_fast", &commitment->is_fast);
 }
 
+void saved_sent_fields(struct codec *codec, struct sent_job *sent, uint32_t *job_index,
+                       struct mono_time now)
+{
+    codec_u32(codec, "id", &sent->id);
+    codec_double(codec, "difficulty", &sent->difficulty);
+    struct mono_time made = job_made(sent, now);
+    codec_mono(codec, "made", &made);
+    sent->made_ms = (uint32_t)made.ms;
+    codec_u32(codec, "time", &sent->time);
+    extranonce_fields(codec, &sent->extranonce);
+    codec_u32(codec, "same", job_index);
+    codec_require(codec, isfinite(sent->difficulty) && sent->difficulty > 0);
+}
+
 void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *parts)
 {
-    codec_u32(codec, "id", &job->id);
-    codec_u256(codec, "target", &job->target);
-    codec_double(codec, "difficulty", &job->difficulty);
-    codec_mono(codec, "made", &job->made);
-    codec_u32(codec, "time", &job->time);
-    extranonce_fields(codec, &job->extranonce);
+    codec_u256(codec, "target", &parts->target);
     commitment_fields(codec, &job->commitment);
-    payee_fields(codec, &job->paid->payee);
+    payee_fields(codec, &job->payee);
     codec_bool(codec, "is_early", &job->is_early);
     codec_u32(codec, "work", &parts->work);
     codec_view(codec, "prefix", &parts->prefix);
 }
 
-void saved_seen_field(struct codec *codec, struct duplicates *seen, uint64_t seed)
+// Earlier releases saved the values of each share.
+static void read_seen(struct codec *codec, struct channel *channel, struct sent_job *item)
 {
     struct codec list = codec_begin(codec, "seen", CODEC_PACKED);
     struct duplicates_key key = {.nonce = 0};
-    bool is_reading = codec_is_reading(codec);
-    uint32_t cursor = 0;
-    while (is_reading ? codec_has_more(&list) : duplicates_next(seen, &cursor, &key)) {
+    while (codec_has_more(&list)) {
         codec_u64(&list, "extranonce2", &key.extranonce2);
         codec_u32(&list, "time", &key.time);
         codec_u32(&list, "nonce", &key.nonce);
         codec_u32(&list, "version", &key.version);
-        if (is_reading && codec_is_ok(&list))
-            (void)duplicates_insert(seen, &key, seed);
+        if (codec_is_ok(&list))
+            (void)sent_jobs_add_print(&channel->jobs, item,
+                                      sent_jobs_print(&key, &channel->session->engine->secret));
+    }
+}
+
+void saved_prints_field(struct codec *codec, struct channel *channel, struct sent_job *item)
+{
+    struct sent_jobs *jobs = &channel->jobs;
+    struct codec list = codec_begin(codec, "prints", CODEC_PACKED);
+    bool is_reading = codec_is_reading(codec);
+    size_t first = sent_jobs_first_print(jobs, item);
+    if (is_reading && !codec_is_ok(&list))
+        read_seen(codec, channel, item);
+    for (size_t i = 0; is_reading ? codec_has_more(&list) : i < item->prints_count; i++) {
+        uint64_t print = is_reading ? 0 : jobs->prints[first + i];
+        codec_u64(&list, "print", &print);
+        if (is_reading)
+            (void)sent_jobs_add_print(jobs, item, print);
     }
     codec_end(&list);
+}
+
+void saved_secret_field(struct codec *codec, struct job_secret *secret)
+{
+    codec_bytes(codec, "job_secret", secret->bytes, sizeof(secret->bytes));
 }

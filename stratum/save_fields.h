@@ -19,8 +19,11 @@
 #define SAVED_V2 "v2"
 // Inside that, by number.
 #define SAVED_CHANNEL "channel"
-// Inside a session of Stratum V1 or a channel, newest first.
-#define SAVED_JOB "job"
+// Inside a session of Stratum V1 or a channel, newest first. Only the first record of a shared
+// job has its fields. Later ones have its index among such records, counted through all sessions
+// and then through the lost ones.
+#define SAVED_JOB     "job"
+#define SAVED_JOB_NEW UINT32_MAX // in place of that index
 
 // What restoring needs before the first session.
 struct saved_outline {
@@ -37,6 +40,7 @@ struct saved_ban {
 struct saved_job {
     uint32_t work;            // index among the saved works
     struct bytes_view prefix; // empty: that of the work
+    struct u256 target;       // of the miner in whose record it stands
 };
 
 void saved_outline_fields(struct codec *codec, struct saved_outline *outline);
@@ -54,8 +58,12 @@ void saved_session_fields(struct codec *codec, struct session *session);
 void saved_expired_fields(struct codec *codec, struct session *session);
 // A channel of Stratum V2, without jobs.
 void saved_v2_channel_fields(struct codec *codec, struct channel *channel);
+void saved_sent_fields(struct codec *codec, struct sent_job *sent, uint32_t *job_index,
+                       struct mono_time now);
 void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *parts);
-// The shares that a job has received.
-void saved_seen_field(struct codec *codec, struct duplicates *seen, uint64_t seed);
+// The shares that a job of this channel has received.
+void saved_prints_field(struct codec *codec, struct channel *channel, struct sent_job *item);
+// The key of these prints; restoring needs it before the first job.
+void saved_secret_field(struct codec *codec, struct job_secret *secret);
 
 #endif

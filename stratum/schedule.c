@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 
-static void put(struct schedule *schedule, uint32_t index, struct schedule_node *node)
+static void put(struct schedule *schedule, uint32_t index, struct schedule_entry entry)
 {
-    schedule->nodes[index] = node;
-    node->index = index;
+    schedule->entries[index] = entry;
+    entry.node->index = index;
 }
 
 static void sift_up(struct schedule *schedule, struct schedule_node *node)
@@ -15,12 +15,12 @@ static void sift_up(struct schedule *schedule, struct schedule_node *node)
     uint32_t index = node->index;
     while (index > 0) {
         uint32_t parent = (index - 1) / 2;
-        if (schedule->nodes[parent]->at.ms <= node->at.ms)
+        if (schedule->entries[parent].at.ms <= node->at.ms)
             break;
-        put(schedule, index, schedule->nodes[parent]);
+        put(schedule, index, schedule->entries[parent]);
         index = parent;
     }
-    put(schedule, index, node);
+    put(schedule, index, (struct schedule_entry){node->at, node});
 }
 
 static void sift_down(struct schedule *schedule, struct schedule_node *node)
@@ -31,29 +31,29 @@ static void sift_down(struct schedule *schedule, struct schedule_node *node)
         if (child >= schedule->count)
             break;
         if (child + 1 < schedule->count &&
-            schedule->nodes[child + 1]->at.ms < schedule->nodes[child]->at.ms)
+            schedule->entries[child + 1].at.ms < schedule->entries[child].at.ms)
             child++;
-        if (node->at.ms <= schedule->nodes[child]->at.ms)
+        if (node->at.ms <= schedule->entries[child].at.ms)
             break;
-        put(schedule, index, schedule->nodes[child]);
+        put(schedule, index, schedule->entries[child]);
         index = child;
     }
-    put(schedule, index, node);
+    put(schedule, index, (struct schedule_entry){node->at, node});
 }
 
 void schedule_add(struct schedule *schedule, struct schedule_node *node, struct mono_time at)
 {
-    schedule->nodes = memory_grow(schedule->nodes, schedule->count, &schedule->capacity,
-                                  sizeof(struct schedule_node *));
+    schedule->entries = memory_grow(schedule->entries, schedule->count, &schedule->capacity,
+                                    sizeof(*schedule->entries));
     node->at = at;
-    put(schedule, schedule->count++, node);
+    put(schedule, schedule->count++, (struct schedule_entry){node->at, node});
     sift_up(schedule, node);
 }
 
 void schedule_set(struct schedule *schedule, struct schedule_node *node, struct mono_time at)
 {
     bool is_earlier = at.ms < node->at.ms;
-    assert(schedule->nodes[node->index] == node);
+    assert(schedule->entries[node->index].node == node);
     node->at = at;
     if (is_earlier)
         sift_up(schedule, node);
@@ -64,22 +64,22 @@ void schedule_set(struct schedule *schedule, struct schedule_node *node, struct 
 void schedule_remove(struct schedule *schedule, struct schedule_node *node)
 {
     uint32_t index = node->index;
-    assert(index < schedule->count && schedule->nodes[index] == node);
-    struct schedule_node *last = schedule->nodes[--schedule->count];
+    assert(index < schedule->count && schedule->entries[index].node == node);
+    struct schedule_node *last = schedule->entries[--schedule->count].node;
     if (last == node)
         return;
-    put(schedule, index, last);
+    put(schedule, index, (struct schedule_entry){last->at, last});
     sift_up(schedule, last);
     sift_down(schedule, last);
 }
 
 struct schedule_node *schedule_first(const struct schedule *schedule)
 {
-    return schedule->count > 0 ? schedule->nodes[0] : NULL;
+    return schedule->count > 0 ? schedule->entries[0].node : NULL;
 }
 
 void schedule_clear(struct schedule *schedule)
 {
-    free(schedule->nodes);
-    *schedule = (struct schedule){.nodes = NULL};
+    free(schedule->entries);
+    *schedule = (struct schedule){.entries = NULL};
 }

@@ -15,7 +15,11 @@ struct schedule_node {
 };
 
 struct schedule {
-    struct schedule_node **nodes;
+    // With a copy of each deadline, because the nodes are in no cache.
+    struct schedule_entry {
+        struct mono_time at;
+        struct schedule_node *node;
+    } *entries;
     uint32_t count;
     size_t capacity;
 };

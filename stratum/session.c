@@ -128,6 +128,7 @@ void session_close(struct session *session, enum stratum_close reason)
     ban_session_left(session_entrance(session)->bans, &session->peer.ip);
     for (size_t i = 1; i < session->channels_count; i++)
         session_count_further(session, false);
+    stratum->channels_ended += session->channels_count;
     session->next_closed = stratum->closed;
     stratum->closed = session;
     for (size_t i = 0; i < session->channels_count; i++)
@@ -138,6 +139,25 @@ void session_close(struct session *session, enum stratum_close reason)
         schedule_remove(&stratum->channels_schedule, &session->channel.node);
     if (reason != STRATUM_CLOSE_DISCONNECTED)
         stratum->events.close(stratum->events.context, session->id, reason);
+}
+
+// Received lines are processed first. All proxies of a site can lose their connections at once, so
+// they take turns.
+void session_lose(struct session *session)
+{
+    bool must_wait =
+        session->channels_count > 1 && session->engine->channels_ended >= STRATUM_MINERS_PER_TURN;
+    if (session->unread == NULL && !must_wait) {
+        session_close(session, STRATUM_CLOSE_DISCONNECTED);
+        return;
+    }
+    session->is_orphan = true;
+    session_reschedule(session);
+}
+
+static bool waits_to_close(const struct session *session)
+{
+    return session->is_orphan && session->unread == NULL;
 }
 
 // Sends the written bytes. Sets the buffer aside first, because the transport can call back and
@@ -282,6 +302,8 @@ void session_offend(struct session *session, enum ban_offence offence, enum stra
 static struct mono_time next_deadline(const struct session *session)
 {
     const struct stratum_config *config = &session->engine->config;
+    if (waits_to_close(session))
+        return session->engine->now.mono;
     struct mono_time at = mono_after(session->line_at, config->idle_ms);
     at = mono_min(at, mono_after(session->blocked_since, config->blocked_ms));
     at = mono_min(at, mono_after(session->partial_since, config->blocked_ms));
@@ -306,7 +328,9 @@ static bool close_if_overdue(struct session *session)
 {
     const struct stratum_config *config = &session->engine->config;
     int64_t now = session->engine->now.mono.ms;
-    if (!session->has_line && now >= session->line_awaited.ms + config->first_line_ms) {
+    if (waits_to_close(session)) {
+        session_close(session, STRATUM_CLOSE_DISCONNECTED);
+    } else if (!session->has_line && now >= session->line_awaited.ms + config->first_line_ms) {
         session_close(session, session->protocol == SESSION_GREETED ? STRATUM_CLOSE_BUSY
                                                                     : STRATUM_CLOSE_NO_FIRST_LINE);
     } else if (!session_has_miner(session) && now >= session->authorize_by.ms) {

@@ -46,9 +46,9 @@ static enum stratum_route route_of(const struct channel *channel)
     const enum stratum_route *routes = channel->session->engine->routes;
     if (channel->is_diverted)
         return STRATUM_ROUTE_HELD;
-    if (routes[STRATUM_ONE_COIN] == routes[STRATUM_BOTH_COINS] || channel->paid == NULL)
+    if (routes[STRATUM_ONE_COIN] == routes[STRATUM_BOTH_COINS])
         return routes[STRATUM_ONE_COIN];
-    return routes[stratum_group_of(&channel->paid->payee)];
+    return routes[stratum_group_of(&channel->payee)];
 }
 
 static bool is_split(const struct channel *channel)

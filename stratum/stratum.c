@@ -12,6 +12,8 @@
 #define OUT_SIZE_MAX          (4u << 20)
 #define SHARES_PER_MINUTE     15   // of a miner
 #define SHARES_PER_SECOND_MAX 2000 // of all, on a small machine
+// A scrypt share takes a core 0.3 ms alone, and a third of that among many.
+#define SLOW_SHARES_PER_THREAD 2500.0 // per second
 
 struct stratum_config stratum_config_default(const struct chain_params *chain)
 {
@@ -40,7 +42,15 @@ struct stratum_config stratum_config_default(const struct chain_params *chain)
         .resume_ms = 120000,
         .ban_ms = 600000,
         .hashes_pending_max = 4096,
+        .hash_threads = 1,
     };
+}
+
+static void make_secret(struct stratum *stratum)
+{
+    struct hash256 hash;
+    sha256_tagged("shoal/jobs", stratum->extranonce_key, sizeof(stratum->extranonce_key), &hash);
+    memcpy(stratum->secret.bytes, hash.bytes, sizeof(stratum->secret.bytes));
 }
 
 struct stratum *stratum_new(const struct env *env, const struct stratum_events *events,
@@ -57,9 +67,10 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     stratum->algorithm = pow_algorithm(config->chain->pow);
     struct u256 easiest = target_from_difficulty(1, stratum->algorithm);
     stratum->hashes_per_difficulty = exp2(256) / u256_to_double(&easiest);
-    stratum->duplicates_seed = env_random_u64(env);
+    stratum->names_seed = env_random_u64(env);
     stratum->next_extranonce = (uint32_t)env_random_u64(env);
     env_random_bytes(env, stratum->extranonce_key, sizeof(stratum->extranonce_key));
+    make_secret(stratum);
     // Jobs of an earlier run of the node must not match new ones.
     stratum->next_job = (uint32_t)env_random_u64(env);
     stratum->next_serial = 1;
@@ -173,8 +184,8 @@ void stratum_receive(struct stratum *stratum, uint64_t id, const void *bytes, si
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
     if (session != NULL && size > 0) {
-        if (session->channel.jobs_count > 0)
-            memory_prefetch(session->channel.jobs[0], sizeof(struct job));
+        if (session->channel.jobs.count > 0)
+            memory_prefetch(session->channel.jobs.items[0].job, sizeof(struct job));
         receive_bytes(session, bytes, size);
         session_reschedule(session);
     }
@@ -194,10 +205,8 @@ void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now)
 {
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
-    if (session != NULL && session->unread != NULL)
-        session->is_orphan = true; // process received lines before the session ends
-    else if (session != NULL)
-        session_close(session, STRATUM_CLOSE_DISCONNECTED);
+    if (session != NULL)
+        session_lose(session);
     engine_leave(stratum);
 }
 
@@ -223,7 +232,7 @@ static struct schedule_node *next_due(const struct schedule *schedule, struct mo
 static void tick_some(struct stratum *stratum)
 {
     struct schedule_node *first;
-    for (size_t i = 0; i < STRATUM_MINERS_PER_TURN &&
+    for (size_t i = 0; i + stratum->channels_ended < STRATUM_MINERS_PER_TURN &&
                        (first = next_due(&stratum->schedule, stratum->now.mono)) != NULL;
          i++)
         session_tick((struct session *)first);
@@ -237,6 +246,7 @@ static void tick_some(struct stratum *stratum)
 void stratum_tick(struct stratum *stratum, struct now now)
 {
     engine_enter(stratum, now);
+    stratum->channels_ended = 0;
     answers_release(stratum, 0);
     service_close_some(stratum);
     if (!stratum->are_jobs_deferred)
@@ -364,11 +374,11 @@ void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *li
         stratum->totals.refusing = STRATUM_CONNECTED;
     config->sessions_max = limits->sessions_max;
     config->connections_burst = limits->sessions_max; // all return at once after an outage
-    // An operator that admits more miners has chosen a machine for their shares. Slow hashes would
-    // need several processors, so their limit stays.
-    if (!stratum->algorithm->is_slow)
-        config->shares_per_second_max =
-            fmax(SHARES_PER_SECOND_MAX, limits->sessions_max * (SHARES_PER_MINUTE / 60.0));
+    // An operator that admits more miners has chosen a machine for their shares.
+    double shares = limits->sessions_max * (SHARES_PER_MINUTE / 60.0);
+    if (stratum->algorithm->is_slow)
+        shares = fmin(shares, config->hash_threads * SLOW_SHARES_PER_THREAD);
+    config->shares_per_second_max = fmax(SHARES_PER_SECOND_MAX, shares);
     config->sessions_per_address_max = limits->sessions_per_address_max;
     config->difficulty_start = limits->difficulty_start;
     config->difficulty_min = limits->difficulty_min;

@@ -178,7 +178,7 @@ struct stratum_commitment {
     struct u256 link_target;
     uint8_t grain_shift;
     // A job's own target is never harder than grain_target >> surge_shift. Above 0, the owner wants
-    // fewer shares than there are grains. It matters only while the job is made, and is not saved.
+    // fewer shares than there are grains.
     uint8_t surge_shift;
     bool is_solo;      // grain and link target are then 0, out of reach
     bool is_fast;      // of a fast block, whose time may lead the clock only by minutes
@@ -342,6 +342,7 @@ struct stratum_config {
     int64_t resume_ms;      // time for which a lost session can be resumed
     int64_t ban_ms;
     uint32_t hashes_pending_max; // slow algorithms: total of all sessions
+    uint32_t hash_threads;       // slow algorithms: each has a core, and raises the limit of shares
     const struct stratum_network *networks_trusted;
     size_t networks_trusted_count;
     // Prefixes of user agents that are accepted despite their coinbase limit; "*": all.

@@ -11,6 +11,7 @@
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
 #define SPOILED_SHIFT        16   // a hash that misses by this many bits is that of another header
+#define ROUNDING_MAX         1e-9 // relative error of a difficulty, with a wide margin
 #define REJECTS_RESEND_MS    60000
 #define REJECTS_RECONNECT_MS 120000
 #define REJECTS_DROP_MS      180000
@@ -124,14 +125,15 @@ struct mono_time answers_deadline(const struct stratum *stratum)
     return stratum->answers.order.count > 0 ? oldest(&stratum->answers)->due : MONO_NEVER;
 }
 
-static bool is_time_valid(const struct stratum *stratum, const struct job *job, uint32_t time)
+static bool is_time_valid(const struct stratum *stratum, const struct sent_job *sent, uint32_t time)
 {
     int64_t now = wall_seconds(stratum->now.wall);
     // The job's time can come from the daemon's clock, which may be ahead of this one.
-    int64_t latest = (now > job->time ? now : job->time) + TIME_AHEAD_MAX;
-    if (job->commitment.is_fast)
-        latest = job_fast_time_max(job->time, stratum->now.wall);
-    return time >= job->work->min_time && time <= latest && time <= job->commitment.time_max;
+    int64_t latest = (now > sent->time ? now : sent->time) + TIME_AHEAD_MAX;
+    if (sent->job->commitment.is_fast)
+        latest = job_fast_time_max(sent->time, stratum->now.wall);
+    return time >= sent->job->work->min_time && time <= latest &&
+           time <= sent->job->commitment.time_max;
 }
 
 // The share-chain fully credits late work on the previous block, so accept shares that were already
@@ -149,10 +151,10 @@ static enum stratum_verdict submit_check(const struct channel *channel, struct s
 {
     const struct stratum *stratum = channel->session->engine;
     const struct job_solution *solution = &submit->solution;
-    const struct job *job = submit->job;
+    const struct job *job = submit->sent.job;
     if (is_stale(stratum, job))
         return STRATUM_STALE;
-    if (!is_time_valid(stratum, job, solution->time))
+    if (!is_time_valid(stratum, &submit->sent, solution->time))
         return STRATUM_TIME_INVALID;
     uint32_t rollable = channel->session->version_mask & ~job->work->version_fixed;
     if (((solution->version ^ job->work->version) & ~rollable) != 0)
@@ -165,23 +167,9 @@ static struct duplicates_key key_of(const struct submit *submit)
     const struct job_solution *solution = &submit->solution;
     struct duplicates_key key = {
         .time = solution->time, .nonce = solution->nonce, .version = solution->version};
-    memcpy(&key.extranonce2, solution->extranonce + submit->job->extranonce.fixed,
+    memcpy(&key.extranonce2, solution->extranonce + submit->sent.extranonce.fixed,
            EXTRANONCE2_SIZE);
     return key;
-}
-
-static enum duplicates_result note_solution(const struct channel *channel, struct submit *submit,
-                                            const struct duplicates_key *key)
-{
-    uint64_t seed = channel->session->engine->duplicates_seed;
-    // Each proof of work counts once, whatever job it is sent for.
-    for (size_t i = 0; i < channel->jobs_count; i++) {
-        const struct job *other = channel->jobs[i];
-        if (other != submit->job && job_is_alike(other, submit->job) &&
-            duplicates_has(&other->seen, key, seed))
-            return DUPLICATES_SEEN;
-    }
-    return duplicates_insert(&submit->job->seen, key, seed);
 }
 
 // Reacts to a miner that sends only rejected shares: a new job after one minute, in case it works
@@ -210,8 +198,8 @@ static void count_reject(struct channel *channel)
 static void count(struct stratum *stratum, struct channel *channel, const struct submit *submit,
                   struct stratum_checked_share *checked)
 {
-    if (checked->difficulty <= 0 && submit->job != NULL)
-        checked->difficulty = submit->job->difficulty;
+    if (checked->difficulty <= 0 && submit->sent.job != NULL)
+        checked->difficulty = submit->sent.difficulty;
     stratum->totals.shares[checked->verdict]++;
     stratum->totals.grains += checked->is_grain ? 1 : 0;
     stratum->totals.blocks += checked->is_block ? 1 : 0;
@@ -222,7 +210,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->ignored_options = channel->ignored_options;
         checked->split_percent = channel->split_percent;
         checked->foreign_percent = channel_foreign_percent(channel);
-        checked->payout = channel->is_authorized ? &channel->paid->payee.payout : NULL;
+        checked->payout = channel->is_authorized ? &channel->payee.payout : NULL;
         checked->channel = channel->id;
         checked->is_guest = channel->session->peer.is_guest;
         channel->shares[checked->verdict]++;
@@ -244,31 +232,40 @@ static void answer_rejected(struct channel *channel, const struct answer *answer
         count_reject(channel);
 }
 
-void submit_reject(struct channel *channel, const struct submit *submit,
+static void reject(struct stratum *stratum, struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict)
 {
     struct stratum_checked_share checked = {.verdict = verdict};
-    count(channel->session->engine, channel, submit, &checked);
-    answer_rejected(channel, &submit->answer, verdict, false);
+    count(stratum, channel, submit, &checked);
+    if (channel != NULL)
+        answer_rejected(channel, &submit->answer, verdict, false);
+}
+
+void submit_reject(struct channel *channel, const struct submit *submit,
+                   enum stratum_verdict verdict)
+{
+    reject(channel->session->engine, channel, submit, verdict);
 }
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
 // close to the target.
-static enum watch_share classify_miss(const struct job *job, const struct hash256 *hash)
+static enum watch_share classify_miss(const struct stratum *stratum, const struct sent_job *sent,
+                                      const struct hash256 *hash)
 {
+    struct u256 target = job_target(sent, stratum->algorithm);
     struct u256 value = target_of_hash(hash);
     value = u256_shift_right(&value, SPOILED_SHIFT);
-    return u256_compare(&value, &job->target) > 0 ? WATCH_SPOILED : WATCH_MISSED;
+    return u256_compare(&value, &target) > 0 ? WATCH_SPOILED : WATCH_MISSED;
 }
 
 static void describe_share(const struct channel *channel, const struct submit *submit,
                            const struct hash256 *hash, struct stratum_share *share)
 {
-    const struct job *job = submit->job;
+    const struct job *job = submit->sent.job;
     share->channel = channel != NULL ? channel->id : (struct channel_id){0};
     share->user = channel != NULL && submit->user != NULL ? submit->user->text : "";
     share->owner = job->work->owner;
-    share->payee = &job->paid->payee;
+    share->payee = &job->payee;
     share->commitment = &job->commitment;
     share->prefix = job_prefix(job);
     memcpy(share->header, submit->header, HEADER_SIZE);
@@ -276,31 +273,46 @@ static void describe_share(const struct channel *channel, const struct submit *s
     share->hash = *hash;
 }
 
+// `reached` is the difficulty of the hash. It decides nearly all shares without the long division
+// that the exact target needs.
+static bool meets(const struct stratum *stratum, const struct sent_job *sent,
+                  const struct hash256 *hash, double reached)
+{
+    if (reached > sent->difficulty * (1 + ROUNDING_MAX))
+        return true;
+    bool is_far_below = reached < sent->difficulty * (1 - ROUNDING_MAX);
+    struct u256 target =
+        is_far_below ? job_target_min(sent->job) : job_target(sent, stratum->algorithm);
+    return target_is_met(hash, &target);
+}
+
 // The difficulty for which a share counts; 0 if it meets none. Miners apply a new difficulty at
 // different times, some at once and some with a later job. A share therefore counts if it meets any
 // recently sent difficulty.
-static double difficulty_met(const struct channel *channel, const struct job *job,
-                             const struct hash256 *hash)
+static double difficulty_met(const struct stratum *stratum, const struct channel *channel,
+                             const struct sent_job *sent, const struct hash256 *hash,
+                             double reached)
 {
     double best = 0;
-    if (target_is_met(hash, &job->target))
-        return job->difficulty;
-    for (size_t i = 0; channel != NULL && i < channel->jobs_count; i++) {
-        const struct job *other = channel->jobs[i];
-        if (other->difficulty > best && target_is_met(hash, &other->target))
+    if (meets(stratum, sent, hash, reached))
+        return sent->difficulty;
+    for (size_t i = 0; channel != NULL && i < channel->jobs.count; i++) {
+        const struct sent_job *other = &channel->jobs.items[i];
+        if (other->difficulty > best && meets(stratum, other, hash, reached))
             best = other->difficulty;
     }
     return best;
 }
 
-static void accept_work(struct stratum *stratum, struct channel *channel, const struct job *job,
-                        const struct stratum_checked_share *checked, bool is_credited)
+static void accept_work(struct stratum *stratum, struct channel *channel,
+                        const struct sent_job *sent, const struct stratum_checked_share *checked,
+                        bool is_credited)
 {
     double hashes = checked->difficulty * stratum->hashes_per_difficulty;
     rate_add(&stratum->rate, hashes, stratum->now.mono);
-    if (job->work->feed != stratum->own)
+    if (sent->job->work->feed != stratum->own)
         rate_add(&stratum->foreign_rate, hashes, stratum->now.mono);
-    else if (!job->commitment.is_solo)
+    else if (!sent->job->commitment.is_solo)
         rate_add(&stratum->pool_rate, hashes, stratum->now.mono);
     if (channel == NULL)
         return;
@@ -313,30 +325,29 @@ static void accept_work(struct stratum *stratum, struct channel *channel, const 
     if (is_credited)
         session_return_token(channel->session);
     // Shares found before a reconnect do not show the present speed.
-    if (channel->is_mining && job->made.ms >= channel->opened.ms)
+    if (channel->is_mining && job_made(sent, stratum->now.mono).ms >= channel->opened.ms)
         vardiff_add_share(&channel->vardiff, checked->difficulty, stratum->now.mono);
     if (stratum->now.mono.ms - stratum->offended_at.ms < BAN_SCORE_MS)
         ban_add_offence(session_entrance(channel->session)->bans, &channel->session->peer.ip,
                         BAN_SHARE_GOOD, stratum->now.mono);
 }
 
-// A new job has an empty set of duplicates.
-static void replace_full_job(struct channel *channel, const struct job *job)
+// A new job has room for more prints.
+static void replace_full_job(struct channel *channel, uint32_t id)
 {
-    if (channel->jobs_count > 0 && job == channel->jobs[0] && !channel->is_job_due)
+    if (channel->jobs.count > 0 && id == channel->jobs.items[0].id && !channel->is_job_due)
         assign_job(channel, false);
 }
 
 static void answer_accepted(struct channel *channel, const struct submit *submit, uint64_t sequence)
 {
-    const struct job *job = submit->job;
     bool is_behind = channel->answers_held > 0 && channel->session->dialect->accepts_earlier;
     if (sequence > 0 || is_behind)
         hold_answer(channel, &submit->answer, sequence);
     else
         give_answer(channel, &submit->answer);
-    if (job->seen.count >= DUPLICATES_MAX / 4 * 3)
-        replace_full_job(channel, job); // replaces the job before its set is full
+    if (submit->sent.prints_count >= DUPLICATES_MAX / 4 * 3)
+        replace_full_job(channel, submit->sent.id); // before it is full
     assign_adjust(channel);
 }
 
@@ -344,16 +355,28 @@ static void answer_accepted(struct channel *channel, const struct submit *submit
 static bool is_aux_block(const struct job *job, const struct hash256 *hash)
 {
     const struct u256 *target = &job->work->aux_target;
-    bool has_block = !job->commitment.is_solo || job->paid->payee.aux.size > 0;
+    bool has_block = !job->commitment.is_solo || job->payee.aux.size > 0;
     return has_block && !u256_is_zero(target) && target_is_met(hash, target);
 }
 
 // True if the miner has rolled only version bits that it negotiated, but the work forbids some.
 static bool has_forbidden_bits(const struct channel *channel, const struct submit *submit)
 {
-    uint32_t rolled = submit->solution.version ^ submit->job->work->version;
+    uint32_t rolled = submit->solution.version ^ submit->sent.job->work->version;
     return submit->verdict == STRATUM_VERSION_INVALID && channel != NULL &&
            (rolled & ~channel->session->version_mask) == 0;
+}
+
+// Returns false if this block has been reported a moment ago.
+static bool note_block(struct stratum *stratum, const struct hash256 *hash)
+{
+    for (size_t i = 0; i < RECENT_BLOCKS; i++) {
+        if (hash_equal(&stratum->blocks[i], hash))
+            return false;
+    }
+    memmove(&stratum->blocks[1], &stratum->blocks[0], (RECENT_BLOCKS - 1) * sizeof(*hash));
+    stratum->blocks[0] = *hash;
+    return true;
 }
 
 // Finishes a submit when its hash is known: reports a block or grain, then answers. channel is NULL
@@ -361,7 +384,7 @@ static bool has_forbidden_bits(const struct channel *channel, const struct submi
 static void finish(struct stratum *stratum, struct channel *channel, struct submit *submit,
                    const struct hash256 *hash)
 {
-    struct job *job = submit->job;
+    const struct job *job = submit->sent.job;
     struct stratum_share share = {
         .is_block = target_is_met(hash, &job->work->network_target),
         .is_aux_block = is_aux_block(job, hash),
@@ -369,7 +392,14 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         .is_grain = target_is_met(hash, &job->commitment.grain_target),
         .verdict = submit->verdict,
     };
-    double difficulty = difficulty_met(channel, job, hash);
+    bool is_new_block = (share.is_block || share.is_aux_block) && note_block(stratum, hash);
+    if (submit->is_repeated && !is_new_block) {
+        reject(stratum, channel, submit, submit->verdict);
+        return;
+    }
+    struct u256 value = target_of_hash(hash);
+    double reached = target_to_difficulty(&value, stratum->algorithm);
+    double difficulty = difficulty_met(stratum, channel, &submit->sent, hash, reached);
     if (share.verdict == STRATUM_ACCEPTED && difficulty <= 0)
         share.verdict = STRATUM_LOW_DIFFICULTY;
     else if (share.verdict == STRATUM_ACCEPTED && submit->user == NULL)
@@ -382,11 +412,10 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
     if (share.is_block || share.is_aux_block || (share.is_grain && is_good) || is_forbidden)
         sequence = events->share_found(events->context, &share);
     bool is_kept = sequence != STRATUM_NOT_KEPT;
-    struct u256 reached = target_of_hash(hash);
     struct stratum_checked_share checked = {
         .verdict = share.verdict,
         .difficulty = is_good ? difficulty : 0,
-        .hash_difficulty = target_to_difficulty(&reached, stratum->algorithm),
+        .hash_difficulty = reached,
         .is_own = job->work->feed == stratum->own,
         .is_block = share.is_block,
         .share = is_good ? &share : NULL,
@@ -394,8 +423,9 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
     checked.is_grain = share.is_grain && is_good && is_kept && checked.is_own;
     count(stratum, channel, submit, &checked);
     if (is_good)
-        accept_work(stratum, channel, job, &checked, share.is_grain);
-    enum watch_share seen = difficulty > 0 ? WATCH_VALID : classify_miss(job, hash);
+        accept_work(stratum, channel, &submit->sent, &checked, share.is_grain);
+    enum watch_share seen =
+        difficulty > 0 ? WATCH_VALID : classify_miss(stratum, &submit->sent, hash);
     if (channel != NULL && is_good) {
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
@@ -403,40 +433,42 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         answer_rejected(channel, &submit->answer, share.verdict,
                         is_forbidden || (seen == WATCH_SPOILED && watch_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)
-            replace_full_job(channel, job);
+            replace_full_job(channel, submit->sent.id);
     }
     if (channel != NULL)
-        watch_note_share(channel, job, seen);
-    engine_release_job(stratum, job);
+        watch_note_share(channel, &submit->sent, seen);
 }
 
 static bool request_hash(struct channel *channel, const struct submit *submit);
 
+// Each share is hashed, because a refused one may be a block. That includes a duplicate: its print
+// can be that of another share.
 void submit_share(struct channel *channel, struct submit *submit)
 {
     struct stratum *stratum = channel->session->engine;
-    submit->verdict = submit_check(channel, submit);
+    struct sent_job *kept = sent_jobs_find(&channel->jobs, submit->sent.id);
+    struct job *job = submit->sent.job;
     struct duplicates_key key = key_of(submit);
-    memory_prefetch(submit->job->paid, sizeof(*submit->job->paid));
-    duplicates_prefetch(&submit->job->seen, &key, stratum->duplicates_seed);
-    job_header(submit->job, &submit->solution, submit->header);
-    enum duplicates_result noted = note_solution(channel, submit, &key);
-    bool is_good = submit->verdict == STRATUM_ACCEPTED;
-    if (noted == DUPLICATES_SEEN) {
-        submit_reject(channel, submit, is_good ? STRATUM_DUPLICATE : submit->verdict);
-        return;
-    }
-    if (noted == DUPLICATES_FULL && is_good)
-        submit->verdict = STRATUM_BUSY; // is hashed nevertheless, because it may be a block
-    submit->job->refs++;
+    sent_jobs_prefetch(&channel->jobs, (size_t)(kept - channel->jobs.items));
+    uint64_t print = sent_jobs_print(&key, &stratum->secret);
+    submit->verdict = submit_check(channel, submit);
+    job_header(job, &submit->solution, submit->header);
+    submit->is_repeated = sent_jobs_has_print(&channel->jobs, kept, print);
+    bool is_noted = !submit->is_repeated && sent_jobs_add_print(&channel->jobs, kept, print);
+    submit->sent.prints_count = kept->prints_count;
+    if (!is_noted && submit->verdict == STRATUM_ACCEPTED)
+        submit->verdict = submit->is_repeated ? STRATUM_DUPLICATE : STRATUM_BUSY;
+    job->refs++;
     if (!stratum->algorithm->is_slow) {
         struct hash256 hash;
         sha256d_80(submit->header, &hash);
         finish(stratum, channel, submit, &hash);
-    } else if (!request_hash(channel, submit)) {
+    } else if (request_hash(channel, submit)) {
+        return;
+    } else {
         submit_reject(channel, submit, STRATUM_BUSY);
-        engine_release_job(stratum, submit->job);
     }
+    engine_release_job(stratum, job);
 }
 
 // Pending hashes.
@@ -464,7 +496,7 @@ void hashing_free(struct stratum *stratum)
     const struct hashing *hashing = &stratum->hashing;
     for (uint32_t i = 0; i < hashing->capacity; i++) {
         if (hashing->pending[i].is_used)
-            engine_release_job(stratum, hashing->pending[i].submit.job);
+            engine_release_job(stratum, hashing->pending[i].submit.sent.job);
     }
     free(hashing->pending);
 }
@@ -512,7 +544,7 @@ static bool request_hash(struct channel *channel, const struct submit *submit)
     hashing->first_free = pending->next_free;
     hashing->count++;
     channel->session->hashes_pending++;
-    submit->job->work->feed->hashes_pending++;
+    submit->sent.job->work->feed->hashes_pending++;
     pending->is_used = true;
     pending->serial++;
     pending->session = channel->session->id;
@@ -577,8 +609,9 @@ void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash25
     struct session *session = engine_session(stratum, pending.session);
     if (session != NULL)
         session->hashes_pending--;
-    pending.submit.job->work->feed->hashes_pending--;
+    pending.submit.sent.job->work->feed->hashes_pending--;
     pending.submit.user = pending.is_user_known ? &pending.user : NULL;
     finish(stratum, channel, &pending.submit, hash);
+    engine_release_job(stratum, pending.submit.sent.job);
     let_in(stratum, session, count_before);
 }

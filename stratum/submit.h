@@ -5,11 +5,12 @@
 #include "stratum/engine.h"
 
 struct submit {
-    struct job *job; // holds a reference
+    struct sent_job sent; // a copy; its job is NULL if unknown, and held from submit_share on
     struct job_solution solution;
     uint8_t header[HEADER_SIZE];
     const struct user_name *user; // user name of the share; NULL if the channel does not accept it
     enum stratum_verdict verdict; // result of the checks that need no hash
+    bool is_repeated;             // an earlier share had the same print
     struct answer answer;
 };
 

@@ -72,16 +72,10 @@ static void reply_extranonce(struct buffer *out, struct extranonce_parts parts,
     write_format(out, "\"%s\",%d", hex, parts.rolled);
 }
 
-static struct job *find_job(const struct channel *channel, const struct line_value *text)
+static const struct sent_job *find_job(struct channel *channel, const struct line_value *text)
 {
     uint32_t id;
-    if (!line_to_hex_u32(text, &id))
-        return NULL;
-    for (size_t i = 0; i < channel->jobs_count; i++) {
-        if (channel->jobs[i]->id == id)
-            return channel->jobs[i];
-    }
-    return NULL;
+    return line_to_hex_u32(text, &id) ? sent_jobs_find(&channel->jobs, id) : NULL;
 }
 
 static bool meets_target(const struct submit *submit, uint32_t version)
@@ -90,9 +84,10 @@ static bool meets_target(const struct submit *submit, uint32_t version)
     uint8_t header[HEADER_SIZE];
     struct hash256 hash;
     solution.version = version;
-    job_header(submit->job, &solution, header);
+    job_header(submit->sent.job, &solution, header);
     sha256d_80(header, &hash);
-    return target_is_met(&hash, &submit->job->target);
+    struct u256 target = job_target(&submit->sent, pow_algorithm(POW_SHA256D));
+    return target_is_met(&hash, &target);
 }
 
 // The job of another pool can set a bit within the mask that the miner negotiated. Firmware that
@@ -101,7 +96,7 @@ static bool meets_target(const struct submit *submit, uint32_t version)
 // algorithms roll no version.
 static void detect_cleared_bits(const struct session *session, uint32_t bits, struct submit *submit)
 {
-    uint32_t version = submit->job->work->version;
+    uint32_t version = submit->sent.job->work->version;
     if ((version & session->version_mask) == 0 || session->engine->algorithm->is_slow)
         return;
     // Most firmware sends all bits of its mask; ESP-Miner sends those that differ from the job.
@@ -120,7 +115,7 @@ static void detect_cleared_bits(const struct session *session, uint32_t bits, st
 static bool parse_version(const struct channel *channel, const struct line *line,
                           struct submit *submit, uint32_t *bits)
 {
-    const struct workbase *work = submit->job->work;
+    const struct workbase *work = submit->sent.job->work;
     submit->solution.version = work->version;
     *bits = 0;
     if (line->params_count < 6 || line->params[5].kind == LINE_NULL)
@@ -162,12 +157,13 @@ static enum stratum_verdict submit_parse(struct channel *channel, const struct l
     bool is_first_name = channel->is_authorized && params[0].size == user->size &&
                          memcmp(params[0].text, user->text, user->size) == 0;
     submit->user = is_first_name ? user : login_find_user(channel, &params[0], other);
-    submit->job = find_job(channel, &params[1]);
-    if (submit->job == NULL)
+    const struct sent_job *sent = find_job(channel, &params[1]);
+    if (sent == NULL)
         return channel->is_authorized ? STRATUM_JOB_UNKNOWN : STRATUM_UNAUTHORIZED;
+    submit->sent = *sent;
     uint8_t rolled[EXTRANONCE2_SIZE];
     uint32_t bits;
-    const struct extranonce_parts parts = submit->job->extranonce;
+    const struct extranonce_parts parts = submit->sent.extranonce;
     if (!parse_extranonce2(&params[2], rolled, parts.rolled) ||
         !line_to_hex_u32(&params[3], &solution->time) ||
         !line_to_hex_u32(&params[4], &solution->nonce) ||
@@ -191,24 +187,24 @@ static void method_submit(struct session *session, const struct line *line)
         submit_reject(&session->channel, &submit, verdict);
 }
 
-static void write_job(struct channel *channel, struct job *job, bool is_clean)
+static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
 {
     struct session *session = channel->session;
     struct buffer *out = session_out(session);
-    uint32_t rollable = session->version_mask & ~job->work->version_fixed;
+    uint32_t rollable = session->version_mask & ~sent->job->work->version_fixed;
     if (rollable != session->version_sent) // BIP 310: valid at once, so send it with the job
         write_format(out,
                      "{\"id\":null,\"method\":\"mining.set_version_mask\",\"params\":[\"%08x\"]}\n",
                      rollable);
     session->version_sent = rollable;
     // Miners apply one difficulty to the next notify, so send exactly one before it.
-    if (job->difficulty != channel->difficulty_sent) {
+    if (sent->difficulty != channel->difficulty_sent) {
         write_text(out, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[");
         // From 1 on, write an integer, because some firmware stops reading at the decimal point.
-        write_format(out, job->difficulty >= 1 ? "%.0f" : "%.12g", job->difficulty);
+        write_format(out, sent->difficulty >= 1 ? "%.0f" : "%.12g", sent->difficulty);
         write_text(out, "]}\n");
     }
-    job_write_notify(job, channel->number, is_clean, out);
+    job_write_notify(sent, channel->number, is_clean, out);
 }
 
 static bool write_extranonce(struct channel *channel)

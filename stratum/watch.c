@@ -49,10 +49,16 @@ static bool is_long(const struct channel *channel, const struct job *job)
            (size > COINBASE_SURE || channel->is_device_overridden);
 }
 
-static bool is_control(const struct watch *watch, const struct job *job)
+static bool is_of_turn(const struct channel *channel, const struct sent_job *sent)
 {
-    return watch->test.is_control && job->commitment.is_solo &&
-           job->made.ms >= watch->turn_begun.ms && job_coinbase_size(job) < watch->test.size;
+    return job_made(sent, now_of(channel)).ms >= channel->watch.turn_begun.ms;
+}
+
+static bool is_control(const struct channel *channel, const struct sent_job *sent)
+{
+    const struct watch *watch = &channel->watch;
+    return watch->test.is_control && sent->job->commitment.is_solo && is_of_turn(channel, sent) &&
+           job_coinbase_size(sent->job) < watch->test.size;
 }
 
 static void set_clock(struct watch *watch, bool is_running, struct mono_time now)
@@ -172,18 +178,18 @@ void watch_note_hang_up(struct channel *channel)
     suspects_keep_test(channel, &watch->test);
 }
 
-void watch_note_job(struct channel *channel, const struct job *job)
+void watch_note_job(struct channel *channel, const struct sent_job *sent)
 {
     struct watch *watch = &channel->watch;
-    if (watch->test.is_control && is_own(channel, job)) {
-        watch->lacks_control = !is_control(watch, job);
+    if (watch->test.is_control && is_own(channel, sent->job)) {
+        watch->lacks_control = !is_control(channel, sent);
         if (watch->lacks_control)
             end_test(channel);
     }
-    bool is_tested = is_own(channel, job) && is_long(channel, job);
+    bool is_tested = is_own(channel, sent->job) && is_long(channel, sent->job);
     if (is_tested)
-        watch->test.size = (uint32_t)job_coinbase_size(job);
-    set_clock(watch, is_tested || is_control(watch, job), now_of(channel));
+        watch->test.size = (uint32_t)job_coinbase_size(sent->job);
+    set_clock(watch, is_tested || is_control(channel, sent), now_of(channel));
 }
 
 // The newest job can be longer than the one that was proven.
@@ -199,8 +205,8 @@ static void acquit(struct channel *channel)
     end_test(channel);
     if (had_control)
         want_job(channel);
-    else if (channel->jobs_count > 0)
-        watch_note_job(channel, channel->jobs[0]);
+    else if (channel->jobs.count > 0)
+        watch_note_job(channel, &channel->jobs.items[0]);
     channel_reschedule(channel);
 }
 
@@ -224,53 +230,54 @@ static void pass_control(struct channel *channel)
     want_job(channel);
 }
 
-static void note_valid(struct channel *channel, const struct job *job)
+static void note_valid(struct channel *channel, const struct sent_job *sent)
 {
     struct watch *watch = &channel->watch;
-    uint32_t size = (uint32_t)job_coinbase_size(job);
-    bool was_long = is_long(channel, job);
+    uint32_t size = (uint32_t)job_coinbase_size(sent->job);
+    bool was_long = is_long(channel, sent->job);
     watch->proven = size > watch->proven ? size : watch->proven;
     suspects_note_valid(channel, size);
-    if (!watch->has_worked && !channel->is_diverted && is_own(channel, job) &&
-        !job->commitment.is_solo) {
+    if (!watch->has_worked && !channel->is_diverted && is_own(channel, sent->job) &&
+        !sent->job->commitment.is_solo) {
         watch->has_worked = true;
         device_note_working(channel);
     }
     if (was_long)
         acquit(channel);
-    else if (is_control(watch, job) && ++watch->shares >= rounds[watch->test.round].control_shares)
+    else if (is_control(channel, sent) &&
+             ++watch->shares >= rounds[watch->test.round].control_shares)
         pass_control(channel);
 }
 
-static void note_invalid_long(struct channel *channel, const struct job *job, bool is_spoiled)
+static void note_invalid_long(struct channel *channel, const struct sent_job *sent, bool is_spoiled)
 {
     struct watch *watch = &channel->watch;
     if (is_spoiled)
         count_up(&watch->spoiled);
-    if (watch->spoiled >= SPOILED_SHARES && (watch->lacks_control || !is_own(channel, job))) {
-        give_verdict(channel, (struct watch_verdict){.size = (uint32_t)job_coinbase_size(job),
+    if (watch->spoiled >= SPOILED_SHARES && (watch->lacks_control || !is_own(channel, sent->job))) {
+        give_verdict(channel, (struct watch_verdict){.size = (uint32_t)job_coinbase_size(sent->job),
                                                      .symptom = STRATUM_SYMPTOM_SPOILS,
                                                      .lacks_control = true});
-    } else if (watch->is_running && !watch->test.is_control &&
-               job->made.ms >= watch->turn_begun.ms && ++watch->shares >= INVALID_SHARES) {
+    } else if (watch->is_running && !watch->test.is_control && is_of_turn(channel, sent) &&
+               ++watch->shares >= INVALID_SHARES) {
         fail_long_turn(channel, STRATUM_SYMPTOM_SPOILS);
         want_job(channel);
     }
 }
 
-void watch_note_share(struct channel *channel, const struct job *job, enum watch_share share)
+void watch_note_share(struct channel *channel, const struct sent_job *sent, enum watch_share share)
 {
     const struct watch *watch = &channel->watch;
     if (!channel->is_mining || channel->is_closed || channel->is_standard)
         return;
     if (share == WATCH_VALID) {
-        note_valid(channel, job);
-    } else if (is_long(channel, job)) {
-        note_invalid_long(channel, job, share == WATCH_SPOILED);
-    } else if (is_control(watch, job)) {
+        note_valid(channel, sent);
+    } else if (is_long(channel, sent->job)) {
+        note_invalid_long(channel, sent, share == WATCH_SPOILED);
+    } else if (is_control(channel, sent)) {
         end_test(channel);
         if (watch->proven == 0 && watch->spoiled >= SPOILED_SHARES)
-            device_refuse_broken(channel, job);
+            device_refuse_broken(channel, sent->job);
         else
             want_job(channel);
     }

@@ -69,9 +69,9 @@ void watch_begin(struct channel *channel);
 // The miner has ended its connection or channel, or has lost it through rejected shares.
 void watch_note_hang_up(struct channel *channel);
 // The miner gets this job.
-void watch_note_job(struct channel *channel, const struct job *job);
+void watch_note_job(struct channel *channel, const struct sent_job *sent);
 // Call it after the answer. May refuse the miner.
-void watch_note_share(struct channel *channel, const struct job *job, enum watch_share share);
+void watch_note_share(struct channel *channel, const struct sent_job *sent, enum watch_share share);
 // True if a spoiled share of this job is no offence: a ban of a site would end all its tests.
 bool watch_excuses(const struct channel *channel, const struct job *job);
 struct mono_time watch_deadline(const struct channel *channel);

@@ -6,7 +6,7 @@
 #include "node/coin/pow/scrypt.h"
 
 #define BATCH_HEADERS_MAX 16
-#define THREADS           2
+#define THREADS_MAX       12   // the loop handles no more shares than these can hash
 #define QUEUE_MAX         4096 // headers
 
 struct header_batch {
@@ -22,24 +22,33 @@ struct hasher {
     hasher_done *done;
     void *context;
     struct net_lane *lane;
-    struct pow_memory *memories[THREADS];
+    struct pow_memory *memories[THREADS_MAX];
+    size_t threads;
     size_t batch_size;            // as many headers as SIMD hashes at once
     size_t batches_count;         // in the lane
     struct header_batch *filling; // NULL if no header waits outside the lane
 };
 
+size_t hasher_threads(void)
+{
+    size_t cores = net_lane_cores();
+    return cores < THREADS_MAX ? cores : THREADS_MAX;
+}
+
 struct hasher *hasher_new(struct net_loop *loop, enum pow_kind pow, hasher_done *done,
                           void *context)
 {
     struct hasher *hasher = memory_new(1, sizeof(*hasher));
-    *hasher = (struct hasher){.loop = loop, .done = done, .context = context};
+    *hasher = (struct hasher){
+        .loop = loop, .done = done, .context = context, .threads = hasher_threads()};
     hasher->batch_size = scrypt_lanes() < BATCH_HEADERS_MAX ? scrypt_lanes() : BATCH_HEADERS_MAX;
     const struct net_lane_options options = {.loop = loop,
-                                             .load_max = QUEUE_MAX + THREADS * BATCH_HEADERS_MAX,
-                                             .threads_max = THREADS,
+                                             .load_max =
+                                                 QUEUE_MAX + hasher->threads * BATCH_HEADERS_MAX,
+                                             .threads_max = hasher->threads,
                                              .is_low_priority = true};
     hasher->lane = net_lane_new(&options);
-    for (size_t i = 0; i < THREADS; i++)
+    for (size_t i = 0; i < hasher->threads; i++)
         hasher->memories[i] = pow_memory_new(pow);
     return hasher;
 }
@@ -49,7 +58,7 @@ void hasher_free(struct hasher *hasher)
     if (hasher == NULL)
         return;
     (void)net_lane_free(hasher->lane, NET_LANE_FOREVER);
-    for (size_t i = 0; i < THREADS; i++)
+    for (size_t i = 0; i < hasher->threads; i++)
         pow_memory_free(hasher->memories[i]);
     free(hasher->filling);
     free(hasher);
@@ -69,7 +78,8 @@ static void on_batch_done(void *context, void *data);
 static void submit_if_due(struct hasher *hasher)
 {
     struct header_batch *batch = hasher->filling;
-    if (batch == NULL || (batch->count < hasher->batch_size && hasher->batches_count >= THREADS))
+    if (batch == NULL ||
+        (batch->count < hasher->batch_size && hasher->batches_count >= hasher->threads))
         return;
     const struct net_task task = {.run = run_batch,
                                   .done = on_batch_done,

@@ -59,7 +59,7 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
     if (params == NULL || strcasecmp(text, "none") == 0)
         return true;
     if (text[0] == '\0' && channel->is_authorized) {
-        login->payee.aux = channel->paid->payee.aux;
+        login->payee.aux = channel->payee.aux;
         return true;
     }
     if (text[0] == '\0') {
@@ -86,12 +86,12 @@ static bool is_own_aux(const struct channel *channel, const char *text)
     if (text[0] == '\0')
         return true;
     address_decode(aux_params(channel), text, strlen(text), &aux);
-    return script_equal(&aux, &channel->paid->payee.aux);
+    return script_equal(&aux, &channel->payee.aux);
 }
 
 static void count_user(struct channel *channel, const struct user_name *name)
 {
-    names_add(&channel->users, name, channel->session->engine->duplicates_seed);
+    names_add(&channel->users, name, channel->session->engine->names_seed);
 }
 
 // The list is allocated on demand, because most miners have none.
@@ -118,8 +118,8 @@ const struct user_name *login_find_user(struct channel *channel, const struct li
     *other = fields.name;
     bool is_same_text = other->address_size == user->address_size &&
                         memcmp(other->text, user->text, user->address_size) == 0;
-    if (!is_same_text && (!has_address(channel, other, &payout) ||
-                          !script_equal(&payout, &channel->paid->payee.payout)))
+    if (!is_same_text &&
+        (!has_address(channel, other, &payout) || !script_equal(&payout, &channel->payee.payout)))
         return NULL;
     if (fields.options.solo_percent > 0 && channel->solo_percent == 0)
         add_ignored(channel, "(solo of a further worker)");
@@ -227,10 +227,10 @@ bool login_read(struct channel *channel, const struct line_value *name,
 
 bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id)
 {
-    if (channel->is_resumed && !payee_equal(&channel->paid->payee, &login->payee))
+    if (channel->is_resumed && !payee_equal(&channel->payee, &login->payee))
         channel->is_resumed = false; // the rate of another miner is not useful here
     channel->user = login->fields.name;
-    channel_set_payee(channel, &login->payee);
+    channel->payee = login->payee;
     set_options(channel, &login->fields);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
@@ -260,7 +260,7 @@ static void ignore_further(struct channel *channel, const struct miner_options *
 const char *login_add_worker(struct channel *channel, const struct login *login)
 {
     const struct login_fields *fields = &login->fields;
-    if (!payee_equal(&channel->paid->payee, &login->payee))
+    if (!payee_equal(&channel->payee, &login->payee))
         return "Connection in use for another address: open a second connection";
     if (fields->has_mode && fields->options.solo_percent != channel->solo_percent) {
         const char *why = "Connection in use with another option solo: open a second connection";

@@ -11,20 +11,20 @@
 #define CHANNELS_MAX     1024 // of a connection
 #define LATE_EXTRANONCE2 7    // see extranonce2_size in miner_kind.h
 
-static int compare_number(const void *number, const void *element)
+static struct channel *find(const struct session *session, const uint64_t *keys, uint64_t key)
 {
-    uint32_t wanted = *(const uint32_t *)number;
-    const struct channel *channel = *(struct channel *const *)element;
-    return (wanted > channel->v2->number) - (wanted < channel->v2->number);
+    size_t place = engine_find_place(keys, 0, session->channels_count, key);
+    return place < session->channels_count && keys[place] == key ? session->channels[place] : NULL;
 }
 
 struct channel *v2_channel_find(const struct session *session, uint32_t number)
 {
-    struct channel **found = session->channels_count == 0
-                                 ? NULL
-                                 : bsearch(&number, session->channels, session->channels_count,
-                                           sizeof(struct channel *), compare_number);
-    return found != NULL ? *found : NULL;
+    return find(session, session->v2->numbers, number);
+}
+
+struct channel *v2_channel_find_id(const struct session *session, struct channel_id id)
+{
+    return session->v2 != NULL ? find(session, session->v2->ids, id.number) : NULL;
 }
 
 // The first channel was admitted with the connection.
@@ -63,6 +63,11 @@ void v2_channel_attach(struct channel *channel)
         session_count_further(session, true);
     session->channels = memory_resize(session->channels, count + 1, sizeof(struct channel *));
     session->channels[count] = channel;
+    struct v2_session *v2 = session->v2;
+    v2->ids = memory_resize(v2->ids, count + 1, sizeof(*v2->ids));
+    v2->ids[count] = channel->id.number;
+    v2->numbers = memory_resize(v2->numbers, count + 1, sizeof(*v2->numbers));
+    v2->numbers[count] = channel->v2->number;
 }
 
 static void detach(struct session *session, const struct channel *channel)
@@ -73,8 +78,10 @@ static void detach(struct session *session, const struct channel *channel)
     session->channels_count--;
     if (session->channels_count > 0)
         session_count_further(session, false);
-    memmove(&session->channels[i], &session->channels[i + 1],
-            (session->channels_count - i) * sizeof(struct channel *));
+    size_t later = session->channels_count - i;
+    memmove(&session->channels[i], &session->channels[i + 1], later * sizeof(struct channel *));
+    memmove(&session->v2->ids[i], &session->v2->ids[i + 1], later * sizeof(uint64_t));
+    memmove(&session->v2->numbers[i], &session->v2->numbers[i + 1], later * sizeof(uint64_t));
 }
 
 void v2_channel_write_error(struct session *session, uint32_t request, const char *code)
@@ -228,6 +235,7 @@ static void remove_channel(struct channel *channel, enum stratum_close reason)
     struct session *session = channel->session;
     struct stratum *stratum = session->engine;
     detach(session, channel);
+    v2_group_leave(channel);
     channel->v2->next_closed = stratum->channels_closed;
     stratum->channels_closed = channel;
     if (session->channels_count == 0)
@@ -238,7 +246,7 @@ static void remove_channel(struct channel *channel, enum stratum_close reason)
 static struct channel *find_member(const struct session *session, uint32_t group)
 {
     for (size_t i = 0; i < session->channels_count; i++) {
-        if (session->channels[i]->v2->group == group && !session->channels[i]->v2->is_opening)
+        if (session->channels[i]->v2->group_id == group && !session->channels[i]->v2->is_opening)
             return session->channels[i];
     }
     return NULL;
@@ -287,6 +295,7 @@ void v2_channel_refuse(struct channel *channel, const char *code)
 
 void v2_channel_free(struct channel *channel)
 {
+    v2_group_leave(channel);
     channel_clear(channel);
     free(channel);
 }

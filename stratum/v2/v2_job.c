@@ -7,83 +7,45 @@
 #include "stratum/submit.h"
 #include "stratum/v2/v2_session.h"
 
-#define GROUP_STANDARD 0x80000001
 // Seconds by which a job's time may be raised. A larger step back corrects a wrong clock.
 #define TIME_RAISE_MAX 600
-
-// The bytes of a job behind the rolled ones must be the same for a whole group.
-static bool has_same_parts(struct extranonce_parts a, struct extranonce_parts b)
-{
-    return a.fixed == EXTRANONCE_NUMBER_SIZE && b.fixed == a.fixed && a.rolled == b.rolled;
-}
-
-// The id of the channel's group. Extended channels with the same payout, team, solo part and length
-// of the extranonce form a group, which receives one job for all. Standard channels have their own
-// jobs.
-static uint32_t find_group(const struct channel *channel)
-{
-    const struct session *session = channel->session;
-    if (channel->is_standard)
-        return GROUP_STANDARD;
-    for (size_t i = 0; i < session->channels_count; i++) {
-        const struct channel *other = session->channels[i];
-        if (!other->is_standard && !other->v2->is_opening &&
-            payee_equal(&other->paid->payee, &channel->paid->payee) &&
-            strcmp(other->team.name, channel->team.name) == 0 &&
-            other->solo_percent == channel->solo_percent &&
-            has_same_parts(other->extranonce, channel->extranonce))
-            return other->v2->group;
-    }
-    return GROUP_STANDARD + channel->v2->number;
-}
-
-void v2_group_raise(const struct channel *channel, struct stratum_job_request *request)
-{
-    const struct session *session = channel->session;
-    for (size_t i = 0; i < session->channels_count && !channel->is_standard; i++) {
-        const struct channel *other = session->channels[i];
-        if (other->v2->group != channel->v2->group || other->v2->is_opening)
-            continue;
-        request->hashrate = fmax(request->hashrate, channel_hashrate(other));
-        request->difficulty_min = fmax(request->difficulty_min, other->difficulty_min);
-    }
-}
 
 // Bitaxe 2.14 and NerdQAxe compute the difficulty from the target in floating point and cut off its
 // fraction. Where rounding leaves it just below the whole number, they would send shares that are
 // too easy. A target without the bits that a double cannot hold avoids that.
-static struct u256 exact_target(const struct channel *channel, const struct job *job)
+static struct u256 exact_target(const struct channel *channel, const struct sent_job *sent)
 {
-    const struct u256 *target = &job->target;
-    unsigned length = u256_bit_length(target);
-    if (job->difficulty < 1 || length <= DBL_MANT_DIG ||
-        target_to_difficulty(target, channel->session->engine->algorithm) >= job->difficulty)
-        return *target;
-    struct u256 top = u256_shift_right(target, length - DBL_MANT_DIG);
+    const struct pow_algorithm *algorithm = channel->session->engine->algorithm;
+    struct u256 target = job_target(sent, algorithm);
+    unsigned length = u256_bit_length(&target);
+    if (sent->difficulty < 1 || length <= DBL_MANT_DIG ||
+        target_to_difficulty(&target, algorithm) >= sent->difficulty)
+        return target;
+    struct u256 top = u256_shift_right(&target, length - DBL_MANT_DIG);
     return u256_shift_left(&top, length - DBL_MANT_DIG);
 }
 
-static struct u256 sent_target(const struct channel *channel, const struct job *job)
+static struct u256 sent_target(const struct channel *channel, const struct sent_job *sent)
 {
     const struct u256 *most = &channel->v2->max_target;
-    struct u256 target = exact_target(channel, job);
+    struct u256 target = exact_target(channel, sent);
     return u256_compare(&target, most) > 0 ? *most : target;
 }
 
-static bool has_target(const struct channel *channel, const struct job *job)
+static bool has_target(const struct channel *channel, const struct sent_job *sent)
 {
-    struct u256 target = sent_target(channel, job);
+    struct u256 target = sent_target(channel, sent);
     return u256_compare(&target, &channel->v2->target) == 0;
 }
 
-static void write_opened(struct channel *channel, const struct job *job)
+static void write_opened(struct channel *channel, const struct sent_job *sent)
 {
     uint8_t prefix[COINBASE_EXTRANONCE_SIZE];
     size_t rolled = channel->is_standard ? 0 : channel->extranonce.rolled;
     size_t total = (size_t)channel->extranonce.fixed + channel->extranonce.rolled;
     extranonce_write(channel->extranonce, channel->number, NULL, prefix);
-    channel->v2->target = sent_target(channel, job);
-    channel->v2->group = find_group(channel);
+    channel->v2->target = sent_target(channel, sent);
+    v2_group_join(channel);
     struct v2_message success = {
         .type = channel->is_standard ? V2_OPEN_STANDARD_CHANNEL_SUCCESS
                                      : V2_OPEN_EXTENDED_CHANNEL_SUCCESS,
@@ -92,38 +54,44 @@ static void write_opened(struct channel *channel, const struct job *job)
                                  .target = channel->v2->target,
                                  .extranonce_size = (uint16_t)rolled,
                                  .extranonce_prefix = {prefix, total - rolled},
-                                 .group_channel_id = channel->v2->group}};
+                                 .group_channel_id = channel->v2->group_id}};
     v2_session_write(channel->session, &success);
 }
 
-static void write_standard_job(struct channel *channel, const struct job *job, bool is_future)
+static void write_standard_job(struct channel *channel, const struct sent_job *sent, bool is_future)
 {
+    uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
+    job_complete_extranonce(sent, channel->number, extranonce);
+    job_root(sent->job, extranonce, &channel->v2->root);
+    channel->v2->root_job = sent->id;
+    channel->v2->has_root = true;
     struct v2_message message = {.type = V2_NEW_JOB,
                                  .new_job = {.channel_id = channel->v2->number,
-                                             .job_id = job->id,
-                                             .min_ntime = {!is_future, job->time},
-                                             .version = job->work->version,
-                                             .merkle_root = job->complete->root}};
+                                             .job_id = sent->id,
+                                             .min_ntime = {!is_future, sent->time},
+                                             .version = sent->job->work->version,
+                                             .merkle_root = channel->v2->root}};
     v2_session_write(channel->session, &message);
 }
 
 // `receiver` is the channel or its group.
-static void write_extended_job(struct channel *channel, uint32_t receiver, const struct job *job,
-                               bool is_future)
+static void write_extended_job(struct channel *channel, uint32_t receiver,
+                               const struct sent_job *sent, bool is_future)
 {
     struct buffer before, after;
-    size_t size_max = job_coinbase_size(job);
+    size_t size_max = job_coinbase_size(sent->job);
     buffer_init(&before, size_max);
     buffer_init(&after, size_max);
-    job_write_coinbase(job, channel->number, &before, &after);
-    const struct merkle_branch *branch = &job->work->branch;
+    job_write_coinbase(sent, channel->number, &before, &after);
+    const struct merkle_branch *branch = &sent->job->work->branch;
     struct v2_message message = {
         .type = V2_NEW_EXTENDED_JOB,
         .new_extended_job = {.channel_id = receiver,
-                             .job_id = job->id,
-                             .min_ntime = {!is_future, job->time},
-                             .version = job->work->version,
-                             .version_rolling_allowed = job->work->version_fixed != UINT32_MAX,
+                             .job_id = sent->id,
+                             .min_ntime = {!is_future, sent->time},
+                             .version = sent->job->work->version,
+                             .version_rolling_allowed =
+                                 sent->job->work->version_fixed != UINT32_MAX,
                              .merkle_path = {branch->hashes, 32 * branch->count},
                              .coinbase_tx_prefix = {before.data, before.size},
                              .coinbase_tx_suffix = {after.data, after.size}}};
@@ -135,120 +103,104 @@ static void write_extended_job(struct channel *channel, uint32_t receiver, const
     buffer_clear(&after);
 }
 
-static void write_target(struct channel *channel, const struct job *job)
+static void write_target(struct channel *channel, const struct sent_job *sent)
 {
-    struct v2_message target = {.type = V2_SET_TARGET,
-                                .set_target = {.channel_id = channel->v2->number,
-                                               .maximum_target = sent_target(channel, job)}};
-    if (has_target(channel, job))
+    struct u256 target = sent_target(channel, sent);
+    if (u256_compare(&target, &channel->v2->target) == 0)
         return;
-    channel->v2->target = target.set_target.maximum_target;
-    v2_session_write(channel->session, &target);
+    struct v2_message message = {
+        .type = V2_SET_TARGET,
+        .set_target = {.channel_id = channel->v2->number, .maximum_target = target}};
+    channel->v2->target = target;
+    v2_session_write(channel->session, &message);
 }
 
-// A group's miners can be on different feeds while some of them change. A control is for one miner,
-// and one with a verdict needs a check of its own before each job.
-static bool can_share_jobs(const struct channel *channel)
+static void note_sent(struct v2_channel *v2, const struct sent_job *sent)
 {
-    const struct session *session = channel->session;
-    for (size_t i = 0; i < session->channels_count; i++) {
-        const struct channel *other = session->channels[i];
-        if (other->v2->group == channel->v2->group &&
-            (other->feed != channel->feed || other->is_diverted || watch_wants_control(other) ||
-             watch_coinbase_max(other) > 0))
-            return false;
-    }
-    return true;
+    v2->era = sent->job->work->era;
+    v2->time = sent->time;
+    v2->bits = sent->job->work->bits;
 }
 
-static bool is_other_member(const struct channel *other, const struct channel *channel)
+// Gives a job of this channel to the others of its group.
+static void share_job(struct channel *channel, const struct sent_job *sent)
 {
-    return other != channel && other->v2->group == channel->v2->group && !other->v2->is_opening;
-}
-
-static void note_sent(struct v2_channel *v2, const struct job *job)
-{
-    v2->era = job->work->era;
-    v2->time = job->time;
-    v2->bits = job->work->bits;
-}
-
-// Gives a job of this channel to the others of its group. Returns false if there are none.
-static bool share_job(struct channel *channel, const struct job *job)
-{
-    const struct session *session = channel->session;
-    bool is_shared = false;
-    for (size_t i = 0; i < session->channels_count; i++) {
-        struct channel *other = session->channels[i];
-        if (!is_other_member(other, channel))
+    // An event of a write may close the channel, which then has no group.
+    for (size_t i = 0; !channel->is_closed && i < channel->v2->group->count; i++) {
+        const struct v2_group *group = channel->v2->group;
+        struct channel *other = group->members[i];
+        if (i + 2 < group->count) {
+            engine_prefetch_channel(group->members[i + 2]);
+            sent_jobs_prefetch(&group->members[i + 1]->jobs, LIMIT_SESSION_JOBS - 1);
+        }
+        if (other == channel)
             continue;
-        const struct job *copy = assign_copy(other, job);
-        write_target(other, copy);
-        other->difficulty_sent = copy->difficulty;
-        note_sent(other->v2, job);
-        is_shared = true;
+        struct sent_job same = assign_same(other, sent);
+        write_target(other, &same);
+        other->difficulty_sent = same.difficulty;
+        note_sent(other->v2, sent);
     }
-    return is_shared;
 }
 
 // True if the job can follow the channel's last one without a SetNewPrevHash. That message sets the
 // bits and the earliest time: clients discard shares with an earlier one.
-static bool can_follow(const struct v2_channel *v2, const struct job *job)
+static bool can_follow(const struct v2_channel *v2, const struct sent_job *sent)
 {
-    return !v2->is_opening && v2->era == job->work->era && v2->bits == job->work->bits &&
-           v2->time <= job->commitment.time_max && v2->time <= (uint64_t)job->time + TIME_RAISE_MAX;
+    return !v2->is_opening && v2->era == sent->job->work->era &&
+           v2->bits == sent->job->work->bits && v2->time <= sent->job->commitment.time_max &&
+           v2->time <= (uint64_t)sent->time + TIME_RAISE_MAX;
 }
 
 // Raises the job's time to that of the last job of each receiver, because a new work can be older:
 // it has the time of its template. Returns false if a receiver needs a SetNewPrevHash instead.
-static bool continue_block(const struct channel *channel, bool is_for_all, struct job *job)
+static bool continue_block(const struct channel *channel, bool is_for_all, struct sent_job *sent)
 {
-    const struct session *session = channel->session;
+    const struct v2_group *group = channel->v2->group;
     uint32_t time = channel->v2->time;
-    if (!can_follow(channel->v2, job))
+    if (!can_follow(channel->v2, sent))
         return false;
-    for (size_t i = 0; i < session->channels_count && is_for_all; i++) {
-        const struct channel *other = session->channels[i];
-        if (!is_other_member(other, channel))
-            continue;
-        if (!can_follow(other->v2, job))
+    for (size_t i = 0; is_for_all && i < group->count; i++) {
+        const struct channel *other = group->members[i];
+        if (!can_follow(other->v2, sent))
             return false;
         time = other->v2->time > time ? other->v2->time : time;
     }
-    job->time = time > job->time ? time : job->time;
+    sent->time = time > sent->time ? time : sent->time;
     return true;
 }
 
 // The first job for a block is a "future job", which SetNewPrevHash then starts. Some clients crash
 // on another order.
-static void write_job(struct channel *channel, struct job *job, bool is_clean)
+static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
 {
     (void)is_clean;
-    const struct workbase *work = job->work;
+    const struct workbase *work = sent->job->work;
     struct v2_channel *v2 = channel->v2;
     // Another difficulty within a block concerns one channel only.
-    bool is_for_all = !channel->is_standard && !v2->is_opening &&
-                      (!can_follow(v2, job) || has_target(channel, job)) && can_share_jobs(channel);
-    bool is_future = !continue_block(channel, is_for_all, job);
-    uint32_t receiver = is_for_all && share_job(channel, job) ? v2->group : v2->number;
+    bool is_for_all = v2->group != NULL && (!can_follow(v2, sent) || has_target(channel, sent)) &&
+                      v2_group_can_share(channel);
+    bool is_future = !continue_block(channel, is_for_all, sent);
+    uint32_t receiver = is_for_all ? v2->group_id : v2->number;
+    if (is_for_all)
+        share_job(channel, sent);
     if (v2->is_opening)
-        write_opened(channel, job);
+        write_opened(channel, sent);
     else
-        write_target(channel, job);
+        write_target(channel, sent);
     if (channel->is_standard)
-        write_standard_job(channel, job, is_future);
+        write_standard_job(channel, sent, is_future);
     else
-        write_extended_job(channel, receiver, job, is_future);
+        write_extended_job(channel, receiver, sent, is_future);
     struct v2_message start = {.type = V2_SET_NEW_PREV_HASH,
                                .set_new_prev_hash = {.channel_id = receiver,
-                                                     .job_id = job->id,
+                                                     .job_id = sent->id,
                                                      .prev_hash = work->prev,
-                                                     .min_ntime = job->time,
+                                                     .min_ntime = sent->time,
                                                      .nbits = work->bits}};
     if (is_future)
         v2_session_write(channel->session, &start);
     v2->is_opening = false;
-    note_sent(v2, job);
+    note_sent(v2, sent);
 }
 
 // Standard channels receive complete jobs. Others learn their extranonce with the first job.
@@ -337,22 +289,22 @@ static enum stratum_verdict read_share(struct channel *channel, const struct v2_
     struct job_solution *solution = &submit->solution;
     bool is_standard = message->type == V2_SUBMIT_STANDARD;
     size_t rolled = channel->is_standard ? 0 : channel->extranonce.rolled;
-    for (size_t i = 0; i < channel->jobs_count && submit->job == NULL; i++) {
-        if (channel->jobs[i]->id == share->job_id)
-            submit->job = channel->jobs[i];
-    }
+    const struct sent_job *sent = sent_jobs_find(&channel->jobs, share->job_id);
+    if (sent != NULL)
+        submit->sent = *sent;
     if (is_standard != channel->is_standard || share->extranonce.size != rolled)
         return STRATUM_MALFORMED;
-    if (submit->job == NULL)
+    if (sent == NULL)
         return STRATUM_JOB_UNKNOWN;
     solution->time = share->ntime;
     solution->nonce = share->nonce;
     solution->version = share->version;
     if (is_standard) {
-        memcpy(solution->extranonce, submit->job->complete->extranonce,
-               sizeof(solution->extranonce));
+        const struct v2_channel *v2 = channel->v2;
+        job_complete_extranonce(sent, channel->number, solution->extranonce);
+        solution->root = v2->has_root && v2->root_job == sent->id ? &v2->root : NULL;
     } else {
-        extranonce_write(submit->job->extranonce, channel->number, share->extranonce.data,
+        extranonce_write(submit->sent.extranonce, channel->number, share->extranonce.data,
                          solution->extranonce);
     }
     return STRATUM_ACCEPTED;
@@ -368,6 +320,7 @@ void v2_share_submit(struct session *session, const struct v2_message *message)
         write_share_error(session, share->channel_id, share->sequence_number, "invalid-channel-id");
         return;
     }
+    engine_prefetch_channel(channel);
     struct submit submit = {.user = find_user(channel, message, &other),
                             .answer = {.id = v2_request_id(share->sequence_number),
                                        .mark = events->submit_arrived(events->context)}};

@@ -35,6 +35,8 @@ void v2_session_free(struct v2_session *v2)
         return;
     v2_frame_reader_clear(&v2->reader);
     v2_frame_cipher_clear(&v2->cipher);
+    free(v2->ids);
+    free(v2->numbers);
     free(v2);
 }
 

@@ -7,9 +7,20 @@
 
 #define V2_EXTENSION_WORKERS 2 // names of workers behind an extended channel
 
+struct v2_group {
+    LIST_ENTRY(v2_group) link;
+    struct channel **members;
+    uint32_t count;  // never 0
+    uint32_t cursor; // see has_other_apart
+};
+
 struct v2_session {
     struct v2_frame_cipher cipher; // to the client
     struct v2_frame_reader reader;
+    // Of the session's channels, in their order. A search thus reads none but the one that it
+    // finds.
+    uint64_t *ids, *numbers;
+    LIST_HEAD(, v2_group) groups;
     uint32_t next_number; // of a channel or group
     bool is_set_up;
     bool wants_standard_jobs; // its devices cannot read extended jobs
@@ -37,6 +48,7 @@ void v2_channel_attach(struct channel *channel);
 // Answers a request to open a channel.
 void v2_channel_write_error(struct session *session, uint32_t request, const char *code);
 struct channel *v2_channel_find(const struct session *session, uint32_t number); // NULL: unknown
+struct channel *v2_channel_find_id(const struct session *session, struct channel_id id);
 // Tells the miner and closes the channel.
 void v2_channel_end(struct channel *channel, enum stratum_close reason);
 // The same with this error code. If the channel is the only one, the connection is closed, so that
@@ -45,11 +57,17 @@ void v2_channel_refuse(struct channel *channel, const char *code);
 #define V2_EXTRANONCE_TOO_LARGE "min-extranonce-size-too-large"
 void v2_channel_free(struct channel *channel);
 
-// v2_job.c
-extern const struct dialect dialect_v2;
+// v2_group.c
+// Adds an opening channel to the group that suits it, or a restored one to that of its group_id.
+void v2_group_join(struct channel *channel);
+void v2_group_leave(struct channel *channel); // if it has one
+// True if the channel's group has further members, and all of them can have its next job.
+bool v2_group_can_share(const struct channel *channel);
 // A job serves the whole group, so its grains must suit the largest miner.
 void v2_group_raise(const struct channel *channel, struct stratum_job_request *request);
 
+// v2_job.c
+extern const struct dialect dialect_v2;
 v2_handler v2_share_submit;
 // Acknowledges accepted shares: one message for all shares of a channel that are
 // on disk at the same time.

@@ -159,18 +159,12 @@ static void make_line(struct bench_engine *engine)
 
 static struct job *make_job(struct bench_engine *engine, bool is_early)
 {
-    struct stratum_commitment commitment = {.time_max = UINT32_MAX};
-    struct payee payee = {.payout = {.size = 22}};
-    struct buffer no_prefix = {.size = 0};
-    struct job_options options = {.commitment = &commitment,
-                                  .payee = &payee,
-                                  .own_prefix = &no_prefix,
-                                  .is_early = is_early,
-                                  .difficulty = 1,
-                                  .target = target_from_difficulty(1, pow_algorithm(POW_SHA256D))};
-    struct job *job = job_new(engine->own_work, &options, engine->now.mono);
-    assert(job != NULL);
-    return job;
+    const struct job wanted = {.work = engine->own_work,
+                               .is_early = is_early,
+                               .payee = {.payout = {.size = 22}},
+                               .commitment.grain_target =
+                                   target_from_difficulty(1, pow_algorithm(POW_SHA256D))};
+    return job_hold(&wanted, (struct bytes_view){NULL, 0}, &(struct job_secret){{0}});
 }
 
 static bool check(struct bench_engine *engine, const struct job *job)
@@ -180,7 +174,7 @@ static bool check(struct bench_engine *engine, const struct job *job)
         engine->solution.extranonce[7] = (uint8_t)engine->hash.bytes[0];
         job_header(job, &engine->solution, engine->header);
         sha256d_80(engine->header, &engine->hash);
-        if (target_is_met(&engine->hash, &job->target))
+        if (target_is_met(&engine->hash, &job->commitment.grain_target))
             engine->accepted++;
     }
     return true;
@@ -208,7 +202,7 @@ static bool check_ours_cold(void *context)
         engine->solution.nonce = engine->nonce++;
         job_header(engine->job, &engine->solution, engine->header);
         sha256d_80(engine->header, &engine->hash);
-        if (target_is_met(&engine->hash, &engine->job->target))
+        if (target_is_met(&engine->hash, &engine->job->commitment.grain_target))
             engine->accepted++;
     }
     return true;
@@ -246,7 +240,7 @@ static bool check_openssl(void *context)
         memcpy(engine->header + 36, pair, 32);
         memcpy(engine->header + 76, &engine->solution.nonce, 4);
         openssl_double(engine->header, 80, engine->hash.bytes);
-        if (target_is_met(&engine->hash, &engine->job->target))
+        if (target_is_met(&engine->hash, &engine->job->commitment.grain_target))
             engine->accepted++;
     }
     return true;

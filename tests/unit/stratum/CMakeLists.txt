@@ -11,6 +11,7 @@ endforeach()
 target_sources(stratum_memory_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/support/heap.c)
 target_link_options(stratum_memory_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_sources(stratum_options_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/sim/random.c)
+target_link_options(stratum_share_test PRIVATE -Wl,--wrap=sent_jobs_print)
 target_link_options(stratum_site_test PRIVATE -Wl,--wrap=vardiff_estimate,--wrap=qsort)
 target_compile_options(stratum_vardiff_test PRIVATE -O2) # its model miners take most of the time
 target_sources(stratum_watch_test PRIVATE farm.c ${CMAKE_SOURCE_DIR}/tests/sim/random.c

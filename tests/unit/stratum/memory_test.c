@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "stratum/engine.h"
-#include "stratum/job.h"
+#include "stratum/save.h"
 #include "tests/support/heap.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -122,20 +122,59 @@ static void everything_is_given_back(void **state)
     assert_int_equal(heap()->bytes, before);
 }
 
-static void shares_of_a_usual_job_take_20_bytes_each(void **state)
+static bool is_passed_on(void *context, uint64_t session)
+{
+    (void)context;
+    return session != 0;
+}
+
+static void save_owner(void *context, void *owner, struct codec *codec)
+{
+    (void)context;
+    (void)owner;
+    (void)codec;
+}
+
+// Fifteen shares a minute, and a job every 30 s.
+static void mining_channel_takes_2000_bytes_and_4000_in_a_hand_over(void **state)
 {
     (void)state;
-    struct duplicates set = {.count = 0};
-    int64_t before = heap()->bytes;
-    for (uint32_t count = 1; count <= 40; count++) {
-        const struct duplicates_key key = {.extranonce2 = (uint64_t)count << 32};
-        assert_int_equal(duplicates_insert(&set, &key, 7), DUPLICATES_NEW);
-        for (uint64_t i = 1; i <= count; i++)
-            assert_true(duplicates_has(&set, &(struct duplicates_key){.extranonce2 = i << 32}, 7));
-        if (count == 8)
-            assert_in_range(heap()->bytes - before, 8 * 20, 8 * 20 + 16);
+    enum { CHANNELS = 200 };
+    struct rig_v2_channel *channels = calloc(CHANNELS, sizeof(*channels));
+    struct rig *rig = large_rig();
+    rig->has_one_commitment = true;
+    rig->config.difficulty_fixed = rig->config.difficulty_min = 1e-10; // every hash is a share
+    rig_start(rig);
+    struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
+    for (size_t i = 0; i < CHANNELS; i++)
+        channels[i] = rig_v2_channel(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    for (size_t job = 0; job < LIMIT_SESSION_JOBS + 2; job++) {
+        rig_work(rig, 0x11, false);
+        for (const struct v2_message *message; (message = rig_v2_next(proxy)) != NULL;) {
+            if (message->type == V2_NEW_JOB)
+                rig_v2_apply(&channels[message->new_job.channel_id - 1], message);
+        }
+        for (size_t i = 0; i < CHANNELS * (7 + job % 2); i++) {
+            struct v2_message share = rig_v2_mine(&channels[i % CHANNELS], 1e-10);
+            rig_v2_send(proxy, &share);
+        }
     }
-    duplicates_clear(&set);
+    assert_int_equal(rig_totals(rig).shares[STRATUM_ACCEPTED], CHANNELS * 75);
+    struct buffer saved;
+    buffer_init(&saved, SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_NAMED, &saved);
+    stratum_save(rig->stratum, &(struct stratum_saver){NULL, save_owner, is_passed_on}, &codec);
+    int64_t before = heap()->bytes;
+    stratum_disconnected(rig->stratum, proxy->session, rig->now);
+    int64_t cost = (before - heap()->bytes) / CHANNELS;
+    print_message("a mining channel: %lld bytes, saved %zu\n", (long long)cost,
+                  saved.size / CHANNELS);
+    assert_in_range(cost, 1000, 2000);
+    assert_in_range(saved.size / CHANNELS, 1000, 4000);
+    buffer_clear(&saved);
+    free(channels);
+    rig_v2_free(proxy);
+    rig_free(rig);
 }
 
 int main(void)
@@ -144,7 +183,7 @@ int main(void)
     _Static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");
     const struct CMUnitTest tests[] = {
         // This one is first, because a used heap may answer with a larger free block.
-        cmocka_unit_test(shares_of_a_usual_job_take_20_bytes_each),
+        cmocka_unit_test(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over),
         cmocka_unit_test(idle_session_with_all_its_jobs_stays_within_its_share),
         cmocka_unit_test(early_extranonce_needs_no_more_memory),
         cmocka_unit_test(idle_session_with_prefixes_of_its_own_stays_within_it_too),

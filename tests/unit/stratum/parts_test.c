@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include "node/base/json.h"
 #include "stratum/login/login_fields.h"
-#include "stratum/job.h"
+#include "stratum/sent_jobs.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/stratum.h"
@@ -23,38 +23,45 @@ static uint64_t next_random(uint64_t *seed)
 static void share_is_seen_only_if_every_part_of_it_is_the_same(void **state)
 {
     (void)state;
-    struct duplicates set = {.count = 0};
-    struct duplicates_key key = {1, 2, 3, 4};
-    assert_int_equal(duplicates_insert(&set, &key, 9), DUPLICATES_NEW);
-    assert_int_equal(duplicates_insert(&set, &key, 9), DUPLICATES_SEEN);
-    const struct duplicates_key others[] = {{2, 2, 3, 4}, {1, 3, 3, 4}, {1, 2, 4, 4}, {1, 2, 3, 5}};
-    for (size_t i = 0; i < 4; i++) {
-        assert_int_equal(duplicates_insert(&set, &others[i], 9), DUPLICATES_NEW);
-        assert_int_equal(duplicates_insert(&set, &others[i], 9), DUPLICATES_SEEN);
-    }
-    duplicates_clear(&set);
-    assert_int_equal(duplicates_insert(&set, &key, 9), DUPLICATES_NEW);
-    duplicates_clear(&set);
+    const struct job_secret secret = {{9}};
+    const struct duplicates_key key = {1, 2, 3, 4};
+    const struct duplicates_key others[] = {
+        {2, 2, 3, 4}, {1, 3, 3, 4}, {1, 2, 4, 4}, {1, 2, 3, 4 | 1u << 31}};
+    uint64_t print = sent_jobs_print(&key, &secret);
+    assert_int_equal(print,
+                     0xf0d64befeb4a4157); // a hand-over from an earlier release has such prints
+    assert_int_not_equal(sent_jobs_print(&key, &(struct job_secret){{8}}), print);
+    for (size_t i = 0; i < 4; i++)
+        assert_int_not_equal(sent_jobs_print(&others[i], &secret), print);
+}
+
+static uint64_t print_of(uint32_t id, uint32_t share)
+{
+    return ((uint64_t)id << 32 | share) * 0x9e3779b97f4a7c15u;
 }
 
 static void set_of_seen_shares_is_bounded_and_forgets_none(void **state)
 {
     (void)state;
-    struct duplicates set = {.count = 0};
-    uint32_t count = 0;
-    struct duplicates_key key = {.nonce = 0};
-    while (duplicates_insert(&set, &key, 77) == DUPLICATES_NEW) {
-        count++;
-        key.nonce = count;
-        key.extranonce2 = count % 7;
+    struct job job = {.is_complete = true}; // like no other
+    struct sent_jobs jobs = {.count = 0};
+    for (uint32_t id = 0; id < LIMIT_SESSION_JOBS; id++) {
+        struct sent_job *item = sent_jobs_add(&jobs, &(struct sent_job){.job = &job, .id = id});
+        for (uint32_t i = 1; i < DUPLICATES_MAX; i++)
+            assert_true(sent_jobs_add_print(&jobs, item, print_of(id, i)));
     }
-    assert_int_equal(count, DUPLICATES_MAX);
-    assert_int_equal(duplicates_insert(&set, &key, 77), DUPLICATES_FULL);
-    for (uint32_t i = 0; i < count; i++) {
-        key = (struct duplicates_key){.nonce = i, .extranonce2 = i % 7};
-        assert_int_equal(duplicates_insert(&set, &key, 77), DUPLICATES_SEEN);
+    for (uint32_t id = 0; id < LIMIT_SESSION_JOBS; id++) {
+        assert_true(sent_jobs_add_print(&jobs, sent_jobs_find(&jobs, id), print_of(id, 0)));
+        assert_false(sent_jobs_add_print(&jobs, sent_jobs_find(&jobs, id), 1));
     }
-    duplicates_clear(&set);
+    for (; jobs.count > 0; sent_jobs_remove(&jobs, jobs.count / 2)) {
+        const struct sent_job *item = &jobs.items[jobs.count / 2];
+        for (uint32_t i = 0; i <= DUPLICATES_MAX; i++)
+            assert_int_equal(sent_jobs_has_print(&jobs, item, print_of(item->id, i)),
+                             i < DUPLICATES_MAX);
+        assert_false(sent_jobs_has_print(&jobs, item, print_of(item->id + 1, 5)));
+    }
+    assert_null(jobs.prints);
 }
 
 static void schedule_agrees_with_a_sorted_list(void **state)

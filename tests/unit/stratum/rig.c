@@ -81,7 +81,7 @@ static bool on_job_commitment(void *context, const struct stratum_job_request *r
     commitment->time_max = rig->time_max;
     rig->requested_team = *request->team;
     rig->asked_payee = *request->payee;
-    commitment->tag = rig->commitments_count;
+    commitment->tag = variety;
     if (rig->own_prefix != NULL)
         write_text(own_prefix, rig->own_prefix);
     else if (request->is_control)
@@ -294,6 +294,10 @@ void rig_pass_on(struct rig *rig, const char *more)
         codec_u32(&codec, more, &(uint32_t){7});
     stratum_save(rig->stratum, &saver, &codec);
     assert_false(state.failed);
+    const char *lost = rig->field_lost;
+    for (char *at;
+         lost != NULL && (at = memmem(state.data, state.size, lost, strlen(lost))) != NULL;)
+        *at = '_';
     stratum_free(rig->stratum);
     rig->stratum = new_engine(rig);
     codec = codec_reader(CODEC_NAMED, state.data, state.size);

@@ -84,6 +84,7 @@ struct rig {
     bool are_handshakes_refused;       // the node has too many of them
     uint64_t session_lost;             // whose connection rig_pass_on does not pass on
     const void *owner_lost;            // which the new engine cannot restore
+    const char *field_lost; // which it does not find, as in the state of an earlier release
 
     // Recorded events.
     struct rig_tap taps[RIG_TAPS_MAX];

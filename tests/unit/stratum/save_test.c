@@ -259,6 +259,25 @@ static void idle_proxy_stays_and_a_waiting_channel_opens(void **state)
     rig_free(rig);
 }
 
+static void job_of_a_surge_keeps_its_target_also_from_an_earlier_release(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    rig->grain_target = u256_max();
+    rig->surge_shift = 8;
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    for (uint32_t i = 0; i < 2; i++) {
+        rig->field_lost = i == 0 ? NULL : "surge_shift";
+        rig_pass_on(rig, NULL);
+        rig_miner_expect(
+            &miner,
+            &(struct rig_solution){.extranonce2 = {[3] = 9}, .time = miner.job.time, .nonce = i},
+            RIG_LOW);
+        assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
+    }
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -274,6 +293,7 @@ int main(void)
         cmocka_unit_test(group_gets_one_job_that_continues_its_block),
         cmocka_unit_test(frame_is_completed_wherever_it_is_cut),
         cmocka_unit_test(idle_proxy_stays_and_a_waiting_channel_opens),
+        cmocka_unit_test(job_of_a_surge_keeps_its_target_also_from_an_earlier_release),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

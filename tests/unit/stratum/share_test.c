@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include "node/base/hex.h"
 #include "node/coin/pow/target.h"
-#include "stratum/job.h"
+#include "stratum/sent_jobs.h"
 #include "tests/unit/stratum/rig.h"
 
 static struct rig_solution mine_at_time(struct rig_miner *miner, uint32_t time)
@@ -429,8 +429,10 @@ static void slow_duplicate_is_refused_while_the_first_is_under_way(void **state)
     slow_submit(&miner, 1);
     uint64_t id = miner.next_id;
     slow_submit(&miner, 1);
+    struct hash256 hash = hash_of(2000);
+    stratum_hashed(rig->stratum, rig->hash_token, &hash, rig->now);
     rig_assert_answer(rig_take(rig, miner.session), id, RIG_DUPLICATE);
-    assert_int_equal(rig->hashes_wanted, 1);
+    assert_int_equal(rig->shares_count, 0);
     rig_free(rig);
 }
 
@@ -570,6 +572,74 @@ static void slow_miner_is_not_hung_up_on_for_a_line_that_waits_to_be_read(void *
     rig_free(rig);
 }
 
+static bool *prints_collide(void)
+{
+    static bool collide;
+    return &collide;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+uint64_t __real_sent_jobs_print(const struct duplicates_key *key, const struct job_secret *secret);
+uint64_t __wrap_sent_jobs_print(const struct duplicates_key *key, const struct job_secret *secret);
+uint64_t __wrap_sent_jobs_print(const struct duplicates_key *key, const struct job_secret *secret)
+{
+    return *prints_collide() ? 7 : __real_sent_jobs_print(key, secret);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+static void block_with_the_print_of_another_share_is_reported_once(void **state)
+{
+    (void)state;
+    struct rig *rig = block_rig();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    *prints_collide() = true;
+    rig_miner_share(&miner);
+    struct rig_solution block = rig_miner_mine(&miner, 1.02e-6);
+    expect_block_in_spite_of(rig, &miner, &block, RIG_DUPLICATE, STRATUM_DUPLICATE);
+    size_t reported = rig->shares_count;
+    rig_pass_on(rig, NULL);
+    rig_miner_expect(&miner, &block, RIG_DUPLICATE);
+    assert_int_equal(rig->shares_count, reported);
+    *prints_collide() = false;
+    rig_free(rig);
+}
+
+static void slow_auxiliary_block_with_the_print_of_another_share_is_reported(void **state)
+{
+    (void)state;
+    struct rig *rig = slow_rig();
+    rig->aux_target = rig_target(rig, 1e6);
+    rig_work(rig, 0x22, true);
+    struct rig_miner miner = slow_miner(rig);
+    *prints_collide() = true;
+    slow_submit(&miner, 1);
+    slow_submit(&miner, 2);
+    *prints_collide() = false;
+    stratum_disconnected(rig->stratum, miner.session, rig->now);
+    struct hash256 hash = hash_of(2e6);
+    stratum_hashed(rig->stratum, rig->hash_token, &hash, rig->now);
+    assert_int_equal(rig->shares_count, 1);
+    assert_true(rig->shares[0].share.is_aux_block);
+    rig_free(rig);
+}
+
+static void share_at_its_target_counts_and_one_just_above_does_not(void **state)
+{
+    (void)state;
+    struct rig *rig = slow_rig();
+    struct rig_miner miner = slow_miner(rig);
+    const struct u256 target = rig_target(rig, miner.difficulty);
+    for (uint32_t above = 0; above < 2; above++) {
+        struct u256 value = u256_add(&target, &(struct u256){{above}});
+        struct hash256 hash;
+        u256_to_bytes_le(&value, hash.bytes);
+        slow_submit(&miner, above);
+        stratum_hashed(rig->stratum, rig->hash_token, &hash, rig->now);
+        assert_int_equal(rig->judged.verdict, above ? STRATUM_LOW_DIFFICULTY : STRATUM_ACCEPTED);
+    }
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -594,6 +664,9 @@ int main(void)
         cmocka_unit_test(slow_block_of_a_miner_that_left_with_shares_unread_is_told_of),
         cmocka_unit_test(slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn),
         cmocka_unit_test(slow_miner_is_not_hung_up_on_for_a_line_that_waits_to_be_read),
+        cmocka_unit_test(block_with_the_print_of_another_share_is_reported_once),
+        cmocka_unit_test(slow_auxiliary_block_with_the_print_of_another_share_is_reported),
+        cmocka_unit_test(share_at_its_target_counts_and_one_just_above_does_not),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -79,8 +79,8 @@ static void new_block_orders_all_miners_without_comparing_them(void **state)
     for (size_t i = 0; i < MINERS; i++) {
         const struct channel *channel =
             engine_channel(rig->stratum, stratum_v1_channel(sessions[i]));
-        assert_in_range(channel->jobs[0]->id - first_job, 0, MINERS - 1);
-        hashrates[channel->jobs[0]->id - first_job] = channel_hashrate(channel);
+        assert_in_range(channel->jobs.items[0].id - first_job, 0, MINERS - 1);
+        hashrates[channel->jobs.items[0].id - first_job] = channel_hashrate(channel);
     }
     for (size_t i = 1; i < MINERS; i++)
         assert_true(hashrates[i] <= hashrates[i - 1]);
@@ -217,13 +217,19 @@ static void limit_of_shares_grows_with_the_limit_of_miners(void **state)
     rig_free(rig);
 }
 
-static void limit_of_slow_hashes_stays(void **state)
+static void limit_of_slow_hashes_follows_the_cores(void **state)
 {
     (void)state;
     struct rig *rig = rig_new("litecoin");
     rig_start(rig);
-    stratum_set_limits(rig->stratum, &(struct stratum_limits){.sessions_max = 100000});
-    assert_int_equal(rig->stratum->config.shares_per_second_max, 2000);
+    const struct {
+        uint32_t threads, miners, shares;
+    } rows[] = {{1, 100000, 2500}, {4, 100000, 10000}, {12, 100000, 25000}, {12, 4096, 2000}};
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        rig->stratum->config.hash_threads = rows[i].threads;
+        stratum_set_limits(rig->stratum, &(struct stratum_limits){.sessions_max = rows[i].miners});
+        assert_int_equal(rig->stratum->config.shares_per_second_max, rows[i].shares);
+    }
     rig_free(rig);
 }
 
@@ -254,20 +260,64 @@ static void totals_and_resuming_read_no_other_session(void **state)
     rig_free(rig);
 }
 
-static void miner_and_its_jobs_share_their_payee_also_after_an_upgrade(void **state)
+static const struct job *job_of(const struct rig_miner *miner)
+{
+    return engine_session(miner->rig->stratum, miner->session)->channel.jobs.items[0].job;
+}
+
+static void miners_of_an_address_share_their_job_also_after_an_upgrade(void **state)
 {
     (void)state;
-    struct rig *rig = rig_started();
-    rig_work(rig, 0x11, true);
-    uint64_t session = rig_miner_open(rig, "test/1").session;
-    rig_work(rig, 0x11, false);
-    for (int upgrades = 0; upgrades < 2; upgrades++) {
-        const struct channel *channel = engine_channel(rig->stratum, stratum_v1_channel(session));
-        assert_int_equal(channel->jobs_count, 2);
-        assert_ptr_equal(channel->jobs[0]->paid, channel->jobs[1]->paid);
-        assert_ptr_equal(channel->jobs[0]->paid, channel->paid);
+    struct rig *rig = rig_calm();
+    rig->has_one_commitment = true;
+    rig->session_lost = rig_miner_open(rig, "test/1").session;
+    struct rig_miner other = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
+    rig_miner_begin(&other, "test/1", RIG_OTHER_ADDRESS, NULL);
+    struct rig_miner first = rig_miner_open(rig, "test/1"), second = rig_miner_open(rig, "test/1");
+    for (int upgrades = 0; upgrades < 3; upgrades++) {
+        assert_ptr_equal(job_of(&first), job_of(&second));
+        assert_int_equal(job_of(&first)->refs, 3);
+        assert_int_equal(job_of(&other)->refs, 1);
+        assert_non_null(strstr(rig_miner_share(&second), "\"result\":true"));
+        assert_non_null(strstr(rig_miner_share(&other), "\"result\":true"));
         rig_pass_on(rig, NULL);
     }
+    rig_free(rig);
+}
+
+// Commitments are equal for solo jobs, so each other difference has to separate jobs, too.
+static void jobs_that_differ_in_any_value_are_not_shared(void **state)
+{
+    (void)state;
+    static const uint8_t prefixes[2][100] = {{1}, {2}};
+    struct job wanted[] = {{.refs = 0},
+                           {.refs = 0},
+                           {.refs = 0},
+                           {.is_early = true},
+                           {.is_complete = true},
+                           {.payee.payout.size = 22},
+                           {.payee.aux.size = 22},
+                           {.commitment.surge_shift = 1},
+                           {.commitment.share_info_hash.bytes[31] = 1},
+                           {.commitment.grain_target = {{1}}},
+                           {.commitment.link_target = {{1}}},
+                           {.commitment.grain_shift = 1},
+                           {.commitment.is_solo = true},
+                           {.commitment.is_fast = true},
+                           {.commitment.time_max = 1},
+                           {.commitment.tag = 1}};
+    enum { COUNT = sizeof(wanted) / sizeof(wanted[0]) };
+    struct job *held[2 * COUNT];
+    struct rig *rig = rig_calm();
+    for (size_t i = 0; i < 2 * COUNT; i++) {
+        struct bytes_view prefix = {prefixes[i % 2], i % COUNT < 2 ? sizeof(prefixes[0]) : 0};
+        wanted[i % COUNT].work = rig->stratum->own->work;
+        held[i] = job_hold(&wanted[i % COUNT], prefix, &rig->stratum->secret);
+        assert_int_equal(held[i]->refs, 1 + i / COUNT);
+    }
+    for (size_t i = 0; i < 2 * COUNT; i++)
+        engine_release_job(rig->stratum, held[i]);
+    assert_int_equal(rig->stratum->own->work->jobs_count, 0);
     rig_free(rig);
 }
 
@@ -296,6 +346,74 @@ static void miner_leaves_a_feed_without_a_search(void **state)
     rig_free(rig);
 }
 
+static struct rig_v2 *open_proxy(struct rig *rig)
+{
+    struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
+    for (size_t i = 0; i < STRATUM_MINERS_PER_TURN; i++)
+        rig_v2_channel(proxy, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS);
+    return proxy;
+}
+
+static void proxies_that_leave_together_close_in_several_ticks(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_v2 *proxies[] = {open_proxy(rig), open_proxy(rig), open_proxy(rig)};
+    for (size_t i = 0; i < 3; i++) {
+        stratum_disconnected(rig->stratum, proxies[i]->session, rig->now);
+        rig_v2_free(proxies[i]);
+    }
+    for (size_t i = 1; i <= 3; i++) {
+        assert_int_equal(rig_totals(rig).sessions, (3 - i) * STRATUM_MINERS_PER_TURN);
+        assert_int_equal(rig_totals(rig).closes[STRATUM_CLOSE_DISCONNECTED], i);
+        assert_int_equal(is_due(rig), i < 3);
+        rig_pass_ms(rig, 0);
+    }
+    rig_free(rig);
+}
+
+static void member_on_another_feed_costs_its_group_no_walk_for_each_job(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    struct rig_v2 *proxy = open_proxy(rig);
+    rig_feed_open(&pool, rig, 12);
+    stratum_feed_assign(rig->stratum, rig->authorized_channel, pool.feed, rig->now);
+    uint64_t jobs = rig_totals(rig).jobs_sent;
+    *work_done() = (struct work_done){0};
+    rig_work(rig, 0x22, true);
+    assert_int_equal(rig_totals(rig).jobs_sent - jobs, STRATUM_MINERS_PER_TURN - 1);
+    assert_true(work_done()->estimates < 4 * STRATUM_MINERS_PER_TURN);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_v2_free(proxy);
+    rig_free(rig);
+}
+
+static void block_of_another_pool_visits_only_its_miners_and_comes_first(void **state)
+{
+    (void)state;
+    uint64_t sessions[MINERS];
+    struct rig *rig = site_new("regtest", sessions);
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 12);
+    stratum_feed_assign(rig->stratum, stratum_v1_channel(sessions[0]), pool.feed, rig->now);
+    rig_take(rig, sessions[0]); // the smallest miner
+    uint64_t jobs = rig_totals(rig).jobs_sent;
+    rig->is_work_left = true;
+    rig_work(rig, 0x11, false);
+    *work_done() = (struct work_done){0};
+    rig_feed_work(&pool, 0x33, true);
+    assert_true(work_done()->estimates < 4 * STRATUM_JOBS_PER_TURN);
+    assert_int_equal(rig_count(rig_take(rig, sessions[0]), "mining.notify"), 1);
+    assert_false(stratum_owes_clean_jobs(rig->stratum));
+    while (is_due(rig))
+        rig_pass_ms(rig, 0);
+    assert_int_equal(rig_totals(rig).jobs_sent - jobs, MINERS);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -306,10 +424,14 @@ int main(void)
         cmocka_unit_test(miners_are_sent_away_in_several_ticks_and_later_ones_stay),
         cmocka_unit_test(pause_during_a_drain_leaves_no_miner_without_its_request_to_reconnect),
         cmocka_unit_test(limit_of_shares_grows_with_the_limit_of_miners),
-        cmocka_unit_test(limit_of_slow_hashes_stays),
+        cmocka_unit_test(limit_of_slow_hashes_follows_the_cores),
         cmocka_unit_test(totals_and_resuming_read_no_other_session),
-        cmocka_unit_test(miner_and_its_jobs_share_their_payee_also_after_an_upgrade),
+        cmocka_unit_test(miners_of_an_address_share_their_job_also_after_an_upgrade),
+        cmocka_unit_test(jobs_that_differ_in_any_value_are_not_shared),
         cmocka_unit_test(miner_leaves_a_feed_without_a_search),
+        cmocka_unit_test(proxies_that_leave_together_close_in_several_ticks),
+        cmocka_unit_test(member_on_another_feed_costs_its_group_no_walk_for_each_job),
+        cmocka_unit_test(block_of_another_pool_visits_only_its_miners_and_comes_first),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

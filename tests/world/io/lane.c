@@ -179,6 +179,11 @@ bool net_call_commit(struct net_call *call)
     return true;
 }
 
+size_t net_lane_cores(void)
+{
+    return 2;
+}
+
 size_t net_call_thread(const struct net_call *call)
 {
     (void)call;

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/mining/upgrade/state.h"
+#include "stratum/engine.h"
 #include "stratum/save.h"
 #include "tests/support/deaf_stratum.h"
 #include "tests/support/share_maker.h"
@@ -175,8 +176,6 @@ static size_t size_without_zeros(struct bytes_view value)
 
 static bool has_same_value(const char *name, struct bytes_view old, struct bytes_view new)
 {
-    if (strcmp(name, "seen") == 0)
-        return has_same_items(old, new, SEEN_SIZE);
     if (strcmp(name, "users") == 0)
         return has_same_items(old, new, sizeof(uint32_t));
     if (strcmp(name, "peer.bytes") == 0) // IPv4; the release left other bytes behind it
@@ -185,27 +184,102 @@ static bool has_same_value(const char *name, struct bytes_view old, struct bytes
     return size == size_without_zeros(new) && memcmp(old.data, new.data, size) == 0;
 }
 
+// The state as this version has saved it.
+struct resaved {
+    const struct stratum *stratum;
+    struct bytes_view jobs[FIELDS_MAX]; // the first record of each shared job
+    size_t jobs_count;
+};
+
+static uint32_t job_index(struct bytes_view record)
+{
+    uint32_t index = UINT32_MAX;
+    struct codec job = codec_reader(CODEC_NAMED, record.data, record.size);
+    codec_u32(&job, "same", &index);
+    return index;
+}
+
+static void list_jobs(struct resaved *resaved, struct bytes_view record)
+{
+    size_t count;
+    struct saved_field *fields = split(record, &count);
+    for (const struct saved_field *field = fields; field < fields + count; field++) {
+        if (strcmp(field->name, "job") == 0 && job_index(field->value) == UINT32_MAX)
+            resaved->jobs[resaved->jobs_count++] = field->value;
+        else if (is_record(field))
+            list_jobs(resaved, field->value);
+    }
+    free(fields);
+}
+
+// The fields of a record; for a shared job, those of its first record follow.
+static struct saved_field *split_resaved(const struct resaved *resaved, struct bytes_view record,
+                                         size_t *count)
+{
+    struct saved_field *fields = split(record, count);
+    if (job_index(record) == UINT32_MAX)
+        return fields;
+    size_t more;
+    struct saved_field *first = split(resaved->jobs[job_index(record)], &more);
+    memcpy(fields + *count, first, more * sizeof(*first));
+    *count += more;
+    free(first);
+    return fields;
+}
+
+static bool has_prints(const struct stratum *stratum, struct bytes_view seen,
+                       struct bytes_view prints)
+{
+    for (size_t at = 0; at < seen.size; at += SEEN_SIZE) {
+        uint64_t print = job_keyed_hash(&stratum->secret, seen.data + at, SEEN_SIZE);
+        if (memmem(prints.data, prints.size, &print, sizeof(print)) == NULL)
+            return false;
+    }
+    return seen.size / SEEN_SIZE == prints.size / sizeof(uint64_t);
+}
+
+// A miner's target follows from its difficulty and the shared job.
+static bool has_target(const struct resaved *resaved, struct bytes_view target,
+                       struct bytes_view record)
+{
+    struct bytes_view first =
+        job_index(record) == UINT32_MAX ? record : resaved->jobs[job_index(record)];
+    struct sent_job sent = {.job = &(struct job){.work = &(struct workbase){.refs = 1}}};
+    struct codec own = codec_reader(CODEC_NAMED, record.data, record.size);
+    struct codec shared = codec_reader(CODEC_NAMED, first.data, first.size);
+    codec_double(&own, "difficulty", &sent.difficulty);
+    codec_u256(&shared, "commitment.grain_target", &sent.job->commitment.grain_target);
+    codec_u8(&shared, "commitment.surge_shift", &sent.job->commitment.surge_shift);
+    struct u256 old = u256_from_bytes_le(target.data),
+                new = job_target(&sent, resaved->stratum->algorithm);
+    return u256_compare(&old, &new) == 0;
+}
+
 // Returns the number of values compared.
 static size_t compare(const char *path, struct bytes_view old, struct bytes_view new,
-                      uint32_t works_count)
+                      const struct resaved *resaved)
 {
     size_t old_count, new_count, compared = 0;
-    struct saved_field *olds = split(old, &old_count), *news = split(new, &new_count);
+    struct saved_field *olds = split(old, &old_count),
+                       *news = split_resaved(resaved, new, &new_count);
     for (const struct saved_field *field = olds; field < olds + old_count; field++) {
         char inner[PATH_SIZE];
         struct saved_field *again = news;
-        if (is_foreign_job(field, works_count))
+        bool is_seen = strcmp(field->name, "seen") == 0;
+        if (is_foreign_job(field, resaved->stratum->totals.works))
             continue;
         assert_true(snprintf(inner, sizeof(inner), "%s/%s", path, field->name) < PATH_SIZE);
         while (again < news + new_count &&
-               (again->is_matched || strcmp(again->name, field->name) != 0))
+               (again->is_matched || strcmp(again->name, is_seen ? "prints" : field->name) != 0))
             again++;
         if (again == news + new_count)
             fail_msg("%s is lost", inner);
         again->is_matched = true;
         if (is_record(field))
-            compared += compare(inner, field->value, again->value, works_count);
-        else if (has_same_value(field->name, field->value, again->value))
+            compared += compare(inner, field->value, again->value, resaved);
+        else if (strstr(inner, "/job/target") != NULL ? has_target(resaved, field->value, new)
+                 : is_seen ? has_prints(resaved->stratum, field->value, again->value)
+                           : has_same_value(field->name, field->value, again->value))
             compared++;
         else
             fail_msg("%s has another value", inner);
@@ -230,7 +304,10 @@ static void assert_saved_again(struct successor *successor)
     stratum_totals(successor->stratum, frozen_at(successor), &totals);
     assert_int_equal(totals.works, 1);
     struct bytes_view old = {successor->received.data, successor->received.size};
-    assert_true(compare("", old, (struct bytes_view){out.data, out.size}, totals.works) > 400);
+    struct bytes_view new = {out.data, out.size};
+    struct resaved resaved = {.stratum = successor->stratum};
+    list_jobs(&resaved, new);
+    assert_true(compare("", old, new, &resaved) > 400);
     buffer_clear(&out);
 }
 
