@@ -48,6 +48,7 @@ CREATE TEMP TABLE own_payments (LIKE new_payments) ON COMMIT DROP;
 \copy own_payments FROM 'own.csv' (FORMAT csv, HEADER match)
 \copy new_payments FROM 'all.csv' (FORMAT csv, HEADER match)
 \copy new_work FROM 'work.csv' (FORMAT csv, HEADER match)
+CREATE INDEX ON new_payments (hash);
 ANALYZE new_payments, new_work;
 UPDATE nodes SET loaded_at = to_timestamp(:started),
     addresses = ARRAY(SELECT DISTINCT address FROM own_payments) WHERE node = :'node';

@@ -108,30 +108,28 @@ BEGIN
 END $$;
 
 -- The work of an address by worker or group, and the part of it that is among the last shares.
+-- The steps use no join: with the statistics from before a load, its plan would be quadratic.
 CREATE FUNCTION counted_work(payee text, first_day date, last_day date, last numeric,
                              groups boolean)
 RETURNS TABLE (name text, shares numeric, counted numeric) LANGUAGE sql STABLE AS $$
     WITH period AS (
-        SELECT * FROM site_work
-        WHERE address = payee AND day BETWEEN first_day AND last_day AND shares > 0),
-    days AS (
-        SELECT day, sum(shares) AS whole,
-            sum(sum(shares)) OVER (ORDER BY day DESC) - sum(shares) AS later
-        FROM period GROUP BY day),
+        SELECT worker, shares, sum(shares) OVER (ORDER BY day DESC RANGE CURRENT ROW) AS of_day,
+            sum(shares) OVER (ORDER BY day DESC) AS from_day_on
+        FROM site_work WHERE address = payee AND day BETWEEN first_day AND last_day AND shares > 0),
     workers AS (
         SELECT worker, sum(shares) AS shares,
-            sum(CASE WHEN last IS NULL THEN shares
-                ELSE shares * greatest(0, least(whole, last - later)) / whole END) AS counted
-        FROM period JOIN days USING (day) GROUP BY worker),
+            sum(CASE WHEN last IS NULL OR from_day_on <= last THEN shares
+                ELSE shares * greatest(0, last - from_day_on + of_day) / of_day END) AS counted
+        FROM period GROUP BY worker),
     -- A group's name ends at the first separator after the words that all names share.
     common AS (
         SELECT coalesce(max(i), 0) AS size
         FROM (SELECT min(worker) AS low, max(worker) AS high FROM workers) ends,
             generate_series(1, length(low)) i
         WHERE low <> high AND left(low, i) = left(high, i) AND substr(low, i, 1) ~ '[-_./:# ]')
-    SELECT CASE WHEN groups THEN substring(worker FROM '^.{' || size || '}[^-_./:# ]*')
+    SELECT CASE WHEN groups THEN substring(worker FROM '^.{' || (TABLE common) || '}[^-_./:# ]*')
         ELSE worker END, sum(shares), sum(counted)
-    FROM workers, common GROUP BY 1
+    FROM workers GROUP BY 1
 $$;
 
 -- `shoal statement` for the site. `last` selects the method pplns, and `price` the method fixed.

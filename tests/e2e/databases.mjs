@@ -229,6 +229,10 @@ async function judgeQueries(site) {
          /covered: copy, node1.\n$/],
         ['a zone, a gap, and a block that only a dead node has', tax('Europe/London'),
          '2020-07-01 00:30:00,kept', /Block 8 of c is left out.*dead: a gap/s],
+        ['many new workers', `SET statement_timeout = '20s'; INSERT INTO work
+            SELECT '2020-07-01', 'x', i, i, 'dead' FROM generate_series(1, 20000) i;
+            SELECT count(*), sum(amount) FROM (${statement('9.99, 2, true')}) q`, '20001,9.99',
+         /covered/],
         ['an offset', tax('+01:00'), '', /Use a name/],
         ['too many decimals', statement('1.005, 2'), '', /must be 0 or more, and fit/],
         ['an unknown address', statement('1').replace("'x'", "'X'"), '', /"X" has no work/],
