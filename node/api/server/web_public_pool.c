@@ -34,20 +34,11 @@ static void write_date(struct json_writer *writer, const char *name, struct wall
     json_write_text(writer, name, date);
 }
 
-struct worker_writer {
-    struct json_writer *writer;
-    size_t count;
-};
-
 // Connections of the same name are one worker here, so its id follows from the name.
-static void write_worker(void *context, const struct worker_view *worker)
+static void write_worker(struct json_writer *writer, const struct worker_view *worker)
 {
-    struct worker_writer *list = context;
-    struct json_writer *writer = list->writer;
     struct hash256 id;
     char best[64];
-    if (worker->connections == 0 || list->count++ >= WORKERS_MAX)
-        return;
     sha256_once(worker->name, strlen(worker->name), &id);
     snprintf(best, sizeof(best), "%.2f", worker->figures.best_difficulty);
     json_begin_object(writer, NULL);
@@ -59,6 +50,30 @@ static void write_worker(void *context, const struct worker_view *worker)
     write_date(writer, "lastSeen",
                worker->figures.share_at.ms > 0 ? worker->figures.share_at : worker->since);
     json_end_object(writer);
+}
+
+// The walk ends at the last worker that is listed.
+static void write_workers(struct json_writer *writer, const struct miner_book *book,
+                          const struct script *payout, struct now now)
+{
+    struct worker_counts counts = miner_book_count_workers(book, payout, now);
+    size_t online = counts.of[WORKER_SILENT] + counts.of[WORKER_LOW] + counts.of[WORKER_MINING];
+    size_t left = online < WORKERS_MAX ? online : WORKERS_MAX, count;
+    struct worker_place place = {.name = ""};
+    struct worker_line lines[WORKER_LINES_MAX];
+    json_begin_array(writer, "workers");
+    while (left > 0 && (count = miner_book_next_lines(book, payout, &place, now, lines)) > 0) {
+        for (size_t i = 0; i < count && left > 0; i++) {
+            struct worker_view worker;
+            if (lines[i].state == WORKER_AWAY || lines[i].state == WORKER_INACTIVE)
+                continue;
+            miner_book_view_worker(lines[i].worker, now, &worker);
+            write_worker(writer, &worker);
+            left--;
+        }
+    }
+    json_end_array(writer);
+    json_write_u64(writer, "workersCount", online);
 }
 
 static void answer_client(void *context, const struct api_call *call, struct http_reply *reply)
@@ -77,11 +92,7 @@ static void answer_client(void *context, const struct api_call *call, struct htt
     begin(&writer, call, reply);
     if (miner_book_find(sources->books->miner_book, &payout, now, &miner))
         json_write_double(&writer, "bestDifficulty", miner.figures.best_difficulty);
-    struct worker_writer list = {.writer = &writer};
-    json_begin_array(&writer, "workers");
-    miner_book_each_worker(sources->books->miner_book, &payout, now, write_worker, &list);
-    json_end_array(&writer);
-    json_write_u64(&writer, "workersCount", list.count);
+    write_workers(&writer, sources->books->miner_book, &payout, now);
     json_end_object(&writer);
 }
 
