@@ -42,11 +42,13 @@ static void bury_closed(struct stratum *stratum)
 void engine_leave(struct stratum *stratum)
 {
     // Event handlers can cause new output and close others.
-    while (stratum->depth == 1 && (stratum->acknowledged != NULL || stratum->out_session != NULL ||
-                                   stratum->closed != NULL || stratum->channels_closed != NULL)) {
+    while (stratum->depth == 1 && (stratum->batch.count > 0 || stratum->acknowledged != NULL ||
+                                   stratum->out_session != NULL || stratum->closed != NULL ||
+                                   stratum->channels_closed != NULL)) {
+        v2_job_write_batch(stratum);
         v2_share_acknowledge(stratum);
         session_flush(stratum);
-        if (stratum->acknowledged == NULL)
+        if (stratum->acknowledged == NULL && stratum->batch.count == 0)
             bury_closed(stratum);
     }
     stratum->depth--;

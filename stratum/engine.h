@@ -47,6 +47,7 @@
 #include "node/base/map.h"
 #include "node/base/ring.h"
 #include "node/base/token_bucket.h"
+#include "node/coin/pow/roots.h"
 #include "stratum/ban.h"
 #include "stratum/job.h"
 #include "stratum/line.h"
@@ -305,6 +306,17 @@ struct offers {
     size_t next;
 };
 
+// Jobs of one work for standard channels, which wait so that their merkle roots are computed
+// together. They are written before any other message of Stratum V2, and before the call ends.
+struct job_batch {
+    size_t count;
+    struct batched_job {
+        struct channel *channel;
+        struct sent_job sent; // holds a reference
+        bool is_future;
+    } items[ROOTS_MAX];
+};
+
 // Submits whose hash a worker thread is computing.
 struct hashing {
     struct pending *pending;
@@ -382,6 +394,7 @@ struct stratum {
     struct buffer payload;        // of the frame being written
     struct channel *acknowledged; // channels with shares to acknowledge
     struct buffer nowhere;        // discards messages to a closed session
+    struct job_batch batch;
     struct session *closed;
     struct channel *channels_closed; // whose connection remains
 

@@ -134,20 +134,18 @@ const struct coinbase_prefix *job_prefix(const struct job *job)
     return job->own_prefix != NULL ? &job->own_prefix->prefix : &job->work->prefixes[job->is_early];
 }
 
-void job_root(const struct job *job, const uint8_t *extranonce, struct hash256 *root)
+void job_txid(const struct job *job, const uint8_t *extranonce, struct hash256 *txid)
 {
     struct coinbase_end end = {&job->commitment.share_info_hash, extranonce, job->work->height};
-    struct hash256 txid;
     const struct received_coinbase *received = job->work->received;
     if (received != NULL) {
         struct sha256 sha = received->hashed;
         sha256_update(&sha, extranonce, received->extranonce_size);
         sha256_update(&sha, received->after, received->after_size);
-        sha256d_final(&sha, &txid);
+        sha256d_final(&sha, txid);
     } else {
-        coinbase_txid(job_prefix(job), &end, &txid);
+        coinbase_txid(job_prefix(job), &end, txid);
     }
-    merkle_branch_root(&job->work->branch, &txid, root);
 }
 
 // The id stands for the rolled bytes.
@@ -447,10 +445,13 @@ void job_header(const struct job *job, const struct job_solution *solution,
                             .time = solution->time,
                             .bits = work->bits,
                             .nonce = solution->nonce};
-    if (solution->root != NULL)
+    if (solution->root != NULL) {
         header.merkle_root = *solution->root;
-    else
-        job_root(job, solution->extranonce, &header.merkle_root);
+    } else {
+        struct hash256 txid;
+        job_txid(job, solution->extranonce, &txid);
+        merkle_branch_root(&work->branch, &txid, &header.merkle_root);
+    }
     header_encode(&header, header_bytes);
 }
 

@@ -139,7 +139,7 @@ struct u256 job_target(const struct sent_job *sent, const struct pow_algorithm *
 // The only extranonce of a complete job for the miner with this number.
 void job_complete_extranonce(const struct sent_job *sent, const uint8_t *number,
                              uint8_t out[COINBASE_EXTRANONCE_SIZE]);
-void job_root(const struct job *job, const uint8_t *extranonce, struct hash256 *root);
+void job_txid(const struct job *job, const uint8_t *extranonce, struct hash256 *txid);
 void job_write_notify(const struct sent_job *sent, const uint8_t *number, bool is_clean,
                       struct buffer *out);
 // Appends the bytes before and behind the fixed and the rolled bytes of the extranonce.

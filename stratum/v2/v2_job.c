@@ -58,11 +58,22 @@ static void write_opened(struct channel *channel, const struct sent_job *sent)
     v2_session_write(channel->session, &success);
 }
 
-static void write_standard_job(struct channel *channel, const struct sent_job *sent, bool is_future)
+// `receiver` is the channel or its group, here and below.
+static void write_start(struct channel *channel, uint32_t receiver, const struct sent_job *sent)
 {
-    uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
-    job_complete_extranonce(sent, channel->number, extranonce);
-    job_root(sent->job, extranonce, &channel->v2->root);
+    struct v2_message start = {.type = V2_SET_NEW_PREV_HASH,
+                               .set_new_prev_hash = {.channel_id = receiver,
+                                                     .job_id = sent->id,
+                                                     .prev_hash = sent->job->work->prev,
+                                                     .min_ntime = sent->time,
+                                                     .nbits = sent->job->work->bits}};
+    v2_session_write(channel->session, &start);
+}
+
+static void write_standard_job(struct channel *channel, const struct sent_job *sent,
+                               const struct hash256 *root, bool is_future)
+{
+    channel->v2->root = *root;
     channel->v2->root_job = sent->id;
     channel->v2->has_root = true;
     struct v2_message message = {.type = V2_NEW_JOB,
@@ -72,9 +83,42 @@ static void write_standard_job(struct channel *channel, const struct sent_job *s
                                              .version = sent->job->work->version,
                                              .merkle_root = channel->v2->root}};
     v2_session_write(channel->session, &message);
+    if (is_future)
+        write_start(channel, channel->v2->number, sent);
 }
 
-// `receiver` is the channel or its group.
+void v2_job_write_batch(struct stratum *stratum)
+{
+    if (stratum->batch.count == 0)
+        return;
+    const struct job_batch batch = stratum->batch; // events of the writes may begin the next one
+    const struct merkle_branch *branch = &batch.items[0].sent.job->work->branch;
+    struct hash256 roots[ROOTS_MAX] = {{{0}}};
+    stratum->batch.count = 0;
+    for (size_t i = 0; i < batch.count; i++) {
+        uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
+        job_complete_extranonce(&batch.items[i].sent, batch.items[i].channel->number, extranonce);
+        job_txid(batch.items[i].sent.job, extranonce, &roots[i]);
+    }
+    roots_compute(roots, batch.count, branch->hashes, branch->count);
+    for (size_t i = 0; i < batch.count; i++) {
+        const struct batched_job *item = &batch.items[i];
+        write_standard_job(item->channel, &item->sent, &roots[i], item->is_future);
+        engine_release_job(stratum, item->sent.job);
+    }
+}
+
+static void add_to_batch(struct channel *channel, const struct sent_job *sent, bool is_future)
+{
+    struct stratum *stratum = channel->session->engine;
+    struct job_batch *batch = &stratum->batch;
+    while (batch->count == ROOTS_MAX ||
+           (batch->count > 0 && batch->items[0].sent.job->work != sent->job->work))
+        v2_job_write_batch(stratum);
+    sent->job->refs++;
+    batch->items[batch->count++] = (struct batched_job){channel, *sent, is_future};
+}
+
 static void write_extended_job(struct channel *channel, uint32_t receiver,
                                const struct sent_job *sent, bool is_future)
 {
@@ -174,7 +218,6 @@ static bool continue_block(const struct channel *channel, bool is_for_all, struc
 static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
 {
     (void)is_clean;
-    const struct workbase *work = sent->job->work;
     struct v2_channel *v2 = channel->v2;
     // Another difficulty within a block concerns one channel only.
     bool is_for_all = v2->group != NULL && (!can_follow(v2, sent) || has_target(channel, sent)) &&
@@ -188,17 +231,11 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool is_cl
     else
         write_target(channel, sent);
     if (channel->is_standard)
-        write_standard_job(channel, sent, is_future);
+        add_to_batch(channel, sent, is_future);
     else
         write_extended_job(channel, receiver, sent, is_future);
-    struct v2_message start = {.type = V2_SET_NEW_PREV_HASH,
-                               .set_new_prev_hash = {.channel_id = receiver,
-                                                     .job_id = sent->id,
-                                                     .prev_hash = work->prev,
-                                                     .min_ntime = sent->time,
-                                                     .nbits = work->bits}};
-    if (is_future)
-        v2_session_write(channel->session, &start);
+    if (is_future && !channel->is_standard)
+        write_start(channel, receiver, sent);
     v2->is_opening = false;
     note_sent(v2, sent);
 }

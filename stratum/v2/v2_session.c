@@ -43,6 +43,7 @@ void v2_session_free(struct v2_session *v2)
 void v2_session_write(struct session *session, const struct v2_message *message)
 {
     struct v2_frame frame;
+    v2_job_write_batch(session->engine);
     struct buffer *out = session_out(session);
     if (!v2_message_encode(message, &session->engine->payload, &frame) ||
         !v2_frame_seal(&session->v2->cipher, &frame, out))

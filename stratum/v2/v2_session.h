@@ -68,6 +68,7 @@ void v2_group_raise(const struct channel *channel, struct stratum_job_request *r
 
 // v2_job.c
 extern const struct dialect dialect_v2;
+void v2_job_write_batch(struct stratum *stratum); // see struct job_batch
 v2_handler v2_share_submit;
 // Acknowledges accepted shares: one message for all shares of a channel that are
 // on disk at the same time.

@@ -1,14 +1,15 @@
-set(sources cpu.c pow.c scrypt.c scrypt_portable.c sha256.c sha256_openssl.c target.c)
+set(sources cpu.c pow.c roots.c scrypt.c scrypt_portable.c sha256.c sha256_openssl.c target.c)
 
 # Each instruction set beyond the base has a file of its own, whose code may run only after a check
 # of cpu_features().
 set_source_files_properties(scrypt_portable.c sha256.c sha256_openssl.c
   PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS}")
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
-  list(APPEND sources scrypt_avx2.c scrypt_avx512.c scrypt_sse2.c sha256_sha_ni.c)
+  list(APPEND sources roots_avx2.c scrypt_avx2.c scrypt_avx512.c scrypt_sse2.c sha256_sha_ni.c)
   set_source_files_properties(cpu.c PROPERTIES COMPILE_OPTIONS "-mxsave")
   set_source_files_properties(scrypt_sse2.c PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS}")
-  set_source_files_properties(scrypt_avx2.c PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-mavx2")
+  set_source_files_properties(roots_avx2.c scrypt_avx2.c
+    PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-mavx2")
   set_source_files_properties(scrypt_avx512.c
     PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-mavx512f")
   set_source_files_properties(sha256_sha_ni.c

@@ -9,6 +9,8 @@
 #include <cmocka.h>
 #include "node/base/json.h"
 #include "stratum/login/login_fields.h"
+#include "node/coin/pow/cpu.h"
+#include "node/coin/pow/roots.h"
 #include "stratum/sent_jobs.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
@@ -370,11 +372,36 @@ static void every_reason_has_a_text_of_its_own(void **state)
     assert_texts_differ(texts, STRATUM_REFUSALS_COUNT);
 }
 
+static void roots_computed_together_equal_single_ones(void **state)
+{
+    (void)state;
+    struct merkle_branch branch = {.count = 0};
+    for (; branch.count < 2 * ROOTS_MAX; branch.count++) {
+        struct hash256 leaves[ROOTS_MAX], roots[ROOTS_MAX], expected[ROOTS_MAX];
+        size_t count = ROOTS_MAX - branch.count % ROOTS_MAX;
+        for (size_t i = 0; i < ROOTS_MAX; i++) {
+            sha256_once(&i, sizeof(i), &leaves[i]);
+            merkle_branch_root(&branch, &leaves[i], &expected[i]);
+            roots[i] = leaves[i];
+        }
+        roots_compute(roots, count, branch.hashes, branch.count);
+        assert_memory_equal(roots, expected, count * sizeof(roots[0]));
+#ifdef __x86_64__
+        if ((cpu_features() & CPU_AVX2) != 0) {
+            roots_compute_avx2(leaves, branch.hashes, branch.count);
+            assert_memory_equal(leaves, expected, sizeof(leaves));
+        }
+#endif
+        branch.hashes[branch.count] = expected[0];
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(share_is_seen_only_if_every_part_of_it_is_the_same),
         cmocka_unit_test(set_of_seen_shares_is_bounded_and_forgets_none),
+        cmocka_unit_test(roots_computed_together_equal_single_ones),
         cmocka_unit_test(schedule_agrees_with_a_sorted_list),
         cmocka_unit_test(hashrate_averages_show_a_steady_miner_from_the_first_minute),
         cmocka_unit_test(user_names_are_cut_into_address_worker_and_difficulty),

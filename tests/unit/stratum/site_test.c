@@ -414,6 +414,31 @@ static void block_of_another_pool_visits_only_its_miners_and_comes_first(void **
     rig_free(rig);
 }
 
+// The share of an earlier job gets its root from the coinbase again, as a block does.
+static void standard_channels_get_the_roots_of_their_own_coinbases(void **state)
+{
+    (void)state;
+    enum { CHANNELS = ROOTS_MAX + 3 };
+    struct rig *rig = rig_calm();
+    struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
+    struct rig_v2_channel channels[CHANNELS];
+    rig->has_one_commitment = true;
+    for (size_t i = 0; i < CHANNELS; i++)
+        channels[i] = rig_v2_channel(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    rig_work_sized(rig, 0x22, true, 400, 12);
+    for (size_t i = 0; i < CHANNELS; i++)
+        rig_v2_read_job(proxy, &channels[i], true);
+    assert_memory_not_equal(channels[0].root, channels[1].root, sizeof(channels[0].root));
+    rig_work(rig, 0x22, false);
+    for (size_t i = 0; i < CHANNELS; i++) {
+        struct v2_message share = rig_v2_mine(&channels[i], 1.01e-7);
+        rig_v2_send(proxy, &share);
+    }
+    assert_int_equal(rig_totals(rig).shares[STRATUM_ACCEPTED], CHANNELS);
+    rig_v2_free(proxy);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -432,6 +457,7 @@ int main(void)
         cmocka_unit_test(proxies_that_leave_together_close_in_several_ticks),
         cmocka_unit_test(member_on_another_feed_costs_its_group_no_walk_for_each_job),
         cmocka_unit_test(block_of_another_pool_visits_only_its_miners_and_comes_first),
+        cmocka_unit_test(standard_channels_get_the_roots_of_their_own_coinbases),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
