@@ -56,7 +56,7 @@ LIBRARIES = {
     "lmdb.h": ["sharechain/store/lmdb"],
     "msgpack": ["dht/"],
     "secp256k1": ["node/coin/"],
-    "sodium.h": ["node/", "dht/", "stratum/v2/", "testnet/"],
+    "sodium.h": ["node/", "dht/", "stratum/job.c", "stratum/v2/", "testnet/"],
 }
 # System headers that PURE may include: no files, no waiting, no clocks.
 PURE_SYSTEM = set(
