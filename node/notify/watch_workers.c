@@ -14,6 +14,7 @@
 // After an outage of the node, miners return from their backup pools one by one: they have this
 // multiple of the limit.
 #define RETURN_FACTOR 3
+#define NAME_CLASSES  16384
 #define TROUBLES_MAX  16
 // The state is one record, which one turn writes. A restart forgets further workers.
 #define SAVED_MAX 20000
@@ -81,6 +82,9 @@ struct watch_workers {
     const struct notify_kind *kinds[TROUBLES_MAX]; // those that examine workers
     size_t kinds_count;
     struct map *watched; // only workers with a trouble or a device
+    // Their numbers by name_class. A large site always has some, and this saves a look the SHA-256
+    // of the key of nearly every other worker.
+    uint32_t watched_by_class[NAME_CLASSES];
     struct market_average market;
     uint64_t look;
     struct look_progress progress;
@@ -144,12 +148,21 @@ static bool has_address(const struct watched *watched)
     return device_of(watched)->address.family != IP_NONE;
 }
 
-static void free_watched(const struct watch_workers *watch, struct watched *watched)
+static size_t name_class(const char *name)
+{
+    size_t sum = 0;
+    for (size_t i = 0; i < NOTIFY_NAME_SIZE - 1 && name[i] != '\0'; i++)
+        sum = 31 * sum + (uint8_t)name[i];
+    return sum % NAME_CLASSES;
+}
+
+static void free_watched(struct watch_workers *watch, struct watched *watched)
 {
     if (watched == NULL)
         return;
     for (size_t i = 0; i < watch->kinds_count; i++)
         end_trouble(watched, i);
+    watch->watched_by_class[name_class(watched->name)]--;
     free(watched->device);
     free(watched);
 }
@@ -176,6 +189,7 @@ static struct watched *add(struct watch_workers *watch, const struct script *pay
     const struct hash256 key = worker_key(payout, name);
     watched->payout = *payout;
     snprintf(watched->name, sizeof(watched->name), "%s", name);
+    watch->watched_by_class[name_class(name)]++;
     free_watched(watch, map_set(watch->watched, &key, watched));
     return watched;
 }
@@ -312,7 +326,7 @@ static void see(void *context, const struct view_worker *figures)
                                      .device = view_device(look->view, figures, look->now),
                                      .is_away = is_away(look, figures)};
     bool is_wanted = worker.device.address.family != IP_NONE || has_trouble(watch, &worker);
-    if (!is_wanted && map_count(watch->watched) == 0)
+    if (!is_wanted && watch->watched_by_class[name_class(figures->book.name)] == 0)
         return; // the usual case
     struct hash256 key = worker_key(figures->payout, figures->book.name);
     struct watched *watched = map_find(watch->watched, &key);

@@ -1,5 +1,6 @@
 // Views of the book of miners: figures, and the states of workers.
 #include <string.h>
+#include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
 
 static void view_tally(const struct tally *tally, struct now now, struct miner_figures *figures)
@@ -161,7 +162,16 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
             : worker_order_walk_after(&book->workers, &place->payout, place->name);
     const struct worker *worker, *last = NULL;
     size_t count = 0;
+    // A walk loads only the states of workers into the cache. A second one adds the rest.
+    struct worker_walk scout = walk;
+    for (size_t i = 0; i < WORKERS_AHEAD / 2; i++)
+        worker_order_next(&scout);
     for (; count < most && (worker = worker_order_next(&walk)) != NULL; count++) {
+        const struct worker *ahead = worker_order_next(&scout);
+        if (ahead != NULL) {
+            memory_prefetch(&ahead->tally, sizeof(ahead->tally));
+            memory_prefetch(ahead->entry->name, 1);
+        }
         found(context, &worker->group->payout, worker);
         last = worker;
     }
