@@ -40,6 +40,7 @@ async function signIn({ node }, { page, url }) {
 
 // Runs in the page. Notes when the figure "Shares" first reaches each number.
 function watchShares() {
+    const { document, MutationObserver } = globalThis;
     globalThis.shownAt = [];
     const card = document.querySelector('.sea');
     new MutationObserver(() => {

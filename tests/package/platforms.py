@@ -194,7 +194,8 @@ def helm_replicas(check: Check, folder: pathlib.Path) -> None:
     check("replicas are seeds for each other, beside the operator's",
           'SEED: "shoal-peers:8400"' in alone and 'SEED: "shoal-peers:8400,a,b"' in seeded, seeded)
     check("they have names, avoid each other, and leave one by one",
-          all(word in alone for word in ("NODE_NAME", "podAntiAffinity", "DisruptionBudget")), alone)
+          all(word in alone for word in ("NODE_NAME", "podAntiAffinity", "DisruptionBudget")),
+          alone)
     sums = re.findall(r"checksum/settings: \w+", alone + seeded + site())
     check("only changed settings restart them", sums[0] == sums[2] != sums[1], sums)
     said = site(SHOAL_NODE_NAME="a")
@@ -223,7 +224,8 @@ def helm_upgrade(check: Check, folder: pathlib.Path, kubectl: list[str], port: s
           [one.returncode for one in said] == [0, 0, 1] and "=orphan" in said[2].stdout, said)
     run(*kubectl, "delete", "statefulset", "shoal")  # "orphan" would wait for a controller
     said = [upgrade(new, 1), upgrade(new, 3)]
-    check("a new StatefulSet grows to three replicas", not any(one.returncode for one in said), said)
+    check("a new StatefulSet grows to three replicas", not any(one.returncode for one in said),
+          said)
 
 
 def api_server(check: Check, folder: pathlib.Path) -> None:

@@ -76,10 +76,10 @@ async function judge(machines) {
         Object.assign(vars, changes);
         writeFileSync(inventory, JSON.stringify({ shoal: { hosts, vars } }));
         // Ansible refuses descriptors that do not block.
-        const { out } = await runCommand('sh', ['-c', 'ansible-playbook -i "$@" </dev/null 2>&1 | cat',
-            'sh', inventory, join(PACKAGING, 'ansible/shoal.yml')],
-        { env: { ANSIBLE_HOME: home, ANSIBLE_PIPELINING: '1', LC_ALL: 'C.UTF-8' },
-          timeoutMs: 600000 });
+        const command = ['-c', 'ansible-playbook -i "$0" "$1" </dev/null 2>&1 | cat', inventory,
+                         join(PACKAGING, 'ansible/shoal.yml')];
+        const env = { ANSIBLE_HOME: home, ANSIBLE_PIPELINING: '1', LC_ALL: 'C.UTF-8' };
+        const { out } = await runCommand('sh', command, { env, timeoutMs: 600000 });
         check(what, failure === null ? out.match(/unreachable=0 +failed=0/g)?.length === 2 :
             failure.test(out), out.slice(-2500));
         return out;

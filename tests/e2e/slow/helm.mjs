@@ -61,8 +61,8 @@ async function judge() {
         writeFileSync(hosts, PODS.map((pod) => `${pod} site-peers\n`).join(''));
         await checkReached(`all pods become ready ${when}`, WAIT_S, () =>
             forAll('/readyz', ({ status }) => status === 200));
-        const miner = new StratumMiner(3333, { host: PODS[0], password: 'd=0.000000001',
-                                               user: addressOf('devchain', 'p2wpkh', 'a').address });
+        const user = addressOf('devchain', 'p2wpkh', 'a').address;
+        const miner = new StratumMiner(3333, { host: PODS[0], user, password: 'd=0.000000001' });
         await miner.connect();
         await waitFor('a job', WAIT_S, () => miner.job !== null);
         const link = await miner.find((pow) => pow < 1n << 246n);
