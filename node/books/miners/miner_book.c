@@ -475,7 +475,8 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
     if (is_good && worker_is_silent(worker, now))
         worker_begin(worker, now);
     tally_add(&worker->tally, checked, hashes, now);
-    work_days_count(book->days, worker->entry, checked, is_best, at_s);
+    // A new worker is saved soon anyway, so invented names cause no rows.
+    work_days_count(book->days, worker->entry, checked, is_best && !worker->is_changed, at_s);
     worker->has_new_figures = true;
     if (at_s / WORK_DAY_S < worker->first_day) { // the clock was set back
         worker->first_day = (uint16_t)(at_s / WORK_DAY_S);
@@ -532,7 +533,7 @@ static void group_add(struct miner_book *book, struct payout_group *group,
     if (is_good && checked->foreign_percent > 0)
         rate_add(&group->foreign_rate, hashes * checked->foreign_percent / 100, now.mono);
     group_count(book, group, is_good ? hashes : 0, now);
-    work_days_count_address(book->days, group->address, checked, is_best,
+    work_days_count_address(book->days, group->address, checked, is_best && !group->is_changed,
                             history_seconds(book, now));
     if (is_best)
         add_best(group, checked, now);

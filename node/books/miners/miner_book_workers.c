@@ -132,7 +132,8 @@ void worker_forget(struct miner_book *book, struct worker *worker)
         idle_remove(book, worker);
     neighbor_remove(worker);
     release_host(book, worker->host);
-    work_days_release(book->days, worker->entry, worker->tally.work_accepted > 0);
+    bool was_saved = worker->mark != 0 || worker->first_day == 0; // 0: by an earlier release
+    work_days_release(book->days, worker->entry, was_saved);
     worker_free(book, worker);
 }
 

@@ -85,14 +85,19 @@ static bool has_unlogged(const struct work_days *days, const struct work_address
     return address->has_unlogged || (cursor->address == address && cursor->has_name);
 }
 
-static void log_all_of(struct work_days *days, struct work_address *address)
+// Returns the number of workers with a new row.
+static size_t log_all_of(struct work_days *days, struct work_address *address)
 {
+    size_t rows = 0;
     if (!has_unlogged(days, address))
-        return;
+        return 0;
     work_days_log_address(days, address);
-    for (size_t i = work_address_seek(address, NULL); i < address->count; i++)
-        work_days_log(days, entry_at(address, i));
+    for (size_t i = work_address_seek(address, NULL); i < address->count; i++) {
+        rows += work_sum_is_empty(&entry_at(address, i)->unlogged) ? 0 : 1;
+        work_days_log(days, address->entries[i]);
+    }
     address->has_unlogged = false;
+    return rows;
 }
 
 static void append_work(struct work_list *list, const struct work_entry *entry, double shares)
@@ -320,7 +325,8 @@ struct days_load {
     bool has_failed;
 };
 
-// Most rows are in the order of the entries, which saves their search.
+// Most rows are in the order of the entries, which saves their search. NULL for a name that
+// neither statistics nor statements have: the log can contain any number of those.
 static struct work_entry *entry_of_row(struct days_load *load, const struct work_row *row)
 {
     struct work_address *address = load->address;
@@ -330,6 +336,8 @@ static struct work_entry *entry_of_row(struct days_load *load, const struct work
         load->next = i + 1;
         return address->entries[i];
     }
+    if (row->sum.own_work <= 0)
+        return work_table_find(&load->days->table, row->payout, row->name);
     return work_table_get(&load->days->table, address, row->name);
 }
 
@@ -357,7 +365,11 @@ static void replay_row(void *context, const struct work_row *row)
     struct work_days *days = load->days;
     const struct work_statistics *statistics = &days->statistics;
     if (load->address == NULL || !script_equal(&load->address->payout, row->payout))
-        load->address = work_table_get_address(&days->table, row->payout);
+        load->address = row->kind == WORK_OF_WORKER && row->sum.own_work > 0
+                            ? work_table_get_address(&days->table, row->payout)
+                            : work_table_find_address(&days->table, row->payout);
+    if (load->address == NULL)
+        return;
     if (row->kind == WORK_OF_ADDRESS) {
         load->next = 0;
         if (load->address->group != NULL)
@@ -365,6 +377,8 @@ static void replay_row(void *context, const struct work_row *row)
         return;
     }
     struct work_entry *entry = entry_of_row(load, row);
+    if (entry == NULL)
+        return;
     if (row->kind == WORK_FORGOTTEN) {
         drop_periods(entry);
         return;
@@ -447,10 +461,8 @@ void work_days_join_commit(struct work_days *days, struct now now)
         bool is_wanted = has_unlogged(days, address) && expected <= most;
         if (is_wanted && bytes + expected > budget)
             break;
-        if (is_wanted) {
-            log_all_of(days, address);
-            bytes += expected;
-        }
+        if (is_wanted)
+            bytes += (double)(ADDRESS_BYTES + WORKER_BYTES * log_all_of(days, address));
         work_cursor_move(cursor, address->count);
     }
     if (bytes == PAGES_BYTES)

@@ -59,7 +59,7 @@ bool work_days_load(struct work_days *days);
 // work_days_add with the likely entry of the share, which saves the search; NULL: unknown.
 void work_days_add_at(struct work_days *days, struct work_entry *entry,
                       const struct stratum_checked_share *share, struct now now);
-// A share with any verdict, for the statistics. is_best: it has entered the best shares.
+// A share with any verdict, for the statistics. is_best: a row keeps its hash_difficulty.
 void work_days_count(struct work_days *days, struct work_entry *entry,
                      const struct stratum_checked_share *share, bool is_best, int64_t at_s);
 void work_days_count_address(struct work_days *days, struct work_address *address,

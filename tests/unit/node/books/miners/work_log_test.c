@@ -409,6 +409,22 @@ static void names_without_work_leave_the_table(void **state)
     assert_int_equal(fixture->book->days->table.unlisted_count, 0);
 }
 
+static void invented_names_fill_neither_the_log_nor_the_next_start(void **state)
+{
+    struct fixture *fixture = *state;
+    char name[16] = "proxy";
+    connect_as(fixture, 1, 1, name);
+    for (int i = 1; i <= 5000; i++) {
+        snprintf(name, sizeof(name), "%d", i);
+        judge(fixture, 1, STRATUM_ACCEPTED, 3);
+        if (i % 1000 == 0)
+            tick(fixture, 1, 60);
+    }
+    restart(fixture, 0);
+    assert_in_range(bytes_of(fixture->store, RECORD_WORK_LOG), 1, 20000);
+    assert_int_equal(map_count(fixture->book->days->table.entries), fixture->workers_max);
+}
+
 // Each store has work in its days, and more in its log.
 static void changes_of_the_pool_count_each_share_once(void **state)
 {
@@ -446,6 +462,7 @@ int main(void)
         BOOK_TEST(past_addresses_give_way_to_the_new_one),
         BOOK_TEST(shares_write_nothing_after_many_addresses_have_passed),
         BOOK_TEST(names_without_work_leave_the_table),
+        BOOK_TEST(invented_names_fill_neither_the_log_nor_the_next_start),
         BOOK_TEST(changes_of_the_pool_count_each_share_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
