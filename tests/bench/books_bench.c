@@ -93,6 +93,22 @@ static void mine(struct farm *farm, unsigned seconds, unsigned share_s, unsigned
     }
 }
 
+// A share in every ten minutes. To save time, the log merges only four times a day.
+static void fill_charts(struct farm *farm)
+{
+    for (unsigned period = 1; period <= DAYS_BEFORE * DAY_S / 600; period++) {
+        if (period % 36 == 0) {
+            mine(farm, 600, 600, 600);
+            continue;
+        }
+        farm->now.mono.ms += 600000;
+        farm->now.wall.ms += 600000;
+        for (unsigned i = 0; i < WORKERS; i++)
+            submit(farm, i);
+    }
+    mine(farm, DAY_S / 4, 600, 3600);
+}
+
 // The log is longest just before a merge.
 static void measure_start(struct bench *bench, struct farm *farm)
 {
@@ -126,7 +142,7 @@ static int run(struct bench *bench, const char *folder)
     for (uint32_t i = 0; i < ADDRESSES; i++)
         farm.payouts[i] = maker_script(i * 2654435761u);
     open_farm(&farm);
-    mine(&farm, DAYS_BEFORE * DAY_S, 600, 3600);
+    fill_charts(&farm);
     double before_mb = written_mb();
     mine(&farm, DAY_S, 4, 30);
     bench_row_print(bench, &(struct bench_row){"a day's writes, 10,000 workers with 400 addresses",

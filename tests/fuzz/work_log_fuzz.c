@@ -22,7 +22,7 @@ static void check_stretch(void *context, const struct miner_stretch *stretch)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     // The script "a" and the name "b", on day 256.
-    static const uint8_t chart_key[] = {0, 0, 1, 0, 1, 'a', 'b'}, day_key[] = {0, 0, 1, 0, 'a'};
+    static const uint8_t chart_key[] = {0, 0, 4, 0, 1, 'a', 'b'}, day_key[] = {0, 0, 1, 0, 'a'};
     static const uint8_t log_key[8] = {64};
     const struct script payout = {.size = 1, .bytes = "a"};
     const struct bytes_view value = {data, size};

@@ -7,6 +7,8 @@
 #define VERSION       1
 #define RINGS_VERSION 1
 #define HOUR_PERIODS  (3600 / WORK_PERIOD_S)
+#define QUARTERS      4
+#define QUARTER_STEPS (CHART_DAY_STEPS / QUARTERS)
 #define DAYS_KEPT     7 // besides today
 #define SWEPT_AT_ONCE 64
 #define VALUE_SIZE    4096
@@ -21,11 +23,11 @@ struct chart_periods {
     } items[];
 };
 
-struct chart_day {
+struct chart_quarter {
     struct chart_step {
         float work;
         size_t accepted, rejected;
-    } steps[CHART_DAY_STEPS];
+    } steps[QUARTER_STEPS];
 };
 
 struct chart_key {
@@ -42,11 +44,12 @@ struct stored_key stored_key_of(const struct script *payout, const char *name)
     return key;
 }
 
-static struct bytes_view key_of(const struct stored_key *worker, int64_t day, struct chart_key *key)
+static struct bytes_view key_of(const struct stored_key *worker, int64_t quarter,
+                                struct chart_key *key)
 {
     struct buffer out;
     buffer_init_fixed(&out, key->bytes, sizeof(key->bytes));
-    write_u32_be(&out, (uint32_t)day);
+    write_u32_be(&out, (uint32_t)quarter);
     write_bytes(&out, worker->bytes, worker->size);
     key->size = out.size;
     return (struct bytes_view){key->bytes, key->size};
@@ -104,7 +107,7 @@ static void step_add(struct chart_step *step, struct chart_step more)
 
 static void step_fields(struct codec *codec, size_t *index, struct chart_step *step)
 {
-    codec_count(codec, "period", index, CHART_DAY_STEPS - 1);
+    codec_count(codec, "period", index, QUARTER_STEPS - 1);
     codec_float(codec, "work", &step->work);
     codec_count(codec, "accepted", &step->accepted, UINT32_MAX);
     codec_count(codec, "rejected", &step->rejected, UINT32_MAX);
@@ -112,7 +115,7 @@ static void step_fields(struct codec *codec, size_t *index, struct chart_step *s
 }
 
 // Keeps the steps that have more shares than those of the record.
-static void decode_day(struct bytes_view value, struct chart_day *day)
+static void decode_quarter(struct bytes_view value, struct chart_quarter *quarter)
 {
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     codec_version(&codec, VERSION);
@@ -120,42 +123,43 @@ static void decode_day(struct bytes_view value, struct chart_day *day)
         struct chart_step step = {0};
         size_t index = 0;
         step_fields(&codec, &index, &step);
-        if (codec_is_ok(&codec) && shares_of(&step) > shares_of(&day->steps[index]))
-            day->steps[index] = step;
+        if (codec_is_ok(&codec) && shares_of(&step) > shares_of(&quarter->steps[index]))
+            quarter->steps[index] = step;
     }
 }
 
-static void put_day(struct store *store, struct bytes_view key, struct chart_day *day)
+static void put_quarter(struct store *store, struct bytes_view key, struct chart_quarter *quarter)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     codec_version(&codec, VERSION);
-    for (size_t i = 0; i < CHART_DAY_STEPS; i++) {
-        if (shares_of(&day->steps[i]) > 0)
-            step_fields(&codec, &i, &day->steps[i]);
+    for (size_t i = 0; i < QUARTER_STEPS; i++) {
+        if (shares_of(&quarter->steps[i]) > 0)
+            step_fields(&codec, &i, &quarter->steps[i]);
     }
     record_put(store, RECORD_WORKER_CHART, key, (struct bytes_view){bytes, value.size});
 }
 
-// The record of a day, merged with the periods of the log. False if the read is late.
-static bool read_day(struct store *store, struct bytes_view key, const struct chart_periods *list,
-                     int64_t number, struct chart_day *day)
+// The record of a quarter, merged with the periods of the log. False if the read is late.
+static bool read_quarter(struct store *store, struct bytes_view key,
+                         const struct chart_periods *list, int64_t number,
+                         struct chart_quarter *quarter)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
-    memset(day, 0, sizeof(*day));
+    memset(quarter, 0, sizeof(*quarter));
     for (uint32_t i = 0; i < count_of(list); i++) {
         const struct chart_period *period = &list->items[i];
-        if (period->number / CHART_DAY_STEPS == number)
-            step_add(&day->steps[period->number % CHART_DAY_STEPS],
+        if (period->number / QUARTER_STEPS == number)
+            step_add(&quarter->steps[period->number % QUARTER_STEPS],
                      (struct chart_step){period->work, period->accepted, period->rejected});
     }
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORKER_CHART, key, &value);
     if (found == FOUND_YES)
-        decode_day((struct bytes_view){bytes, value.size}, day);
+        decode_quarter((struct bytes_view){bytes, value.size}, quarter);
     return found != FOUND_LATER;
 }
 
@@ -163,15 +167,15 @@ bool work_chart_merge(struct store *store, const struct stored_key *worker,
                       const struct chart_periods *list)
 {
     for (uint32_t i = 0; i < count_of(list); i++) {
-        uint32_t number = list->items[i].number / CHART_DAY_STEPS;
+        uint32_t number = list->items[i].number / QUARTER_STEPS;
         struct chart_key bytes;
-        struct chart_day day;
-        if (i > 0 && list->items[i - 1].number / CHART_DAY_STEPS == number)
+        struct chart_quarter quarter;
+        if (i > 0 && list->items[i - 1].number / QUARTER_STEPS == number)
             continue;
         struct bytes_view key = key_of(worker, number, &bytes);
-        if (!read_day(store, key, list, number, &day))
+        if (!read_quarter(store, key, list, number, &quarter))
             return false;
-        put_day(store, key, &day);
+        put_quarter(store, key, &quarter);
     }
     return true;
 }
@@ -179,7 +183,8 @@ bool work_chart_merge(struct store *store, const struct stored_key *worker,
 void work_chart_remove(struct store *store, const struct stored_key *worker, int64_t day)
 {
     struct chart_key key;
-    record_remove(store, RECORD_WORKER_CHART, key_of(worker, day, &key));
+    for (int64_t i = 0; i < QUARTERS; i++)
+        record_remove(store, RECORD_WORKER_CHART, key_of(worker, QUARTERS * day + i, &key));
     record_remove(store, RECORD_WORKER_HISTORY, (struct bytes_view){worker->bytes, worker->size});
 }
 
@@ -238,22 +243,22 @@ static void add_period(const struct chart_query *query, struct bucket *steps, in
                                (uint32_t)step.accepted, (uint32_t)step.rejected});
 }
 
-// It goes on after a late read, so that the next attempt finds all days.
+// It goes on after a late read, so that the next attempt finds all records.
 bool work_chart_read(struct store *store, const struct chart_query *query, struct bucket *steps)
 {
     const struct work_sum *sum = query->unlogged;
-    int64_t per_day = query->is_week ? 24 : CHART_DAY_STEPS;
-    int64_t last = (query->first + steps_count(query->is_week) - 1) / per_day;
+    int64_t per_quarter = query->is_week ? QUARTER_STEPS / HOUR_PERIODS : QUARTER_STEPS;
+    int64_t last = (query->first + steps_count(query->is_week) - 1) / per_quarter;
     bool is_read = read_rings(store, query, steps);
-    for (int64_t number = query->first / per_day; number <= last; number++) {
+    for (int64_t number = query->first / per_quarter; number <= last; number++) {
         struct chart_key key;
-        struct chart_day day;
-        if (number < query->first_day)
+        struct chart_quarter quarter;
+        if (number < QUARTERS * query->first_day)
             continue;
-        is_read &=
-            read_day(store, key_of(&query->worker, number, &key), query->logged, number, &day);
-        for (int64_t i = 0; i < CHART_DAY_STEPS; i++)
-            add_period(query, steps, number * CHART_DAY_STEPS + i, day.steps[i]);
+        is_read &= read_quarter(store, key_of(&query->worker, number, &key), query->logged, number,
+                                &quarter);
+        for (int64_t i = 0; i < QUARTER_STEPS; i++)
+            add_period(query, steps, number * QUARTER_STEPS + i, quarter.steps[i]);
     }
     add_period(query, steps, sum->at_s / WORK_PERIOD_S,
                (struct chart_step){(float)sum->work, sum->accepted, sum->rejected});
@@ -261,14 +266,14 @@ bool work_chart_read(struct store *store, const struct chart_query *query, struc
 }
 
 // Moves the shares of each hour to its first period. False if they are there.
-static bool merge_hours(struct chart_day *day)
+static bool merge_hours(struct chart_quarter *quarter)
 {
     bool is_changed = false;
-    for (size_t i = 0; i < CHART_DAY_STEPS; i++) {
-        if (i % HOUR_PERIODS == 0 || shares_of(&day->steps[i]) == 0)
+    for (size_t i = 0; i < QUARTER_STEPS; i++) {
+        if (i % HOUR_PERIODS == 0 || shares_of(&quarter->steps[i]) == 0)
             continue;
-        step_add(&day->steps[i - i % HOUR_PERIODS], day->steps[i]);
-        day->steps[i] = (struct chart_step){0};
+        step_add(&quarter->steps[i - i % HOUR_PERIODS], quarter->steps[i]);
+        quarter->steps[i] = (struct chart_step){0};
         is_changed = true;
     }
     return is_changed;
@@ -282,7 +287,7 @@ struct sweep_step {
     struct swept_record {
         struct chart_key key;
         bool is_expired;
-        struct chart_day day;
+        struct chart_quarter quarter;
     } records[SWEPT_AT_ONCE];
 };
 
@@ -299,7 +304,7 @@ static bool gather_old(void *context, struct bytes_view key, struct bytes_view v
     struct chart_sweep *sweep = step->sweep;
     struct swept_record *record = &step->records[step->count];
     struct reader reader = reader_init(key.data, key.size);
-    int64_t day = sweep->is_at_rings ? newest_day_of_rings(value) : read_u32_be(&reader);
+    int64_t day = sweep->is_at_rings ? newest_day_of_rings(value) : read_u32_be(&reader) / QUARTERS;
     if (key.size > sizeof(record->key.bytes) || (!sweep->is_at_rings && day >= step->today - 1))
         return false;
     memcpy(sweep->from, key.data, key.size);
@@ -309,8 +314,8 @@ static bool gather_old(void *context, struct bytes_view key, struct bytes_view v
         (struct swept_record){.key.size = key.size, .is_expired = day < step->today - DAYS_KEPT};
     memcpy(record->key.bytes, key.data, key.size);
     if (!sweep->is_at_rings)
-        decode_day(value, &record->day);
-    step->count += record->is_expired || merge_hours(&record->day) ? 1 : 0;
+        decode_quarter(value, &record->quarter);
+    step->count += record->is_expired || merge_hours(&record->quarter) ? 1 : 0;
     return ++step->visited < SWEPT_AT_ONCE;
 }
 
@@ -334,7 +339,7 @@ bool work_chart_sweep(struct store *store, struct chart_sweep *sweep, int64_t to
         if (record->is_expired)
             record_remove(store, walk.kind, key);
         else
-            put_day(store, key, &record->day);
+            put_quarter(store, key, &record->quarter);
     }
     free(step);
     if (is_at_end)

@@ -1,8 +1,9 @@
 // The charts of workers, into which the log of work is merged. Only a request reads them.
 //
-//   RECORD_WORKER_CHART     be32 day || key of the worker -> a version, and the periods with shares
+//   RECORD_WORKER_CHART     be32 quarter || key of the worker -> a version, and periods with shares
 //   RECORD_WORKER_HISTORY   key of the worker -> the rings of earlier releases
 //
+// A record has a quarter of a day, counted from 1970, because each merge writes the newest anew.
 // After the next day, the periods of a day merge into hours; after a week they are removed. Rings
 // are never written: a chart adds them to the newer shares until they are a week old.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_CHART_H

@@ -303,7 +303,7 @@ static void old_periods_merge_into_hours_and_days(void **state)
 {
     struct fixture *fixture = *state;
     mine(fixture, 30 * CHART_DAY_STEPS);
-    assert_in_range(bytes_of(fixture->store, RECORD_WORKER_CHART), 3000, 3300);
+    assert_in_range(bytes_of(fixture->store, RECORD_WORKER_CHART), 3700, 4100);
     assert_in_range(bytes_of(fixture->store, RECORD_WORK_LOG), 1, 600);
     assert_int_equal(in_chart(fixture, "rig", MINER_DAY), CHART_DAY_STEPS - 1);
     assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), in_chart(fixture, NULL, MINER_WEEK));
