@@ -188,6 +188,22 @@ static void values_that_begin_with_their_keys_are_found_after_removals(void **st
     map_free(map);
 }
 
+static void values_can_be_as_short_as_their_numbers(void **state)
+{
+    (void)state;
+    uint64_t seed = 5;
+    const struct env env = {.random = seeded_random, .context = &seed};
+    struct map *map = map_new_of_numbered(&env);
+    uint64_t values[KEYS];
+    for (size_t i = 0; i < KEYS; i++) {
+        values[i] = map_number_of(map, &i, sizeof(i));
+        assert_null(map_set_number(map, values[i], &values[i]));
+    }
+    for (size_t i = 0; i < KEYS; i++)
+        assert_ptr_equal(map_remove_number(map, values[i]), &values[i]);
+    map_free(map);
+}
+
 static void numbers_are_keys_with_all_their_bits(void **state)
 {
     (void)state;
@@ -237,6 +253,7 @@ int main(void)
         cmocka_unit_test(entry_just_returned_may_be_removed_during_a_walk),
         cmocka_unit_test(walk_that_removes_everything_ends_with_an_empty_map),
         cmocka_unit_test(values_that_begin_with_their_keys_are_found_after_removals),
+        cmocka_unit_test(values_can_be_as_short_as_their_numbers),
         cmocka_unit_test(numbers_are_keys_with_all_their_bits),
         cmocka_unit_test(absent_keys_are_found_nowhere),
         cmocka_unit_test(hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps),
