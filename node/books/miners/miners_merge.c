@@ -111,7 +111,7 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
         subtract(&more, &day);
     work_list_add(&day, &more);
     buffer_reset(&record);
-    work_list_encode(&day, mark, &record);
+    work_list_encode(&day, (struct bytes_view){NULL, 0}, mark, &record);
     if (more.count > 0)
         pool_merge_put(days->merge, days_of(days->coin.to), key,
                        (struct bytes_view){record.data, record.size});

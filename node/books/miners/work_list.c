@@ -83,12 +83,25 @@ static void worker_work_fields(struct codec *codec, struct worker_work *work)
     codec_double(codec, "shares", &work->shares);
 }
 
-void work_list_encode(const struct work_list *list, uint64_t mark, struct buffer *out)
+// Decoding the whole value first would take a long turn for 100,000 workers.
+void work_list_encode(const struct work_list *list, struct bytes_view stored, uint64_t mark,
+                      struct buffer *out)
 {
+    struct codec in = codec_reader(CODEC_PACKED, stored.data, stored.size);
     struct codec codec = codec_writer(CODEC_PACKED, out);
+    struct worker_work work = {.shares = 0};
+    size_t i = 0;
+    codec_version(&in, VERSION);
     codec_version(&codec, VERSION);
-    for (size_t i = 0; i < list->count; i++)
-        worker_work_fields(&codec, &list->items[i]);
+    for (worker_work_fields(&in, &work); codec_is_ok(&in); worker_work_fields(&in, &work)) {
+        while (i < list->count && strcmp(list->items[i].name, work.name) < 0)
+            worker_work_fields(&codec, &list->items[i++]);
+        if (i < list->count && strcmp(list->items[i].name, work.name) == 0)
+            work.shares += list->items[i++].shares;
+        worker_work_fields(&codec, &work);
+    }
+    while (i < list->count)
+        worker_work_fields(&codec, &list->items[i++]);
     write_u8(out, END_OF_NAMES);
     write_u64(out, mark);
 }

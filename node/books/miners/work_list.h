@@ -35,7 +35,9 @@ void work_list_take(struct work_list *list, struct work_list *more);
 // Keeps only this part.
 void work_list_cut(struct work_list *list, struct work_part part);
 
-void work_list_encode(const struct work_list *list, uint64_t mark, struct buffer *out);
+// Encodes the sum of the list and a stored value, which may be empty.
+void work_list_encode(const struct work_list *list, struct bytes_view stored, uint64_t mark,
+                      struct buffer *out);
 // 0 for the value of an earlier release.
 uint64_t work_list_decode_mark(struct bytes_view value);
 // Replaces the list by the readable part of the value.

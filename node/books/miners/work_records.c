@@ -7,8 +7,8 @@
 
 #define KEY_SIZE_MAX    (4 + SCRIPT_SIZE_MAX)
 #define VALUE_SIZE_MAX  (256u << 20)
-#define SETTLED_AT_ONCE 4096 // workers
-#define RECORD_WEIGHT   64   // a record takes as long as so many workers
+#define SETTLED_AT_ONCE 65536 // bytes
+#define RECORD_WEIGHT   1024  // a record takes as long as so many bytes
 #define REMOVED_AT_ONCE 64
 
 struct day_key {
@@ -176,39 +176,42 @@ void work_records_add(struct work_records *records, const struct work_key *day,
     rest->mark = mark;
 }
 
-// The list includes the rest.
-static void put_day(struct work_records *records, const struct work_rest *rest,
-                    const struct work_list *list)
+// Returns the size of the record.
+static size_t put_day(struct work_records *records, const struct work_rest *rest,
+                      struct bytes_view stored)
 {
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
-    work_list_encode(list, rest->mark, &value);
+    work_list_encode(&rest->work, stored, rest->mark, &value);
+    size_t size = value.size;
     if (!value.failed)
         record_put(records->store, RECORD_WORK_DAY, view_of(&rest->key),
                    (struct bytes_view){value.data, value.size});
     if (rest->is_stored)
         record_remove(records->store, RECORD_WORK_REST, view_of(&rest->key));
     buffer_clear(&value);
+    return size;
 }
 
 bool work_records_settle(struct work_records *records)
 {
-    struct work_list whole = {0};
     size_t cursor = 0;
     struct hash256 hash;
-    void *rest;
+    void *item;
     bool is_read = true;
-    for (size_t done = 0; done < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &rest);
-         done += RECORD_WEIGHT + whole.count) {
-        if (read_day(records, &((struct work_rest *)rest)->key, WORK_WHOLE, &whole) ==
-            FOUND_LATER) {
+    for (size_t done = 0; done < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &item);
+         done += RECORD_WEIGHT) {
+        const struct work_rest *rest = item;
+        struct buffer day;
+        buffer_init(&day, VALUE_SIZE_MAX);
+        if (record_get(records->store, RECORD_WORK_DAY, view_of(&rest->key), &day) == FOUND_LATER) {
             is_read = false;
-            continue;
+        } else {
+            done += put_day(records, rest, (struct bytes_view){day.data, day.size});
+            rest_free(map_remove(records->rests, &hash));
         }
-        put_day(records, rest, &whole);
-        rest_free(map_remove(records->rests, &hash));
+        buffer_clear(&day);
     }
-    work_list_clear(&whole);
     return is_read;
 }
 
