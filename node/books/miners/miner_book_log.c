@@ -5,14 +5,14 @@
 
 #define ROW_MS 60000 // the usual time that a row covers
 
-static struct wall_time time_of(const struct work_row *row)
+static struct wall_time time_of(const struct logged_row *row)
 {
     return (struct wall_time){INT64_C(1000) * row->sum.at_s};
 }
 
 // The work counts in the middle of the time since the share before it.
 static void replay_rate(const struct miner_book *book, struct rate *rate, double work,
-                        struct wall_time before, const struct work_row *row)
+                        struct wall_time before, const struct logged_row *row)
 {
     int64_t end_ms = time_of(row).ms;
     int64_t begin_ms =
@@ -23,7 +23,7 @@ static void replay_rate(const struct miner_book *book, struct rate *rate, double
 }
 
 static void replay_tally(const struct miner_book *book, struct tally *tally,
-                         struct wall_time *seen_at, const struct work_row *row)
+                         struct wall_time *seen_at, const struct logged_row *row)
 {
     const struct work_sum *sum = &row->sum;
     if (sum->verdict < STRATUM_VERDICTS_COUNT)
@@ -43,7 +43,7 @@ static void replay_tally(const struct miner_book *book, struct tally *tally,
     }
 }
 
-static void replay_worker(void *context, struct worker *worker, const struct work_row *row)
+static void replay_worker(void *context, struct worker *worker, const struct logged_row *row)
 {
     const struct miner_book *book = context;
     if (work_log_is_included(&book->days->log, worker->mark))
@@ -55,7 +55,7 @@ static void replay_worker(void *context, struct worker *worker, const struct wor
             row->sum.work * book->options.hashes_per_difficulty / row->sum.accepted;
 }
 
-static void replay_group(void *context, struct payout_group *group, const struct work_row *row)
+static void replay_group(void *context, struct payout_group *group, const struct logged_row *row)
 {
     struct miner_book *book = context;
     const struct work_sum *sum = &row->sum;

@@ -52,8 +52,8 @@ static void log_entry(struct work_days *days, struct work_entry *entry, double b
     struct work_sum *sum = &entry->unlogged;
     if (work_sum_is_empty(sum))
         return;
-    work_log_append(&days->log, &(struct work_row){WORK_OF_WORKER, &entry->address->payout,
-                                                   entry->name, *sum, best_difficulty});
+    work_log_append(&days->log, &(struct logged_row){WORK_OF_WORKER, &entry->address->payout,
+                                                     entry->name, *sum, best_difficulty});
     entry->day_work[place_of(sum)] += sum->own_work;
     add_to_chart(entry, sum);
     *sum = (struct work_sum){0};
@@ -63,8 +63,8 @@ static void log_address(struct work_days *days, struct work_address *address, co
                         double best_difficulty)
 {
     if (!work_sum_is_empty(&address->unlogged))
-        work_log_append(&days->log, &(struct work_row){WORK_OF_ADDRESS, &address->payout, name,
-                                                       address->unlogged, best_difficulty});
+        work_log_append(&days->log, &(struct logged_row){WORK_OF_ADDRESS, &address->payout, name,
+                                                         address->unlogged, best_difficulty});
     address->unlogged = (struct work_sum){0};
 }
 
@@ -81,7 +81,7 @@ void work_days_log_address(struct work_days *days, struct work_address *address)
 // The walk of the minute resets has_unlogged when it enters an address.
 static bool has_unlogged(const struct work_days *days, const struct work_address *address)
 {
-    const struct work_cursor *cursor = &days->table.cursors[WALK_LOG];
+    const struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
     return address->has_unlogged || (cursor->address == address && cursor->has_name);
 }
 
@@ -296,9 +296,9 @@ void work_days_release(struct work_days *days, struct work_entry *entry, bool ha
         (struct work_sum){.own_work = entry->unlogged.own_work, .at_s = entry->unlogged.at_s};
     if (entry->periods != NULL || has_chart) {
         const struct stored_key key = stored_key_of(&address->payout, entry->name);
-        work_log_append(&days->log, &(struct work_row){.kind = WORK_FORGOTTEN,
-                                                       .payout = &address->payout,
-                                                       .name = entry->name});
+        work_log_append(&days->log, &(struct logged_row){.kind = WORK_FORGOTTEN,
+                                                         .payout = &address->payout,
+                                                         .name = entry->name});
         work_chart_remove(days->log.store, &key, days->table.names.day);
     }
     drop_periods(entry);
@@ -327,7 +327,7 @@ struct days_load {
 
 // Most rows are in the order of the entries, which saves their search. NULL for a name that
 // neither statistics nor statements have: the log can contain any number of those.
-static struct work_entry *entry_of_row(struct days_load *load, const struct work_row *row)
+static struct work_entry *entry_of_row(struct days_load *load, const struct logged_row *row)
 {
     struct work_address *address = load->address;
     for (size_t i = load->next; i < address->count && i < load->next + ENTRIES_AHEAD; i++) {
@@ -359,7 +359,7 @@ static void replay_own_work(struct days_load *load, struct work_entry *entry,
     day->has_work = true;
 }
 
-static void replay_row(void *context, const struct work_row *row)
+static void replay_row(void *context, const struct logged_row *row)
 {
     struct days_load *load = context;
     struct work_days *days = load->days;
@@ -448,7 +448,7 @@ void work_days_save(struct work_days *days)
 
 void work_days_join_commit(struct work_days *days, struct now now)
 {
-    struct work_cursor *cursor = &days->table.cursors[WALK_COMMIT];
+    struct table_cursor *cursor = &days->table.cursors[WALK_COMMIT];
     double budget = token_bucket_fill(&days->commit_budget, &commit_limit, now.mono);
     double bytes = PAGES_BYTES;
     for (size_t i = 0; i < map_count(days->table.addresses); i++) {
@@ -463,7 +463,7 @@ void work_days_join_commit(struct work_days *days, struct now now)
             break;
         if (is_wanted)
             bytes += (double)(ADDRESS_BYTES + WORKER_BYTES * log_all_of(days, address));
-        work_cursor_move(cursor, address->count);
+        table_cursor_move(cursor, address->count);
     }
     if (bytes == PAGES_BYTES)
         return;
@@ -471,25 +471,25 @@ void work_days_join_commit(struct work_days *days, struct now now)
     work_log_mark(&days->log);
 }
 
-static void log_some(struct work_days *days, struct work_cursor *cursor)
+static void log_some(struct work_days *days, struct table_cursor *cursor)
 {
     for (size_t left = WORK_SAVED_AT_ONCE; cursor->address != NULL && left > 0;) {
         struct work_address *address = cursor->address;
-        size_t i = has_unlogged(days, address) ? work_cursor_index(cursor) : address->count;
+        size_t i = has_unlogged(days, address) ? table_cursor_index(cursor) : address->count;
         if (!cursor->has_name) {
             work_days_log_address(days, address);
             address->has_unlogged = false;
         }
         for (; i < address->count && left > 0; i++, left--)
             work_days_log(days, entry_at(address, i));
-        work_cursor_move(cursor, i);
+        table_cursor_move(cursor, i);
     }
     work_log_mark(&days->log);
 }
 
 void work_days_tick(struct work_days *days, struct now now)
 {
-    struct work_cursor *cursor = &days->table.cursors[WALK_LOG];
+    struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
     work_days_see_time(days, now.wall);
     work_records_settle(days->records);
     work_days_merge(days, now);

@@ -30,7 +30,7 @@ void work_days_see_time(struct work_days *days, struct wall_time time)
     merge->first_period = period;
     merge->cut = work_log_mark(&days->log);
     days->table.cursors[WALK_MERGE] =
-        (struct work_cursor){.address = TAILQ_FIRST(&days->table.all)};
+        (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
 }
 
 // False if a read was late.
@@ -57,11 +57,11 @@ static void merge_address(struct work_days *days, struct work_address *address, 
 }
 
 // It goes on after a late read, so that the next attempt finds all records of the step.
-static void merge_entries(struct work_days *days, struct work_cursor *cursor, struct now now)
+static void merge_entries(struct work_days *days, struct table_cursor *cursor, struct now now)
 {
     for (size_t done = 0; cursor->address != NULL && done < MERGED_AT_ONCE;) {
         struct work_address *address = cursor->address;
-        size_t first = work_cursor_index(cursor), end = first + MERGED_AT_ONCE - done;
+        size_t first = table_cursor_index(cursor), end = first + MERGED_AT_ONCE - done;
         end = end < address->count ? end : address->count;
         size_t merged = end;
         // All rows first: each mark would otherwise end a record of the log.
@@ -73,7 +73,7 @@ static void merge_entries(struct work_days *days, struct work_cursor *cursor, st
             if (!merge_entry(days, address->entries[i], now) && i < merged)
                 merged = i;
         }
-        work_cursor_move(cursor, merged);
+        table_cursor_move(cursor, merged);
         if (merged < address->count)
             return;
         done += address->count + ADDRESS_WEIGHT;
@@ -84,7 +84,7 @@ static void merge_entries(struct work_days *days, struct work_cursor *cursor, st
 void work_days_merge(struct work_days *days, struct now now)
 {
     struct work_merge *merge = &days->merge;
-    struct work_cursor *cursor = &days->table.cursors[WALK_MERGE];
+    struct table_cursor *cursor = &days->table.cursors[WALK_MERGE];
     if (merge->stage == MERGE_IDLE || !mono_is_due(merge->step_at, now))
         return;
     merge->step_at = mono_after(now.mono, STEP_MS);

@@ -19,8 +19,8 @@ struct work_statistics {
     void *context;
     const struct book_clock *clock;
     // A row of the log, at the start.
-    void (*replay_worker)(void *context, struct worker *worker, const struct work_row *row);
-    void (*replay_group)(void *context, struct payout_group *group, const struct work_row *row);
+    void (*replay_worker)(void *context, struct worker *worker, const struct logged_row *row);
+    void (*replay_group)(void *context, struct payout_group *group, const struct logged_row *row);
     // Its rows will be removed, so changed figures must be saved.
     void (*save_worker)(void *context, struct worker *worker, struct now now);
     void (*save_group)(void *context, struct payout_group *group, struct now now);

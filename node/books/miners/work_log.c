@@ -28,7 +28,7 @@ bool work_sum_is_empty(const struct work_sum *sum)
     return sum->accepted == 0 && sum->rejected == 0 && sum->own_work <= 0;
 }
 
-static uint8_t flags_of(const struct work_row *row, const struct work_log_context *last)
+static uint8_t flags_of(const struct logged_row *row, const struct work_log_context *last)
 {
     const struct work_sum *sum = &row->sum;
     bool is_float = sum->work <= (double)FLT_MAX && (double)(float)sum->work == sum->work;
@@ -39,7 +39,7 @@ static uint8_t flags_of(const struct work_row *row, const struct work_log_contex
                      (sum->at_s - last->at_s + INT8_MAX > UINT8_MAX ? HAS_TIME : 0));
 }
 
-static void owner_fields(struct codec *codec, uint8_t flags, const struct work_row *row,
+static void owner_fields(struct codec *codec, uint8_t flags, const struct logged_row *row,
                          struct work_log_context *last)
 {
     size_t common = 0, size = row->payout->size, last_size = strlen(last->name);
@@ -90,12 +90,12 @@ static void sum_fields(struct codec *codec, uint8_t flags, struct work_sum *sum,
 }
 
 // Reading puts script and name into `last`.
-static void row_fields(struct codec *codec, struct work_row *row, struct work_log_context *last)
+static void row_fields(struct codec *codec, struct logged_row *row, struct work_log_context *last)
 {
     uint8_t flags = codec_is_reading(codec) ? 0 : flags_of(row, last);
     codec_u8(codec, "flags", &flags);
     codec_require(codec, (flags & KIND_BITS) <= WORK_FORGOTTEN);
-    row->kind = (enum work_row_kind)(flags & KIND_BITS);
+    row->kind = (enum logged_row_kind)(flags & KIND_BITS);
     owner_fields(codec, flags, row, last);
     sum_fields(codec, flags, &row->sum, last->at_s);
     last->at_s = row->sum.at_s;
@@ -119,7 +119,7 @@ void work_log_clear(struct work_log *log)
 
 struct log_replay {
     struct work_log *log;
-    void (*visit)(void *context, const struct work_row *row);
+    void (*visit)(void *context, const struct logged_row *row);
     void *context;
     bool has_begun;
 };
@@ -139,7 +139,7 @@ static bool replay_record(void *context, struct bytes_view key, struct bytes_vie
     replay->log->next = number;
     codec_version(&codec, VERSION);
     while (codec_has_more(&codec)) {
-        struct work_row row = {.payout = &last.payout, .name = last.name};
+        struct logged_row row = {.payout = &last.payout, .name = last.name};
         row_fields(&codec, &row, &last);
         if (codec_is_ok(&codec))
             replay->visit(replay->context, &row);
@@ -148,8 +148,8 @@ static bool replay_record(void *context, struct bytes_view key, struct bytes_vie
     return true;
 }
 
-bool work_log_replay(struct work_log *log, void (*visit)(void *context, const struct work_row *row),
-                     void *context)
+bool work_log_replay(struct work_log *log,
+                     void (*visit)(void *context, const struct logged_row *row), void *context)
 {
     struct log_replay replay = {log, visit, context, false};
     const struct record_walk walk = {
@@ -157,9 +157,9 @@ bool work_log_replay(struct work_log *log, void (*visit)(void *context, const st
     return record_each(log->store, &walk) != FOUND_LATER;
 }
 
-void work_log_append(struct work_log *log, const struct work_row *row)
+void work_log_append(struct work_log *log, const struct logged_row *row)
 {
-    struct work_row copy = *row;
+    struct logged_row copy = *row;
     struct codec codec = codec_writer(CODEC_PACKED, &log->page);
     if (log->page.size == 0)
         codec_version(&codec, VERSION);

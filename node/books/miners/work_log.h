@@ -29,14 +29,14 @@ struct work_sum {
 };
 bool work_sum_is_empty(const struct work_sum *sum);
 
-enum work_row_kind {
+enum logged_row_kind {
     WORK_OF_WORKER,
     WORK_OF_ADDRESS, // its name is that of the worker with the best share
     WORK_FORGOTTEN,  // the worker was removed from the statistics
 };
 
-struct work_row {
-    enum work_row_kind kind;
+struct logged_row {
+    enum logged_row_kind kind;
     const struct script *payout;
     const char *name;
     struct work_sum sum;
@@ -61,9 +61,9 @@ void work_log_init(struct work_log *log, const struct env *env, struct store *st
 void work_log_clear(struct work_log *log);
 // Visits the stored rows, oldest first. Meanwhile log->next is the number of their record, and the
 // visitor must not change the store. Call it before any append. False if the store cannot be read.
-bool work_log_replay(struct work_log *log, void (*visit)(void *context, const struct work_row *row),
-                     void *context);
-void work_log_append(struct work_log *log, const struct work_row *row);
+bool work_log_replay(struct work_log *log,
+                     void (*visit)(void *context, const struct logged_row *row), void *context);
+void work_log_append(struct work_log *log, const struct logged_row *row);
 // Puts all appended rows into the store, and returns the mark of a sum that includes them.
 uint64_t work_log_mark(struct work_log *log);
 // Whether a sum with this mark includes the row that is being replayed. Marks 0 and 1 include none.

@@ -169,7 +169,7 @@ void work_table_remove(struct work_table *table, struct work_address *address)
 {
     for (size_t i = 0; i < WALKS_COUNT; i++) {
         if (table->cursors[i].address == address)
-            work_cursor_move(&table->cursors[i], address->count);
+            table_cursor_move(&table->cursors[i], address->count);
     }
     for (size_t i = 0; i < address->count; i++)
         entry_free(table, address->entries[i]);
@@ -189,15 +189,15 @@ size_t work_address_seek(struct work_address *address, const char *after)
                         is_up_to);
 }
 
-size_t work_cursor_index(const struct work_cursor *cursor)
+size_t table_cursor_index(const struct table_cursor *cursor)
 {
     return work_address_seek(cursor->address, cursor->has_name ? cursor->name : NULL);
 }
 
-void work_cursor_move(struct work_cursor *cursor, size_t count)
+void table_cursor_move(struct table_cursor *cursor, size_t count)
 {
     if (count == cursor->address->count) {
-        *cursor = (struct work_cursor){.address = TAILQ_NEXT(cursor->address, in_all)};
+        *cursor = (struct table_cursor){.address = TAILQ_NEXT(cursor->address, in_all)};
     } else if (count > 0) {
         const char *name = cursor->address->entries[count - 1]->name;
         memcpy(cursor->name, name, strlen(name) + 1);

@@ -50,7 +50,7 @@ struct work_address {
 };
 
 // A walk through all entries that takes several turns.
-struct work_cursor {
+struct table_cursor {
     struct work_address *address; // NULL: at the end
     bool has_name;
     char name[LIMIT_WORKER_NAME + 1]; // the last one visited in that address
@@ -63,7 +63,7 @@ struct work_table {
     TAILQ_HEAD(, work_address) unlisted; // those without a group, the idlest first
     size_t unlisted_count;
     struct day_names names; // of today
-    struct work_cursor cursors[WALKS_COUNT];
+    struct table_cursor cursors[WALKS_COUNT];
 };
 
 void work_table_init(struct work_table *table, const struct env *env);
@@ -88,8 +88,8 @@ void work_table_remove(struct work_table *table, struct work_address *address);
 // Sorts the entries, and returns the index of the first one after the name; for NULL, 0.
 size_t work_address_seek(struct work_address *address, const char *after);
 // The index of the next entry of the cursor's address.
-size_t work_cursor_index(const struct work_cursor *cursor);
+size_t table_cursor_index(const struct table_cursor *cursor);
 // Moves behind so many entries of its address; behind all, to the next address.
-void work_cursor_move(struct work_cursor *cursor, size_t count);
+void table_cursor_move(struct table_cursor *cursor, size_t count);
 
 #endif
