@@ -434,6 +434,7 @@ struct stratum {
     struct answer_queue answers;
     struct hashing hashing;
     struct hash256 blocks[RECENT_BLOCKS]; // the last ones reported, newest first
+    struct mono_time blocks_since;        // they include all of works from this time on
     struct entrance entrance; // of the owner's miners; its table also has the operator's bans
     struct guests guests;
     struct mono_time refusing_until; // see `refusing` in struct stratum_totals

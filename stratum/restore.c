@@ -268,6 +268,7 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     struct stratum_restore restoring = {
         .stratum = stratum, .restorer = restorer, .is_serving = outline.is_serving};
     engine_enter(stratum, now);
+    stratum->blocks_since = mono_after(now.mono, 1); // earlier releases saved no recent blocks
     saved_secret_field(codec, &stratum->secret);
     restore_bans(stratum, codec);
     restore_suspects(stratum, codec);

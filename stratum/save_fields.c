@@ -49,6 +49,7 @@ void saved_engine_fields(struct codec *codec, struct stratum *stratum)
     codec_mono(codec, "foreign_rate.at", &stratum->foreign_rate.at);
     totals_fields(codec, &stratum->totals);
     codec_bytes(codec, "recent_blocks", stratum->blocks, sizeof(stratum->blocks));
+    codec_mono(codec, "recent_blocks.since", &stratum->blocks_since);
     codec_hash(codec, "prev", &stratum->own->prev);
     codec_u64(codec, "era", &stratum->own->era);
     codec_mono(codec, "era_begun", &stratum->own->era_begun);

@@ -2,7 +2,7 @@
 //
 // A share is kept as a *print*: eight bytes of a keyed hash of its values, so a share repeated with
 // other capitals or padding is a duplicate. Two different shares have the same print once in 2^64
-// pairs; submit.c ensures that this cannot cost a block.
+// pairs; submit.c still reports a block that it knows to be new.
 #ifndef SHOAL_STRATUM_SENT_JOBS_H
 #define SHOAL_STRATUM_SENT_JOBS_H
 

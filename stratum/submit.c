@@ -374,9 +374,21 @@ static bool note_block(struct stratum *stratum, const struct hash256 *hash)
         if (hash_equal(&stratum->blocks[i], hash))
             return false;
     }
+    if (!hash_is_zero(&stratum->blocks[RECENT_BLOCKS - 1]))
+        stratum->blocks_since = mono_after(stratum->now.mono, 1);
     memmove(&stratum->blocks[1], &stratum->blocks[0], (RECENT_BLOCKS - 1) * sizeof(*hash));
     stratum->blocks[0] = *hash;
     return true;
+}
+
+static bool is_header_pending(const struct hashing *hashing, const uint8_t header[HEADER_SIZE]);
+
+// False if the first copy of this share may be missing from the recent blocks: it is older than
+// they are, or another thread still hashes it.
+static bool can_tell_if_new(const struct stratum *stratum, const struct submit *submit)
+{
+    return !submit->is_repeated || (submit->sent.job->work->made.ms >= stratum->blocks_since.ms &&
+                                    !is_header_pending(&stratum->hashing, submit->header));
 }
 
 // Finishes a submit when its hash is known: reports a block or grain, then answers. channel is NULL
@@ -392,7 +404,8 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         .is_grain = target_is_met(hash, &job->commitment.grain_target),
         .verdict = submit->verdict,
     };
-    bool is_new_block = (share.is_block || share.is_aux_block) && note_block(stratum, hash);
+    bool is_new_block = (share.is_block || share.is_aux_block) &&
+                        can_tell_if_new(stratum, submit) && note_block(stratum, hash);
     if (submit->is_repeated && !is_new_block) {
         reject(stratum, channel, submit, submit->verdict);
         return;
@@ -490,6 +503,16 @@ struct pending {
     struct user_name user; // a copy, because the session can close
     bool is_user_known;
 };
+
+static bool is_header_pending(const struct hashing *hashing, const uint8_t header[HEADER_SIZE])
+{
+    for (uint32_t i = 0; i < hashing->capacity; i++) {
+        const struct pending *pending = &hashing->pending[i];
+        if (pending->is_used && memcmp(pending->submit.header, header, HEADER_SIZE) == 0)
+            return true;
+    }
+    return false;
+}
 
 void hashing_free(struct stratum *stratum)
 {

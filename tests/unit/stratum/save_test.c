@@ -278,6 +278,66 @@ static void job_of_a_surge_keeps_its_target_also_from_an_earlier_release(void **
     rig_free(rig);
 }
 
+#define MIXED_CHANNELS 24
+
+// The odd channels have the other address.
+struct mixed_proxy {
+    struct rig_v2 *v2;
+    struct rig_v2_channel channels[MIXED_CHANNELS];
+    struct script payouts[2];
+};
+
+static void open_mixed(struct mixed_proxy *proxy, size_t i, bool is_standard)
+{
+    proxy->channels[i] =
+        rig_v2_channel(proxy->v2, is_standard ? V2_OPEN_STANDARD_CHANNEL : V2_OPEN_EXTENDED_CHANNEL,
+                       i % 2 == 0 ? RIG_ADDRESS : RIG_OTHER_ADDRESS);
+    proxy->payouts[i % 2] = proxy->v2->rig->asked_payee.payout;
+}
+
+static void read_mixed(struct mixed_proxy *proxy)
+{
+    for (const struct v2_message *message; (message = rig_v2_next(proxy->v2)) != NULL;) {
+        for (size_t i = 0; i < MIXED_CHANNELS; i++)
+            rig_v2_apply(&proxy->channels[i], message);
+    }
+}
+
+static void shared_jobs_pay_each_share_once_while_channels_come_and_go(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    rig->has_one_commitment = true;
+    rig->grain_target = rig_target(rig, 1e-8);
+    struct mixed_proxy proxy = {.v2 = rig_v2_open(rig, "proxy", 0)};
+    for (size_t i = 0; i < MIXED_CHANNELS; i++)
+        open_mixed(&proxy, i, i % 3 == 0);
+    for (size_t step = 0; step < 120; step++) {
+        size_t leaving = step * 7 % MIXED_CHANNELS, mining = (step * 5 + 1) % MIXED_CHANNELS;
+        rig_v2_send(proxy.v2, &(struct v2_message){
+                                  .type = V2_CLOSE_CHANNEL,
+                                  .channel_reason = {proxy.channels[leaving].id, v2_text("")}});
+        open_mixed(&proxy, leaving, step % 60 > 25);
+        struct v2_message share = rig_v2_mine(&proxy.channels[mining], 1.01e-8);
+        if (step % 3 != 1)
+            rig_work(rig, (uint8_t)(0x20 + step / 9), step % 9 == 0);
+        rig_pass_ms(rig, 1000);
+        read_mixed(&proxy);
+        if (step % 5 == 0)
+            rig_pass_on(rig, NULL);
+        rig->shares_count = 0;
+        rig_v2_send(proxy.v2, &share);
+        rig_v2_expect(proxy.v2, V2_SUBMIT_SUCCESS);
+        if (step % 7 == 0)
+            rig_pass_on(rig, NULL);
+        rig_v2_expect_rejected(proxy.v2, &share, "duplicate-share");
+        assert_int_equal(rig->shares_count, 1);
+        assert_true(script_equal(&rig->shares[0].payout, &proxy.payouts[mining % 2]));
+    }
+    rig_v2_free(proxy.v2);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -294,6 +354,7 @@ int main(void)
         cmocka_unit_test(frame_is_completed_wherever_it_is_cut),
         cmocka_unit_test(idle_proxy_stays_and_a_waiting_channel_opens),
         cmocka_unit_test(job_of_a_surge_keeps_its_target_also_from_an_earlier_release),
+        cmocka_unit_test(shared_jobs_pay_each_share_once_while_channels_come_and_go),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -640,6 +640,51 @@ static void share_at_its_target_counts_and_one_just_above_does_not(void **state)
     rig_free(rig);
 }
 
+static void block_is_not_reported_again_after_many_others(void **state)
+{
+    (void)state;
+    struct rig *rig = slow_rig();
+    struct rig_miner miner = slow_miner(rig);
+    for (uint8_t i = 0; i <= 40; i++) {
+        struct hash256 hash = hash_of(2e6 + i % 40);
+        slow_submit(&miner, i % 40);
+        stratum_hashed(rig->stratum, rig->hash_token, &hash, rig->now);
+    }
+    assert_int_equal(rig->judged.verdict, STRATUM_DUPLICATE);
+    assert_int_equal(rig->shares_count, 40);
+    rig_free(rig);
+}
+
+static void block_that_an_earlier_release_has_reported_is_not_reported_again(void **state)
+{
+    (void)state;
+    struct rig *rig = block_rig();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution block = rig_miner_mine(&miner, 1.02e-6);
+    rig_miner_expect(&miner, &block, "null");
+    rig->field_lost = "recent_blocks";
+    rig_pass_on(rig, NULL);
+    rig_miner_expect(&miner, &block, RIG_DUPLICATE);
+    assert_int_equal(rig->shares_count, 1);
+    rig_free(rig);
+}
+
+static void slow_block_is_reported_once_if_its_duplicate_is_hashed_first(void **state)
+{
+    (void)state;
+    struct rig *rig = slow_rig();
+    struct rig_miner miner = slow_miner(rig);
+    struct hash256 hash = hash_of(2e6);
+    slow_submit(&miner, 1);
+    slow_submit(&miner, 1);
+    stratum_hashed(rig->stratum, rig->hash_tokens[1], &hash, rig->now);
+    stratum_hashed(rig->stratum, rig->hash_tokens[0], &hash, rig->now);
+    assert_int_equal(rig->shares_count, 1);
+    assert_int_equal(rig->shares[0].share.verdict, STRATUM_ACCEPTED);
+    assert_int_equal(rig_totals(rig).blocks, 1);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -667,6 +712,9 @@ int main(void)
         cmocka_unit_test(block_with_the_print_of_another_share_is_reported_once),
         cmocka_unit_test(slow_auxiliary_block_with_the_print_of_another_share_is_reported),
         cmocka_unit_test(share_at_its_target_counts_and_one_just_above_does_not),
+        cmocka_unit_test(block_is_not_reported_again_after_many_others),
+        cmocka_unit_test(block_that_an_earlier_release_has_reported_is_not_reported_again),
+        cmocka_unit_test(slow_block_is_reported_once_if_its_duplicate_is_hashed_first),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
