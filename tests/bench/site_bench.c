@@ -158,12 +158,21 @@ static double connect_all(struct site *site)
     return (bench_now_ns() - begin) / 1e3 / (double)site->miners;
 }
 
+// True if the shares of more than half a second await their answers.
+static bool is_behind(const struct site *site)
+{
+    return site->counts->sent - site->counts->accepted > site->miners * 500 / SITE_SHARE_MS;
+}
+
 // Returns the milliseconds from the share that is a block to the last one's job.
 static double time_block(struct site *site)
 {
     struct work_lines lines = {.count = 0};
     scene_search(site->scene, 0, &site->scene->block_band, &lines);
     run_for(site, BLOCK_MS); // the shares that the search has delayed
+    // On a slow machine they take longer, and the block would make them stale.
+    for (int ms = 0; ms < WAIT_MS && is_behind(site); ms += BLOCK_MS)
+        run_for(site, BLOCK_MS);
     site_load_mark(site->load);
     double begin = bench_now_ns();
     load_send(&site->scene->node, 0, lines.text, lines.ends[0]);
