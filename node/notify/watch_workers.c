@@ -573,7 +573,9 @@ struct saved_worker {
 static void add_saved_trouble(struct saved_worker *saved, const char *kind, double usual)
 {
     struct saved_trouble *trouble = &saved->troubles[saved->count++];
-    snprintf(trouble->kind, sizeof(trouble->kind), "%s", kind);
+    size_t size = strnlen(kind, sizeof(trouble->kind) - 1);
+    memcpy(trouble->kind, kind, size);
+    trouble->kind[size] = '\0';
     trouble->usual = usual;
 }
 
