@@ -9,7 +9,7 @@
 #define REMOVED_AT_ONCE 256
 // No log has this many records at a time.
 #define LENGTH_MAX (UINT64_C(1) << 24)
-// A start skips some numbers: marks may refer to last records that a repair has dropped.
+// A start skips some numbers: the replay sees no mark of a sum whose rows a repair has all dropped.
 #define SKIPPED 16
 
 // The first byte of a row: its kind, and the fields that follow.
@@ -145,6 +145,8 @@ static bool replay_record(void *context, struct bytes_view key, struct bytes_vie
             replay->visit(replay->context, &row);
     }
     replay->log->next = number + SKIPPED;
+    if (replay->log->next < replay->log->highest_mark)
+        replay->log->next = replay->log->highest_mark;
     return true;
 }
 
@@ -188,9 +190,12 @@ uint64_t work_log_mark(struct work_log *log)
     return ++log->next;
 }
 
-bool work_log_is_included(const struct work_log *log, uint64_t mark)
+bool work_log_is_included(struct work_log *log, uint64_t mark)
 {
-    return mark > log->next && mark - log->next < LENGTH_MAX;
+    bool is_included = mark > log->next && mark - log->next < LENGTH_MAX;
+    if (is_included && mark > log->highest_mark)
+        log->highest_mark = mark;
+    return is_included;
 }
 
 bool work_log_remove_before(struct work_log *log, uint64_t mark)

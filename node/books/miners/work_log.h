@@ -51,9 +51,10 @@ struct work_log_context {
 };
 
 struct work_log {
-    struct store *store;  // borrowed
-    uint64_t first, next; // numbers of the oldest record, and of the one in `page`
-    struct buffer page;   // rows that are not in the store yet
+    struct store *store;   // borrowed
+    uint64_t first, next;  // numbers of the oldest record, and of the one in `page`
+    uint64_t highest_mark; // that the replay has seen
+    struct buffer page;    // rows that are not in the store yet
     struct work_log_context last;
 };
 
@@ -67,7 +68,8 @@ void work_log_append(struct work_log *log, const struct logged_row *row);
 // Puts all appended rows into the store, and returns the mark of a sum that includes them.
 uint64_t work_log_mark(struct work_log *log);
 // Whether a sum with this mark includes the row that is being replayed. Marks 0 and 1 include none.
-bool work_log_is_included(const struct work_log *log, uint64_t mark);
+// The log goes on behind the mark, even if a repair has dropped the records before it.
+bool work_log_is_included(struct work_log *log, uint64_t mark);
 // Removes some records before the mark. True if none is left.
 bool work_log_remove_before(struct work_log *log, uint64_t mark);
 

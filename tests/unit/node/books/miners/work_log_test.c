@@ -109,7 +109,9 @@ struct recorder {
 
 static struct recorder *recorder_of(const struct store *store)
 {
-    return (struct recorder *)(uintptr_t)store->kind;
+    bool is_delayed = store->kind->get == hanging_store_get;
+    return (struct recorder *)(uintptr_t)(is_delayed ? hanging_store_of(store)->responding
+                                                     : store->kind);
 }
 
 static struct store_entry *copy_of(const struct store_entry *entry)
@@ -448,6 +450,109 @@ static void changes_of_the_pool_count_each_share_once(void **state)
     store_close(other);
 }
 
+// A repair drops the last records, which the day includes already.
+static void damaged_end_of_the_log_costs_no_later_work(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct work_log *log = &fixture->book->days->log;
+    connect_as(fixture, 1, 1, "rig");
+    for (int i = 0; i < 50; i++) {
+        submit(fixture, 1, 1, "rig");
+        work_days_save(fixture->book->days);
+    }
+    tick(fixture, 1, 3600);
+    assert_true(work_records_settle(fixture->book->days->records));
+    struct work_log end = {.store = fixture->store, .first = log->first + 1};
+    assert_true(work_log_remove_before(&end, log->next));
+    restart(fixture, 0);
+    connect_as(fixture, 1, 1, "rig");
+    submit(fixture, 1, 1, "rig");
+    restart(fixture, 0);
+    assert_shares(fixture, "rig", 51);
+}
+
+static uint32_t draw(struct fixture *fixture, uint32_t count)
+{
+    uint32_t number;
+    env_random_bytes(&fixture->env, &number, sizeof(number));
+    return number % count;
+}
+
+// All shares are in the log. The kill comes at any write of the next ticks or of the stop.
+static void kill_and_start(struct fixture *fixture, struct recorder *recorder)
+{
+    work_days_save(fixture->book->days);
+    size_t first = recorder->count;
+    tick(fixture, 3, 1);
+    miner_book_free(fixture->book, fixture->now);
+    size_t kept = first + draw(fixture, (uint32_t)(recorder->count - first + 1));
+    struct recorder before = *recorder;
+    struct store *killed = fixture->store;
+    fixture->store = store_memory_new();
+    recorder_init(recorder, fixture->store);
+    for (size_t i = 0; i < kept; i++)
+        record_write(fixture->store, copy_of(before.writes[i].entry));
+    recorder_clear(&before, killed);
+    store_close(killed);
+    open_book(fixture);
+}
+
+static void disturb(struct fixture *fixture, struct recorder *recorder, uint32_t script)
+{
+    const struct script payout = maker_script(script);
+    struct hanging_store hanging;
+    uint32_t event = draw(fixture, 16);
+    if (event == 0) {
+        kill_and_start(fixture, recorder);
+    } else if (event == 1) {
+        fixture->now.wall.ms = 1000 * (BEGIN_S + draw(fixture, 4 * WORK_DAY_S));
+    } else if (event == 2) {
+        miner_book_remove(fixture->book, &payout, NULL, fixture->now);
+    } else if (event == 3) {
+        work_days_join_commit(fixture->book->days, fixture->now);
+    } else if (event == 4) {
+        recorder->pending_bytes = draw(fixture, 3) == 0 ? 100 << 20 : 0;
+    } else if (event < 7) {
+        hanging_store_delay(&hanging, fixture->store, 1 + draw(fixture, 3));
+        tick(fixture, 1, 70);
+        hanging_store_respond(&hanging, fixture->store);
+    } else if (event < 12) {
+        tick(fixture, 1, draw(fixture, 900));
+    }
+}
+
+// More addresses and names than the statistics keep, and a clock that jumps both ways.
+static void statements_stay_exact_in_any_order_of_failures(void **state)
+{
+    enum { SCRIPTS = 6, NAMES = 3 };
+    static const char *const names[NAMES] = {"", "rig", "rig2"};
+    struct fixture *fixture = *state;
+    fixture->workers_max = 7;
+    for (int run = 0; run < 10; run++) {
+        long sent[SCRIPTS][NAMES] = {{0}};
+        struct recorder recorder;
+        recorder_init(&recorder, fixture->store);
+        fixture->now.wall.ms = 1000 * BEGIN_S;
+        for (int step = 0; step < 200; step++) {
+            uint32_t script = draw(fixture, SCRIPTS), name = draw(fixture, NAMES);
+            uint64_t session = 1 + draw(fixture, 5);
+            miner_book_gone(fixture->book, (struct channel_id){session}, fixture->now);
+            connect_as(fixture, session, script, names[draw(fixture, NAMES)]);
+            submit(fixture, session, script, names[name]);
+            sent[script][name]++;
+            disturb(fixture, &recorder, script);
+        }
+        pass_s(fixture, 6 * WORK_DAY_S);
+        for (uint32_t i = 0; i < SCRIPTS * NAMES; i++)
+            assert_int_equal(in_statement(fixture, i / NAMES, names[i % NAMES]),
+                             sent[i / NAMES][i % NAMES]);
+        recorder_clear(&recorder, fixture->store);
+        stop(fixture);
+        fixture->store = store_memory_new();
+        open_book(fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -464,6 +569,8 @@ int main(void)
         BOOK_TEST(names_without_work_leave_the_table),
         BOOK_TEST(invented_names_fill_neither_the_log_nor_the_next_start),
         BOOK_TEST(changes_of_the_pool_count_each_share_once),
+        BOOK_TEST(damaged_end_of_the_log_costs_no_later_work),
+        BOOK_TEST(statements_stay_exact_in_any_order_of_failures),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
