@@ -244,7 +244,7 @@ void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *not
         [STORE_SHARES] = "shares",
         [STORE_BODIES] = "link bodies",
         [STORE_BLOCKS] = "found blocks",
-        [STORE_WORKERS] = "miners' histories",
+        [STORE_WORKERS] = "miners' work and histories",
         [STORE_SKELETONS] = "link skeletons",
         [STORE_OLD_LINKS] = "old links",
     };

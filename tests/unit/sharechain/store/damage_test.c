@@ -138,8 +138,10 @@ static void damaged_record_is_absent_and_reported_once(void **state)
         uint32_t record;
         const char *lost;
         bool may_lack_own;
-    } cases[] = {{SHARE, "shares: 1", false}, {SHARE + 2, "found blocks: 1", true}};
-    for (size_t i = 0; i < 2; i++) {
+    } cases[] = {{SHARE, "shares: 1", false},
+                 {SHARE + 2, "found blocks: 1", true},
+                 {SHARE + 3, "miners' work and histories: 1", true}};
+    for (size_t i = 0; i < 3; i++) {
         write_flipped(sample, &file, 8 * sample_find(&file, cases[i].record));
         sample_open(sample);
         struct store_notice notice = sample_await_notice(sample, STORE_REPAIRED);
