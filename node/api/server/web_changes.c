@@ -14,6 +14,8 @@
 #include "node/base/memory.h"
 
 #define VERSIONS_MAX 16
+// An answer of this size gets no further patch: clients share documents in memory, but not these.
+#define FULL_SIZE (256u << 10)
 
 struct changes_request {
     TAILQ_ENTRY(changes_request) link;
@@ -60,8 +62,10 @@ static struct json *parse(const struct http_body *body)
 
 static void write_next_change(struct web_changes *changes, struct changes_request *request)
 {
-    struct web_renewal renewal =
-        web_documents_renew(changes->documents, request->versions[request->done], request->role);
+    struct web_renewal renewal = {.before = NULL};
+    if (request->text.size < FULL_SIZE)
+        renewal = web_documents_renew(changes->documents, request->versions[request->done],
+                                      request->role);
     struct json *before = parse(renewal.before), *after = parse(renewal.after);
     write_text(&request->text, request->done++ == 0 ? "" : ",");
     if (before == NULL || after == NULL) {

@@ -103,3 +103,20 @@ WORLD_TEST(each_version_is_checked_and_counts_as_a_request)
         served++;
     assert_in_range(served, 5, 20);
 }
+
+WORLD_TEST(large_answer_leaves_out_further_patches)
+{
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "visitor");
+    struct answer few = client_get(client, "workers");
+    for (int i = 0; i < 40; i++)
+        rig_start(scene.node, world_text(world, "ana.rig%d", i));
+    world_advance(world, 2 * SECOND);
+    const char *path = world_text(world, "changes?since=%s", few.reply.version);
+    for (int i = 1; i < 16; i++)
+        path = world_text(world, "%s,%s", path, few.reply.version);
+    struct answer changes = client_get(client, path);
+    assert_in_range(changes.size, 256 << 10, 320 << 10);
+    assert_int_equal(count_at(changes.json, "changes"), 16);
+    assert_true(json_is_null(value_at(changes.json, "changes.15")));
+}
