@@ -69,9 +69,11 @@ static void write_sent_away(const struct draft *draft)
     bool is_one = draft->count == 1;
     duration_since(draft, draft->message->since, duration);
     draft_head(draft, "has not returned to this node", "have not returned to this node");
-    draft_text(draft, "The node disconnected %s %s ago. %s at another node or a backup pool.",
+    draft_text(draft,
+               "The node disconnected %s %s ago. %s at another node or a backup pool. If not, "
+               "check %s power and network.",
                is_one ? "it" : "them", duration,
-               is_one ? "It probably mines" : "They probably mine");
+               is_one ? "It probably mines" : "They probably mine", is_one ? "its" : "their");
 }
 
 static void write_back(const struct draft *draft)
