@@ -29,6 +29,13 @@ struct api_rate *api_rate_new(const struct env *env)
     return rate;
 }
 
+struct api_rate *api_rate_new_like(const struct api_rate *other)
+{
+    struct api_rate *rate = memory_new(1, sizeof(*rate));
+    memcpy(rate->key, other->key, sizeof(rate->key));
+    return rate;
+}
+
 void api_rate_free(struct api_rate *rate)
 {
     free(rate);

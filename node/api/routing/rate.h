@@ -14,6 +14,8 @@
 struct api_rate;
 
 struct api_rate *api_rate_new(const struct env *env);
+// A further limit with counts of its own.
+struct api_rate *api_rate_new_like(const struct api_rate *other);
 void api_rate_free(struct api_rate *rate);
 // Counts a request; false if it exceeds the limit. address: without port.
 bool api_rate_take(struct api_rate *rate, const char *address, struct mono_time now);

@@ -28,7 +28,7 @@ struct web_server {
     struct node_dashboard *dashboard;
     struct http_server *http;
     struct api_router *router;
-    struct api_rate *rate;
+    struct api_rate *rate, *probe_rate; // used only by the HTTP thread
     struct web_documents *documents;
     struct web_changes *changes;
     struct web_events *events;
@@ -247,10 +247,14 @@ static void on_request(void *context, const struct http_request *request, struct
     snprintf(reply->allow, sizeof(reply->allow), "GET, HEAD");
 }
 
+// Probes have a limit of their own, because a balancer shares its address with all its visitors.
 static bool is_in_time(void *context, const struct http_request *request, struct mono_time now)
 {
+    const struct web_server *web = context;
+    if (strcmp(request->path, "/livez") == 0 || strcmp(request->path, "/readyz") == 0)
+        return api_rate_take(web->probe_rate, request->address, now);
     size_t cost = web_changes_cost(request);
-    while (cost > 0 && api_rate_take(context, request->address, now))
+    while (cost > 0 && api_rate_take(web->rate, request->address, now))
         cost--;
     return cost == 0;
 }
@@ -302,7 +306,7 @@ static bool listen_at(struct web_server *web, struct error *error)
         .handler = on_request,
         .abandoned = on_abandoned,
         .limiter = is_in_time,
-        .limiter_context = web->rate,
+        .limiter_context = web,
         .stream_opened = on_stream_opened,
         .stream_closed = on_stream_closed,
         .part_sent = on_part_sent,
@@ -358,6 +362,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
     web->workers.sources = dashboard->sources;
     web->router = api_router_new(API_PREFIX);
     web->rate = api_rate_new(dashboard->env);
+    web->probe_rate = api_rate_new_like(web->rate);
     web->files = web_files_new();
     web->public_pool = web_public_pool_router_new(dashboard->sources);
     web->documents = web_documents_new(dashboard->sources, dashboard->queue, web->router);
@@ -394,6 +399,7 @@ void web_server_free(struct web_server *web)
     web_documents_free(web->documents);
     api_router_free(web->router);
     api_rate_free(web->rate);
+    api_rate_free(web->probe_rate);
     web_files_free(web->files);
     api_router_free(web->public_pool);
     web_workers_clear(&web->workers);

@@ -1,5 +1,8 @@
 // A node as one of several: its name, what its documents cover, and workers that it sends away.
 #include <string.h>
+#include "node/api/routing/rate.h"
+#include "node/books/miners/work_days.h"
+#include "sharechain/store/record.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
@@ -127,6 +130,7 @@ static void check_sent_away(struct world *world, void (*send_away)(struct shoal 
     assert_int_equal(inbox_count(hook, "worker_away"), 1);
     assert_int_equal(inbox_count(hook, "broken has stopped mining"), 1);
     assert_int_equal(inbox_count(hook, "rig has not returned to this node"), 1);
+    assert_int_equal(inbox_count(hook, "If not, check its power and network."), 1);
     assert_string_equal(text_at(inbox_messages(hook, "worker_sent_away"), "0.body.level"), "info");
     assert_contains(json_as_text(world, shoal_ask(scene.node, "workers")), "\"is_sent_away\":true");
 
@@ -212,6 +216,48 @@ WORLD_TEST(statement_warns_of_work_at_another_node_also_after_a_week)
     assert_null(strstr(shoal_run(node, "statement %s --csv --from 2027-01-02", address), WARNING));
 }
 
+static bool count_record(void *context, struct bytes_view key, struct bytes_view value)
+{
+    (void)key;
+    (void)value;
+    ++*(size_t *)context;
+    return true;
+}
+
+// The node is down for most of the time, but runs when the last of these days begins.
+static size_t credited_days_after(struct cluster *cluster, int64_t days)
+{
+    struct world *world = cluster->scene.world;
+    mine_after(cluster, days * DAY - world_elapsed(world) % DAY - MINUTE);
+    world_advance(world, 2 * MINUTE);
+    rig_submit(cluster->rigs[0], SHARE_LINK);
+    world_advance(world, SECOND);
+    shoal_stop(cluster->nodes[0]);
+
+    size_t count = 0;
+    struct error error;
+    const struct store_lmdb_options options = {
+        .path = world_text(world, "%s/chain", shoal_data(cluster->nodes[0])),
+        .lock = STORE_READ_ONLY};
+    const struct record_walk walk = {
+        .kind = RECORD_CREDITED_DAY, .visitor = count_record, .context = &count};
+    struct store *store = store_lmdb_open(&options, &error);
+    assert_non_null(store);
+    assert_int_not_equal(record_each(store, &walk), FOUND_LATER);
+    store_close(store);
+    shoal_start(cluster->nodes[0]);
+    return count;
+}
+
+WORLD_TEST(credits_of_a_day_are_kept_as_long_as_its_work)
+{
+    struct cluster cluster = cluster_begin(world, 1);
+    assert_int_equal(credited_days_after(&cluster, 1), 1);
+    size_t count = credited_days_after(&cluster, WORK_DAYS_KEPT - 1);
+    assert_int_equal(count, 2);
+    assert_int_equal(credited_days_after(&cluster, 1), count); // one more, and without the first
+}
+
 WORLD_TEST(tax_file_states_its_scope_without_changing_the_files_of_programs)
 {
     static const char *const formats[] = {"plain", "koinly", "cointracking"};
@@ -250,4 +296,22 @@ WORLD_TEST(lone_node_with_a_stored_chain_names_first_node_and_its_risk)
     restart(survivor);
     scene_await_work(survivor);
     assert_int_equal(node_height(survivor), 1);
+}
+
+static int status_after_burst(struct client *client, const char *of_burst, const char *path)
+{
+    for (int i = 0; i < API_RATE_BURST; i++)
+        client_begin_get(client, of_burst);
+    return client_get(client, path).status;
+}
+
+WORLD_TEST(balancer_sees_a_drain_while_its_visitors_are_limited)
+{
+    struct scene scene = scene_begin(world);
+    struct client *balancer = client_new(scene.node, "balancer");
+    shoal_run(scene.node, "drain");
+    assert_int_equal(status_after_burst(balancer, "session", "status"), 429);
+    assert_int_equal(status_after_burst(balancer, "session", "/readyz"), 503);
+    assert_int_equal(status_after_burst(balancer, "session", "/livez"), 200);
+    assert_int_equal(status_after_burst(balancer, "/readyz", "/readyz"), 429);
 }
