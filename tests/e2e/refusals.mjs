@@ -19,6 +19,7 @@ const KEY = '0123456789abcdef'.repeat(4);
 // key, values that are wrong, what the sentence must hold besides key and value
 const WRONG_VALUES = [
     ['config', ['/nowhere/shoal.ini'], /No such file/],
+    ['node-name', ['hall 2', 'n'.repeat(64)], /at most 63 letters/],
     ['seed', ['8400', `here:8400/${'0'.repeat(63)}`, `here:/${KEY}`, `:1/${KEY}`,
               `here:70000/${KEY}`], /shoal dht/],
     ['rendezvous', ['yes', '2', ''], /0, 1 or auto/],
@@ -85,6 +86,7 @@ const WRONG_VALUES = [
     ['aux-coin-price', ['-1', 'much', '1e13'], /0\.000001 to 1e12, or 0/],
     ['notify', ['here', 'https://'], /https:\/\/HOST\/PATH/],
     ['notify-away', ['0', '1441', 'soon'], /0\.01 to 1440/],
+    ['notify-secret', ['hush', KEY.slice(2), `${KEY}00`], /64 hex digits/],
     ['notify-program', ['/bin/true'], /set it in the configuration file/],
     ['otlp-url', ['grpc://127.0.0.1:4317'], /OTLP over HTTP/],
     ['log-level', ['loud', 'INFO', '3'], /error, warn, info or debug/],
@@ -92,7 +94,8 @@ const WRONG_VALUES = [
 ];
 // Whether these are right shows when they are opened, not when they are read.
 const OPENED_LATER = ['pool', 'data'];
-const HIDDEN = ['daemon-password', 'secret', 'setup-code', 'notify', 'notify-program'];
+const HIDDEN = ['daemon-password', 'secret', 'setup-code', 'notify', 'notify-secret',
+                'notify-program'];
 const SHOWN_MAX = 100; // characters of a value that a sentence may leave out
 
 async function refuses(name, args, status, patterns, options = {}) {
