@@ -16,6 +16,10 @@ const UNREACHED = 3;
 
 const KEY = '0123456789abcdef'.repeat(4);
 
+// The node would add a warning for each variable of other scripts, such as SHOAL_RELEASED.
+for (const name of Object.keys(process.env).filter((key) => key.startsWith('SHOAL_')))
+    delete process.env[name];
+
 // key, values that are wrong, what the sentence must hold besides key and value
 const WRONG_VALUES = [
     ['config', ['/nowhere/shoal.ini'], /No such file/],
