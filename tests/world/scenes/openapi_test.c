@@ -308,7 +308,15 @@ WORLD_TEST(each_kind_of_event_is_as_described)
     scene_await_work(peer);
     rig_submit(tour.scene.rig, SHARE_GRAIN);
     rig_submit(tour.scene.rig, SHARE_BLOCK);
-    struct client_task flood = rig_take(tour.scene.rig, 20);
+    world_advance(world, SECOND);
+    assert_true(json_size(stream_events(stream, "block")) > 0);
+    assert_true(json_size(stream_events(stream, "aux_block")) > 0);
+    // Programs that know only the pool's own coin take every "block" for one of that coin.
+    for (EACH(event, stream_events(stream, "block")))
+        assert_string_equal(text_at(event, "id"), coin_daemon_tip(tour.scene.daemon).id);
+    for (EACH(event, stream_events(stream, "aux_block")))
+        assert_string_equal(text_at(event, "id"), coin_daemon_tip(tour.scene.aux_daemon).id);
+    struct client_task flood = rig_take(tour.scene.rig, 20); // It may find further blocks.
     struct scan_hits hits = {0};
     rig_hash(tour.scene.rig, &flood, &hits);
     world_advance(world, SECOND);
@@ -320,11 +328,6 @@ WORLD_TEST(each_kind_of_event_is_as_described)
     for (EACH(kind, json_get(component(&tour, "Event"), "oneOf")))
         assert_contains(stream_text(stream),
                         world_text(world, "event: %s\n", strchr(text_at(kind, "$ref"), '_') + 1));
-    // Programs that know only the pool's own coin take every "block" for one of that coin.
-    for (EACH(event, stream_events(stream, "block")))
-        assert_string_equal(text_at(event, "id"), coin_daemon_tip(tour.scene.daemon).id);
-    for (EACH(event, stream_events(stream, "aux_block")))
-        assert_string_equal(text_at(event, "id"), coin_daemon_tip(tour.scene.aux_daemon).id);
 }
 
 static void assert_problem(const struct tour *tour, struct answer answer, int status)
