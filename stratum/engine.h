@@ -556,8 +556,7 @@ struct stratum_needs needs_of(const struct channel *channel);
 // Tells the owner of the channel's feed about a suggested difficulty.
 void needs_report_wish(const struct channel *channel);
 // Ends a channel that no pool suits, and lists it as refused. See stratum_feed_refuse.
-void needs_refuse(struct channel *channel, enum stratum_lack lack, size_t coinbase_size,
-                  const char *reason);
+void needs_refuse(struct channel *channel, const struct stratum_mismatch *mismatch);
 // True if the miner has no work, and needs_refuse has ended one like it a moment ago.
 bool needs_were_unmet(const struct channel *channel);
 

@@ -146,7 +146,9 @@ bool extranonce_adapt(struct channel *channel, size_t room)
 {
     struct extranonce_parts parts;
     if (!plan(channel, room, &parts)) {
-        needs_refuse(channel, STRATUM_LACKS_ROOM, 0, "pool leaves too few bytes of extranonce2");
+        needs_refuse(channel, &(struct stratum_mismatch){
+                                  .lack = STRATUM_LACKS_ROOM,
+                                  .reason = "pool leaves too few bytes of extranonce2"});
         return false;
     }
     if (has_parts(channel, parts))

@@ -214,15 +214,15 @@ void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed,
     engine_leave(stratum);
 }
 
-void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, enum stratum_lack lack,
-                         size_t coinbase_size, const char *reason, struct now now)
+void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
+                         const struct stratum_mismatch *mismatch, struct now now)
 {
     engine_enter(stratum, now);
     while (feed->miners_count > 0) {
         struct channel *channel = feed->miners[feed->miners_count - 1];
         feed_move(channel, stratum->own);
         if (!split_has_work(channel) && !channel->is_diverted)
-            needs_refuse(channel, lack, coinbase_size, reason);
+            needs_refuse(channel, mismatch);
     }
     engine_leave(stratum);
 }

@@ -77,8 +77,7 @@ void needs_report_wish(const struct channel *channel)
         events->miner_wished(events->context);
 }
 
-void needs_refuse(struct channel *channel, enum stratum_lack lack, size_t coinbase_size,
-                  const char *reason)
+void needs_refuse(struct channel *channel, const struct stratum_mismatch *mismatch)
 {
     static const struct {
         const char *title, *code;
@@ -88,17 +87,18 @@ void needs_refuse(struct channel *channel, enum stratum_lack lack, size_t coinba
         [STRATUM_LACKS_SHORT_COINBASE] = {"Coinbase too long", "coinbase-too-long"},
         [STRATUM_LACKS_DIFFICULTY] = {"Difficulty too low", "max-target-out-of-range"},
     };
+    enum stratum_lack lack = mismatch->lack;
     struct error error;
     assert(lack != STRATUM_LACKS_NOTHING);
     error_set(&error, "%s: the fall-back %s. Use its backup pool, or add another fall-back pool",
-              lacks[lack].title, reason);
+              lacks[lack].title, mismatch->reason);
     // Of the miners that share a host and an agent, only some may have a minimum.
     if (lack != STRATUM_LACKS_DIFFICULTY || channel->session->kind->difficulty_min > 0)
         notes_set(channel->session, NOTE_UNSUITED, 1, REFUSED_MS);
     else
         notes_set(channel->session, NOTE_MINIMUM_UNMET, 1, REFUSED_MS);
     if (lack == STRATUM_LACKS_SHORT_COINBASE)
-        device_report_foreign_coinbase(channel, coinbase_size, error.text);
+        device_report_foreign_coinbase(channel, mismatch->coinbase_size, error.text);
     else
         device_report(channel, error.text);
     device_refuse(channel, NULL, error.text, lacks[lack].code);

@@ -457,11 +457,16 @@ struct stratum_demand {
 };
 // Visits all miners of the feed.
 struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now);
+// Why a pool does not suit a miner.
+struct stratum_mismatch {
+    enum stratum_lack lack;
+    size_t coinbase_size; // of that pool, if it lacks a short coinbase
+    const char *reason;   // begins with "pool", and is ASCII without quotes
+};
 // No pool suits the miners of this feed. They return to the node's own work if there is some; else
-// they are refused. `coinbase_size` is that of the pool with this lack. `reason` begins with
-// "pool", and is ASCII without quotes.
-void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, enum stratum_lack lack,
-                         size_t coinbase_size, const char *reason, struct now now);
+// they are refused.
+void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
+                         const struct stratum_mismatch *mismatch, struct now now);
 
 // A miner that cannot use the node's own work is *diverted*: it waits for another feed, and has
 // only the jobs of that one. Back on the node's own feed, it is judged anew.

@@ -900,8 +900,9 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
     if (login->profile.is_diverted)
         stratum_feed_end_diversion(logins->options->stratum, login->waiting, now);
     else if (use_of(logins, login) == UPSTREAMS_FALL_BACK)
-        stratum_feed_refuse(logins->options->stratum, login->waiting, lack, terms.coinbase_size,
-                            reason.text, now);
+        stratum_feed_refuse(logins->options->stratum, login->waiting,
+                            &(struct stratum_mismatch){lack, terms.coinbase_size, reason.text},
+                            now);
 }
 
 // When diverted miners have waited too long for work; MONO_NEVER for other logins.

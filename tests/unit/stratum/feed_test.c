@@ -625,8 +625,10 @@ static void bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_ha
     stratum_hold(rig->stratum, "no daemon", rig->now);
     rig_feed_open(&pool, rig, 2);
     rig_feed_assign(&miner, &pool);
-    stratum_feed_refuse(rig->stratum, pool.feed, STRATUM_LACKS_ROOM, 200, "pool leaves 2",
-                        rig->now);
+    stratum_feed_refuse(
+        rig->stratum, pool.feed,
+        &(struct stratum_mismatch){.lack = STRATUM_LACKS_ROOM, .reason = "pool leaves 2"},
+        rig->now);
     assert_true(is_probe_refused(rig));
     rig_work(rig, 0x12, true);
     assert_false(is_probe_refused(rig));
