@@ -369,6 +369,16 @@ size_t peers_book_count(const struct peers *peers)
     return peers->book_count;
 }
 
+// Failures remain until a stable connection ends, and two nodes that dial each other at once can
+// cause one. A node that has answered our last dial and is still connected works all the same.
+static bool is_failing(const struct peers *peers, const struct book_node *node)
+{
+    if (node->failures == 0)
+        return false;
+    return !node->is_reached || node->is_lost ||
+           peers_find_node(peers, &node->record->id, &node->record->key) == NULL;
+}
+
 size_t peers_sample(struct peers *peers, size_t count_max, struct now now, struct buffer *out)
 {
     uint16_t left[PEERS_BOOK_MAX];
@@ -378,7 +388,7 @@ size_t peers_sample(struct peers *peers, size_t count_max, struct now now, struc
     for (size_t i = 0; i < peers->book_count; i++) {
         const struct book_node *node = &peers->book[i];
         // Never pass on private addresses or nodes that fail.
-        if (node->failures == 0 && (node->is_public || peers->config.is_crowded) &&
+        if (!is_failing(peers, node) && (node->is_public || peers->config.is_crowded) &&
             (int64_t)node->expiry > wall_seconds(now.wall))
             left[left_count++] = (uint16_t)i;
     }

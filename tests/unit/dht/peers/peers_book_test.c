@@ -247,6 +247,46 @@ static void failing_and_expired_nodes_are_not_told(void **state)
     pool_close(&pool);
 }
 
+// The peer keeps its own dial, and its end of ours arrives first.
+static void node_is_told_after_two_dials_crossed(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct peers_dial dial;
+    uint32_t peer, evicted;
+    pool_open(&pool, NULL);
+    hear_many(&pool, 1, 1);
+    assert_true(dial_one(&pool, &dial, &peer));
+    peers_closed(pool.peers, peer, pool.now);
+    assert_int_equal(count_sample(&pool), 0);
+    assert_int_equal(call_us(&pool, 1, apart(1), &evicted), PEERS_ADMITTED);
+    assert_int_equal(count_sample(&pool), 1);
+    pool_close(&pool);
+}
+
+static void failed_node_is_told_again_only_when_it_answers(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct peers_dial dial;
+    uint32_t peer, evicted;
+    pool_open(&pool, NULL);
+    hear_many(&pool, 1, 1);
+    for (unsigned round = 0; round < 2; round++) { // never reached, then lost
+        assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+        peers_failed(pool.peers, &dial.key, pool.now);
+        assert_int_equal(call_us(&pool, 1, apart(1), &evicted), PEERS_ADMITTED);
+        assert_int_equal(count_sample(&pool), 0);
+        peers_closed(pool.peers, pool.last_peer, pool.now);
+        pool_wait(&pool, HOUR_MS / 6);
+        assert_true(dial_one(&pool, &dial, &peer));
+        assert_int_equal(count_sample(&pool), 1);
+        peers_closed(pool.peers, peer, pool.now);
+        pool_wait(&pool, HOUR_MS / 6);
+    }
+    pool_close(&pool);
+}
+
 static void other_family_is_tried_after_a_failure(void **state)
 {
     (void)state;
@@ -302,6 +342,8 @@ int main(void)
         cmocka_unit_test(sample_is_random_bounded_and_well_formed),
         cmocka_unit_test(private_addresses_are_neither_dialled_nor_told),
         cmocka_unit_test(failing_and_expired_nodes_are_not_told),
+        cmocka_unit_test(node_is_told_after_two_dials_crossed),
+        cmocka_unit_test(failed_node_is_told_again_only_when_it_answers),
         cmocka_unit_test(other_family_is_tried_after_a_failure),
         cmocka_unit_test(other_family_is_tried_a_second_later_and_then_both_wait),
     };
