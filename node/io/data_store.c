@@ -183,13 +183,8 @@ static void note_loss(const struct data_store *data, const char *name)
     record_put(data->store, RECORD_FORGOTTEN, RECORD_NO_KEY, RECORD_NO_KEY);
     if (strcmp(name, DATA_STORE_RESTORED_FILE) == 0)
         record_put(data->store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
-    for (int ms = 0; ms < SETTLE_MS && store_health(data->store) != STORE_DISK_FULL;
-         ms += LOOK_MS) {
-        if (store_settle(data->store, LOOK_MS)) {
-            (void)unlink(path);
-            return;
-        }
-    }
+    if (store_settle_unless_full(data->store, SETTLE_MS))
+        (void)unlink(path);
 }
 
 bool data_store_open(struct data_store *data, const struct data_store_options *options,

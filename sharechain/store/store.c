@@ -6,6 +6,7 @@
 
 // While the node starts, a read counts as failed after this many attempts.
 #define START_ATTEMPTS 4
+#define HEALTH_LOOK_MS 20
 
 // Callers build keys from numbers, hashes and checked names, so the size is always valid.
 static void check_key(enum store_table table, const void *key, size_t key_size)
@@ -196,6 +197,16 @@ bool store_next_notice(struct store *store, struct store_notice *notice)
 bool store_settle(struct store *store, unsigned timeout_ms)
 {
     return store->kind->settle == NULL || store->kind->settle(store, timeout_ms);
+}
+
+bool store_settle_unless_full(struct store *store, unsigned timeout_ms)
+{
+    for (unsigned ms = 0; ms < timeout_ms && store_health(store) != STORE_DISK_FULL;
+         ms += HEALTH_LOOK_MS) {
+        if (store_settle(store, HEALTH_LOOK_MS))
+            return true;
+    }
+    return false;
 }
 
 bool store_hold(struct store *store, bool is_held)

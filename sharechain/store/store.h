@@ -233,6 +233,8 @@ bool store_next_notice(struct store *store, struct store_notice *notice);
 // Waits until all puts are on disk, for a stop or a hand-over. Returns false after timeout_ms; the
 // puts then keep waiting. A held store waits only for the commit in progress, and returns true.
 bool store_settle(struct store *store, unsigned timeout_ms);
+// The same, but returns false as soon as the disk is full, without waiting for the retries.
+bool store_settle_unless_full(struct store *store, unsigned timeout_ms);
 // While held, puts stay in memory and the file does not change, so that another process can read it
 // (store_lmdb_options.lock). Returns false while a commit is in progress: try again, or wait for it
 // with store_settle. Closing a held store discards these puts.

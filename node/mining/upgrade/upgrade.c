@@ -222,21 +222,11 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     return is_sent;
 }
 
-// Miners must not wait for the retries on a full disk.
-static bool settle_unless_full(struct store *store)
-{
-    for (int ms = 0; ms < SETTLE_MS && store_health(store) != STORE_DISK_FULL; ms += LOOK_MS) {
-        if (store_settle(store, LOOK_MS))
-            return true;
-    }
-    return false;
-}
-
 // The writer thread may begin a step of a compaction or migration right after the last commit. The
 // store cannot be held during that step, so there is a second attempt.
 static bool settle_and_hold(struct store *store)
 {
-    return settle_unless_full(store) &&
+    return store_settle_unless_full(store, SETTLE_MS) &&
            (store_hold(store, true) || (store_settle(store, SETTLE_MS) && store_hold(store, true)));
 }
 

@@ -352,6 +352,7 @@ static void check_full_or_broken(const struct test_folder *folder, int error,
     wait_for_health(store, health);
     uint64_t sequence = put_history(store, 150, 200);
     assert_false(store_settle(store, 20));
+    assert_false(store_settle_unless_full(store, health == STORE_DISK_FULL ? UINT32_MAX : 20));
     assert_int_equal(store_health(store), health);
     assert_true(health != STORE_DISK_FULL || store_is_nearly_full(store));
     assert_int_equal(store_durable(store), durable);
