@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/base/sorted.h"
+#include "node/notify/digest.h"
 
 // The facts about one address, as a chain of their indexes.
 struct owner_facts {
@@ -14,11 +15,13 @@ struct backlog_event {
     struct backlog_event *next;
     const char *kind;
     struct wall_time at;
-    struct notify_fact *facts;
+    struct notify_fact *facts; // NULL: `all` has them
+    struct fact_source all;
     size_t *successors; // of each fact in its chain
     size_t count, chained_count;
     struct owner_facts *owners; // by address
     size_t owners_count, owners_capacity, owners_taken;
+    struct notify_digest taken; // of the next owner
 };
 
 static bool has_payout(const struct notify_event *event)
@@ -36,16 +39,14 @@ void backlog_add(struct notify_backlog *backlog, const struct notify_event *even
         return;
     struct backlog_event *added = memory_new(1, sizeof(*added));
     struct backlog_event **end = &backlog->first;
+    size_t count = event->count + event->folded_count;
     *added = (struct backlog_event){.kind = event->kind,
                                     .at = event->at,
-                                    .successors = memory_new(event->count, sizeof(size_t)),
-                                    .count = event->count};
-    if (event->array != NULL) {
-        added->facts = *event->array;
-        *event->array = NULL;
-    } else {
-        added->facts = memory_copy(event->facts, event->count * sizeof(*event->facts));
-    }
+                                    .all = event->all,
+                                    .successors = memory_new(count, sizeof(size_t)),
+                                    .count = count};
+    if (event->folded_count == 0)
+        added->facts = memory_copy(event->facts, count * sizeof(*event->facts));
     while (*end != NULL)
         end = &(*end)->next;
     *end = added;
@@ -57,14 +58,20 @@ static bool is_before(const void *item, const void *payout)
     return script_compare(&owner->payout, payout) < 0;
 }
 
+static struct notify_fact read_fact(const struct backlog_event *event, size_t i)
+{
+    return event->facts != NULL ? event->facts[i] : event->all.read(event->all.context, i);
+}
+
 static void chain_next(struct backlog_event *event, const struct backlog_readers *readers)
 {
     size_t fact = event->chained_count++;
-    const struct script *payout = &event->facts[fact].payout;
+    const struct notify_fact read = read_fact(event, fact);
+    const struct script *payout = &read.payout;
     if (payout->size == 0)
         return;
     const struct notify_event alone = {
-        .kind = event->kind, .at = event->at, .facts = &event->facts[fact], .count = 1};
+        .kind = event->kind, .at = event->at, .facts = &read, .count = 1};
     readers->fact(readers->context, &alone);
     size_t at =
         sorted_index(payout, event->owners, event->owners_count, sizeof(*event->owners), is_before);
@@ -82,38 +89,37 @@ static void chain_next(struct backlog_event *event, const struct backlog_readers
     event->owners[at] = (struct owner_facts){*payout, fact, fact, 1};
 }
 
-// Returns the number of its facts.
-static size_t take_owner(struct backlog_event *event, const struct backlog_readers *readers)
+// Returns true after the last fact of an owner.
+static bool take_next(struct backlog_event *event, const struct backlog_readers *readers)
 {
-    const struct owner_facts *owner = &event->owners[event->owners_taken++];
-    struct notify_event part = {
-        .kind = event->kind, .at = event->at, .facts = event->facts, .count = owner->count};
-    // A site with one address needs no copy.
-    struct notify_fact *facts =
-        owner->count == event->count ? NULL : memory_resize(NULL, owner->count, sizeof(*facts));
-    for (size_t i = 0, fact = owner->first; facts != NULL && i < owner->count; i++) {
-        facts[i] = event->facts[fact];
-        fact = event->successors[fact];
-        part.facts = facts;
-    }
+    struct owner_facts *owner = &event->owners[event->owners_taken];
+    const struct notify_fact fact = read_fact(event, owner->first);
+    if (event->facts != NULL)
+        digest_keep(&event->taken, &fact);
+    else
+        digest_add(&event->taken, &fact);
+    owner->first = event->successors[owner->first];
+    if (--owner->count > 0)
+        return false;
+    const struct notify_event part = digest_event(&event->taken, event->kind, event->at);
     readers->address(readers->context, &part);
-    free(facts);
-    return part.count;
+    digest_clear(&event->taken);
+    event->owners_taken++;
+    return true;
 }
 
 void backlog_take(struct notify_backlog *backlog, size_t addresses_max,
                   const struct backlog_readers *readers)
 {
     for (size_t addresses = 0, facts = 0;
-         addresses < addresses_max && facts < BACKLOG_FACTS_AT_ONCE && backlog->first != NULL;) {
+         addresses < addresses_max && facts < BACKLOG_FACTS_AT_ONCE && backlog->first != NULL;
+         facts++) {
         struct backlog_event *first = backlog->first;
         if (first->chained_count < first->count) {
             chain_next(first, readers);
-            facts++;
             continue;
         }
-        facts += take_owner(first, readers);
-        addresses++;
+        addresses += take_next(first, readers) ? 1 : 0;
         if (first->owners_taken < first->owners_count)
             continue;
         backlog->first = first->next;

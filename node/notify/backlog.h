@@ -18,12 +18,13 @@ struct notify_backlog {
     struct backlog_event *first; // NULL: it is empty
 };
 
-// Keeps the kind, the time and the facts, if any of them has a payout address.
+// Keeps the kind, the time and the facts, if any of them has a payout address. Of an event with
+// folded facts it keeps only their source.
 void backlog_add(struct notify_backlog *backlog, const struct notify_event *event);
 
 struct backlog_readers {
     notify_happened *fact;    // gets each fact alone, when it is grouped
-    notify_happened *address; // gets all facts that one event has about one address
+    notify_happened *address; // gets the facts of one event about one address, as a digest
     void *context;
 };
 // Removes the facts of up to this many addresses, those of the oldest event first. It returns early

@@ -3,20 +3,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/notify/digest.h"
 #include "node/notify/draft.h"
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
 #include "node/coin/address.h"
 
-// By name, with shed-2 before shed-10; payments and blocks by height.
 static int compare_facts(const void *a, const void *b)
 {
-    const struct notify_fact *left = *(const struct notify_fact *const *)a;
-    const struct notify_fact *right = *(const struct notify_fact *const *)b;
-    if (left->height != right->height)
-        return left->height < right->height ? -1 : 1;
-    int order = strverscmp(left->name, right->name);
-    return order != 0 ? order : script_compare(&left->payout, &right->payout);
+    return digest_compare(*(const struct notify_fact *const *)a,
+                          *(const struct notify_fact *const *)b);
 }
 
 // The first beginning and the last end of all facts.
@@ -39,10 +34,7 @@ static void fill_in(const struct draft *draft, const struct script *payout)
     struct notify_message *message = draft->message;
     const struct notify_kind *kind = message->kind;
     message->is_guest = draft->facts[0]->is_guest;
-    // A message names only the first workers, and all of a site can stop at once.
-    size_t named = kind->subject == NOTIFY_OF_WORKERS ? MESSAGE_WORKERS_MAX : draft->count;
-    sorted_part(draft->facts, draft->count, sizeof(*draft->facts), compare_facts,
-                (struct sorted_range){0, named});
+    qsort(draft->facts, draft->count, sizeof(*draft->facts), compare_facts);
     if (payout != NULL && address_encode(draft->pool->chain, payout, address))
         snprintf(message->address, sizeof(message->address), "%s", address);
     if (kind->subject == NOTIFY_OF_WORKERS || draft->event->code != NULL)
@@ -55,7 +47,7 @@ static void fill_in(const struct draft *draft, const struct script *payout)
             size += (size_t)snprintf(message->workers + size, sizeof(message->workers) - size,
                                      "%s\n", name);
         }
-        message->workers_count = draft->count;
+        message->workers_count = draft->total;
     }
     if (kind->subject == NOTIFY_OF_COINS) {
         message->sats = draft_sats(draft);
@@ -78,6 +70,7 @@ bool compose_message(const struct notify_event *event, const struct pool *pool,
                            : script_equal(&fact->payout, payout))
             draft.facts[draft.count++] = fact;
     }
+    draft.total = draft.count + event->folded_count;
     bool is_news = draft.count > 0;
     if (is_news)
         fill_in(&draft, payout);

@@ -98,7 +98,7 @@ void draft_names(const struct draft *draft,
         draft_text(draft, "%s%s%s%s", separator, name, more[0] == '\0' ? "" : " ", more);
     }
     if (shown < draft->count)
-        draft_text(draft, " and %zu more", draft->count - shown);
+        draft_text(draft, " and %zu more", draft->total - shown);
     draft_text(draft, ". ");
 }
 
@@ -109,7 +109,7 @@ void draft_head(const struct draft *draft, const char *of_one, const char *of_ma
     if (draft->count == 1) {
         draft_title(draft, "%s %s", name, of_one);
     } else {
-        draft_title(draft, "%zu workers %s", draft->count, of_many);
+        draft_title(draft, "%zu workers %s", draft->total, of_many);
         draft_names(draft, NULL);
     }
 }

@@ -15,6 +15,7 @@ struct draft {
     const struct pool *pool;          // its chains give the addresses their form
     const struct notify_fact **facts; // sorted by height, then by name
     size_t count;
+    size_t total; // with the folded ones
     struct notify_message *message;
 };
 

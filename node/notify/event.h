@@ -37,14 +37,20 @@ struct notify_fact {
     char aux_coin[12];
 };
 
+// Makes the facts of an event one by one: those of a whole site would take tens of megabytes.
+struct fact_source {
+    struct notify_fact (*read)(const void *context, size_t i);
+    const void *context;
+};
+
 struct notify_event {
     const char *kind; // its name in the table of kinds.c
     struct wall_time at;
     const struct notify_fact *facts;
     size_t count;
-    // If not NULL, the place of the pointer to `facts`, an array on the heap. A receiver that keeps
-    // the array sets that pointer to NULL.
-    struct notify_fact **array;
+    size_t folded_count; // further workers, which `facts` has only in sums (digest.h)
+    // With folded ones, a watch offers all facts here until it is called again.
+    struct fact_source all;
     const char *code;   // of a problem
     const char *text;   // of a problem: sentences
     const char *advice; // the same

@@ -114,7 +114,7 @@ static void write_low(const struct draft *draft)
                     100 * first->value / first->usual);
         draft_text(draft, "%s instead of %s. ", rate, usual);
     } else {
-        draft_title(draft, "%zu workers mine below half of their usual hashrate", draft->count);
+        draft_title(draft, "%zu workers mine below half of their usual hashrate", draft->total);
         draft_names(draft, part_of_usual);
     }
     draft_text(draft, "Check temperature, fans and hashboards.");
@@ -153,7 +153,7 @@ static void write_rejects(const struct draft *draft)
         draft_title(draft, "%s: %.0f %% of its shares are rejected", name,
                     100 * draft->facts[0]->value);
     } else {
-        draft_title(draft, "Many rejected shares from %zu workers", draft->count);
+        draft_title(draft, "Many rejected shares from %zu workers", draft->total);
         draft_names(draft, part_rejected);
     }
     draft_text(draft, "Up to 2 %% is normal. Check network and overclocking.");

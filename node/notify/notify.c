@@ -43,6 +43,7 @@ struct notify {
     // The look that has filled it is saved when it is empty, so that a crash loses no message.
     struct notify_backlog backlog;
     bool is_looking;            // the watches need another turn
+    bool is_saving;             // so does their record
     uint64_t number_before;     // of the outbox, when that look began
     struct watch_node failures; // of receivers; the code of each is the receiver's id
     struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
@@ -120,7 +121,8 @@ static void add_for_program(void *context, const struct script *payout,
     delivery_add(context, "", message);
 }
 
-// A program gets a message for each worker, so those wait in the backlog like the ones of owners.
+// Such an event may have folded facts, so programs and receivers of one address get it from the
+// backlog, like owners.
 static bool is_of_workers(const struct notify_event *event)
 {
     return notify_kind_find(event->kind)->subject == NOTIFY_OF_WORKERS;
@@ -160,6 +162,8 @@ static void add_for_owner(void *context, const struct notify_event *event)
     for (size_t i = 0; i < notify->to_count; i++) {
         if (delivery_is_for_owners(notify->to[i]))
             add_within_budget(notify, notify->to[i], topic, &message);
+        else if (is_of_workers(event) && script_equal(&notify->to[i]->payout, payout))
+            add_within_budget(notify, notify->to[i], "", &message);
     }
 }
 
@@ -180,17 +184,17 @@ static void on_event(void *context, const struct notify_event *event)
     struct notify *notify = context;
     struct notify_message message;
     log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
-              LOG_TEXT("about", event->kind), LOG_U64("count", event->count));
+              LOG_TEXT("about", event->kind), LOG_U64("count", event->count + event->folded_count));
     bool is_news = compose_message(event, notify->options.pool, NULL, &message);
     if (is_news)
         history_add(notify->history, NULL, &message);
     backlog_add(&notify->backlog, event);
     for (size_t i = 0; i < notify->to_count; i++) {
         struct notify_delivery *to = notify->to[i];
-        bool is_program = to->receiver.kind == RECEIVER_PROGRAM;
-        if (is_program ? !is_of_workers(event) : to->payout.size > 0)
+        bool is_selective = to->receiver.kind == RECEIVER_PROGRAM || to->payout.size > 0;
+        if (is_selective && !is_of_workers(event))
             offer(notify, to, event);
-        else if (!is_program && !delivery_is_for_owners(to) && is_news)
+        else if (!is_selective && !delivery_is_for_owners(to) && is_news)
             delivery_add(to, "", &message); // the same for all receivers of the operator
     }
 }
@@ -342,7 +346,7 @@ static void update_roster(struct notify *notify)
 
 static bool is_busy(const struct notify *notify)
 {
-    return notify->is_looking || notify->backlog.first != NULL;
+    return notify->is_looking || notify->is_saving || notify->backlog.first != NULL;
 }
 
 // Writes the messages of some addresses, and saves the look after the last one.
@@ -350,7 +354,10 @@ static void finish_look(struct notify *notify, struct now now)
 {
     backlog_take(&notify->backlog, STEP_ADDRESSES,
                  &(struct backlog_readers){add_for_worker, add_for_owner, notify});
-    if (is_busy(notify))
+    if (notify->is_looking || notify->backlog.first != NULL)
+        return;
+    notify->is_saving = !watches_prepare(notify->watches);
+    if (notify->is_saving)
         return;
     save_state(notify);
     if (outbox_last_number(notify->means.outbox) == notify->number_before)
@@ -369,14 +376,21 @@ static void continue_look(struct notify *notify, struct now now)
     finish_look(notify, now);
 }
 
+// The backlog may read from the watches, so they wait for it.
+static void take_step(struct notify *notify)
+{
+    if (notify->is_looking && notify->backlog.first == NULL)
+        continue_look(notify, now_of(notify));
+    else
+        finish_look(notify, now_of(notify));
+}
+
 static void on_timer(void *context, struct now now)
 {
     struct notify *notify = context;
     int64_t look_ms = notify->away_ms / LOOKS_PER_AWAY;
-    if (notify->backlog.first != NULL) {
-        finish_look(notify, now);
-    } else if (notify->is_looking) {
-        continue_look(notify, now_of(notify));
+    if (is_busy(notify)) {
+        take_step(notify);
     } else if (mono_is_due(notify->look_at, now)) {
         notify->look_at = mono_after(now.mono, look_ms < LOOK_MS_MAX ? look_ms : LOOK_MS_MAX);
         update_roster(notify);
@@ -605,10 +619,8 @@ void notify_free(struct notify *notify)
 {
     if (notify == NULL)
         return;
-    while (notify->is_looking)
-        continue_look(notify, now_of(notify));
-    while (notify->backlog.first != NULL)
-        finish_look(notify, now_of(notify));
+    while (is_busy(notify))
+        take_step(notify);
     for (size_t i = 0; i < notify->to_count; i++)
         sender_cancel(notify->to[i]->sender);
     for (size_t i = 0; i < notify->to_count; i++)

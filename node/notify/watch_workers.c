@@ -1,9 +1,9 @@
 #include "node/notify/watch_workers.h"
 #include <assert.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/notify/digest.h"
 #include "node/notify/kinds.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
@@ -16,7 +16,7 @@
 #define RETURN_FACTOR 3
 #define NAME_CLASSES  16384
 #define TROUBLES_MAX  16
-// The state is one record, which one turn writes. A restart forgets further workers.
+// The state is one record. A restart forgets further workers.
 #define SAVED_MAX 20000
 // A machine that is paused for the summer still gets the end of its trouble.
 #define ABSENT_MS_MAX (INT64_C(400) * 86400 * 1000)
@@ -41,23 +41,24 @@ struct watched_device {
 
 // All workers of a site can stop at once, so each has only the parts that it needs.
 struct watched {
+    uint64_t key;
+    const char *name; // behind `troubles`
     struct script payout;
-    char name[NOTIFY_NAME_SIZE];
     bool is_after_outage;
     bool is_guest; // not saved: the next look tells
     struct wall_time stopped_at;
     uint64_t look;                      // number of the last look that found the worker
     struct watched_device *device;      // NULL: none was ever known
-    struct watched_trouble *troubles[]; // one for each of watch_workers.kinds; NULL while QUIET
+    struct watched_trouble *troubles[]; // one for each of watch_workers.kinds; NULL means QUIET
 };
 
 // A look makes these passes in their order, each of which can take several turns:
 //
 //   LISTED     examines the workers that the node lists, and adds some to `watched`
-//   FORGOTTEN  examines the other watched ones
+//   FORGOTTEN  examines the other watched ones, and notes the groups that may be due
 //   WAITING    for one trouble and stage, a *group*: searches a worker that has waited long enough
 //   GATHERING  if there is one, collects the whole group and reports it; then WAITING for the next
-//   DROPPING   removes workers from `watched`
+//   DROPPING   frees ended troubles, and removes workers from `watched`
 //
 // Guests have groups of their own, after the others. Else a guest that has waited long enough would
 // raise the alarm for a worker of the owner that is about to return.
@@ -67,13 +68,24 @@ enum look_pass { NOT_LOOKING, LISTED, FORGOTTEN, WAITING, GATHERING, DROPPING };
 
 struct look_progress {
     enum look_pass pass;
-    struct worker_place place; // of LISTED
-    size_t cursor;             // of the other passes
-    size_t group;              // twice the index of its trouble, plus one for ENDED
-    bool has_guests;           // among the watched workers
-    bool is_of_guests;         // the group
-    struct notify_fact *facts; // of GATHERING
-    size_t facts_count;
+    struct worker_place place;        // of LISTED
+    size_t cursor;                    // of the other passes
+    size_t group;                     // twice the index of its trouble, plus one for ENDED
+    bool is_of_guests;                // the group
+    bool is_due[2][2 * TROUBLES_MAX]; // by is_of_guests and group
+    // Of the last GATHERING
+    struct notify_digest digest;
+    struct watched **gathered;
+    size_t gathered_kind;
+};
+
+// The two lists of the record, while they are written. Guests get the places that the owner's
+// workers leave.
+struct save_progress {
+    enum { SAVING_OWN, SAVING_GUESTS, SAVED } pass;
+    size_t cursor;
+    struct buffer reported, details;
+    size_t reported_count, details_count;
 };
 
 struct watch_workers {
@@ -82,12 +94,13 @@ struct watch_workers {
     const struct notify_kind *kinds[TROUBLES_MAX]; // those that examine workers
     size_t kinds_count;
     struct map *watched; // only workers with a trouble or a device
-    // Their numbers by name_class. A large site always has some, and this saves a look the SHA-256
-    // of the key of nearly every other worker.
+    // Their numbers by name_class. A large site always has some, and this saves a look the search
+    // for nearly every other worker.
     uint32_t watched_by_class[NAME_CLASSES];
     struct market_average market;
     uint64_t look;
     struct look_progress progress;
+    struct save_progress saving;
     struct wall_time began_at; // what happened before is no news
     struct mono_time serving_since;
     bool is_serving;
@@ -101,7 +114,17 @@ struct workers_check {
     const struct book_clock *clock;
     int64_t away_ms;
     struct now now;
+    size_t visits_left; // in this call
 };
+
+static void reset_saving(struct save_progress *saving)
+{
+    buffer_clear(&saving->reported);
+    buffer_clear(&saving->details);
+    *saving = (struct save_progress){.pass = SAVING_OWN};
+    buffer_init(&saving->reported, SIZE_MAX);
+    buffer_init(&saving->details, SIZE_MAX);
+}
 
 struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
                                         void *context, struct now now)
@@ -110,7 +133,8 @@ struct watch_workers *watch_workers_new(const struct env *env, notify_happened *
     watch->happened = happened;
     watch->context = context;
     watch->began_at = now.wall;
-    watch->watched = map_new(env);
+    watch->watched = map_new_of_numbered(env);
+    reset_saving(&watch->saving);
     const struct notify_kind *kind;
     for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
         if (kind->examine == NULL)
@@ -177,20 +201,39 @@ void watch_workers_free(struct watch_workers *watch)
     while (map_next(watch->watched, &cursor, &key, &watched))
         free_watched(watch, watched);
     map_free(watch->watched);
-    free(watch->progress.facts);
+    digest_clear(&watch->progress.digest);
+    free(watch->progress.gathered);
+    reset_saving(&watch->saving);
     free(watch);
+}
+
+static uint64_t key_of(const struct watch_workers *watch, const struct script *payout,
+                       const char *name)
+{
+    uint8_t bytes[1 + SCRIPT_SIZE_MAX + NOTIFY_NAME_SIZE] = {payout->size};
+    size_t size = strnlen(name, NOTIFY_NAME_SIZE - 1);
+    memcpy(bytes + 1, payout->bytes, payout->size);
+    memcpy(bytes + 1 + payout->size, name, size);
+    return map_number_of(watch->watched, bytes, 1 + (size_t)payout->size + size);
+}
+
+static struct watched *find(const struct watch_workers *watch, const struct script *payout,
+                            const char *name)
+{
+    return map_find_number(watch->watched, key_of(watch, payout, name));
 }
 
 static struct watched *add(struct watch_workers *watch, const struct script *payout,
                            const char *name)
 {
-    struct watched *watched =
-        memory_new(1, sizeof(*watched) + watch->kinds_count * sizeof(struct watched_trouble *));
-    const struct hash256 key = worker_key(payout, name);
+    size_t size = sizeof(struct watched) + watch->kinds_count * sizeof(struct watched_trouble *);
+    size_t name_size = strnlen(name, NOTIFY_NAME_SIZE - 1);
+    struct watched *watched = memory_new(1, size + name_size + 1);
+    watched->key = key_of(watch, payout, name);
+    watched->name = memcpy((char *)watched + size, name, name_size);
     watched->payout = *payout;
-    snprintf(watched->name, sizeof(watched->name), "%s", name);
     watch->watched_by_class[name_class(name)]++;
-    free_watched(watch, map_set(watch->watched, &key, watched));
+    free_watched(watch, map_set_number(watch->watched, watched->key, watched));
     return watched;
 }
 
@@ -312,7 +355,6 @@ static bool follow_origin(struct watch_workers *watch, struct watched *watched, 
         watch->has_changed = true;
     }
     watched->is_guest = is_guest;
-    watch->progress.has_guests |= is_guest;
     return true;
 }
 
@@ -328,8 +370,7 @@ static void see(void *context, const struct view_worker *figures)
     bool is_wanted = worker.device.address.family != IP_NONE || has_trouble(watch, &worker);
     if (!is_wanted && watch->watched_by_class[name_class(figures->book.name)] == 0)
         return; // the usual case
-    struct hash256 key = worker_key(figures->payout, figures->book.name);
-    struct watched *watched = map_find(watch->watched, &key);
+    struct watched *watched = find(watch, figures->payout, figures->book.name);
     if (watched == NULL && is_wanted)
         watched = add(watch, figures->payout, figures->book.name);
     if (watched == NULL || !follow_origin(watch, watched, figures->book.is_guest))
@@ -388,7 +429,7 @@ static struct notify_fact fact_of(const struct watched *watched,
                                .is_after_outage = watched->is_after_outage,
                                .value = trouble->finding.value,
                                .usual = trouble->finding.usual};
-    memcpy(fact.name, watched->name, sizeof(fact.name));
+    memcpy(fact.name, watched->name, strlen(watched->name) + 1);
     return fact;
 }
 
@@ -419,15 +460,32 @@ static void begin_pass(struct look_progress *progress, enum look_pass pass)
     progress->cursor = 0;
 }
 
+static bool has_waited(const struct workers_check *look, const struct watched_trouble *trouble)
+{
+    int64_t wait_ms = look->away_ms / (trouble->stage == FOUND ? 2 : 5);
+    return trouble->stage != REPORTED && trouble->since.ms <= look->now.mono.ms - wait_ms;
+}
+
+static void note_due(const struct workers_check *look, const struct watched *watched)
+{
+    bool *is_due = look->watch->progress.is_due[watched->is_guest];
+    for (size_t i = 0; i < look->watch->kinds_count; i++) {
+        const struct watched_trouble *trouble = watched->troubles[i];
+        if (trouble != NULL && has_waited(look, trouble))
+            is_due[2 * i + (trouble->stage == ENDED ? 1 : 0)] = true;
+    }
+}
+
+// The report of an absence may have ended the trouble that was due.
 static void check_waiting(const struct workers_check *look, const struct watched *watched)
 {
     struct look_progress *progress = &look->watch->progress;
-    const struct watched_trouble *trouble = watched->troubles[progress->group / 2];
-    int64_t wait_ms = look->away_ms / (stage_of(progress) == FOUND ? 2 : 5);
-    if (!is_in_group(progress, watched) || trouble->since.ms > look->now.mono.ms - wait_ms)
+    if (!is_in_group(progress, watched) ||
+        !has_waited(look, watched->troubles[progress->group / 2]))
         return;
-    progress->facts = memory_new(map_count(look->watch->watched), sizeof(*progress->facts));
-    progress->facts_count = 0;
+    progress->gathered = memory_resize(progress->gathered, map_count(look->watch->watched),
+                                       sizeof(struct watched *));
+    progress->gathered_kind = progress->group / 2;
     begin_pass(progress, GATHERING);
 }
 
@@ -438,10 +496,13 @@ static void gather(const struct workers_check *look, struct watched *watched)
     struct watched_trouble *trouble = watched->troubles[progress->group / 2];
     if (!is_in_group(progress, watched))
         return;
-    if (trouble->stage == FOUND || !trouble->finding.ends_silently)
-        progress->facts[progress->facts_count++] = fact_of(watched, trouble);
+    if (trouble->stage == FOUND || !trouble->finding.ends_silently) {
+        const struct notify_fact fact = fact_of(watched, trouble);
+        progress->gathered[progress->digest.count + progress->digest.folded_count] = watched;
+        digest_add(&progress->digest, &fact);
+    }
     if (trouble->stage == ENDED) {
-        end_trouble(watched, progress->group / 2);
+        trouble->stage = QUIET;
         return;
     }
     trouble->stage = REPORTED;
@@ -450,67 +511,88 @@ static void gather(const struct workers_check *look, struct watched *watched)
         end_troubles_of_absent(watch, watched);
 }
 
-static void report_group(struct watch_workers *watch, struct wall_time now)
+static struct notify_fact read_gathered(const void *context, size_t i)
 {
+    const struct look_progress *progress = context;
+    return fact_of(progress->gathered[i], progress->gathered[i]->troubles[progress->gathered_kind]);
+}
+
+static void report_group(struct workers_check *look)
+{
+    struct watch_workers *watch = look->watch;
     struct look_progress *progress = &watch->progress;
     const struct notify_kind *kind = watch->kinds[progress->group / 2];
-    const struct notify_event event = {.kind = stage_of(progress) == FOUND ? kind->name : kind->end,
-                                       .at = now,
-                                       .facts = progress->facts,
-                                       .count = progress->facts_count,
-                                       .array = &progress->facts};
+    struct notify_event event = digest_event(
+        &progress->digest, stage_of(progress) == FOUND ? kind->name : kind->end, look->now.wall);
+    event.all = (struct fact_source){read_gathered, progress};
     if (event.count > 0 && event.kind != NULL)
         watch->happened(watch->context, &event);
+    if (event.folded_count > 0)
+        look->visits_left = 0; // the caller reads `all` before the look goes on
     watch->has_changed = true;
-    free(progress->facts);
-    progress->facts = NULL;
+    digest_clear(&progress->digest);
 }
 
 // Removes a worker without trouble or device, or one that the node has forgotten.
-static void drop_quiet(struct watch_workers *watch, const struct hash256 *key,
-                       const struct watched *watched)
+static void drop_quiet(struct watch_workers *watch, struct watched *watched)
 {
     bool is_quiet = !has_address(watched);
-    for (size_t i = 0; i < watch->kinds_count; i++)
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        if (watched->troubles[i] != NULL && watched->troubles[i]->stage == QUIET)
+            end_trouble(watched, i);
         is_quiet = is_quiet && watched->troubles[i] == NULL;
+    }
     if (is_quiet || watched->look != watch->look)
-        free_watched(watch, map_remove(watch->watched, key));
+        free_watched(watch, map_remove_number(watch->watched, watched->key));
 }
 
-static void end_pass(const struct workers_check *look)
+// Moves to the next group that is due. False if there is none.
+static bool take_due(struct look_progress *progress, bool is_of_guests)
+{
+    bool *is_due = progress->is_due[is_of_guests];
+    progress->is_of_guests = is_of_guests;
+    for (progress->group = 0; progress->group / 2 < TROUBLES_MAX; progress->group++) {
+        if (is_due[progress->group]) {
+            is_due[progress->group] = false;
+            return true;
+        }
+    }
+    return false;
+}
+
+static void end_pass(struct workers_check *look)
 {
     struct look_progress *progress = &look->watch->progress;
     if (progress->pass == DROPPING) {
+        free(progress->gathered);
         *progress = (struct look_progress){.pass = NOT_LOOKING};
         return;
     }
     if (progress->pass == GATHERING)
-        report_group(look->watch, look->now.wall);
-    progress->group += progress->pass == FORGOTTEN ? 0 : 1;
-    size_t groups = 2 * look->watch->kinds_count;
-    if (progress->group == groups && progress->has_guests && !progress->is_of_guests) {
-        progress->group = 0;
-        progress->is_of_guests = true;
-    }
-    begin_pass(progress, progress->group < groups ? WAITING : DROPPING);
+        report_group(look);
+    begin_pass(progress,
+               take_due(progress, false) || take_due(progress, true) ? WAITING : DROPPING);
 }
 
 // One step of a pass over the watched workers.
-static void visit_watched(const struct workers_check *look)
+static void visit_watched(struct workers_check *look)
 {
     struct look_progress *progress = &look->watch->progress;
     struct hash256 key;
     void *watched;
-    if (!map_next(look->watch->watched, &progress->cursor, &key, &watched))
+    look->visits_left--;
+    if (!map_next(look->watch->watched, &progress->cursor, &key, &watched)) {
         end_pass(look);
-    else if (progress->pass == FORGOTTEN)
+    } else if (progress->pass == FORGOTTEN) {
         see_forgotten(look, watched);
-    else if (progress->pass == WAITING)
+        note_due(look, watched);
+    } else if (progress->pass == WAITING) {
         check_waiting(look, watched);
-    else if (progress->pass == GATHERING)
+    } else if (progress->pass == GATHERING) {
         gather(look, watched);
-    else
-        drop_quiet(look->watch, &key, watched);
+    } else {
+        drop_quiet(look->watch, watched);
+    }
 }
 
 // False if the node serves no miners.
@@ -536,17 +618,17 @@ static bool begin_look(struct watch_workers *watch, const struct look *look)
 
 bool watch_workers_look(struct watch_workers *watch, const struct look *look)
 {
-    struct workers_check check = {watch, look->view, look->clock, look->away_ms, look->now};
+    struct workers_check check = {watch,         look->view, look->clock,
+                                  look->away_ms, look->now,  WATCH_WORKERS_AT_ONCE};
     struct look_progress *progress = &watch->progress;
-    size_t left = WATCH_WORKERS_AT_ONCE;
+    const struct view_step step = {&progress->place, check.visits_left, .now = look->now};
     if (progress->pass == NOT_LOOKING && !begin_look(watch, look))
         return true;
     if (progress->pass == LISTED)
-        left -= view_next_workers(
-            look->view, &(struct view_step){&progress->place, left, look->now}, see, &check);
-    if (progress->pass == LISTED && left > 0)
+        check.visits_left -= view_next_workers(look->view, &step, see, &check);
+    if (progress->pass == LISTED && check.visits_left > 0)
         begin_pass(progress, FORGOTTEN);
-    for (; left > 0 && progress->pass != NOT_LOOKING; left--)
+    while (check.visits_left > 0 && progress->pass != NOT_LOOKING)
         visit_watched(&check);
     return progress->pass == NOT_LOOKING;
 }
@@ -656,7 +738,7 @@ static struct saved_details details_of(const struct watch_workers *watch,
         .worker = {.payout = watched->payout, .stopped_at = watched->stopped_at},
         .device = device_of(watched)->address,
         .efficiency = device_of(watched)->efficiency};
-    memcpy(saved.worker.name, watched->name, sizeof(saved.worker.name));
+    memcpy(saved.worker.name, watched->name, strlen(watched->name) + 1);
     for (size_t i = 0; i < watch->kinds_count; i++) {
         const struct watched_trouble *trouble = watched->troubles[i];
         if (!is_reported(trouble))
@@ -668,44 +750,46 @@ static struct saved_details details_of(const struct watch_workers *watch,
     return saved;
 }
 
-// Guests get the places in a saved list that the owner's workers leave.
-static size_t places_of_guests(const struct watch_workers *watch)
+static void save_watched(struct watch_workers *watch, struct watched *watched)
 {
-    size_t cursor = 0, left = SAVED_MAX;
+    struct save_progress *saving = &watch->saving;
+    struct codec reported = codec_writer(CODEC_PACKED, &saving->reported);
+    struct codec details = codec_writer(CODEC_PACKED, &saving->details);
+    struct saved_details saved = details_of(watch, watched);
+    if (watched->device != NULL)
+        watched->device->saved_efficiency = watched->device->efficiency;
+    if (saved.worker.count > 0 && saving->reported_count++ < SAVED_MAX)
+        worker_fields(&reported, &saved.worker);
+    if (saved.is_there && saving->details_count++ < SAVED_MAX)
+        details_fields(&details, &saved);
+}
+
+bool watch_workers_prepare(struct watch_workers *watch)
+{
+    struct save_progress *saving = &watch->saving;
     struct hash256 key;
     void *at;
-    while (left > 0 && map_next(watch->watched, &cursor, &key, &at))
-        left -= ((const struct watched *)at)->is_guest ? 0 : 1;
-    return left;
+    for (size_t i = 0; i < WATCH_WORKERS_AT_ONCE && saving->pass != SAVED; i++) {
+        if (!map_next(watch->watched, &saving->cursor, &key, &at)) {
+            saving->pass = saving->pass == SAVING_OWN ? SAVING_GUESTS : SAVED;
+            saving->cursor = 0;
+        } else if (((const struct watched *)at)->is_guest == (saving->pass == SAVING_GUESTS)) {
+            save_watched(watch, at);
+        }
+    }
+    return saving->pass == SAVED;
 }
 
 void watch_workers_save(struct watch_workers *watch, struct codec *codec)
 {
-    size_t cursor = 0, count = 0, guests = 0, guests_max = places_of_guests(watch);
-    struct hash256 key;
-    void *at;
+    struct save_progress *saving = &watch->saving;
+    while (!watch_workers_prepare(watch))
+        continue;
     codec_wall(codec, "began_at", &watch->began_at);
-    while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
-        const struct watched *watched = at;
-        if (!has_reported(watch, watched) || (watched->is_guest && guests++ >= guests_max))
-            continue;
-        struct saved_details saved = details_of(watch, watched);
-        if (worker_fields(codec, &saved.worker))
-            count++;
-    }
+    codec_bytes(codec, "reported", saving->reported.data, saving->reported.size);
     worker_fields(codec, &(struct saved_worker){.count = 0});
-    cursor = count = guests = 0;
-    while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
-        struct watched *watched = at;
-        if (watched->device != NULL)
-            watched->device->saved_efficiency = watched->device->efficiency;
-        if ((!has_address(watched) && !has_reported(watch, watched)) ||
-            (watched->is_guest && guests++ >= guests_max))
-            continue;
-        struct saved_details saved = details_of(watch, watched);
-        if (details_fields(codec, &saved))
-            count++;
-    }
+    codec_bytes(codec, "details", saving->details.data, saving->details.size);
+    reset_saving(saving);
     details_fields(codec, &(struct saved_details){.is_there = false});
 }
 
@@ -736,8 +820,7 @@ static void restore(struct watch_workers *watch, const struct saved_worker *save
 static void restore_details(struct watch_workers *watch, const struct saved_details *saved)
 {
     const struct saved_worker *worker = &saved->worker;
-    struct hash256 key = worker_key(&worker->payout, worker->name);
-    struct watched *watched = map_find(watch->watched, &key);
+    struct watched *watched = find(watch, &worker->payout, worker->name);
     if (watched == NULL)
         watched = add(watch, &worker->payout, worker->name);
     const struct watched_device device = {saved->device, .efficiency = saved->efficiency,

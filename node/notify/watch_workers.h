@@ -22,6 +22,8 @@ void watch_workers_free(struct watch_workers *watch);
 bool watch_workers_look(struct watch_workers *watch, const struct look *look);
 // True once after each change of what was reported.
 bool watch_workers_has_changed(struct watch_workers *watch);
+// As watches_prepare.
+bool watch_workers_prepare(struct watch_workers *watch);
 void watch_workers_save(struct watch_workers *watch, struct codec *codec);
 // has_bits: the record is of version 2, which has a bit for each trouble instead of its name.
 void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,

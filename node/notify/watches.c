@@ -14,6 +14,7 @@ struct watches {
     struct watch_workers *workers;
     struct watch_money *money;
     bool is_looking; // at the workers
+    bool has_changed;
 };
 
 struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
@@ -54,13 +55,24 @@ bool watches_look(struct watches *watches, const struct look *look)
     return !watches->is_looking;
 }
 
+static bool has_changed(struct watches *watches)
+{
+    watches->has_changed |= watch_workers_has_changed(watches->workers);
+    watches->has_changed |= watch_money_has_changed(watches->money);
+    watches->has_changed |= watch_node_has_changed(&watches->node);
+    return watches->has_changed;
+}
+
+bool watches_prepare(struct watches *watches)
+{
+    return !has_changed(watches) || watch_workers_prepare(watches->workers);
+}
+
 bool watches_save(struct watches *watches, struct buffer *out)
 {
-    bool has_changed = watch_workers_has_changed(watches->workers);
-    has_changed = watch_money_has_changed(watches->money) || has_changed;
-    has_changed = watch_node_has_changed(&watches->node) || has_changed;
-    if (!has_changed)
+    if (!has_changed(watches))
         return false;
+    watches->has_changed = false;
     struct codec codec = codec_writer(CODEC_PACKED, out);
     codec_version(&codec, VERSION);
     watch_node_save(&watches->node, &codec);

@@ -19,6 +19,9 @@ struct watches *watches_new(const struct env *env, notify_happened *happened, vo
 void watches_free(struct watches *watches); // NULL is allowed
 // Begins or continues a look. Returns false if it needs another call (watch_workers_look).
 bool watches_look(struct watches *watches, const struct look *look);
+// Does a part of the work of watches_save, which must follow before the next look. Returns false if
+// more is left.
+bool watches_prepare(struct watches *watches);
 // Writes the record. False if nothing has changed since the last call, or if it does not fit.
 bool watches_save(struct watches *watches, struct buffer *out);
 // Ignores a record of an unknown version.

@@ -49,27 +49,35 @@ static void each_address_gets_its_facts_together_and_the_oldest_event_comes_firs
     assert_null(backlog.first);
 }
 
-static void large_event_is_taken_over_and_grouped_in_steps(void **state)
+static struct notify_fact read_fact(const void *context, size_t i)
+{
+    (void)context;
+    return (struct notify_fact){.payout = maker_script(i % 3 == 0 ? 1 : 2)};
+}
+
+static void large_event_is_read_and_grouped_in_steps(void **state)
 {
     (void)state;
     static struct reading reading;
     struct notify_backlog backlog = {NULL};
     const size_t count = 3 * BACKLOG_FACTS_AT_ONCE;
-    struct notify_fact *facts = calloc(count, sizeof(*facts));
-    for (uint32_t i = 0; i < count; i++)
-        facts[i].payout = maker_script(1 + i % 3);
-    backlog_add(&backlog, &(struct notify_event){
-                              .kind = "away", .facts = facts, .count = count, .array = &facts});
-    assert_null(facts);
+    const struct notify_fact first = read_fact(NULL, 0);
+    backlog_add(&backlog, &(struct notify_event){.kind = "away",
+                                                 .facts = &first,
+                                                 .count = 1,
+                                                 .folded_count = count - 1,
+                                                 .all.read = read_fact});
     for (size_t i = 1; i <= 3; i++) {
         take(&backlog, 9, &reading);
         assert_int_equal(reading.facts, i * BACKLOG_FACTS_AT_ONCE);
     }
     assert_int_equal(reading.farm.events_count, 0);
-    for (int i = 0; i < 3; i++) {
-        take(&backlog, 9, &reading);
-        farm_expect(&reading.farm, "away", BACKLOG_FACTS_AT_ONCE);
-    }
+    take(&backlog, 9, &reading);
+    farm_expect(&reading.farm, "away", count / 3);
+    take(&backlog, 9, &reading);
+    assert_int_equal(reading.farm.events_count, 0);
+    take(&backlog, 9, &reading);
+    farm_expect(&reading.farm, "away", 2 * count / 3);
     assert_null(backlog.first);
 }
 
@@ -77,7 +85,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_address_gets_its_facts_together_and_the_oldest_event_comes_first),
-        cmocka_unit_test(large_event_is_taken_over_and_grouped_in_steps),
+        cmocka_unit_test(large_event_is_read_and_grouped_in_steps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // The texts of notifications, for everybody and for one address, and their history.
 #include "node/notify/compose.h"
 #include "node/notify/backlog.h"
+#include "node/notify/digest.h"
 #include "node/notify/history.h"
 #include "node/view/view_problem_kinds.h"
 #include "tests/support/raw_store.h"
@@ -66,6 +67,41 @@ static void many_workers_are_one_message_with_the_first_names(void **state)
            "connection.");
     assert_int_equal(message.workers_count, 200);
     assert_int_equal(strncmp(message.workers, "rig000\nrig001\n", 14), 0);
+}
+
+static void digest_gives_the_same_message_as_all_facts(void **state)
+{
+    (void)state;
+    enum { COUNT = 4 * DIGEST_FACTS_MAX };
+    static struct notify_fact facts[COUNT];
+    struct notify_digest digest = {.facts = NULL};
+    for (int i = 0; i < COUNT; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "rig%d", (i + 1) * 777 % COUNT);
+        facts[i] = worker_fact(name, 1);
+        facts[i].since.ms -= (COUNT - i) * MINUTE_MS;
+        facts[i].until.ms -= i;
+        facts[i].value = i;
+        facts[i].usual = COUNT + i;
+        digest_add(&digest, &facts[i]);
+        assert_in_range(digest.count, 1, DIGEST_FACTS_MAX);
+    }
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        const struct notify_event event =
+            digest_event(&digest, kind->name, (struct wall_time){NOW_MS});
+        struct notify_message whole, folded;
+        if (kind->subject != NOTIFY_OF_WORKERS)
+            continue;
+        assert_true(make(kind->name, facts, COUNT, NULL, &whole));
+        assert_true(compose_message(&event, farm_pool(), NULL, &folded));
+        expect(&folded, whole.title, whole.text);
+        assert_string_equal(folded.workers, whole.workers);
+        assert_int_equal(folded.workers_count, COUNT);
+        assert_int_equal(folded.since.ms, whole.since.ms);
+        assert_int_equal(folded.until.ms, whole.until.ms);
+    }
+    digest_clear(&digest);
 }
 
 static void numbers_in_names_are_sorted_by_their_value(void **state)
@@ -372,6 +408,7 @@ int main(void)
         cmocka_unit_test(one_worker_is_named_in_the_title),
         cmocka_unit_test(solo_block_belongs_to_its_miner_alone),
         cmocka_unit_test(many_workers_are_one_message_with_the_first_names),
+        cmocka_unit_test(digest_gives_the_same_message_as_all_facts),
         cmocka_unit_test(numbers_in_names_are_sorted_by_their_value),
         cmocka_unit_test(every_kind_has_a_title_and_a_text),
         cmocka_unit_test(programs_get_a_hundred_names_of_any_length),

@@ -71,6 +71,7 @@ struct farm {
         const char *kind;
         size_t count;
         struct notify_fact first;
+        struct fact_source all;
         char text[200], advice[100];
     } events[EVENTS_MAX];
     size_t events_count;
@@ -81,7 +82,8 @@ static inline void farm_happened(void *context, const struct notify_event *event
     struct farm *farm = context;
     assert_true(farm->events_count < EVENTS_MAX);
     farm->events[farm->events_count].kind = event->kind;
-    farm->events[farm->events_count].count = event->count;
+    farm->events[farm->events_count].count = event->count + event->folded_count;
+    farm->events[farm->events_count].all = event->all;
     if (event->count > 0)
         farm->events[farm->events_count].first = event->facts[0];
     if (event->text != NULL) {

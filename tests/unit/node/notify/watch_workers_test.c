@@ -576,14 +576,28 @@ static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **sta
         farm_stop(farm, i);
     pass(fixture, AWAY_MS + MINUTE_MS);
     farm_expect(farm, "worker_away", FARM_MAX);
-    // Each of the passes over the watched workers takes a turn or more.
+    // With no group due, a look makes three passes.
     const struct look later = farm_look(farm);
     size_t turns = 1;
     while (!watch_workers_look(fixture->watch, &later))
         turns++;
-    assert_true(turns > 10);
+    assert_int_equal(turns, 4);
+    assert_false(watch_workers_prepare(fixture->watch));
+    restart(fixture, 0);
     for (size_t i = 0; i < FARM_MAX; i++)
         farm->workers[i].is_mining = true;
+    pass(fixture, MINUTE_MS);
+    farm_pass(farm, 2 * MINUTE_MS);
+    const struct look last = farm_look(farm);
+    while (farm->events_count == 0)
+        assert_false(watch_workers_look(fixture->watch, &last));
+    // All facts can be read until the next call.
+    const struct fact_source all = farm->events[0].all;
+    for (size_t i = 0; i < FARM_MAX; i++) {
+        const struct notify_fact fact = all.read(all.context, i);
+        assert_string_equal(fact.name, farm->workers[i].name);
+        assert_true(fact.until.ms > fact.since.ms);
+    }
     pass(fixture, 3 * MINUTE_MS);
     farm_expect(farm, "worker_back", FARM_MAX);
 }
