@@ -229,11 +229,34 @@ static void prefetch_line(const struct picking *picking, const struct worker_lin
         memory_prefetch(line->name, 1);
 }
 
+struct worker_mark {
+    uintptr_t worker; // only compared: it may have left
+    size_t slot;
+};
+
+static int compare_marks(const void *a, const void *b)
+{
+    const struct worker_mark *left = a, *right = b;
+    return left->worker < right->worker ? -1 : left->worker > right->worker;
+}
+
+static void keep_name(struct worker_place *place, const struct worker_line *line)
+{
+    place->payout = *line->payout;
+    memcpy(place->name, line->name, strlen(line->name) + 1);
+}
+
+static bool has_prefix(const struct picking *picking, const struct worker_line *line)
+{
+    return picking->prefix_size == 0 ||
+           strncmp(line->name, picking->choice->prefix, picking->prefix_size) == 0;
+}
+
 static void add_line(struct view_workers *list, const struct picking *picking,
                      const struct worker_line *line)
 {
     const struct worker_choice *choice = picking->choice;
-    if (picking->prefix_size > 0 && strncmp(line->name, choice->prefix, picking->prefix_size) != 0)
+    if (!has_prefix(picking, line))
         return;
     if (choice->wants_groups)
         add_to_group(list, line);
@@ -249,9 +272,49 @@ static void add_line(struct view_workers *list, const struct picking *picking,
     size_t slot = shortlist_offer(&list->picks, choice->page.end, key, list->picks_count++);
     if (slot == SHORTLIST_OUT)
         return;
+    if (choice->page.begin >= VIEW_WORKERS_AT_ONCE) {
+        list->marks = memory_grow(list->marks, slot, &list->marks_capacity, sizeof(*list->marks));
+        list->marks[slot].worker = (uintptr_t)line->worker;
+        return;
+    }
     list->picked = memory_grow(list->picked, slot, &list->picked_capacity, sizeof(*list->picked));
-    list->picked[slot].payout = *line->payout;
-    memcpy(list->picked[slot].name, line->name, strlen(line->name) + 1);
+    keep_name(&list->picked[slot], line);
+}
+
+static void end_first_walk(struct view_workers *list, size_t page_begin)
+{
+    end_group(list);
+    shortlist_sort_from(&list->picks, page_begin);
+    list->page_begin = page_begin;
+    list->is_done = list->marks == NULL || list->picks.count <= page_begin;
+    if (list->is_done)
+        return;
+    size_t count = list->picks.count - page_begin;
+    struct worker_mark *marks = memory_new(count, sizeof(*marks));
+    for (size_t i = 0; i < count; i++) {
+        struct shortlist_entry *entry = &list->picks.entries[page_begin + i];
+        marks[i] = (struct worker_mark){list->marks[entry->slot].worker, i};
+        entry->slot = i;
+    }
+    qsort(marks, count, sizeof(*marks), compare_marks);
+    free(list->marks);
+    list->marks = marks;
+    list->picked = memory_new(count, sizeof(*list->picked));
+    list->unnamed_count = count;
+    list->place = (struct worker_place){.name = ""};
+}
+
+// A new worker may have the mark of one that has left, so it must fit the choice.
+static void name_line(struct view_workers *list, const struct picking *picking,
+                      const struct worker_line *line)
+{
+    const struct worker_mark wanted = {.worker = (uintptr_t)line->worker};
+    const struct worker_mark *mark = bsearch(
+        &wanted, list->marks, list->picks.count - list->page_begin, sizeof(wanted), compare_marks);
+    if (mark == NULL || !has_prefix(picking, line) || !is_chosen(picking, line))
+        return;
+    keep_name(&list->picked[mark->slot], line);
+    list->is_done = --list->unnamed_count == 0;
 }
 
 bool view_workers_step(struct view_workers *list, const struct view *view,
@@ -265,30 +328,31 @@ bool view_workers_step(struct view_workers *list, const struct view *view,
                                     .is_by_hashrate = strcmp(choice->order, "hashrate") == 0,
                                     .is_by_share = strcmp(choice->order, "share") == 0};
     struct worker_line lines[WORKER_LINES_MAX];
-    if (list->is_done)
-        return true;
-    for (size_t seen = 0, count = WORKER_LINES_MAX; count == WORKER_LINES_MAX; seen += count) {
-        if (seen == VIEW_WORKERS_AT_ONCE)
-            return false;
-        count = miner_book_next_lines(view->books->miner_book, payout, &list->place, picking.now,
-                                      lines);
-        for (size_t i = 0; i < count; i++) {
+    for (size_t seen = 0; seen < VIEW_WORKERS_AT_ONCE && !list->is_done; seen += WORKER_LINES_MAX) {
+        size_t count = miner_book_next_lines(view->books->miner_book, payout, &list->place,
+                                             picking.now, lines);
+        bool is_second = list->unnamed_count > 0;
+        for (size_t i = 0; i < count && !list->is_done; i++) {
             if (i + WORKERS_AHEAD < count)
                 prefetch_line(&picking, &lines[i + WORKERS_AHEAD]);
-            add_line(list, &picking, &lines[i]);
+            if (is_second)
+                name_line(list, &picking, &lines[i]);
+            else
+                add_line(list, &picking, &lines[i]);
         }
+        if (count < WORKER_LINES_MAX && is_second)
+            list->is_done = true;
+        else if (count < WORKER_LINES_MAX)
+            end_first_walk(list, choice->page.begin);
     }
-    end_group(list);
-    shortlist_sort_from(&list->picks, choice->page.begin);
-    list->page_begin = choice->page.begin;
-    list->is_done = true;
-    return true;
+    return list->is_done;
 }
 
 void view_workers_clear(struct view_workers *list)
 {
     shortlist_clear(&list->picks);
     free(list->picked);
+    free(list->marks);
 }
 
 void view_workers_each(const struct view_workers *list, const struct view *view,

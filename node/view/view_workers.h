@@ -75,6 +75,8 @@ struct view_group {
 };
 
 // A sorted choice of workers. It keeps names and no pointers, as the book changes between steps.
+// For a far page, the names before it would take megabytes. The walk then keeps only a mark of each
+// worker, and a second walk finds the names of the page.
 struct view_workers {
     size_t count;                 // with the address and the prefix
     struct worker_counts workers; // the same by state
@@ -91,6 +93,9 @@ struct view_workers {
     struct shortlist picks;
     struct worker_place *picked; // by slot
     size_t picked_capacity;
+    struct worker_mark *marks; // by slot; in the second walk, those of the page, sorted
+    size_t marks_capacity;
+    size_t unnamed_count; // not 0 during the second walk
 };
 // payout: NULL for all addresses.
 bool view_workers_step(struct view_workers *list, const struct view *view,

@@ -163,6 +163,39 @@ static void long_list_takes_steps_between_which_workers_come_and_go(void **state
     view_workers_clear(&list);
 }
 
+static void far_page_keeps_only_its_own_names(void **state)
+{
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    const struct worker_choice choice = {
+        .prefix = "",
+        .text = "",
+        .order = "name",
+        .states[WORKER_MINING] = true,
+        .page = {VIEW_WORKERS_AT_ONCE + 1, VIEW_WORKERS_AT_ONCE + 4}};
+    for (unsigned i = 1; i <= VIEW_WORKERS_AT_ONCE; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "a%u", i);
+        connect_worker(node, i, name);
+    }
+    for (unsigned i = 0; i < 5; i++)
+        connect_worker(node, 9000 + i, (char[]){"fedcb"[i], '\0'});
+    for (int has_left = 0; has_left < 2; has_left++) {
+        struct view_workers list = {0};
+        const char *names = has_left ? "ce" : "cde";
+        for (int step = 0; step < 2; step++)
+            assert_false(view_workers_step(&list, node->view, NULL, &choice));
+        if (has_left)
+            miner_book_gone(node->books.miner_book, (struct channel_id){9002},
+                            net_loop_now(node->loop));
+        assert_true(view_workers_step(&list, node->view, NULL, &choice));
+        assert_in_range(list.picked_capacity, 0, 3);
+        assert_int_equal(list.picks_count, VIEW_WORKERS_AT_ONCE + 5);
+        view_workers_each(&list, node->view, expect_initial, &names);
+        assert_string_equal(names, "");
+        view_workers_clear(&list);
+    }
+}
+
 #define TEST(name)                                                                                 \
     cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
 
@@ -170,6 +203,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(long_list_takes_steps_between_which_workers_come_and_go),
+        TEST(far_page_keeps_only_its_own_names),
         TEST(workers_are_sorted_by_hashrate_or_by_their_last_share),
         TEST(of_equal_miners_the_one_with_the_last_share_is_first),
         TEST(more_miners_than_the_book_holds_are_a_problem),
