@@ -19,7 +19,9 @@
 
 // State of one address or user name.
 struct ban_entry {
+    struct hash256 key; // must be first: the map reads it
     uint32_t sessions;
+    bool is_listed;
     struct token_bucket connections;
     double score;
     struct mono_time scored_at;
@@ -30,6 +32,10 @@ struct ban_entry {
 struct ban_table {
     const struct stratum_config *config;
     struct map *entries;
+    // All entries with a ban or without a session. Walks read only these, so the connected
+    // addresses of a large site cost them nothing. A sweep drops others from the list.
+    struct ban_entry **listed;
+    size_t listed_count, listed_capacity;
     size_t connected_count;         // entries that have sessions
     struct mono_time banned_until;  // no ban lasts longer
     struct mono_time walk_again_at; // make_room does nothing until then
@@ -38,7 +44,7 @@ struct ban_table {
 struct ban_table *ban_table_new(const struct env *env, const struct stratum_config *config)
 {
     struct ban_table *table = memory_new(1, sizeof(*table));
-    *table = (struct ban_table){.config = config, .entries = map_new(env)};
+    *table = (struct ban_table){.config = config, .entries = map_new_of_keyed(env)};
     return table;
 }
 
@@ -52,6 +58,7 @@ void ban_table_free(struct ban_table *table)
     while (map_next(table->entries, &cursor, &key, &entry))
         free(entry);
     map_free(table->entries);
+    free(table->listed);
     free(table);
 }
 
@@ -91,24 +98,42 @@ static bool is_forgettable(const struct ban_table *table, const struct ban_entry
                            struct mono_time now)
 {
     struct token_limit limit = connection_limit(table);
-    if (entry->sessions > 0 || entry->banned_until.ms > now.ms ||
-        token_bucket_left(&entry->connections, &limit, now) < limit.burst)
+    if (token_bucket_left(&entry->connections, &limit, now) < limit.burst)
         return false;
     return entry->backoff_ms > 0 ? now.ms - entry->scored_at.ms > USER_FORGET_MS
                                  : score_at(entry, now) <= 0;
 }
 
+static void list_entry(struct ban_table *table, struct ban_entry *entry)
+{
+    if (entry->is_listed)
+        return;
+    table->listed = memory_grow(table->listed, table->listed_count, &table->listed_capacity,
+                                sizeof(struct ban_entry *));
+    table->listed[table->listed_count++] = entry;
+    entry->is_listed = true;
+}
+
+// A full table keeps only bans and sessions.
+static void sweep(struct ban_table *table, struct mono_time now, bool is_full)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < table->listed_count; i++) {
+        struct ban_entry *entry = table->listed[i];
+        bool is_banned = entry->banned_until.ms > now.ms;
+        if (!is_banned && entry->sessions > 0)
+            entry->is_listed = false;
+        else if (!is_banned && (is_full || is_forgettable(table, entry, now)))
+            free(map_remove(table->entries, &entry->key));
+        else
+            table->listed[kept++] = entry;
+    }
+    table->listed_count = kept;
+}
+
 void ban_sweep(struct ban_table *table, struct mono_time now)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *value;
-    while (map_next(table->entries, &cursor, &key, &value)) {
-        if (is_forgettable(table, value, now)) {
-            map_remove(table->entries, &key);
-            free(value);
-        }
-    }
+    sweep(table, now, false);
 }
 
 // A large site has more connected addresses than ENTRIES_MAX. The limit of sessions bounds those.
@@ -122,20 +147,11 @@ static size_t count_limited(const struct ban_table *table)
 // each of them would cost another walk.
 static void make_room(struct ban_table *table, struct mono_time now)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *value;
     if (now.ms < table->walk_again_at.ms)
         return;
     ban_sweep(table, now);
-    bool is_full = count_limited(table) >= ENTRIES_MAX;
-    while (is_full && map_next(table->entries, &cursor, &key, &value)) {
-        const struct ban_entry *entry = value;
-        if (entry->sessions == 0 && entry->banned_until.ms <= now.ms) {
-            map_remove(table->entries, &key);
-            free(value);
-        }
-    }
+    if (count_limited(table) >= ENTRIES_MAX)
+        sweep(table, now, true);
     if (count_limited(table) + ROOM_MIN > ENTRIES_MAX)
         table->walk_again_at = mono_after(now, WALK_AGAIN_MS);
 }
@@ -145,7 +161,9 @@ static struct ban_entry *entry_get(struct ban_table *table, const struct hash256
     struct ban_entry *entry = map_find(table->entries, key);
     if (entry == NULL) {
         entry = memory_new(1, sizeof(*entry));
+        entry->key = *key;
         map_set(table->entries, key, entry);
+        list_entry(table, entry);
     }
     return entry;
 }
@@ -175,13 +193,11 @@ bool ban_is_banned(const struct ban_table *table, const struct ip *address, stru
 bool ban_next(const struct ban_table *table, size_t *cursor, struct mono_time now,
               struct ip *address, struct mono_time *until)
 {
-    struct hash256 key;
-    void *value;
-    while (now.ms < table->banned_until.ms && map_next(table->entries, cursor, &key, &value)) {
-        const struct ban_entry *entry = value;
+    while (now.ms < table->banned_until.ms && *cursor < table->listed_count) {
+        const struct ban_entry *entry = table->listed[(*cursor)++];
         if (entry->banned_until.ms > now.ms) { // never true for user names
-            address->family = (enum ip_family)key.bytes[0];
-            memcpy(address->bytes, key.bytes + 1, sizeof(address->bytes));
+            address->family = (enum ip_family)entry->key.bytes[0];
+            memcpy(address->bytes, entry->key.bytes + 1, sizeof(address->bytes));
             *until = entry->banned_until;
             return true;
         }
@@ -203,6 +219,7 @@ uint32_t ban_count(const struct ban_table *table, struct mono_time now)
 static void set_ban(struct ban_table *table, struct ban_entry *entry, struct mono_time until)
 {
     entry->banned_until = until;
+    list_entry(table, entry);
     if (until.ms > table->banned_until.ms)
         table->banned_until = until;
 }
@@ -282,8 +299,10 @@ void ban_session_left(struct ban_table *table, const struct ip *address)
 {
     struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
-    if (entry != NULL && entry->sessions > 0 && --entry->sessions == 0)
-        table->connected_count--;
+    if (entry == NULL || entry->sessions == 0 || --entry->sessions > 0)
+        return;
+    table->connected_count--;
+    list_entry(table, entry);
 }
 
 uint32_t ban_sessions(const struct ban_table *table, const struct ip *address)

@@ -185,6 +185,27 @@ static void sessions_of_an_address_are_counted(void **state)
     ban_table_free(table);
 }
 
+static void search_for_bans_passes_no_connected_address(void **state)
+{
+    (void)state;
+    struct ban_table *table = ban_table_new(&test_env, &test_config);
+    struct ip peer, found;
+    struct mono_time until;
+    size_t cursor = 0;
+    for (uint8_t i = 0; i < 100; i++) {
+        peer = ipv4(10, 0, 0, i);
+        ban_session_joined(table, &peer);
+    }
+    ban_sweep(table, start);
+    assert_true(offend(table, peer, BAN_FLOOD, 2, start));
+    ban_sweep(table, start);
+    assert_true(ban_next(table, &cursor, start, &found, &until));
+    assert_true(ip_is_same_host(&found, &peer));
+    assert_false(ban_next(table, &cursor, start, &found, &until));
+    assert_int_equal(cursor, 1);
+    ban_table_free(table);
+}
+
 static void refused_user_waits_longer_each_time(void **state)
 {
     (void)state;
@@ -278,6 +299,7 @@ int main(void)
         cmocka_unit_test(offences_do_not_shorten_the_ban_of_an_operator),
         cmocka_unit_test(bans_are_listed_whoever_made_them),
         cmocka_unit_test(sessions_of_an_address_are_counted),
+        cmocka_unit_test(search_for_bans_passes_no_connected_address),
         cmocka_unit_test(refused_user_waits_longer_each_time),
         cmocka_unit_test(table_full_of_bans_is_walked_once_a_second),
         cmocka_unit_test(table_full_of_bans_takes_one_of_an_operator),
