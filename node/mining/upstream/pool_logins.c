@@ -40,6 +40,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/mining/upstream/ballot.h"
 #include "node/mining/upstream/foreign_work.h"
 #include "node/mining/upstream/pool_client.h"
 #include "sharechain/store/record.h"
@@ -122,15 +123,6 @@ struct pool_login {
     struct mono_time wait_until;
 };
 
-// The vote on a pool after a rejected share. It takes several turns at a large site.
-struct pool_ballot {
-    bool is_open;
-    uint64_t miner; // of that share
-    struct error rejection;
-    struct stratum_walk walk;
-    struct pool_votes votes;
-};
-
 struct pool_logins {
     const struct upstreams_options *options;
     struct pool_list *pools;
@@ -146,8 +138,8 @@ struct pool_logins {
     size_t count;
     struct pool_connection *tests[CONFIG_LIST_MAX]; // of better pools, by number; NULL: none runs
     struct pool_connection *retired;
-    struct pool_ballot ballots[CONFIG_LIST_MAX]; // by the number of the pool
-    uint32_t connections_count;                  // since the start
+    struct ballot ballots[CONFIG_LIST_MAX]; // by the number of the pool
+    uint32_t connections_count;             // since the start
     size_t connecting;
     uint8_t stored_room; // the value of RECORD_UPSTREAM_ROOM, which has no key; 0: none
 };
@@ -603,53 +595,27 @@ static void leave_pool(struct pool_logins *logins, size_t pool)
     }
 }
 
-struct witness_search {
-    struct pool_logins *logins;
-    size_t pool;
-    struct now now;
-};
-
-static void add_witness(void *context, const struct stratum_session_line *miner)
-{
-    const struct witness_search *search = context;
-    if (!miner->peer->is_guest && pool_logins_pool_of(miner->feed, search->now) == search->pool)
-        answers_vote(&search->logins->pools->items[search->pool].answers, miner->channel.number,
-                     search->now, &search->logins->ballots[search->pool].votes);
-}
-
 static void continue_ballot(struct pool_logins *logins, size_t pool)
 {
-    const struct stratum *stratum = logins->options->stratum;
-    struct pool_ballot *ballot = &logins->ballots[pool];
-    struct witness_search search = {logins, pool, now_of(logins)};
-    struct stratum_session_view suspect = {.user = ""};
-    ballot->is_open =
-        !stratum_next_lines(stratum, &ballot->walk, search.now, add_witness, &search) &&
-        !ballot->votes.has_proof;
-    if (ballot->is_open) {
-        schedule_tick(logins);
-        return;
-    }
-    stratum_find_session(stratum, (struct channel_id){ballot->miner}, search.now, &suspect);
-    const struct upstream_answer answer = {ballot->miner, .rejection = ballot->rejection.text};
-    if (pool_list_judge(logins->pools, pool, &answer,
-                        &(struct pool_witnesses){ballot->votes, suspect.user}, search.now))
+    if (ballot_continue(&logins->ballots[pool], logins->pools, logins->options->stratum,
+                        pool_logins_pool_of, now_of(logins)))
         leave_pool(logins, pool);
+    else if (logins->ballots[pool].is_open)
+        schedule_tick(logins);
 }
 
 // Counts a share for or against the connection's pool.
 static void judge(struct pool_connection *connection, const struct upstream_answer *answer)
 {
     struct pool_logins *logins = connection->logins;
-    struct pool_ballot *ballot = &logins->ballots[connection->pool];
+    struct ballot *ballot = &logins->ballots[connection->pool];
     *(answer->rejection != NULL ? &pool_of(connection)->rejected
                                 : &pool_of(connection)->accepted) += 1;
     if (connection->is_guest ||
         !pool_list_note_answer(logins->pools, connection->pool, answer, now_of(logins)) ||
         ballot->is_open)
         return;
-    *ballot = (struct pool_ballot){.miner = answer->miner};
-    error_set(&ballot->rejection, "%s", answer->rejection);
+    ballot_open(ballot, connection->pool, answer);
     continue_ballot(logins, connection->pool);
 }
 
