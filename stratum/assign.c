@@ -1,6 +1,5 @@
 // Chooses the jobs of a channel: difficulty, commitment, time of sending.
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/log.h"
 #include "node/base/memory.h"
@@ -8,16 +7,11 @@
 #include "stratum/engine.h"
 #include "stratum/v2/v2_session.h"
 
-// While the node receives too many shares, the largest miners are asked for this factor fewer, in
-// up to RATE_STEPS steps.
-#define RATE_STEP           8.0
-#define RATE_STEPS          3
 #define LATE_JOB_MS         100 // delay for miners that ignore a job sent together with an answer
 #define STANDARD_JOB_HASHES 0x1p47 // half of 32 bits of nonce and 16 of version
 #define STANDARD_JOB_MS     5000
 #define PART_SIZE           (LIMIT_SESSION_SEND_BYTES / 2) // of jobs for many channels
 #define FLOOD_SHARES        64                             // shares needed to trust a measured rate
-#define FLOOD_PART          4 // part of the allowed line rate that is close to a flood
 
 #define STALE_KEEP_MS    60000 // time for which a block on an earlier tip is still submitted
 #define DIFFICULTY_LEAST 1e-6  // used if no minimum is configured and grains are not easier
@@ -141,6 +135,7 @@ static void adopt_job(struct channel *channel, struct sent_job *sent, double wan
     sent->made_ms = (uint32_t)stratum->now.mono.ms;
     sent->extranonce = channel->extranonce;
     sent->job->refs++;
+    channel->offer = stratum->offers.count;
     channel->is_offered = false;
     channel->is_job_due = false;
     channel->is_job_clean = false;
@@ -192,10 +187,11 @@ struct sent_job assign_same(struct channel *channel, const struct sent_job *othe
 static void assign_difficulty(struct channel *channel, bool is_clean, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
+    split_catch_up(channel);
     if (!channel->is_mining || channel->is_closed || !split_has_work(channel) ||
         !device_check(channel, NULL))
         return;
-    channel->is_job_clean = channel->is_job_clean || is_clean;
+    channel->is_job_clean = offer_is_clean(channel) || is_clean;
     // Jobs for many channels go out in parts, so that the queue stays below its limit.
     if (stratum->out_session == channel->session && stratum->out.size >= PART_SIZE)
         session_flush(stratum);
@@ -320,6 +316,7 @@ void assign_begin(struct channel *channel)
         return;
     begin_vardiff(channel);
     channel->is_mining = true;
+    channel->offer = stratum->offers.count;
     if (channel->session->kind->reads_late) {
         channel->is_job_clean = true;
         channel->job_until = mono_after(stratum->now.mono, LATE_JOB_MS);
@@ -341,75 +338,4 @@ void assign_suggested(struct channel *channel, double difficulty)
         return;
     begin_vardiff(channel);
     assign_job(channel, false);
-}
-
-// The wanted rate of shares per second for a channel. It grows with the number of workers, because
-// a proxy may pass the difficulty on to all of them, but stays well below the flood limit.
-static double rate_base(const struct channel *channel)
-{
-    const struct stratum_config *config = &channel->session->engine->config;
-    double base = config->shares_per_minute / 60;
-    double most = config->lines_per_second / FLOOD_PART;
-    double rate = base * (double)channel->users.count;
-    return most > 0 && rate > most ? fmax(most, base) : fmax(rate, base);
-}
-
-// Returns the sum of all wanted rates.
-static double reset_rates(struct channel *const *channels, size_t count)
-{
-    double sum = 0;
-    for (size_t i = 0; i < count; i++) {
-        if (i + CHANNELS_AHEAD < count) {
-            const struct channel *ahead = channels[i + CHANNELS_AHEAD];
-            memory_prefetch(ahead, offsetof(struct channel, answers_held));
-            memory_prefetch(&ahead->users, sizeof(ahead->users));
-            memory_prefetch(&ahead->vardiff.rate_wanted, 1);
-        }
-        channels[i]->vardiff.rate_wanted = rate_base(channels[i]);
-        sum += channels[i]->is_mining ? channels[i]->vardiff.rate_wanted : 0;
-    }
-    return sum;
-}
-
-static enum rank_class choose_mining(void *context, struct channel *channel)
-{
-    (void)context;
-    return channel->is_mining ? RANK_FIRST : RANK_NONE;
-}
-
-// Asks the largest miners for fewer, harder shares. They lose least by it.
-static void lower_rates(const struct stratum *stratum, struct channel *const *channels,
-                        size_t count, double sum)
-{
-    double limit = stratum->config.shares_per_second_max;
-    // Steps that concern all miners need no order.
-    double part = 1;
-    for (int step = 1; step < RATE_STEPS && sum / RATE_STEP > limit; step++) {
-        part /= RATE_STEP;
-        sum /= RATE_STEP;
-    }
-    struct channel_ranking ranking = rank_channels(stratum, channels, count, choose_mining, NULL);
-    for (size_t i = 0; i < ranking.count; i++) {
-        if (i + CHANNELS_AHEAD < ranking.count)
-            memory_prefetch(&channels[ranking.items[i + CHANNELS_AHEAD].index]->vardiff.rate_wanted,
-                            1);
-        double *rate = &channels[ranking.items[i].index]->vardiff.rate_wanted;
-        *rate *= part;
-        if (sum <= limit)
-            continue;
-        sum -= *rate - *rate / RATE_STEP;
-        *rate /= RATE_STEP;
-    }
-    free(ranking.items);
-}
-
-void assign_rebalance(struct stratum *stratum)
-{
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
-    double sum = reset_rates(channels, count);
-    sum -= guests_limit_rates(stratum);
-    if (sum > stratum->config.shares_per_second_max)
-        lower_rates(stratum, channels, count, sum);
-    free(channels);
 }

@@ -76,6 +76,7 @@ void channel_clear(struct channel *channel)
 {
     while (channel->jobs.count > 0)
         engine_release_job(channel->session->engine, sent_jobs_remove(&channel->jobs, 0));
+    feed_unlist(channel);
     feed_release(channel->assigned);
     names_clear(&channel->users);
     free(channel->ignored_options);

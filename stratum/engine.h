@@ -6,6 +6,7 @@
 // The engine as a whole
 //   stratum.c      calls of the node: connections, ticks, limits, totals
 //   engine.c       the beginning and end of each call; sessions and channels by id
+//   walk.c         tasks that visit all miners, a step in each tick
 //   service.c      whether miners are served, held or refused
 //   report.c       views and texts for the API
 //   save.c         the hand-over of a live upgrade, with save_fields.c and restore.c
@@ -29,6 +30,7 @@
 //   needs.c        what miners need of another pool; notes.c prepares their next connection
 //   offer.c        the queue of miners that lack new work; rank.c sorts it
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
+//   balance.c      the rates of shares that fit the limit of the node
 //   job.c          coinbases, headers and the texts of jobs
 //   submit.c       checks and answers; sent_jobs.c finds repeated shares
 // Independent of this state
@@ -42,6 +44,7 @@
 #define SHOAL_STRATUM_ENGINE_H
 
 #include <sys/queue.h>
+#include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/base/log_limit.h"
 #include "node/base/map.h"
@@ -68,6 +71,7 @@
 #define SESSION_USER_AGENT_MAX 96
 #define SESSION_LINES_PER_MS   1000 // the limit of lines is a number in this time
 #define STRATUM_REFUSED_MAX    32
+#define FLOOD_PART             4 // part of the allowed line rate that is close to a flood
 #define RECENT_BLOCKS          32
 #define CHANNELS_AHEAD         12 // a walk over all channels loads the one so many places ahead
 #define SESSION_SLOT_BITS      24 // low bits of an id; above them, a serial number never reused
@@ -110,6 +114,35 @@ struct v2_channel {
 #define FEED_UNDER_WAY_MS 5000 // for a new job to reach a device and its last shares to arrive
 #define FEED_ERAS_STALE   2    // a job that is so many eras old has no shares under way
 
+// What becomes of the miners that a feed has dismissed, as they return to the node's own feed.
+enum dismissal {
+    DISMISSAL_NONE,
+    DISMISSAL_RETURN,
+    DISMISSAL_DISCONNECT,
+    DISMISSAL_REFUSE,
+    DISMISSAL_END_DIVERSION,
+};
+
+struct demand_sum {
+    struct stratum_demand demand;
+    double without_wish; // the difficulty of the miners that have none
+};
+
+// The miners of a feed. They change to another feed in no time, by a change of `feed`; each miner
+// then follows in feed_settle. A dismissed list belongs to no feed, and ends with its last miner.
+struct feed_miners {
+    struct stratum_feed *feed;
+    struct channel **items;
+    size_t count, capacity;
+    enum dismissal dismissal;
+    struct stratum_mismatch mismatch; // for DISMISSAL_REFUSE
+    struct error reason;              // the text of that
+
+    // Their demand in the last round of struct balance and in this one, with those that joined.
+    struct demand_sum counted, counting;
+    uint64_t round;
+};
+
 // A source of jobs. Works and channels hold references.
 struct stratum_feed {
     uint32_t refs;
@@ -122,8 +155,9 @@ struct stratum_feed {
     uint32_t hashes_pending;
 
     // The node's own feed has all other miners, and does not list them.
-    struct channel **miners;
-    size_t miners_count, miners_capacity;
+    struct feed_miners *miners;
+    uint64_t offer, clean_offer; // numbers of its latest work, and of the latest clean one
+    uint32_t rooms;              // 1, plus the changes of the size of its extranonce
     bool yields;                 // see stratum_feed_yield
     bool has_short_spaces;       // a miner has had fewer fixed bytes than its number
     struct mono_time used_until; // by shares of miners that have left
@@ -140,6 +174,8 @@ struct channel {
     struct session *session;
     struct stratum_feed *assigned; // by the owner; holds a reference
     struct stratum_feed *feed; // of its jobs: the assigned one, or in a split also the node's own
+    struct feed_miners *list;  // that has it; NULL on the node's own feed
+    uint64_t offer;            // is_offered and is_job_clean cover the works up to this number
 
     bool is_closed;
     bool is_authorized;
@@ -150,12 +186,12 @@ struct channel {
     bool is_offered;     // it waits in struct offers for the newest work of its feed
     bool is_job_due;     // a job waits until the transport's queue is empty
     bool is_job_clean;   // the next job, or one that it replaced, is for a new block
-    bool has_space;      // no other miner of its feed can have the same extranonce
     bool is_diverted;    // see stratum_diverter
     bool must_reconnect; // at switch_at, to get an extranonce that fits the split
     uint8_t reject_tier;
     uint32_t answers_held;
-    uint32_t feed_index; // in assigned->miners
+    uint32_t feed_index; // in `list`
+    uint32_t space_room; // `rooms` of its feed, if no other miner there can have its extranonce
 
     bool is_standard;                       // receives merkle roots instead of coinbases
     uint8_t number[EXTRANONCE_NUMBER_SIZE]; // in its extranonces
@@ -218,7 +254,7 @@ struct session {
     bool takes_extranonce; // mining.set_extranonce can change it
     bool is_closed;
     bool is_failing_over;  // refused, and closed in a moment; see failover_begin
-    bool is_orphan;        // the connection has ended; received lines are still processed
+    bool is_orphan;        // it waits for its turn to close; received lines are still processed
     bool is_working_guest; // tells its list
     uint8_t junk_lines;
     enum stratum_close close_reason;
@@ -294,7 +330,6 @@ struct channel_ranking {
     struct ranked {
         struct channel_id channel;
         uint32_t key;
-        uint32_t index; // among the channels that were ranked
     } *items;
     size_t count;
     size_t first_count;
@@ -304,6 +339,36 @@ struct channel_ranking {
 struct offers {
     struct channel_ranking queue;
     size_t next;
+    uint64_t count;   // of the works of all feeds
+    bool seeks_clean; // WALK_OFFER may still find miners on an old block
+};
+
+// Miners of nearly the same hashrate form a band. The largest come first; guests have the second
+// half.
+#define RANK_BANDS 2048
+
+struct balance {
+    uint64_t round;
+    bool is_limited;          // some miners have a lower rate than they want
+    double rates[RANK_BANDS]; // wanted, in shares per second
+    double part, guests_part; // factors for all miners, and also for guests
+    size_t band;              // the bands before this one go a step lower
+    double excess;            // so do miners of this one, until they have saved this rate
+};
+
+enum walk_task {
+    WALK_CLOSE,
+    WALK_CHOOSE,
+    WALK_OFFER,
+    WALK_COUNT_RATES,
+    WALK_SET_RATES,
+    WALK_TASKS_COUNT
+};
+
+struct task_walk {
+    struct stratum_walk walk;
+    bool is_running;
+    bool is_due_again; // for the miners that it has passed
 };
 
 // Jobs of one work for standard channels, which wait so that their merkle roots are computed
@@ -404,7 +469,7 @@ struct stratum {
     size_t slots_cursor;     // where to search for a free slot
     size_t channels_further; // beyond one for each connection
     uint32_t channels_authorized;
-    size_t channels_ended;     // of Stratum V2, with their connection, since the last tick began
+    size_t channels_ended;     // with their connection, since the last tick began
     struct map *by_resume_key; // open sessions
     uint64_t next_serial;
     uint32_t next_extranonce;
@@ -429,6 +494,8 @@ struct stratum {
     struct service service;
     struct mono_time housekeeping_at;
 
+    struct task_walk walks[WALK_TASKS_COUNT];
+    size_t effort_spent; // on the miners of single feeds, since the last tick began
     struct offers offers;
     bool are_jobs_deferred;
     struct answer_queue answers;
@@ -444,6 +511,7 @@ struct stratum {
     struct rate pool_rate;        // of work that the pool credits: neither solo nor of other feeds
     struct rate foreign_rate;     // of work for other feeds
     struct stratum_totals totals; // only counters; stratum_totals fills in the rest
+    struct balance balance;
 };
 
 // engine.c
@@ -476,17 +544,46 @@ void guests_note_share(struct session *session); // an accepted one
 bool guests_leave_room(const struct stratum *stratum, const struct stratum_peer *peer);
 // Closes guests until this miner has a place. Returns false if it gets none.
 bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer);
-// Lowers the rates of shares that guests want to their part of the node's. Returns by how much.
-double guests_limit_rates(struct stratum *stratum);
 // The part of a shared limit up to which this miner may fill it.
 uint32_t guests_part(const struct stratum_peer *peer, uint32_t limit);
 
-// rank.c. The caller frees the arrays.
-struct channel **rank_list_channels(const struct stratum *stratum, size_t *count);
+// walk.c
+struct walk_step {
+    size_t count;
+    struct channel *channels[STRATUM_LINES_AT_ONCE];
+};
+// Lists the next miners, and moves the walk behind them.
+void walk_list(const struct stratum *stratum, struct stratum_walk *walk, struct walk_step *step);
+// Visits as many of these miners as suit one turn, at least one if there is any, and returns their
+// number. Events of one visit may close later miners.
+typedef size_t walk_visitor(struct stratum *stratum, struct channel *const *channels, size_t count);
+// The task is due for all miners. Takes the first step, which at a small site is the only one.
+void walk_begin(struct stratum *stratum, enum walk_task task);
+// The effort of a visit that only reads and marks a miner, and of one that may write to it.
+#define WALK_LOOK 1
+#define WALK_MOVE (STRATUM_LINES_AT_ONCE / STRATUM_MINERS_PER_TURN)
+// True if this turn has time left for so many visits.
+bool walk_has_time(const struct stratum *stratum, size_t count, size_t effort);
+// The task is due for these miners. Visits them now if there is time, else in the next ticks.
+void walk_feed(struct stratum *stratum, enum walk_task task, const struct feed_miners *miners,
+               size_t effort);
+void walk_continue(struct stratum *stratum);
+bool walk_is_due(const struct stratum *stratum);
+
+// rank.c
 enum rank_class { RANK_NONE, RANK_FIRST, RANK_LATER };
-typedef enum rank_class rank_choose(void *context, struct channel *channel);
-struct channel_ranking rank_channels(const struct stratum *stratum, struct channel *const *channels,
-                                     size_t count, rank_choose *choose, void *context);
+typedef enum rank_class rank_choose(struct stratum *stratum, struct channel *channel);
+// The caller frees the items. In a coarse ranking, hashrates between the same powers of two keep
+// the order of `channels`.
+struct channel_ranking rank_channels(struct stratum *stratum, struct channel *const *channels,
+                                     size_t count, rank_choose *choose, bool is_coarse);
+size_t rank_band(const struct stratum *stratum, const struct channel *channel);
+void rank_prefetch(const struct channel *channel);
+
+// balance.c
+void balance_begin(struct stratum *stratum);
+walk_visitor balance_count_some, balance_set_some;
+void balance_decide(struct stratum *stratum); // between those two walks
 
 // session.c
 struct session *session_open(struct stratum *stratum, const struct stratum_peer *peer);
@@ -496,8 +593,8 @@ enum log_level session_log_level(const struct session *session,
                                  enum log_level level); // see stratum_log_level
 // Reports the closing by event. The memory is freed in engine_leave.
 void session_close(struct session *session, enum stratum_close reason);
-// The connection has ended. Closes the session now, or in one of the next ticks.
-void session_lose(struct session *session);
+// Closes the session now, or in the next ticks if this turn has closed enough miners.
+void session_end(struct session *session, enum stratum_close reason);
 // The buffer for the session's next bytes. Write complete lines or frames only.
 struct buffer *session_out(struct session *session);
 void session_flush(struct stratum *stratum);
@@ -544,7 +641,13 @@ void feed_release(struct stratum_feed *feed); // accepts NULL
 // Assigns the channel to the feed, with a reference to it.
 void feed_join(struct channel *channel, struct stratum_feed *feed);
 // The channel is no longer a miner of its assigned feed. It keeps the reference.
-void feed_leave(const struct channel *channel);
+void feed_leave(struct channel *channel);
+void feed_unlist(struct channel *channel); // the same without an event
+// Lets the channel follow a move of all miners of its feed. Returns false if there was none.
+bool feed_settle(struct channel *channel);
+// What the owner of the feeds sees of a miner, even before feed_settle. NULL is the own feed.
+const struct stratum_feed *feed_shown(const struct channel *channel);
+bool feed_shows_diverted(const struct channel *channel);
 // Assigns the channel to another feed, and sends a job of it if that is a change for the miner.
 void feed_move(struct channel *channel, struct stratum_feed *feed);
 // Call it before each job: gives the channel an extranonce for the present work of its feed.
@@ -553,6 +656,9 @@ bool feed_prepare(struct channel *channel);
 
 // needs.c
 struct stratum_needs needs_of(const struct channel *channel);
+// Adds the channel to the demand of its list: as it joins, and once in each round.
+void needs_count(const struct channel *channel);
+void needs_recount(const struct channel *channel, uint64_t round);
 // Tells the owner of the channel's feed about a suggested difficulty.
 void needs_report_wish(const struct channel *channel);
 // Ends a channel that no pool suits, and lists it as refused. See stratum_feed_refuse.
@@ -589,7 +695,12 @@ bool extranonce_spaces_overlap(const struct extranonce_space *a, const struct ex
 
 // offer.c
 // Queues a job for each miner of the feed, and sends the first ones.
-void offer_work(struct stratum *stratum, const struct stratum_feed *feed, bool is_clean);
+void offer_work(struct stratum *stratum, struct stratum_feed *feed, bool is_clean);
+walk_visitor offer_queue_some;
+void offer_end_search(struct stratum *stratum);
+// As is_offered and is_job_clean, but also for work whose walk has not reached the channel yet.
+bool offer_is_owed(const struct channel *channel);
+bool offer_is_clean(const struct channel *channel);
 void offer_continue(struct stratum *stratum);
 void offer_restore(struct stratum *stratum); // queues the jobs that the previous process still owed
 
@@ -620,7 +731,6 @@ void assign_suggested(struct channel *channel, double difficulty);
 void assign_drop_stale(struct channel *channel);
 // Drops the jobs that are more than LIMIT_NEWER_TEMPLATES_SIZE behind the newest work.
 void assign_limit_templates(struct channel *channel);
-void assign_rebalance(struct stratum *stratum);
 
 // slice.c
 // A time in which a miner works only for this pool, or only apart from it: solo, or for another.
@@ -638,7 +748,9 @@ struct slice slice_split_of(const struct channel *channel);
 // Sets the feed of the channel's jobs. Returns true if that has changed: a clean job is then due,
 // which the caller or the next tick sends.
 bool split_choose(struct channel *channel);
-void split_choose_all(struct stratum *stratum);
+walk_visitor split_choose_some;
+// Call it before each job, which must not wait for WALK_CHOOSE to reach the channel.
+void split_catch_up(struct channel *channel);
 // Call it at the channel's switch_at. May end the channel.
 void split_tick(struct channel *channel);
 // Diverts a miner that cannot use the node's own work (see stratum_diverter), and sends nothing.

@@ -8,17 +8,34 @@
 // Invariants:
 // - Each miner is assigned to exactly one feed, and a closed feed has no miners. It may
 //   also take jobs from the node's own feed (split.c).
+// - `assigned` lags behind the feed of a miner's list only until WALK_CHOOSE or its next job.
 // - No two miners of a feed can build the same coinbase, or they would repeat each other's hashes.
 // - Jobs keep their feed in memory, but a closed feed reports no share to its former owner.
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
+#define NOT_DIVERTED_MS 600000
+
+static void begin_list(struct stratum_feed *feed)
+{
+    feed->miners = memory_new(1, sizeof(*feed->miners));
+    feed->miners->feed = feed;
+}
+
+static void free_list(struct feed_miners *list)
+{
+    free(list->items);
+    free(list);
+}
+
 struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events)
 {
     struct stratum_feed *feed = memory_new(1, sizeof(*feed));
     feed->refs = 1;
     feed->events = *events;
+    feed->rooms = 1;
+    begin_list(feed);
     return feed;
 }
 
@@ -30,41 +47,59 @@ struct stratum_feed *feed_hold(struct stratum_feed *feed)
 
 void feed_release(struct stratum_feed *feed)
 {
-    if (feed != NULL && --feed->refs == 0)
-        free(feed);
+    if (feed == NULL || --feed->refs > 0)
+        return;
+    free_list(feed->miners);
+    free(feed);
 }
 
 void feed_join(struct channel *channel, struct stratum_feed *feed)
 {
     channel->assigned = feed_hold(feed);
-    channel->has_space = false;
+    channel->space_room = 0;
     if (feed == channel->session->engine->own)
         return;
-    feed->miners = memory_grow(feed->miners, feed->miners_count, &feed->miners_capacity,
-                               sizeof(struct channel *));
-    channel->feed_index = (uint32_t)feed->miners_count++;
-    feed->miners[channel->feed_index] = channel;
+    struct feed_miners *list = feed->miners;
+    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(struct channel *));
+    channel->list = list;
+    channel->feed_index = (uint32_t)list->count++;
+    list->items[channel->feed_index] = channel;
+    needs_count(channel);
     feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
 }
 
-void feed_leave(const struct channel *channel)
+void feed_unlist(struct channel *channel)
 {
-    const struct stratum *stratum = channel->session->engine;
-    struct stratum_feed *feed = channel->assigned;
-    if (feed == stratum->own)
+    struct feed_miners *list = channel->list;
+    if (list == NULL)
         return;
-    struct channel *last = feed->miners[--feed->miners_count];
+    struct channel *last = list->items[--list->count];
     last->feed_index = channel->feed_index;
-    feed->miners[last->feed_index] = last;
+    list->items[last->feed_index] = last;
+    channel->list = NULL;
+    if (list->count == 0 && list->dismissal != DISMISSAL_NONE)
+        free_list(list);
+}
+
+static void report_leaving(const struct stratum *stratum, struct stratum_feed *feed)
+{
     feed->used_until = mono_after(stratum->now.mono, FEED_UNDER_WAY_MS);
     if (feed->events.miner_left != NULL)
         feed->events.miner_left(feed->events.context);
 }
 
+void feed_leave(struct channel *channel)
+{
+    if (channel->list == NULL)
+        return;
+    feed_unlist(channel);
+    report_leaving(channel->session->engine, channel->assigned);
+}
+
 void feed_move(struct channel *channel, struct stratum_feed *feed)
 {
     struct stratum_feed *before = channel->assigned;
-    if (before == feed)
+    if (before == feed && (channel->list == NULL || channel->list->feed == feed))
         return;
     bool was_held = !split_has_work(channel);
     channel->is_diverted = channel->is_diverted && feed != channel->session->engine->own;
@@ -74,6 +109,67 @@ void feed_move(struct channel *channel, struct stratum_feed *feed)
     feed_release(before);
     if (has_changed)
         assign_job(channel, true);
+}
+
+// The move can free the list with the reason.
+static void return_or_refuse(struct channel *channel)
+{
+    const struct error reason = channel->list->reason;
+    struct stratum_mismatch mismatch = channel->list->mismatch;
+    mismatch.reason = reason.text;
+    feed_move(channel, channel->list->feed);
+    if (!split_has_work(channel) && !channel->is_diverted)
+        needs_refuse(channel, &mismatch);
+}
+
+bool feed_settle(struct channel *channel)
+{
+    const struct feed_miners *list = channel->list;
+    if (list == NULL || list->feed == channel->assigned)
+        return false;
+    if (list->dismissal == DISMISSAL_END_DIVERSION)
+        notes_set(channel->session, NOTE_NOT_DIVERTED, 1, NOT_DIVERTED_MS);
+    if (list->dismissal == DISMISSAL_DISCONNECT)
+        channel_end(channel, STRATUM_CLOSE_PAUSED);
+    else if (list->dismissal == DISMISSAL_REFUSE)
+        return_or_refuse(channel);
+    else
+        feed_move(channel, list->feed);
+    return true;
+}
+
+// A miner that may be refused still shows its old feed, so that the owner gives it no new one.
+const struct stratum_feed *feed_shown(const struct channel *channel)
+{
+    const struct feed_miners *list = channel->list;
+    if (list == NULL || list->dismissal == DISMISSAL_RETURN)
+        return NULL;
+    return list->dismissal == DISMISSAL_NONE ? list->feed : channel->assigned;
+}
+
+bool feed_shows_diverted(const struct channel *channel)
+{
+    return channel->is_diverted &&
+           (channel->list == NULL || channel->list->dismissal != DISMISSAL_RETURN);
+}
+
+// Moves all miners to the node's own feed with a dismissal, or without one to an empty feed.
+static void move_all(struct stratum *stratum, struct stratum_feed *from, struct stratum_feed *to,
+                     enum dismissal dismissal)
+{
+    struct feed_miners *list = from->miners;
+    if (list->count == 0)
+        return;
+    begin_list(from);
+    list->feed = to;
+    list->dismissal = dismissal;
+    if (dismissal == DISMISSAL_NONE) {
+        free_list(to->miners);
+        to->miners = list;
+        to->has_short_spaces |= from->has_short_spaces;
+    }
+    report_leaving(stratum, from);
+    walk_feed(stratum, WALK_CHOOSE, list, WALK_MOVE);
 }
 
 // Bytes of the extranonce in the work of another pool; 0 for the node's own work, and without work.
@@ -93,11 +189,11 @@ static bool has_space_for(const struct stratum_feed *feed, const struct channel 
     bool are_all_whole = room >= 2 * EXTRANONCE_NUMBER_SIZE && !feed->has_short_spaces &&
                          space.size == EXTRANONCE_NUMBER_SIZE;
     // One byte has few values, so a large site has many full feeds, which must be quick to skip.
-    if (space.size == 1 && channel->assigned != feed && feed->miners_count > UINT8_MAX)
+    if (space.size == 1 && channel->assigned != feed && feed->miners->count > UINT8_MAX)
         return false;
-    for (size_t i = 0; i < feed->miners_count && !are_all_whole; i++) {
-        struct extranonce_space other = extranonce_space(feed->miners[i], room);
-        if (feed->miners[i] != channel && extranonce_spaces_overlap(&space, &other))
+    for (size_t i = 0; i < feed->miners->count && !are_all_whole; i++) {
+        struct extranonce_space other = extranonce_space(feed->miners->items[i], room);
+        if (feed->miners->items[i] != channel && extranonce_spaces_overlap(&space, &other))
             return false;
     }
     return true;
@@ -109,13 +205,13 @@ bool feed_prepare(struct channel *channel)
     size_t room = room_of(feed);
     if (feed != channel->assigned) // The node's own work has space for all.
         return extranonce_adapt(channel, room);
-    if (!channel->has_space && !has_space_for(feed, channel)) {
+    if (channel->space_room != feed->rooms && !has_space_for(feed, channel)) {
         feed_move(channel, channel->session->engine->own); // The owner chooses another feed for it.
         return false;
     }
     if (!extranonce_adapt(channel, room))
         return false;
-    channel->has_space = true;
+    channel->space_room = feed->rooms;
     feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
     return true;
 }
@@ -131,12 +227,12 @@ static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct 
         stratum->feeds_working--;
     if (room_of(feed) > 0)
         stratum->foreign_room = room_of(feed);
-    for (size_t i = 0; i < feed->miners_count && room != room_of(feed); i++)
-        feed->miners[i]->has_space = false;
-    for (size_t i = 0; i < feed->miners_count && stratum->split_percent > 0; i++)
-        split_choose(feed->miners[i]);
+    if (room != room_of(feed))
+        feed->rooms++;
+    if (stratum->split_percent > 0)
+        walk_feed(stratum, WALK_CHOOSE, feed->miners, WALK_LOOK);
     if (feed == stratum->own && (before == NULL) != (work == NULL) && stratum->split_percent > 0)
-        split_choose_all(stratum);
+        walk_begin(stratum, WALK_CHOOSE);
     engine_release_work(stratum, before);
 }
 
@@ -190,6 +286,8 @@ void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct s
 {
     engine_enter(stratum, now);
     struct channel *channel = engine_channel(stratum, id);
+    if (channel != NULL)
+        feed_settle(channel);
     if (channel != NULL && !channel->is_closed)
         feed_move(channel, feed != NULL ? feed : stratum->own);
     engine_leave(stratum);
@@ -200,8 +298,13 @@ size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
 {
     size_t count = 0;
     engine_enter(stratum, now);
-    for (; count < most && from->miners_count > 0; count++)
-        feed_move(from->miners[from->miners_count - 1], to != NULL ? to : stratum->own);
+    struct stratum_feed *target = to != NULL ? to : stratum->own;
+    if (most >= from->miners->count && target->miners->count == 0) {
+        count = from->miners->count;
+        move_all(stratum, from, target, to != NULL ? DISMISSAL_NONE : DISMISSAL_RETURN);
+    }
+    for (; count < most && from->miners->count > 0; count++)
+        feed_move(from->miners->items[from->miners->count - 1], target);
     engine_leave(stratum);
     return count;
 }
@@ -209,8 +312,14 @@ size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
 void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed, struct now now)
 {
     engine_enter(stratum, now);
-    while (feed->miners_count > 0)
-        channel_end(feed->miners[feed->miners_count - 1], STRATUM_CLOSE_PAUSED);
+    move_all(stratum, feed, stratum->own, DISMISSAL_DISCONNECT);
+    engine_leave(stratum);
+}
+
+void stratum_feed_end_diversion(struct stratum *stratum, struct stratum_feed *feed, struct now now)
+{
+    engine_enter(stratum, now);
+    move_all(stratum, feed, stratum->own, DISMISSAL_END_DIVERSION);
     engine_leave(stratum);
 }
 
@@ -218,21 +327,19 @@ void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
                          const struct stratum_mismatch *mismatch, struct now now)
 {
     engine_enter(stratum, now);
-    while (feed->miners_count > 0) {
-        struct channel *channel = feed->miners[feed->miners_count - 1];
-        feed_move(channel, stratum->own);
-        if (!split_has_work(channel) && !channel->is_diverted)
-            needs_refuse(channel, mismatch);
-    }
+    feed->miners->mismatch =
+        (struct stratum_mismatch){mismatch->lack, mismatch->coinbase_size, NULL};
+    error_set(&feed->miners->reason, "%s", mismatch->reason);
+    move_all(stratum, feed, stratum->own, DISMISSAL_REFUSE);
     engine_leave(stratum);
 }
 
 struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, struct now now)
 {
     return (struct stratum_feed_view){.context = feed->events.context,
-                                      .miners = feed->miners_count,
+                                      .miners = feed->miners->count,
                                       .has_work = feed->work != NULL,
-                                      .expects_shares = feed->miners_count > 0 ||
+                                      .expects_shares = feed->miners->count > 0 ||
                                                         feed->hashes_pending > 0 ||
                                                         !mono_is_due(feed->used_until, now)};
 }
@@ -248,12 +355,11 @@ void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, stru
 {
     engine_enter(stratum, now);
     feed->events.miner_left = NULL;
+    feed->events.miner_wished = NULL;
     feed->events.share_found = ignore_share; // The engine reports stale blocks, too.
     stratum_feed_move(stratum, feed, NULL, SIZE_MAX, now);
     set_work(stratum, feed, NULL);
     feed->era += FEED_ERAS_STALE;
-    free(feed->miners);
-    feed->miners = NULL;
     feed_release(feed);
     engine_leave(stratum);
 }

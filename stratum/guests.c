@@ -89,27 +89,6 @@ bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer)
     return true;
 }
 
-// Returns the sum of the new rates.
-static double scale_rates(const struct guest_list *list, double factor)
-{
-    double sum = 0;
-    for (struct session *each = TAILQ_FIRST(list); each != NULL; each = TAILQ_NEXT(each, guest)) {
-        each->channel.vardiff.rate_wanted *= factor;
-        sum += each->channel.is_mining ? each->channel.vardiff.rate_wanted : 0;
-    }
-    return sum;
-}
-
-double guests_limit_rates(struct stratum *stratum)
-{
-    const struct guests *guests = &stratum->guests;
-    double most = stratum->config.shares_per_second_max / 2;
-    double sum = scale_rates(&guests->idle, 1) + scale_rates(&guests->working, 1);
-    if (sum <= most)
-        return 0;
-    return sum - scale_rates(&guests->idle, most / sum) - scale_rates(&guests->working, most / sum);
-}
-
 enum log_level stratum_log_level(struct stratum *stratum, bool is_guest, enum log_level level)
 {
     if (!is_guest || level == LOG_DEBUG)

@@ -50,23 +50,57 @@ static double wished_difficulty(const struct channel *channel)
     return fmax(wishes->fixed > 0 ? wishes->fixed : first, least_difficulty(channel));
 }
 
+static void add_demand(struct demand_sum *sum, const struct channel *channel, struct mono_time now)
+{
+    struct stratum_demand *demand = &sum->demand;
+    const struct stratum_needs needs = needs_of(channel);
+    double wished = wished_difficulty(channel);
+    struct mono_time turn_at = channel->feed == channel->assigned ? now : channel->switch_at;
+    stratum_needs_add(&demand->needs, &needs);
+    demand->difficulty_wished += wished;
+    sum->without_wish += wished > 0 ? 0 : channel->vardiff.difficulty;
+    demand->difficulty_here += channel->vardiff.difficulty;
+    demand->turn_at = demand->miners++ == 0 ? turn_at : mono_min(demand->turn_at, turn_at);
+}
+
+void needs_count(const struct channel *channel)
+{
+    add_demand(&channel->list->counted, channel, channel->session->engine->now.mono);
+    add_demand(&channel->list->counting, channel, channel->session->engine->now.mono);
+}
+
+void needs_recount(const struct channel *channel, uint64_t round)
+{
+    struct feed_miners *list = channel->list;
+    if (list == NULL)
+        return;
+    if (list->round != round) {
+        list->round = round;
+        list->counted = list->counting;
+        list->counting = (struct demand_sum){.without_wish = 0};
+    }
+    add_demand(&list->counting, channel, channel->session->engine->now.mono);
+}
+
 struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now)
 {
-    struct stratum_demand demand = {.miners = feed->miners_count, .turn_at = MONO_NEVER};
-    double without_wish = 0;
-    for (size_t i = 0; i < feed->miners_count; i++) {
-        const struct channel *channel = feed->miners[i];
-        const struct stratum_needs needs = needs_of(channel);
-        double wished = wished_difficulty(channel);
-        stratum_needs_add(&demand.needs, &needs);
-        demand.difficulty_wished += wished;
-        without_wish += wished > 0 ? 0 : channel->vardiff.difficulty;
-        demand.difficulty_here += channel->vardiff.difficulty;
-        demand.turn_at =
-            mono_min(demand.turn_at, channel->feed == feed ? now.mono : channel->switch_at);
+    const struct feed_miners *list = feed->miners;
+    if (list->count == 0)
+        return (struct stratum_demand){.turn_at = MONO_NEVER};
+    struct demand_sum sum = list->counted;
+    if (walk_has_time(list->items[0]->session->engine, list->count, WALK_LOOK)) {
+        sum = (struct demand_sum){.without_wish = 0};
+        for (size_t i = 0; i < list->count; i++)
+            add_demand(&sum, list->items[i], now.mono);
     }
+    struct stratum_demand demand = sum.demand;
     // The wish of one small miner must not make the large ones flood the pool.
-    demand.difficulty_wished += demand.difficulty_wished > 0 ? without_wish : 0;
+    demand.difficulty_wished += demand.difficulty_wished > 0 ? sum.without_wish : 0;
+    // An earlier count includes miners that have left.
+    double part = (double)list->count / (double)demand.miners;
+    demand.difficulty_wished *= part;
+    demand.difficulty_here *= part;
+    demand.miners = list->count;
     return demand;
 }
 

@@ -5,49 +5,54 @@
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
-struct offered_work {
-    const struct stratum_feed *feed; // NULL: there is no new work
-    bool is_clean;
-};
+bool offer_is_owed(const struct channel *channel)
+{
+    return channel->is_offered || (channel->is_mining && channel->feed->offer > channel->offer);
+}
+
+bool offer_is_clean(const struct channel *channel)
+{
+    return channel->is_job_clean ||
+           (channel->is_mining && channel->feed->clean_offer > channel->offer);
+}
 
 // A miner on an old block loses all of its work, any other only fees.
-static enum rank_class offer(void *context, struct channel *channel)
+static enum rank_class offer(struct stratum *stratum, struct channel *channel)
 {
-    const struct offered_work *work = context;
-    if (channel->feed == work->feed && channel->is_mining) {
-        channel->is_offered = true;
-        channel->is_job_clean |= work->is_clean;
-    }
+    channel->is_offered = offer_is_owed(channel);
+    channel->is_job_clean = offer_is_clean(channel);
+    channel->offer = stratum->offers.count;
     if (!channel->is_offered)
         return RANK_NONE;
     return channel->is_job_clean ? RANK_FIRST : RANK_LATER;
 }
 
-static void make_queue(struct stratum *stratum, struct offered_work work)
-{
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
-    free(stratum->offers.queue.items);
-    stratum->offers =
-        (struct offers){.queue = rank_channels(stratum, channels, count, offer, &work)};
-    free(channels);
-}
-
 // A miner that waits already needs another place only for a new block. Its old place is skipped.
-static enum rank_class offer_if_new(void *context, struct channel *channel)
+static enum rank_class offer_if_new(struct stratum *stratum, struct channel *channel)
 {
     bool was_offered = channel->is_offered, was_clean = channel->is_job_clean;
-    enum rank_class class = offer(context, channel);
+    enum rank_class class = offer(stratum, channel);
     return was_offered && was_clean == channel->is_job_clean ? RANK_NONE : class;
 }
 
-// A site can have hundreds of connections to another pool, so the work of one visits only its
-// miners.
-static void extend_queue(struct stratum *stratum, struct offered_work work)
+// The shares of a large site fill most of each turn, so its jobs get a larger part.
+static size_t jobs_per_turn(const struct stratum *stratum)
+{
+    size_t part = engine_miners(stratum) / STRATUM_OFFER_TURNS;
+    return part > STRATUM_JOBS_PER_TURN ? part : STRATUM_JOBS_PER_TURN;
+}
+
+// At a large site, similar miners of a proxy stay together, so that they need few writes.
+static void extend_queue(struct stratum *stratum, struct channel *const *channels, size_t count,
+                         rank_choose *choose)
 {
     const struct channel_ranking old = stratum->offers.queue;
-    const struct channel_ranking added =
-        rank_channels(stratum, work.feed->miners, work.feed->miners_count, offer_if_new, &work);
+    const struct channel_ranking added = rank_channels(
+        stratum, channels, count, choose, jobs_per_turn(stratum) > STRATUM_JOBS_PER_TURN);
+    if (added.count == 0) {
+        free(added.items);
+        return;
+    }
     size_t next_old = stratum->offers.next, next_added = 0;
     struct channel_ranking both = {.count = old.count - next_old + added.count,
                                    .first_count = added.first_count};
@@ -61,53 +66,59 @@ static void extend_queue(struct stratum *stratum, struct offered_work work)
     }
     free(old.items);
     free(added.items);
-    stratum->offers = (struct offers){.queue = both};
+    stratum->offers.queue = both;
+    stratum->offers.next = 0;
 }
 
-void offer_work(struct stratum *stratum, const struct stratum_feed *feed, bool is_clean)
+size_t offer_queue_some(struct stratum *stratum, struct channel *const *channels, size_t count)
 {
+    extend_queue(stratum, channels, count, offer_if_new);
+    return count;
+}
+
+void offer_end_search(struct stratum *stratum)
+{
+    stratum->offers.seeks_clean = false;
+}
+
+void offer_work(struct stratum *stratum, struct stratum_feed *feed, bool is_clean)
+{
+    feed->offer = ++stratum->offers.count;
+    if (is_clean)
+        feed->clean_offer = feed->offer;
     if (feed == stratum->own)
-        make_queue(stratum, (struct offered_work){feed, is_clean});
+        walk_begin(stratum, WALK_OFFER);
     else
-        extend_queue(stratum, (struct offered_work){feed, is_clean});
+        walk_feed(stratum, WALK_OFFER, feed->miners, WALK_LOOK);
+    stratum->offers.seeks_clean |= is_clean && stratum->walks[WALK_OFFER].is_running;
+    // All connections to another pool can get a new block in the same turn.
+    if (feed != stratum->own && !walk_has_time(stratum, jobs_per_turn(stratum), WALK_MOVE))
+        return;
+    stratum->effort_spent += jobs_per_turn(stratum) * WALK_MOVE;
     offer_continue(stratum);
 }
 
 void offer_restore(struct stratum *stratum)
 {
-    make_queue(stratum, (struct offered_work){.feed = NULL});
+    struct walk_step step;
+    for (struct stratum_walk walk = {0}; !walk.is_done;) {
+        walk_list(stratum, &walk, &step);
+        extend_queue(stratum, step.channels, step.count, offer);
+    }
 }
 
-static int compare_connections(const void *a, const void *b)
-{
-    uint64_t left = ((const struct ranked *)a)->channel.number << (64 - SESSION_SLOT_BITS);
-    uint64_t right = ((const struct ranked *)b)->channel.number << (64 - SESSION_SLOT_BITS);
-    return (left > right) - (left < right);
-}
-
-// Returns the number of jobs for this turn. The shares of a large site fill most of each turn, so
-// its jobs get a larger part. They are ordered by connection, so that a proxy gets one write.
-static size_t prepare_turn(struct offers *offers)
-{
-    const struct channel_ranking *queue = &offers->queue;
-    size_t part = queue->count / STRATUM_OFFER_TURNS;
-    if (part <= STRATUM_JOBS_PER_TURN)
-        return STRATUM_JOBS_PER_TURN;
-    size_t class_end = offers->next < queue->first_count ? queue->first_count : queue->count;
-    size_t left = class_end - offers->next;
-    qsort(queue->items + offers->next, part < left ? part : left, sizeof(*queue->items),
-          compare_connections);
-    return part;
-}
-
-// An event handler may set newer work, which replaces the queue.
+// An event handler may set newer work, which replaces the queue. The job of one channel can serve
+// its whole group, whose other members cost less.
 void offer_continue(struct stratum *stratum)
 {
     struct offers *offers = &stratum->offers;
     const struct channel_ranking *queue = &offers->queue;
-    size_t sent_max = prepare_turn(offers), seen_max = sent_max + STRATUM_MINERS_PER_TURN;
+    size_t sent_max = jobs_per_turn(stratum);
+    uint64_t jobs_end = stratum->totals.jobs_sent + sent_max + STRATUM_LINES_AT_ONCE / 2;
     for (size_t sent = 0, seen = 0;
-         sent < sent_max && seen < seen_max && offers->next < queue->count; seen++) {
+         sent < sent_max && seen < STRATUM_LINES_AT_ONCE && stratum->totals.jobs_sent < jobs_end &&
+         offers->next < queue->count;
+         seen++) {
         struct channel *channel = engine_channel(stratum, queue->items[offers->next++].channel);
         if (channel == NULL || !channel->is_offered)
             continue;
@@ -120,7 +131,8 @@ void offer_continue(struct stratum *stratum)
     if (offers->next < queue->count)
         return;
     free(queue->items);
-    *offers = (struct offers){.next = 0};
+    offers->queue = (struct channel_ranking){.items = NULL};
+    offers->next = 0;
 }
 
 void stratum_defer_jobs(struct stratum *stratum, bool is_deferred)
@@ -130,5 +142,5 @@ void stratum_defer_jobs(struct stratum *stratum, bool is_deferred)
 
 bool stratum_owes_clean_jobs(const struct stratum *stratum)
 {
-    return stratum->offers.next < stratum->offers.queue.first_count;
+    return stratum->offers.seeks_clean || stratum->offers.next < stratum->offers.queue.first_count;
 }

@@ -145,7 +145,7 @@ void receive_unread(struct session *session)
     free(session->unread);
     session->unread = NULL;
     if (session->is_orphan)
-        session_close(session, STRATUM_CLOSE_DISCONNECTED);
+        session_close(session, session->close_reason);
     else
         stratum->events.reading_paused(stratum->events.context, session->id, false);
 }

@@ -12,14 +12,14 @@ void report_channel(const struct channel *channel, struct now now,
     bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
     *view = (struct stratum_session_view){
         .channel = channel->id,
-        .feed = channel->assigned != session->engine->own ? channel->assigned : NULL,
+        .feed = feed_shown(channel),
         .has_own_jobs = channel->feed == session->engine->own,
         .is_guest = session->peer.is_guest,
         .split_percent = channel->split_percent,
         .foreign_percent = channel_foreign_percent(channel),
         .split_obstacle = split_obstacle(channel),
         .needs = needs_of(channel),
-        .is_diverted = channel->is_diverted,
+        .is_diverted = feed_shows_diverted(channel),
         .address = session->peer.text,
         .user_agent = session->user_agent,
         .kind = session->kind->name,
@@ -88,13 +88,13 @@ static void prefetch_line(const struct channel *channel)
                     offsetof(struct channel, user.text) - offsetof(struct channel, rate));
 }
 
-static void visit_line(const struct stratum *stratum, const struct channel *channel, struct now now,
-                       stratum_line_visitor *visitor, void *context)
+static void visit_line(const struct channel *channel, struct now now, stratum_line_visitor *visitor,
+                       void *context)
 {
     const struct stratum_session_line line = {
         .channel = channel->id,
-        .feed = channel->assigned != stratum->own ? channel->assigned : NULL,
-        .is_diverted = channel->is_diverted,
+        .feed = feed_shown(channel),
+        .is_diverted = feed_shows_diverted(channel),
         .peer = &channel->session->peer,
         .user_agent = channel->session->user_agent,
         .worker = channel->user.text + channel->user.worker_at,
@@ -109,28 +109,14 @@ static void visit_line(const struct stratum *stratum, const struct channel *chan
 bool stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk, struct now now,
                         stratum_line_visitor *visitor, void *context)
 {
-    for (size_t count = 0; !walk->is_done && walk->slot < stratum->slots_count; walk->slot++) {
-        const struct session *session = stratum->slots[walk->slot];
-        size_t ahead = walk->slot + CHANNELS_AHEAD;
-        if (ahead < stratum->slots_count && stratum->slots[ahead] != NULL) {
-            memory_prefetch(&stratum->slots[ahead]->channels_count, 1);
-            prefetch_line(&stratum->slots[ahead]->channel);
-        }
-        if (session == NULL)
-            continue;
-        if (count >= STRATUM_LINES_AT_ONCE)
-            return false;
-        count += session->channels_count > 0 ? session->channels_count : 1;
-        if (session->channels_count == 0)
-            visit_line(stratum, &session->channel, now, visitor, context);
-        for (size_t i = 0; i < session->channels_count; i++) {
-            if (i + CHANNELS_AHEAD < session->channels_count)
-                prefetch_line(session->channels[i + CHANNELS_AHEAD]);
-            visit_line(stratum, session->channels[i], now, visitor, context);
-        }
+    struct walk_step step;
+    walk_list(stratum, walk, &step);
+    for (size_t i = 0; i < step.count; i++) {
+        if (i + CHANNELS_AHEAD < step.count)
+            prefetch_line(step.channels[i + CHANNELS_AHEAD]);
+        visit_line(step.channels[i], now, visitor, context);
     }
-    walk->is_done = true;
-    return true;
+    return walk->is_done;
 }
 
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,

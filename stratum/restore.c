@@ -204,6 +204,7 @@ static bool restore_lost(struct stratum_restore *restoring, struct codec *record
     struct session *session = memory_new(1, sizeof(*session));
     session->engine = restoring->stratum;
     session->channel.session = session;
+    session->channel.feed = restoring->stratum->own;
     fill_session(restoring, record, session);
     resume_park(session);
     return codec_is_ok(record);

@@ -222,8 +222,8 @@ static void owed_job_fields(struct codec *codec, struct channel *channel)
 {
     bool is_foreign = channel->jobs.count > 0 &&
                       channel->jobs.items[0].job->work->feed != channel->session->engine->own;
-    bool is_offered = channel->is_offered || is_foreign;
-    bool is_clean = channel->is_job_clean || is_foreign;
+    bool is_offered = offer_is_owed(channel) || is_foreign;
+    bool is_clean = offer_is_clean(channel) || is_foreign;
     codec_bool(codec, "is_offered", &is_offered);
     codec_bool(codec, "is_job_due", &channel->is_job_due);
     codec_bool(codec, "is_job_clean", &is_clean);

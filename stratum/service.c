@@ -38,28 +38,21 @@ bool service_lacks_work(const struct stratum *stratum)
     return stratum->service.state != SERVICE_HOLDING || engine_miners(stratum) > 0;
 }
 
-bool service_is_closing(const struct service *service)
-{
-    return service->closing.id_end != 0;
-}
-
 // Drained sessions get client.reconnect first.
-void service_close_some(struct stratum *stratum)
+size_t service_close_some(struct stratum *stratum, struct channel *const *channels, size_t count)
 {
-    struct closing *closing = &stratum->service.closing;
-    for (size_t closed = 0; closed < STRATUM_CLOSES_PER_TURN && closing->id_end != 0;) {
-        if (closing->slot == stratum->slots_count) {
-            closing->id_end = 0;
-            return;
-        }
-        struct session *session = stratum->slots[closing->slot++];
-        if (session == NULL || session->id >= closing->id_end)
+    const struct closing *closing = &stratum->service.closing;
+    size_t visited = 0;
+    for (size_t closed = 0; closed < STRATUM_CLOSES_PER_TURN && visited < count;) {
+        struct session *session = channels[visited++]->session;
+        if (session->is_closed || session->is_orphan || session->id >= closing->id_end)
             continue;
         closed += session->channels_count > 0 ? session->channels_count : 1;
         if (closing->reason == STRATUM_CLOSE_DRAINED && session->is_subscribed)
             session->dialect->reconnect(session);
-        session_close(session, closing->reason);
+        session_end(session, closing->reason);
     }
+    return visited;
 }
 
 static void close_all(struct stratum *stratum, enum stratum_close reason)
@@ -67,11 +60,11 @@ static void close_all(struct stratum *stratum, enum stratum_close reason)
     struct service *service = &stratum->service;
     // A drained node pauses again at each new link or template. The miners that a drain has not
     // reached yet must still get client.reconnect.
-    if (service_is_closing(service) && service->closing.reason == STRATUM_CLOSE_DRAINED)
+    if (stratum->walks[WALK_CLOSE].is_running && service->closing.reason == STRATUM_CLOSE_DRAINED)
         reason = STRATUM_CLOSE_DRAINED;
     service->closing =
         (struct closing){.id_end = stratum->next_serial << SESSION_SLOT_BITS, .reason = reason};
-    service_close_some(stratum);
+    walk_begin(stratum, WALK_CLOSE);
 }
 
 void stratum_pause(struct stratum *stratum, const char *reason, struct now now)

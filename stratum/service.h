@@ -20,8 +20,7 @@ enum service_state { SERVICE_SERVING, SERVICE_HOLDING, SERVICE_PAUSED, SERVICE_S
 
 // All sessions close, a part in each tick. Those that have connected since then stay.
 struct closing {
-    uint64_t id_end; // of the sessions that close; 0: none does
-    size_t slot;     // the next one
+    uint64_t id_end; // of the sessions that close
     enum stratum_close reason;
 };
 
@@ -39,8 +38,7 @@ void service_hold(struct service *service, const char *reason);
 bool service_admits_miners(const struct service *service);
 // True if no feed has work, and miners are refused or wait for it.
 bool service_lacks_work(const struct stratum *stratum);
-// True while service_close_some has sessions left to close.
-bool service_is_closing(const struct service *service);
-void service_close_some(struct stratum *stratum);
+// The visitor of WALK_CLOSE.
+size_t service_close_some(struct stratum *stratum, struct channel *const *channels, size_t count);
 
 #endif

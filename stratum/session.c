@@ -128,7 +128,7 @@ void session_close(struct session *session, enum stratum_close reason)
     ban_session_left(session_entrance(session)->bans, &session->peer.ip);
     for (size_t i = 1; i < session->channels_count; i++)
         session_count_further(session, false);
-    stratum->channels_ended += session->channels_count;
+    stratum->channels_ended += session->channels_count > 0 ? session->channels_count : 1;
     session->next_closed = stratum->closed;
     stratum->closed = session;
     for (size_t i = 0; i < session->channels_count; i++)
@@ -141,18 +141,38 @@ void session_close(struct session *session, enum stratum_close reason)
         stratum->events.close(stratum->events.context, session->id, reason);
 }
 
-// Received lines are processed first. All proxies of a site can lose their connections at once, so
-// they take turns.
-void session_lose(struct session *session)
+static bool has_time_to_close(const struct session *session)
 {
-    bool must_wait =
-        session->channels_count > 1 && session->engine->channels_ended >= STRATUM_MINERS_PER_TURN;
-    if (session->unread == NULL && !must_wait) {
-        session_close(session, STRATUM_CLOSE_DISCONNECTED);
+    size_t miners = session->channels_count > 0 ? session->channels_count : 1;
+    return session->engine->channels_ended + miners <= STRATUM_MINERS_PER_TURN;
+}
+
+// The received lines of a lost connection are processed first. The transport reports only a few
+// such losses in a turn, so a single miner need not wait.
+void session_end(struct session *session, enum stratum_close reason)
+{
+    bool is_lost = reason == STRATUM_CLOSE_DISCONNECTED;
+    if (session->is_closed || session->is_orphan)
+        return;
+    bool has_time = has_time_to_close(session) || (is_lost && session->channels_count <= 1);
+    if (has_time && !(is_lost && session->unread != NULL)) {
+        session_close(session, reason);
         return;
     }
     session->is_orphan = true;
+    session->close_reason = reason;
     session_reschedule(session);
+}
+
+// The miners of a single proxy can be too many for a turn.
+static void close_in_part(struct session *session)
+{
+    struct stratum *stratum = session->engine;
+    if (has_time_to_close(session))
+        session_close(session, session->close_reason);
+    for (; !session->is_closed && stratum->channels_ended < STRATUM_MINERS_PER_TURN;
+         stratum->channels_ended++)
+        channel_end(session->channels[0], session->close_reason);
 }
 
 static bool waits_to_close(const struct session *session)
@@ -328,9 +348,7 @@ static bool close_if_overdue(struct session *session)
 {
     const struct stratum_config *config = &session->engine->config;
     int64_t now = session->engine->now.mono.ms;
-    if (waits_to_close(session)) {
-        session_close(session, STRATUM_CLOSE_DISCONNECTED);
-    } else if (!session->has_line && now >= session->line_awaited.ms + config->first_line_ms) {
+    if (!session->has_line && now >= session->line_awaited.ms + config->first_line_ms) {
         session_close(session, session->protocol == SESSION_GREETED ? STRATUM_CLOSE_BUSY
                                                                     : STRATUM_CLOSE_NO_FIRST_LINE);
     } else if (!session_has_miner(session) && now >= session->authorize_by.ms) {
@@ -349,6 +367,10 @@ static bool close_if_overdue(struct session *session)
 void session_tick(struct session *session)
 {
     struct stratum *stratum = session->engine;
+    if (waits_to_close(session)) {
+        close_in_part(session); // It stays the first in the schedule.
+        return;
+    }
     if (session->withheld != NULL && stratum->now.mono.ms >= session->withheld->until.ms)
         failover_release(session);
     if (session->is_closed || close_if_overdue(session))

@@ -13,16 +13,14 @@
 //
 // Invariants:
 // - A miner's `feed` is its assigned one or the node's own.
-// - split_choose runs whenever one of these conditions may have changed, so that no job of the
-//   other pool ends a miner's connection during a split.
-#include <stdlib.h>
+// - split_choose runs whenever one of these conditions may have changed, at the latest before the
+//   next job. So no job of the other pool ends a miner's connection during a split.
 #include "stratum/engine.h"
 
 // A miner may still subscribe to changes of its extranonce in this time.
 #define RECONNECT_WAIT_MS 3000
 // Between two miners. The default limit of connections from one address allows this rate.
 #define RECONNECT_STEP_MS 50
-#define NOT_DIVERTED_MS   600000
 
 enum obstacle {
     OBSTACLE_NONE,
@@ -155,18 +153,35 @@ bool split_choose(struct channel *channel)
 
 void split_tick(struct channel *channel)
 {
+    feed_settle(channel);
     split_choose(channel);
     if (channel->must_reconnect && mono_is_due(channel->switch_at, channel->session->engine->now))
         extranonce_reconnect(channel, workbase_extranonce_size(channel->assigned->work));
 }
 
-void split_choose_all(struct stratum *stratum)
+// Returns the effort.
+static size_t choose_again(struct channel *channel)
 {
-    size_t count;
-    struct channel **channels = rank_list_channels(stratum, &count);
-    for (size_t i = 0; i < count; i++)
-        split_choose(channels[i]);
-    free(channels);
+    if (feed_settle(channel))
+        return WALK_MOVE;
+    if (!channel->is_closed)
+        split_choose(channel);
+    return WALK_LOOK;
+}
+
+size_t split_choose_some(struct stratum *stratum, struct channel *const *channels, size_t count)
+{
+    (void)stratum;
+    size_t visited = 0;
+    for (size_t effort = 0; effort < STRATUM_LINES_AT_ONCE && visited < count;)
+        effort += choose_again(channels[visited++]);
+    return visited;
+}
+
+void split_catch_up(struct channel *channel)
+{
+    if (channel->session->engine->walks[WALK_CHOOSE].is_running)
+        choose_again(channel);
 }
 
 void stratum_set_split(struct stratum *stratum, unsigned percent, struct now now)
@@ -174,7 +189,7 @@ void stratum_set_split(struct stratum *stratum, unsigned percent, struct now now
     assert(percent <= 100);
     engine_enter(stratum, now);
     stratum->split_percent = (uint8_t)percent;
-    split_choose_all(stratum);
+    walk_begin(stratum, WALK_CHOOSE);
     engine_leave(stratum);
 }
 
@@ -185,7 +200,7 @@ void stratum_set_route(struct stratum *stratum, enum stratum_group group, enum s
         return;
     engine_enter(stratum, now);
     stratum->routes[group] = route;
-    split_choose_all(stratum);
+    walk_begin(stratum, WALK_CHOOSE);
     engine_leave(stratum);
 }
 
@@ -196,8 +211,7 @@ void stratum_feed_yield(struct stratum *stratum, struct stratum_feed *feed, bool
         return;
     engine_enter(stratum, now);
     feed->yields = yields;
-    for (size_t i = 0; i < feed->miners_count; i++)
-        split_choose(feed->miners[i]);
+    walk_feed(stratum, WALK_CHOOSE, feed->miners, WALK_LOOK);
     engine_leave(stratum);
 }
 
@@ -238,15 +252,4 @@ void split_recall(struct channel *channel)
     }
     channel->is_diverted = false;
     assign_job(channel, true);
-}
-
-void stratum_feed_end_diversion(struct stratum *stratum, struct stratum_feed *feed, struct now now)
-{
-    engine_enter(stratum, now);
-    while (feed->miners_count > 0) {
-        struct channel *channel = feed->miners[feed->miners_count - 1];
-        notes_set(channel->session, NOTE_NOT_DIVERTED, 1, NOT_DIVERTED_MS);
-        feed_move(channel, stratum->own);
-    }
-    engine_leave(stratum);
 }

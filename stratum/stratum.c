@@ -206,7 +206,7 @@ void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now)
     engine_enter(stratum, now);
     struct session *session = engine_session(stratum, id);
     if (session != NULL)
-        session_lose(session);
+        session_end(session, STRATUM_CLOSE_DISCONNECTED);
     engine_leave(stratum);
 }
 
@@ -218,7 +218,7 @@ static void keep_house(struct stratum *stratum)
     ban_sweep(stratum->guests.entrance.bans, stratum->now.mono);
     suspects_expire(&stratum->entrance.suspects, stratum->now.mono);
     suspects_expire(&stratum->guests.entrance.suspects, stratum->now.mono);
-    assign_rebalance(stratum);
+    balance_begin(stratum);
 }
 
 static struct schedule_node *next_due(const struct schedule *schedule, struct mono_time now)
@@ -232,8 +232,9 @@ static struct schedule_node *next_due(const struct schedule *schedule, struct mo
 static void tick_some(struct stratum *stratum)
 {
     struct schedule_node *first;
-    for (size_t i = 0; i + stratum->channels_ended < STRATUM_MINERS_PER_TURN &&
-                       (first = next_due(&stratum->schedule, stratum->now.mono)) != NULL;
+    for (size_t i = 0;
+         i < STRATUM_MINERS_PER_TURN && stratum->channels_ended < STRATUM_MINERS_PER_TURN &&
+         (first = next_due(&stratum->schedule, stratum->now.mono)) != NULL;
          i++)
         session_tick((struct session *)first);
     uint64_t jobs_end = stratum->totals.jobs_sent + STRATUM_MINERS_PER_TURN;
@@ -248,7 +249,7 @@ void stratum_tick(struct stratum *stratum, struct now now)
     engine_enter(stratum, now);
     stratum->channels_ended = 0;
     answers_release(stratum, 0);
-    service_close_some(stratum);
+    walk_continue(stratum);
     if (!stratum->are_jobs_deferred)
         offer_continue(stratum);
     tick_some(stratum);
@@ -259,8 +260,7 @@ void stratum_tick(struct stratum *stratum, struct now now)
 
 struct mono_time stratum_next_deadline(const struct stratum *stratum)
 {
-    if ((stratum->offers.queue.count > 0 && !stratum->are_jobs_deferred) ||
-        service_is_closing(&stratum->service))
+    if ((stratum->offers.queue.count > 0 && !stratum->are_jobs_deferred) || walk_is_due(stratum))
         return stratum->now.mono;
     const struct schedule_node *first = schedule_first(&stratum->schedule);
     struct mono_time deadline = answers_deadline(stratum);
@@ -346,7 +346,7 @@ size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms
     for (size_t i = 0; i < stratum->slots_count; i++) {
         struct session *session = stratum->slots[i];
         if (session != NULL && ip_is_same_host(&session->peer.ip, address)) {
-            session_close(session, STRATUM_CLOSE_OPERATOR);
+            session_end(session, STRATUM_CLOSE_OPERATOR);
             count++;
         }
     }

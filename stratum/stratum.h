@@ -381,7 +381,7 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum);
 // Sends new work to the miners of its feed: first those on an old block, highest hashrate first.
 // This call and each stratum_tick, which is then due at once, send STRATUM_JOBS_PER_TURN jobs, each
 // of the newest work; more if that would take over STRATUM_OFFER_TURNS ticks. Work of the node's
-// own ends a pause.
+// own ends a pause. At a large site the order is rough, and the first jobs do not wait for it.
 #define STRATUM_JOBS_PER_TURN 16
 #define STRATUM_OFFER_TURNS   160
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now);
@@ -426,6 +426,8 @@ bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_
 void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct stratum_feed *feed,
                          struct now now);
 // The same for at most `most` miners of a feed that is not the node's own. Returns their number.
+// When this or another function takes all miners from a feed, views show that at once; at a large
+// site, the miners get their jobs or are closed in the next ticks.
 size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
                          struct stratum_feed *to, size_t most, struct now now);
 // Disconnects the miners of such a feed, so that they fail over.
@@ -455,7 +457,7 @@ struct stratum_demand {
     double difficulty_here;   // that they have at present
     struct mono_time turn_at; // when the first one gets the feed's jobs; now, if one has them
 };
-// Visits all miners of the feed.
+// If a turn has no time to visit the miners, their figures can be 20 seconds old.
 struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now);
 // Why a pool does not suit a miner.
 struct stratum_mismatch {
@@ -619,9 +621,12 @@ typedef void stratum_line_visitor(void *context, const struct stratum_session_li
 // A walk over all miners that takes several turns. A zeroed struct is its beginning.
 struct stratum_walk {
     size_t slot;
+    struct channel_id last; // that it has visited
     bool is_done;
 };
-#define STRATUM_LINES_AT_ONCE 4096 // and the other channels of the last connection
+// A walk that continues with the miner after this one.
+struct stratum_walk stratum_walk_behind(struct channel_id id);
+#define STRATUM_LINES_AT_ONCE 4096
 // Visits the next miners, in no particular order, and returns `is_done`. A walk finds each miner
 // that stays connected exactly once. The visitor must not change the engine.
 bool stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk, struct now now,

@@ -13,7 +13,7 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   server_control_test sharechain_cheap_test sharechain_header_store_test sharechain_late_test
   sharechain_levels_test sharechain_own_share_test sharechain_proof_test store_damage_test
   world_access world_borrowing_losses world_borrowing_strangers world_borrowing_trust
-  world_pausing world_cash_work
+  stratum_walk_test world_pausing world_cash_work
   world_chain_payments world_choice world_daemon_progress world_delivery world_fallback world_gaps
   world_guests_news world_late world_lending world_lending_bad_lender world_lost_blocks
   world_metrics world_no_daemon world_openapi world_partition world_pool_change world_public

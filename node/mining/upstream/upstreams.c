@@ -214,12 +214,11 @@ static void collect(void *context, const struct stratum_session_line *miner)
     all->ids[all->count++] = miner->channel;
 }
 
-// One step of a search. It stays at the same miners while more of them can move.
+// One step of a search. The next one continues behind the last miner that this one has tried.
 static void take_some(struct upstreams *upstreams, struct misplaced *all, size_t most,
                       struct upstreams_search *search)
 {
     struct stratum *stratum = upstreams->options.stratum;
-    const struct upstreams_search before = *search;
     size_t left = most > search->moved ? most - search->moved : 0;
     all->most = left < UPSTREAMS_MOVES_AT_ONCE ? left : UPSTREAMS_MOVES_AT_ONCE;
     stratum_next_lines(stratum, &search->walk, now_of(upstreams), collect, all);
@@ -229,8 +228,8 @@ static void take_some(struct upstreams *upstreams, struct misplaced *all, size_t
                              ? place(upstreams, all->ids[i], all->is_split)
                              : stratum_disconnect(stratum, all->ids[i], now_of(upstreams));
     }
-    if (all->has_more && search->moved > before.moved)
-        search->walk = before.walk;
+    if (all->has_more && all->count > 0)
+        search->walk = stratum_walk_behind(all->ids[all->count - 1]);
     search->has_more = search->moved >= most && !search->walk.is_done;
     search->walk.is_done |= search->has_more;
 }

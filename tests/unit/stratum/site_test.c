@@ -1,5 +1,5 @@
-// Many miners at one node: no call of the engine does much more than visit each of them once. The
-// linker counts the estimates of hashrates and the items that are sorted by comparisons.
+// Many miners at one node: the engine spreads its work for them over turns (see also walk_test.c).
+// The linker counts the estimates of hashrates and the items that are sorted by comparisons.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -111,7 +111,7 @@ static void new_block_at_a_large_site_takes_no_more_turns_and_few_writes(void **
         rig_pass_ms(rig, 0);
     assert_int_equal(rig_totals(rig).jobs_sent - jobs, CHANNELS);
     assert_int_equal(turns, STRATUM_OFFER_TURNS);
-    assert_int_equal(rig->sends - sends, STRATUM_OFFER_TURNS * PROXIES);
+    assert_in_range(rig->sends - sends, STRATUM_OFFER_TURNS, 2 * STRATUM_OFFER_TURNS);
     for (size_t i = 0; i < PROXIES; i++)
         rig_v2_free(proxies[i]);
     rig_free(rig);
@@ -203,16 +203,17 @@ static void limit_of_shares_grows_with_the_limit_of_miners(void **state)
     // Ten shares a second of each miner, as from forty times as many at the default.
     struct stratum_limits limits = {.sessions_max = 4096, .shares_per_minute = 600};
     stratum_set_limits(rig->stratum, &limits);
-    assign_rebalance(rig->stratum);
+    balance_begin(rig->stratum);
     assert_in_range(wanted_rates(rig, sessions), 1990, 2000);
     limits.sessions_max = 40 * MINERS;
     stratum_set_limits(rig->stratum, &limits);
-    *work_done() = (struct work_done){0};
-    assign_rebalance(rig->stratum);
+    balance_begin(rig->stratum);
     assert_int_equal(wanted_rates(rig, sessions), 10 * MINERS);
-    assert_int_equal(work_done()->estimates, 0); // below the limit, no order is needed
+    *work_done() = (struct work_done){0};
+    balance_begin(rig->stratum);
+    assert_int_equal(work_done()->estimates, MINERS); // below the limit, one walk is enough
     rig->stratum->config.shares_per_second_max = 100;
-    assign_rebalance(rig->stratum);
+    balance_begin(rig->stratum);
     assert_in_range(wanted_rates(rig, sessions), 98, 100);
     rig_free(rig);
 }
@@ -335,11 +336,11 @@ static void miner_leaves_a_feed_without_a_search(void **state)
         sessions[i] = miner.session;
     }
     stratum_disconnected(rig->stratum, sessions[0], rig->now);
-    assert_int_equal(pool.feed->miners_count, 2);
+    assert_int_equal(pool.feed->miners->count, 2);
     for (size_t i = 1; i < 3; i++) {
         const struct channel *channel =
             engine_channel(rig->stratum, stratum_v1_channel(sessions[i]));
-        assert_ptr_equal(pool.feed->miners[channel->feed_index], channel);
+        assert_ptr_equal(pool.feed->miners->items[channel->feed_index], channel);
         assert_true(channel->feed_index < 2);
     }
     stratum_feed_close(rig->stratum, pool.feed, rig->now);

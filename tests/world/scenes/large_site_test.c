@@ -23,14 +23,17 @@ static void end_short_steps(void *has)
 struct short_step {
     stratum_line_visitor *visitor;
     void *context;
-    size_t number, lines;
+    size_t lines;
+    struct channel_id last;
 };
 
 static void visit_if_in_step(void *context, const struct stratum_session_line *line)
 {
     struct short_step *step = context;
-    if (step->lines++ / STEP == step->number)
-        step->visitor(step->context, line);
+    if (step->lines++ >= STEP)
+        return;
+    step->last = line->channel;
+    step->visitor(step->context, line);
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
@@ -41,9 +44,10 @@ bool __wrap_stratum_next_lines(const struct stratum *stratum, struct stratum_wal
 {
     if (!*has_short_steps() || walk->is_done)
         return __real_stratum_next_lines(stratum, walk, now, visitor, context);
-    struct short_step step = {visitor, context, walk->slot++, 0};
-    __real_stratum_next_lines(stratum, &(struct stratum_walk){0}, now, visit_if_in_step, &step);
-    walk->is_done = walk->slot * STEP >= step.lines;
+    struct short_step step = {.visitor = visitor, .context = context};
+    __real_stratum_next_lines(stratum, walk, now, visit_if_in_step, &step);
+    if (step.lines > STEP)
+        *walk = stratum_walk_behind(step.last);
     return walk->is_done;
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)

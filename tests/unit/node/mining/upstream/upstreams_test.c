@@ -384,6 +384,25 @@ static void miner_beyond_the_limit_of_logins_stays_out_of_a_split(void **state)
     assert_non_null(strstr(upstreams_split_obstacle(site->upstreams, &miner), "1024 logins"));
 }
 
+static void split_finds_a_miner_behind_many_that_get_no_login(void **state)
+{
+    struct site *site = *state;
+    struct upstreams_search search = {0};
+    struct rig_miner miner;
+    upstreams_set_use(site->upstreams, STRATUM_ONE_COIN, UPSTREAMS_SPLIT);
+    open_more_miners_than_logins(site);
+    for (size_t i = 0; i <= UPSTREAMS_MOVES_AT_ONCE; i++) {
+        miner =
+            (struct rig_miner){.rig = site->rig, .session = rig_connect(site->rig, "192.0.2.7")};
+        rig_miner_begin(&miner, "cpuminer",
+                        i < UPSTREAMS_MOVES_AT_ONCE ? ANA ".new" : ANA ".rig0+solo=1", NULL);
+    }
+    while (!search.walk.is_done)
+        upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, SIZE_MAX, &search);
+    assert_int_equal(search.moved, 1);
+    assert_non_null(rig_view(site->rig, miner.session).feed);
+}
+
 static void pool_without_room_for_any_miner_is_passed_over(void **state)
 {
     struct site *site = *state;
@@ -603,6 +622,7 @@ int main(void)
         TEST(miners_with_the_same_short_extranonce_get_different_connections),
         TEST(miner_beyond_the_limit_of_logins_is_disconnected),
         TEST(miner_beyond_the_limit_of_logins_stays_out_of_a_split),
+        TEST(split_finds_a_miner_behind_many_that_get_no_login),
         TEST(pool_without_room_for_any_miner_is_passed_over),
         TEST(lines_behind_an_unsuitable_job_have_no_effect),
         TEST(node_that_sends_its_miners_away_is_replaced_by_another),
