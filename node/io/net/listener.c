@@ -68,6 +68,7 @@ bool net_connection_demote(struct net_connection *connection)
     uv_os_fd_t descriptor = -1;
     connection->is_patient = true;
     connection->is_preferred = false;
+    net_connection_regroup(connection);
     return uv_fileno(&connection->uv.handle, &descriptor) == 0 &&
            descriptor < descriptor_limit(true) / 2;
 }
@@ -164,7 +165,7 @@ static void on_connection(uv_stream_t *stream, int status)
     struct net_listener *listener = stream->data;
     if (status != 0)
         return;
-    if (!listener->options.is_patient || net_turn_is_free(listener->loop))
+    if (!listener->options.is_patient || net_turn_may_accept(listener->loop))
         accept_one(listener);
     else // libuv accepts no further connection until this one is accepted
         net_timer_start(listener->retry, net_loop_now(listener->loop).mono);

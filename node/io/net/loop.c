@@ -81,9 +81,14 @@ struct net_loop *net_loop_new(void)
     loop->turn_end.data = loop;
     uv_prepare_start(&loop->turn_end, on_turn_end);
     uv_unref((uv_handle_t *)&loop->turn_end);
-    TAILQ_INIT(&loop->turn.waiting);
     uv_idle_init(&loop->uv, &loop->next_turn);
     loop->next_turn.data = loop;
+    result = net_turn_open(loop);
+    if (result != 0) {
+        net_loop_free(loop);
+        errno = -result;
+        return NULL;
+    }
     return loop;
 }
 
@@ -114,6 +119,7 @@ void net_loop_free(struct net_loop *loop)
     }
     // Kept until here because timers were still freed and started
     uv_close((uv_handle_t *)&loop->next_turn, NULL);
+    net_turn_close(loop);
     uv_run(&loop->uv, UV_RUN_DEFAULT);
     int result = uv_loop_close(&loop->uv);
     assert(result == 0 && "an object on the loop was not freed before it");
@@ -175,8 +181,7 @@ static void on_next_turn(uv_idle_t *handle)
 static void on_turn_end(uv_prepare_t *handle)
 {
     struct net_loop *loop = handle->data;
-    if (net_turn_end(loop))
-        uv_idle_start(&loop->next_turn, on_next_turn);
+    net_turn_end(loop);
     if (loop->turn_ended != NULL)
         loop->turn_ended(loop->turn_context, net_loop_now(loop));
 }

@@ -54,6 +54,7 @@ static void end_connection(struct net_connection *connection, const char *reason
     net_timer_free(connection->linger);
     connection->linger = NULL;
     net_turn_leave(connection);
+    connection->is_reading = false;
     connection->state = CONNECTION_GONE;
     if (is_reset && connection->uv.handle.type == UV_TCP &&
         uv_tcp_close_reset(&connection->uv.tcp, on_handle_closed) == 0)
@@ -105,7 +106,16 @@ static void give_read_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *out)
 {
     struct net_connection *connection = handle->data;
     (void)wanted;
-    *out = uv_buf_init((char *)connection->loop->read_buffer, (unsigned)net_turn_size(connection));
+    *out = uv_buf_init((char *)connection->loop->read_buffer,
+                       connection->was_full ? 0 : NET_READ_SIZE);
+    connection->was_full = false;
+}
+
+static void stop_reading(struct net_connection *connection)
+{
+    connection->is_reading = false;
+    uv_read_stop(&connection->uv.stream);
+    net_turn_leave(connection);
 }
 
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size)
@@ -117,14 +127,14 @@ void net_connection_deliver(struct net_connection *connection, const uint8_t *da
     if (size > 0) {
         connection->discarded_bytes += (uint32_t)size;
         if (connection->discarded_bytes > LINGER_BYTES)
-            uv_read_stop(&connection->uv.stream);
+            stop_reading(connection);
         return;
     }
     if (size != UV_EOF) {
         end_connection(connection, uv_strerror((int)size), false);
         return;
     }
-    uv_read_stop(&connection->uv.stream);
+    stop_reading(connection);
     connection->has_peer_ended = true;
     // A peer that has closed only its sending side still receives queued answers.
     if (connection->state == CONNECTION_OPEN && net_connection_queued(connection) > 0)
@@ -137,15 +147,10 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buffer)
 {
     struct net_connection *connection = stream->data;
     const uint8_t *data = (const uint8_t *)buffer->base;
-    if (connection->held_size != 0) { // read again after its turn: more bytes, or the end
-        uv_read_stop(stream);
-        return;
-    }
     if (size == UV_ENOBUFS || size == 0)
         return;
     connection->was_full = size > 0 && (size_t)size == buffer->len;
-    if (!net_turn_wait(connection, data, size))
-        net_connection_deliver(connection, data, size);
+    net_connection_deliver(connection, data, size);
 }
 
 void net_tcp_set_options(uv_tcp_t *tcp)
@@ -190,7 +195,10 @@ void net_connection_begin(struct net_connection *connection,
 
 void net_connection_prefer(struct net_connection *connection)
 {
+    if (connection->is_preferred)
+        return;
     connection->is_preferred = true;
+    net_connection_regroup(connection);
 }
 
 void net_connection_hand_over(struct net_connection *connection,
@@ -235,18 +243,29 @@ struct net_connection *net_connection_of_socket(struct net_loop *loop, int descr
     return connection;
 }
 
-void net_connection_read(struct net_connection *connection)
+static void start_reading(struct net_connection *connection)
 {
-    int result = uv_read_start(&connection->uv.stream, give_read_buffer, on_read);
+    connection->is_reading = true;
+    int result = connection->is_patient
+                     ? net_turn_join(connection)
+                     : uv_read_start(&connection->uv.stream, give_read_buffer, on_read);
     if (result != 0 && result != UV_EALREADY)
         end_connection(connection, uv_strerror(result), false);
+}
+
+void net_connection_regroup(struct net_connection *connection)
+{
+    if (!connection->is_reading)
+        return;
+    stop_reading(connection);
+    start_reading(connection);
 }
 
 int net_connection_descriptor(const struct net_connection *connection)
 {
     uv_os_fd_t descriptor = -1;
     bool is_idle = connection->state == CONNECTION_OPEN && !connection->has_peer_ended &&
-                   connection->held_size == 0 && net_connection_queued(connection) == 0;
+                   net_connection_queued(connection) == 0;
     return is_idle && uv_fileno(&connection->uv.handle, &descriptor) == 0 ? descriptor : -1;
 }
 
@@ -260,9 +279,9 @@ void net_connection_pause(struct net_connection *connection, bool is_paused)
     if (connection->state != CONNECTION_OPEN)
         return;
     if (is_paused)
-        uv_read_stop(&connection->uv.stream);
+        stop_reading(connection);
     else
-        net_connection_read(connection);
+        start_reading(connection);
 }
 
 static void on_written(uv_write_t *request, int status)

@@ -1,77 +1,195 @@
-// Shares the turns of the loop. Thousands of miners that return at once would make a turn last as
-// long as all their logins, so each turn does only a few of these steps. What patient connections
-// have sent meanwhile is held in a queue: first come, first served.
-#include <stdlib.h>
-#include <string.h>
+// Shares the turns of the loop. libuv reads all ready sockets in one turn, which for thousands of
+// miners would last as long as all their shares or logins. So patient connections are in two epoll
+// sets of their own, and each turn takes only some of the ready ones. The kernel keeps the others,
+// with their bytes: first come, first served.
+#include "node/io/net/turn.h"
+#include <errno.h>
+#include <sys/epoll.h>
+#include <unistd.h>
 #include "node/io/net/uv_state.h"
-#include "node/base/memory.h"
 
-#define PATIENT_SIZE 1024 // ten shares, or as many new channels of Stratum V2
-#define READS_MIN    4    // of connections that are not preferred, in a turn
+#define PREFERRED_SIZE  2048
+#define PREFERRED_READS 16   // at once
+#define OTHER_SIZE      1024 // ten shares, or as many new channels of Stratum V2
+#define OTHER_READS_MIN 2    // in a turn
+#define OTHER_READS_MAX 32
 
-bool net_turn_is_free(struct net_loop *loop)
+struct reads {
+    size_t bytes; // see NET_TURN_BYTES
+    bool has_more;
+    bool has_end; // of a connection
+};
+
+static void read_one(struct net_connection *connection, size_t size_max, struct reads *reads)
 {
-    bool is_free = !loop->turn.is_taken;
-    loop->turn.is_taken = true;
-    return is_free;
+    uint8_t *data = connection->loop->read_buffer;
+    ssize_t size = recv(connection->descriptor, data, size_max, MSG_DONTWAIT);
+    if (size < 0 && (errno == EAGAIN || errno == EINTR))
+        return;
+    if (size > 0) {
+        reads->bytes += (size_t)size;
+        reads->has_more |= (size_t)size == size_max;
+    } else {
+        reads->has_end = true;
+        size = size == 0 ? UV_EOF : uv_translate_sys_error(errno);
+    }
+    net_connection_deliver(connection, data, size);
 }
 
-size_t net_turn_size(struct net_connection *connection)
+// The kernel moves the connections that it reports to the end of its queue, so all of them are
+// read. One that an earlier read has closed stays in memory until the turn ends.
+static void read_some(const struct net_readers *readers, size_t count_max, size_t size_max,
+                      struct reads *reads)
 {
-    struct net_turn *turn = &connection->loop->turn;
-    bool is_over = connection->was_full || connection->held_size != 0;
-    connection->was_full = false;
-    if (is_over)
-        return 0;
-    if (!connection->is_patient)
-        return NET_READ_SIZE;
-    if (connection->is_preferred)
-        return PATIENT_SIZE;
-    turn->wanted_count++;
-    return turn->wanted_count > turn->reads_max ? 0 : PATIENT_SIZE;
+    struct epoll_event events[OTHER_READS_MAX];
+    int count = epoll_wait(readers->epoll, events, (int)count_max, 0);
+    reads->has_more = count == (int)count_max;
+    for (int i = 0; i < count; i++) {
+        struct net_connection *connection = events[i].data.ptr;
+        reads->bytes += NET_TURN_READ_BYTES;
+        if (connection->readers == readers)
+            read_one(connection, size_max, reads);
+    }
 }
 
-bool net_turn_wait(struct net_connection *connection, const void *data, ssize_t size)
+static void watch(struct net_readers *readers)
 {
-    struct net_loop *loop = connection->loop;
-    bool can_wait = connection->is_patient && (size < 0 || !connection->is_preferred);
-    if (!can_wait || (TAILQ_EMPTY(&loop->turn.waiting) && net_turn_is_free(loop)))
+    if (readers->count > 0)
+        uv_poll_start(&readers->poll, UV_READABLE, readers->ready);
+    else
+        uv_poll_stop(&readers->poll);
+}
+
+static void on_rest_over(uv_timer_t *timer)
+{
+    watch(timer->data);
+}
+
+// The end of a connection has no bytes, but costs its owner as much as many.
+static void on_preferred_ready(uv_poll_t *poll, int status, int events)
+{
+    (void)status;
+    (void)events;
+    struct net_turn *turn = poll->data;
+    struct reads reads = {.has_more = true};
+    turn->is_in_batch = true;
+    turn->batch_ended = NULL;
+    while (reads.has_more && !reads.has_end && reads.bytes < NET_TURN_BYTES)
+        read_some(&turn->preferred, PREFERRED_READS, PREFERRED_SIZE, &reads);
+    turn->is_in_batch = false;
+    turn->batch_bytes = reads.bytes;
+    unsigned rest_ms = turn->batch_ended != NULL ? turn->batch_ended(turn->batch_context) : 0;
+    if (rest_ms > 0 && !reads.has_more) {
+        uv_poll_stop(poll);
+        uv_timer_start(&turn->rest, on_rest_over, rest_ms, 0);
+    }
+}
+
+static void on_others_ready(uv_poll_t *poll, int status, int events)
+{
+    (void)status;
+    (void)events;
+    struct net_turn *turn = poll->data;
+    turn->are_others_ready = true;
+}
+
+// Large batches make turns rare, so the others get more reads in each.
+void net_turn_end(struct net_loop *loop)
+{
+    struct net_turn *turn = &loop->turn;
+    size_t count = OTHER_READS_MIN + turn->batch_bytes * OTHER_READS_MAX / NET_TURN_BYTES;
+    turn->batch_bytes = 0;
+    turn->has_accepted = false;
+    if (!turn->are_others_ready)
+        return;
+    turn->are_others_ready = false;
+    read_some(&turn->others, count < OTHER_READS_MAX ? count : OTHER_READS_MAX, OTHER_SIZE,
+              &(struct reads){0});
+}
+
+bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)
+{
+    struct net_turn *turn = &loop->turn;
+    if (!turn->is_in_batch || (turn->batch_ended != NULL && turn->batch_context != context))
         return false;
-    if (size > 0)
-        connection->held = memory_copy(data, (size_t)size);
-    connection->held_size = size;
-    TAILQ_INSERT_TAIL(&loop->turn.waiting, connection, held_link);
+    turn->batch_ended = ended;
+    turn->batch_context = context;
     return true;
 }
 
-void net_turn_leave(struct net_connection *connection)
+bool net_turn_may_accept(struct net_loop *loop)
 {
-    if (connection->held_size == 0)
-        return;
-    free(connection->held);
-    connection->held = NULL;
-    connection->held_size = 0;
-    TAILQ_REMOVE(&connection->loop->turn.waiting, connection, held_link);
+    bool may_accept = !loop->turn.has_accepted;
+    loop->turn.has_accepted = true;
+    return may_accept;
 }
 
-bool net_turn_end(struct net_loop *loop)
+int net_turn_join(struct net_connection *connection)
+{
+    struct net_turn *turn = &connection->loop->turn;
+    struct net_readers *readers = connection->is_preferred ? &turn->preferred : &turn->others;
+    struct epoll_event event = {.events = EPOLLIN, .data.ptr = connection};
+    if (connection->readers == readers)
+        return 0;
+    net_turn_leave(connection);
+    int result = uv_fileno(&connection->uv.handle, &connection->descriptor);
+    if (result != 0)
+        return result;
+    if (epoll_ctl(readers->epoll, EPOLL_CTL_ADD, connection->descriptor, &event) != 0)
+        return uv_translate_sys_error(errno);
+    connection->readers = readers;
+    if (readers->count++ == 0)
+        watch(readers);
+    return 0;
+}
+
+// Closing the socket is not enough: after an upgrade, another process has it, too.
+void net_turn_leave(struct net_connection *connection)
+{
+    struct net_readers *readers = connection->readers;
+    if (readers == NULL)
+        return;
+    epoll_ctl(readers->epoll, EPOLL_CTL_DEL, connection->descriptor, NULL);
+    connection->readers = NULL;
+    if (--readers->count == 0)
+        watch(readers);
+}
+
+static int open_readers(struct net_loop *loop, struct net_readers *readers, uv_poll_cb ready)
+{
+    readers->epoll = epoll_create1(EPOLL_CLOEXEC);
+    if (readers->epoll < 0)
+        return uv_translate_sys_error(errno);
+    int result = uv_poll_init(&loop->uv, &readers->poll, readers->epoll);
+    if (result != 0) {
+        close(readers->epoll);
+        return result;
+    }
+    readers->poll.data = &loop->turn;
+    readers->ready = ready;
+    return 0;
+}
+
+int net_turn_open(struct net_loop *loop)
 {
     struct net_turn *turn = &loop->turn;
-    struct net_connection *connection = TAILQ_FIRST(&turn->waiting);
-    turn->is_taken = false;
-    // The kernel reports an unread connection again in each turn. With an eighth of them read in
-    // each, thousands are read soon, and none of the turns is long.
-    turn->reads_max = READS_MIN + turn->wanted_count / 8;
-    turn->wanted_count = 0;
-    if (connection == NULL)
-        return false;
-    uint8_t *data = connection->held;
-    ssize_t size = connection->held_size;
-    connection->held = NULL;
-    net_turn_leave(connection);
-    if (size > 0)
-        net_connection_read(connection); // stopped if more bytes arrived while it waited
-    net_connection_deliver(connection, data, size);
-    free(data);
-    return !TAILQ_EMPTY(&turn->waiting);
+    uv_timer_init(&loop->uv, &turn->rest);
+    turn->rest.data = &turn->preferred;
+    int result = open_readers(loop, &turn->preferred, on_preferred_ready);
+    return result != 0 ? result : open_readers(loop, &turn->others, on_others_ready);
+}
+
+static void close_readers(struct net_readers *readers)
+{
+    if (readers->ready == NULL)
+        return;
+    uv_close((uv_handle_t *)&readers->poll, NULL);
+    close(readers->epoll);
+}
+
+void net_turn_close(struct net_loop *loop)
+{
+    uv_close((uv_handle_t *)&loop->turn.rest, NULL);
+    close_readers(&loop->turn.preferred);
+    close_readers(&loop->turn.others);
 }

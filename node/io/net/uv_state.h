@@ -10,6 +10,7 @@
 #include "node/io/net/loop.h"
 #include "node/io/net/proxy.h"
 #include "node/io/net/tcp.h"
+#include "node/io/net/turn.h"
 
 #define NET_READ_SIZE 65536
 
@@ -19,12 +20,24 @@ struct net_signals {
     void *context;
 };
 
+// Patient connections that are being read.
+struct net_readers {
+    int epoll;
+    size_t count;
+    uv_poll_t poll;
+    uv_poll_cb ready; // NULL: not open
+};
+
 // See turn.c.
 struct net_turn {
-    bool is_taken;       // by a patient connection
-    size_t wanted_count; // connections to read in this turn, without preferred ones
-    size_t reads_max;    // of these
-    TAILQ_HEAD(, net_connection) waiting;
+    struct net_readers preferred, others;
+    uv_timer_t rest;   // between two batches
+    bool has_accepted; // a patient connection, in this turn
+    bool are_others_ready;
+    bool is_in_batch;
+    size_t batch_bytes; // in this turn
+    net_batch_ended *batch_ended;
+    void *batch_context;
 };
 
 struct net_loop {
@@ -75,13 +88,13 @@ struct net_connection {
     bool has_peer_ended;
     bool was_closed_here;
     bool is_behind; // bytes are queued: `drained` follows
+    bool is_reading;
+    bool was_full; // has filled the read buffer in this turn
     // For turn.c
     bool is_patient;   // see net_listen_options
     bool is_preferred; // see net_connection_prefer
-    bool was_full;     // has filled the read buffer in this turn
-    uint8_t *held;
-    ssize_t held_size; // 0: not in the queue; negative: an error of libuv that ends the connection
-    TAILQ_ENTRY(net_connection) held_link;
+    int descriptor;
+    struct net_readers *readers; // NULL: it is not read there
 };
 
 // loop.c. For uv_close: frees the struct that handle->data points to.
@@ -89,16 +102,17 @@ void net_handle_free(uv_handle_t *handle);
 // Whether net_loop_run goes on only because this wake-up may still come; at first it does.
 void net_wake_keep_loop(struct net_wake *wake, bool keeps);
 
-// turn.c. True for the first patient connection that is accepted or read in this turn.
-bool net_turn_is_free(struct net_loop *loop);
-// The most that the connection may receive now; 0: nothing more in this turn.
-size_t net_turn_size(struct net_connection *connection);
-// Holds what was read, or the end of the connection, until it is served. False if this is its turn.
-bool net_turn_wait(struct net_connection *connection, const void *data, ssize_t size);
-// Discards the bytes that wait.
-void net_turn_leave(struct net_connection *connection);
-// Serves the connection that has waited longest. True if others wait.
-bool net_turn_end(struct net_loop *loop);
+// turn.c. Returns 0 or an error of libuv; net_turn_close follows in both cases.
+int net_turn_open(struct net_loop *loop);
+void net_turn_close(struct net_loop *loop);
+// Reads some of the connections that are not preferred.
+void net_turn_end(struct net_loop *loop);
+// True for the first patient connection that asks in this turn.
+bool net_turn_may_accept(struct net_loop *loop);
+// Reads a patient connection from now on, among the preferred ones or the others. Returns 0 or an
+// error of libuv.
+int net_turn_join(struct net_connection *connection);
+void net_turn_leave(struct net_connection *connection); // if it has joined
 
 // tcp.c, for listener.c and dial.c. Creates a connection that is linked into the loop, with its
 // handle not initialised.
@@ -115,9 +129,9 @@ int net_connection_release(struct net_connection *connection);
 // NULL.
 struct net_connection *net_connection_of_socket(struct net_loop *loop, int descriptor,
                                                 size_t send_bytes_max);
-// Starts reading, or continues.
-void net_connection_read(struct net_connection *connection);
-// Processes what libuv has read: bytes, or the end of the connection if size is negative.
+// Call it when is_patient or is_preferred has changed.
+void net_connection_regroup(struct net_connection *connection);
+// Processes what was read: bytes, or the end of the connection if size is negative.
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size);
 // Closes the handle at once. `closed` follows with this reason, unless an earlier one is set.
 void net_connection_fail(struct net_connection *connection, const char *reason);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/io/net/turn.h"
 #include "tests/world/io/internal.h"
 
 #define KERNEL_BYTES       (256u << 10) // unread bytes beyond these count as queued by the sender
@@ -156,6 +157,36 @@ static void report_end(struct net_connection *connection)
     free(connection);
 }
 
+// Each segment is a batch.
+static struct batch {
+    bool is_open;
+    net_batch_ended *ended;
+    void *context;
+} *present_batch(void)
+{
+    static struct batch batch;
+    return &batch;
+}
+
+bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)
+{
+    (void)loop;
+    struct batch *batch = present_batch();
+    batch->ended = ended;
+    batch->context = context;
+    return batch->is_open;
+}
+
+static void deliver(struct net_connection *connection, const struct segment *segment)
+{
+    struct batch *batch = present_batch();
+    *batch = (struct batch){.is_open = true};
+    connection->events->received(connection->context, connection, segment->data, segment->size);
+    batch->is_open = false;
+    if (batch->ended != NULL)
+        (void)batch->ended(batch->context);
+}
+
 static void receive(struct net_connection *connection)
 {
     while (connection->state == OPEN && !connection->is_paused && !connection->loop->is_dead) {
@@ -170,8 +201,7 @@ static void receive(struct net_connection *connection)
         if (segment->end != NULL)
             end(connection, segment->end, false);
         else
-            connection->events->received(connection->context, connection, segment->data,
-                                         segment->size);
+            deliver(connection, segment);
         free(segment);
     }
 }

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "node/io/net/turn.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
 #define CLIENTS 100
@@ -15,18 +16,21 @@ struct crowd {
     struct tcp_pair pair;
     struct net_connection *connections[CLIENTS];
     size_t accepted_count;
-    size_t received_count;
-    struct net_connection *preferred;
-    size_t unread_count; // when the preferred connection is served
+    struct net_listener *listener;
+    int clients[CLIENTS];
+    size_t received_count, wanted_count, closed_count;
+    struct net_connection *noted;
+    size_t unread_count;          // when the noted connection is served
+    size_t turn_begun, turn_most; // of bytes and ends
+    size_t batches;
+    unsigned rest_ms;
 };
 
-// A connection whose bytes the loop holds for a later turn has no descriptor to hand over.
-static size_t count_unread(const struct crowd *crowd)
+static unsigned on_batch_ended(void *context)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < CLIENTS; i++)
-        count += net_connection_descriptor(crowd->connections[i]) >= 0;
-    return count;
+    struct crowd *crowd = context;
+    crowd->batches++;
+    return crowd->rest_ms;
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -35,17 +39,30 @@ static void on_received(void *context, struct net_connection *connection, const 
     (void)data;
     struct crowd *crowd = context;
     crowd->received_count += size;
-    if (connection == crowd->preferred)
-        crowd->unread_count = count_unread(crowd);
-    if (crowd->received_count == CLIENTS)
+    (void)net_turn_after_batch(crowd->pair.loop, on_batch_ended, crowd);
+    if (connection == crowd->noted)
+        crowd->unread_count = crowd->wanted_count - crowd->received_count;
+    if (crowd->received_count == crowd->wanted_count)
         net_loop_stop(crowd->pair.loop);
 }
 
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
 {
-    (void)context;
     (void)connection;
     (void)reason;
+    struct crowd *crowd = context;
+    if (++crowd->closed_count == CLIENTS)
+        net_loop_stop(crowd->pair.loop);
+}
+
+static void on_turn_ended(void *context, struct now now)
+{
+    (void)now;
+    struct crowd *crowd = context;
+    size_t done = crowd->received_count + crowd->closed_count;
+    if (done - crowd->turn_begun > crowd->turn_most)
+        crowd->turn_most = done - crowd->turn_begun;
+    crowd->turn_begun = done;
 }
 
 static void on_accepted(void *context, struct net_connection *connection)
@@ -72,35 +89,93 @@ static void demote_all(const struct crowd *crowd)
     assert_in_range(in_lower_half, 1, CLIENTS - 1);
 }
 
-static void assert_preferred_is_read_early(bool is_listener_patient)
+static void open_crowd(struct crowd *crowd, bool is_listener_patient)
 {
-    struct crowd crowd = {.accepted_count = 0};
-    int clients[CLIENTS];
     struct error error = {0};
-    tcp_pair_init(&crowd.pair, "127.0.0.1:0", 0);
+    *crowd = (struct crowd){.accepted_count = 0};
+    tcp_pair_init(&crowd->pair, "127.0.0.1:0", 0);
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_patient = is_listener_patient,
                                                .accepted = on_accepted,
-                                               .context = &crowd,
-                                               .log = crowd.pair.log};
-    struct net_listener *listener = net_listener_open(crowd.pair.loop, &options, &error);
-    assert_non_null(listener);
+                                               .context = crowd,
+                                               .log = crowd->pair.log};
+    crowd->listener = net_listener_open(crowd->pair.loop, &options, &error);
+    assert_non_null(crowd->listener);
     for (size_t i = 0; i < CLIENTS; i++)
-        clients[i] = plain_client(net_listener_port(listener));
-    net_loop_run(crowd.pair.loop);
+        crowd->clients[i] = plain_client(net_listener_port(crowd->listener));
+    net_loop_each_turn(crowd->pair.loop, on_turn_ended, crowd);
+    net_loop_run(crowd->pair.loop);
+}
+
+static void run_crowd(struct crowd *crowd)
+{
+    crowd->turn_most = 0;
+    net_loop_run(crowd->pair.loop);
+    on_turn_ended(crowd, net_loop_now(crowd->pair.loop));
+}
+
+static void send_and_run(struct crowd *crowd, size_t size)
+{
+    static const char bytes[4096];
+    crowd->wanted_count += CLIENTS * size;
+    for (size_t i = 0; i < CLIENTS; i++)
+        assert_int_equal(send(crowd->clients[i], bytes, size, 0), size);
+    run_crowd(crowd);
+    assert_int_equal(crowd->received_count, crowd->wanted_count);
+}
+
+static void close_crowd(struct crowd *crowd)
+{
+    for (size_t i = 0; i < CLIENTS; i++)
+        close(crowd->clients[i]);
+    run_crowd(crowd);
+    assert_in_range(crowd->turn_most, 1, CLIENTS / 4);
+    net_listener_close(crowd->listener);
+    tcp_pair_clear(&crowd->pair);
+}
+
+static void assert_preferred_is_read_early(bool is_listener_patient)
+{
+    struct crowd crowd;
+    open_crowd(&crowd, is_listener_patient);
     if (!is_listener_patient)
         demote_all(&crowd);
-    crowd.preferred = crowd.connections[CLIENTS - 1];
-    net_connection_prefer(crowd.preferred);
-    for (size_t i = 0; i < CLIENTS; i++)
-        assert_int_equal(send(clients[i], "x", 1, 0), 1);
-    net_loop_run(crowd.pair.loop);
-    assert_int_equal(crowd.received_count, CLIENTS);
+    crowd.noted = crowd.connections[CLIENTS - 1];
+    net_connection_prefer(crowd.noted);
+    send_and_run(&crowd, 1);
     assert_true(crowd.unread_count > CLIENTS / 2);
+    close_crowd(&crowd);
+}
+
+static void backlog_takes_many_turns_and_lets_a_new_connection_in(void **state)
+{
+    (void)state;
+    struct crowd crowd;
+    open_crowd(&crowd, true);
+    for (size_t i = 0; i < CLIENTS - 1; i++)
+        net_connection_prefer(crowd.connections[i]);
+    crowd.noted = crowd.connections[CLIENTS - 1];
+    send_and_run(&crowd, 4000);
+    assert_in_range(crowd.turn_most, NET_TURN_BYTES / 2, 3 * NET_TURN_BYTES);
+    assert_true(crowd.unread_count > crowd.wanted_count / 2);
+    close_crowd(&crowd);
+}
+
+static void next_batch_follows_the_rest_that_the_owner_wants(void **state)
+{
+    (void)state;
+    struct crowd crowd;
+    open_crowd(&crowd, true);
+    assert_false(net_turn_after_batch(crowd.pair.loop, on_batch_ended, &crowd));
     for (size_t i = 0; i < CLIENTS; i++)
-        close(clients[i]);
-    net_listener_close(listener);
-    tcp_pair_clear(&crowd.pair);
+        net_connection_prefer(crowd.connections[i]);
+    crowd.rest_ms = 20;
+    int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
+    send_and_run(&crowd, 1);
+    send_and_run(&crowd, 1);
+    assert_in_range(crowd.batches, 2, CLIENTS / 4);
+    assert_true(net_loop_now(crowd.pair.loop).mono.ms >= begun_ms + crowd.rest_ms);
+    close_crowd(&crowd);
 }
 
 static void preferred_connection_does_not_wait_until_a_burst_is_read(void **state)
@@ -120,6 +195,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(preferred_connection_does_not_wait_until_a_burst_is_read),
         cmocka_unit_test(demoted_connections_wait_and_get_half_of_the_descriptors),
+        cmocka_unit_test(backlog_takes_many_turns_and_lets_a_new_connection_in),
+        cmocka_unit_test(next_batch_follows_the_rest_that_the_owner_wants),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,19 @@
+// For the owner of a patient listener (tcp.h), whose preferred connections the loop reads in
+// batches: one batch in a turn, with no other event in between.
+#ifndef SHOAL_NODE_IO_NET_TURN_H
+#define SHOAL_NODE_IO_NET_TURN_H
+
+#include "node/io/net/loop.h"
+
+// A batch ends soon after so many bytes. A read counts as NET_TURN_READ_BYTES more.
+#define NET_TURN_BYTES      24576
+#define NET_TURN_READ_BYTES 64
+
+// Returns the milliseconds until the next batch, in which more bytes can arrive for it. The loop
+// does not wait if bytes are left.
+typedef unsigned net_batch_ended(void *context);
+// Has `ended` called once when the present batch ends. False outside of a batch, or if it has
+// another context already.
+bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context);
+
+#endif
