@@ -45,6 +45,8 @@ void engine_leave(struct stratum *stratum)
     while (stratum->depth == 1 && (stratum->batch.count > 0 || stratum->acknowledged != NULL ||
                                    stratum->out_session != NULL || stratum->closed != NULL ||
                                    stratum->channels_closed != NULL)) {
+        if (stratum->closed != NULL || stratum->channels_closed != NULL)
+            gather_check(stratum);
         v2_job_write_batch(stratum);
         v2_share_acknowledge(stratum);
         session_flush(stratum);
@@ -88,7 +90,9 @@ struct channel *engine_channel(const struct stratum *stratum, struct channel_id 
 
 uint64_t stratum_session_of(const struct stratum *stratum, struct channel_id id)
 {
-    const struct channel *channel = engine_channel(stratum, id);
+    const struct channel *channel = stratum->judged;
+    if (channel == NULL || channel->id.number != id.number || channel->is_closed)
+        channel = engine_channel(stratum, id);
     return channel != NULL ? channel->session->id : 0;
 }
 

@@ -32,6 +32,7 @@
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
 //   balance.c      the rates of shares that fit the limit of the node
 //   job.c          coinbases, headers and the texts of jobs
+//   gather.c       hashes the shares of many connections together
 //   submit.c       checks and answers; sent_jobs.c finds repeated shares
 // Independent of this state
 //   schedule.c     a heap of deadlines
@@ -500,6 +501,9 @@ struct stratum {
     bool are_jobs_deferred;
     struct answer_queue answers;
     struct hashing hashing;
+    const struct channel *judged; // during the event share_checked, which asks for its session
+    bool is_gathering;            // see gather.h
+    struct gathered *gathered;    // NULL before the first time
     struct hash256 blocks[RECENT_BLOCKS]; // the last ones reported, newest first
     struct mono_time blocks_since;        // they include all of works from this time on
     struct entrance entrance; // of the owner's miners; its table also has the operator's bans
@@ -835,6 +839,10 @@ void withheld_free(struct withheld *withheld); // accepts NULL
 void report_channel(const struct channel *channel, struct now now,
                     struct stratum_session_view *view);
 void report_worker_rate(struct channel *channel);
+
+// gather.c. Checks the shares that wait. Call it before anything that must follow them: another
+// message, an answer, or the end of a session. Any session may be closed afterwards.
+void gather_check(struct stratum *stratum);
 
 // submit.c
 // Sends all answers up to this sequence number and those that have waited for the maximum time.

@@ -7,6 +7,7 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/memory.h"
+#include "node/coin/coinbase_message.h"
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 
@@ -134,18 +135,28 @@ const struct coinbase_prefix *job_prefix(const struct job *job)
     return job->own_prefix != NULL ? &job->own_prefix->prefix : &job->work->prefixes[job->is_early];
 }
 
-void job_txid(const struct job *job, const uint8_t *extranonce, struct hash256 *txid)
+void job_coinbase_message(const struct job *job, const uint8_t *extranonce,
+                          struct roots_message *message)
 {
     struct coinbase_end end = {&job->commitment.share_info_hash, extranonce, job->work->height};
     const struct received_coinbase *received = job->work->received;
     if (received != NULL) {
-        struct sha256 sha = received->hashed;
-        sha256_update(&sha, extranonce, received->extranonce_size);
-        sha256_update(&sha, received->after, received->after_size);
-        sha256d_final(&sha, txid);
+        *message = (struct roots_message){.begun = received->hashed,
+                                          .middle = received->after,
+                                          .middle_size = received->after_size};
+        sha256_update(&message->begun, extranonce, received->extranonce_size);
     } else {
-        coinbase_txid(job_prefix(job), &end, txid);
+        coinbase_message(job_prefix(job), &end, message);
     }
+}
+
+void workbase_roots(const struct workbase *work, const struct roots_message *coinbases,
+                    size_t count, struct hash256 roots[ROOTS_MAX])
+{
+    const struct roots_engine *engine = roots_find_engine(count);
+    memset(roots, 0, ROOTS_MAX * sizeof(*roots));
+    roots_hash(engine, coinbases, count, roots);
+    roots_compute(engine, roots, count, work->branch.hashes, work->branch.count);
 }
 
 // The id stands for the rolled bytes.
@@ -449,7 +460,9 @@ void job_header(const struct job *job, const struct job_solution *solution,
         header.merkle_root = *solution->root;
     } else {
         struct hash256 txid;
-        job_txid(job, solution->extranonce, &txid);
+        struct roots_message coinbase;
+        job_coinbase_message(job, solution->extranonce, &coinbase);
+        roots_hash(NULL, &coinbase, 1, &txid);
         merkle_branch_root(&work->branch, &txid, &header.merkle_root);
     }
     header_encode(&header, header_bytes);

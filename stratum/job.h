@@ -15,7 +15,7 @@
 #include "node/base/time.h"
 #include "node/coin/header.h"
 #include "node/coin/pow/pow.h"
-#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/roots.h"
 #include "stratum/stratum.h"
 
 // The extranonce of a miner: a number that no other miner of this node has, and the bytes that the
@@ -139,7 +139,11 @@ struct u256 job_target(const struct sent_job *sent, const struct pow_algorithm *
 // The only extranonce of a complete job for the miner with this number.
 void job_complete_extranonce(const struct sent_job *sent, const uint8_t *number,
                              uint8_t out[COINBASE_EXTRANONCE_SIZE]);
-void job_txid(const struct job *job, const uint8_t *extranonce, struct hash256 *txid);
+void job_coinbase_message(const struct job *job, const uint8_t *extranonce,
+                          struct roots_message *message);
+// The merkle roots of up to ROOTS_MAX such coinbases, of jobs of this work.
+void workbase_roots(const struct workbase *work, const struct roots_message *coinbases,
+                    size_t count, struct hash256 roots[ROOTS_MAX]);
 void job_write_notify(const struct sent_job *sent, const uint8_t *number, bool is_clean,
                       struct buffer *out);
 // Appends the bytes before and behind the fixed and the rolled bytes of the extranonce.

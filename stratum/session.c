@@ -107,6 +107,7 @@ void session_free(struct session *session)
 void session_close(struct session *session, enum stratum_close reason)
 {
     struct stratum *stratum = session->engine;
+    gather_check(stratum);
     if (session->is_closed)
         return;
     if (stratum->out_session == session && reason == STRATUM_CLOSE_DISCONNECTED) {

@@ -100,6 +100,7 @@ void stratum_free(struct stratum *stratum)
     }
     resume_expire(stratum, true);
     hashing_free(stratum);
+    free(stratum->gathered);
     engine_release_work(stratum, stratum->own->work);
     feed_release(stratum->own);
     free(stratum->offers.queue.items);

@@ -217,7 +217,9 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
     }
+    stratum->judged = channel;
     stratum->events.share_checked(stratum->events.context, checked);
+    stratum->judged = NULL;
 }
 
 static void answer_rejected(struct channel *channel, const struct answer *answer,
@@ -244,7 +246,9 @@ static void reject(struct stratum *stratum, struct channel *channel, const struc
 void submit_reject(struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict)
 {
-    reject(channel->session->engine, channel, submit, verdict);
+    gather_check(channel->session->engine);
+    if (!channel->is_closed)
+        reject(channel->session->engine, channel, submit, verdict);
 }
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
@@ -454,6 +458,30 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
 
 static bool request_hash(struct channel *channel, const struct submit *submit);
 
+// Sets the verdict as far as it needs no hash, and keeps the share's print with its job.
+static void note_share(struct channel *channel, struct sent_job *kept, struct submit *submit)
+{
+    struct duplicates_key key = key_of(submit);
+    uint64_t print = sent_jobs_print(&key, &channel->session->engine->secret);
+    submit->verdict = submit_check(channel, submit);
+    submit->is_repeated = sent_jobs_has_print(&channel->jobs, kept, print);
+    bool is_noted = !submit->is_repeated && sent_jobs_add_print(&channel->jobs, kept, print);
+    submit->sent.prints_count = kept->prints_count;
+    if (!is_noted && submit->verdict == STRATUM_ACCEPTED)
+        submit->verdict = submit->is_repeated ? STRATUM_DUPLICATE : STRATUM_BUSY;
+}
+
+void submit_hashed(struct channel *channel, struct submit *submit, const struct hash256 *hash)
+{
+    struct sent_job *kept = sent_jobs_find(&channel->jobs, submit->sent.id);
+    if (kept == NULL) { // an earlier share has led to a new job, which has replaced it
+        submit_reject(channel, submit, STRATUM_JOB_UNKNOWN);
+        return;
+    }
+    note_share(channel, kept, submit);
+    finish(channel->session->engine, channel, submit, hash);
+}
+
 // Each share is hashed, because a refused one may be a block. That includes a duplicate: its print
 // can be that of another share.
 void submit_share(struct channel *channel, struct submit *submit)
@@ -461,16 +489,11 @@ void submit_share(struct channel *channel, struct submit *submit)
     struct stratum *stratum = channel->session->engine;
     struct sent_job *kept = sent_jobs_find(&channel->jobs, submit->sent.id);
     struct job *job = submit->sent.job;
-    struct duplicates_key key = key_of(submit);
     sent_jobs_prefetch(&channel->jobs, (size_t)(kept - channel->jobs.items));
-    uint64_t print = sent_jobs_print(&key, &stratum->secret);
-    submit->verdict = submit_check(channel, submit);
+    if (gather_add(channel, submit))
+        return;
     job_header(job, &submit->solution, submit->header);
-    submit->is_repeated = sent_jobs_has_print(&channel->jobs, kept, print);
-    bool is_noted = !submit->is_repeated && sent_jobs_add_print(&channel->jobs, kept, print);
-    submit->sent.prints_count = kept->prints_count;
-    if (!is_noted && submit->verdict == STRATUM_ACCEPTED)
-        submit->verdict = submit->is_repeated ? STRATUM_DUPLICATE : STRATUM_BUSY;
+    note_share(channel, kept, submit);
     job->refs++;
     if (!stratum->algorithm->is_slow) {
         struct hash256 hash;

@@ -16,6 +16,10 @@ struct submit {
 
 // Checks a share whose job and solution are known, and answers it when its hash is known.
 void submit_share(struct channel *channel, struct submit *submit);
+// Keeps a copy of the share for submit_hashed. False if the engine does not gather shares now.
+bool gather_add(struct channel *channel, const struct submit *submit);
+// Checks and answers a share whose header and hash are known. The caller holds its job.
+void submit_hashed(struct channel *channel, struct submit *submit, const struct hash256 *hash);
 // Answers a submit that cannot be a share.
 void submit_reject(struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict);

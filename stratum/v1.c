@@ -589,6 +589,10 @@ void v1_receive(struct session *session, const struct line *line)
     if (line->is_answer)
         return; // an answer to a ping or a message of this node; not used
     method_handler *handler = method_find(&line->method);
+    if (handler != method_submit)
+        gather_check(session->engine);
+    if (session->is_closed)
+        return;
     // Any further answer would count as a success. A share under way can still be a block.
     if (session->is_failing_over && handler != method_submit)
         return;

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <string.h>
+#include "node/coin/coinbase_message.h"
 
 #define COINBASE_VERSION  2
 #define OUTPOINT_INDEX    0xffffffffu
@@ -210,24 +211,28 @@ void coinbase_write(const struct coinbase_prefix *prefix, const struct coinbase_
     write_end(prefix, end, out);
 }
 
+void coinbase_message(const struct coinbase_prefix *prefix, const struct coinbase_end *end,
+                      struct roots_message *message)
+{
+    struct buffer out;
+    buffer_init_fixed(&out, message->tail, sizeof message->tail);
+    write_end(prefix, end, &out);
+    assert(!out.failed);
+    message->tail_size = out.size;
+    sha256_init_from_midstate(&message->begun, &prefix->state, prefix->blocks);
+    hash_from(prefix, (size_t)prefix->blocks * 64, &message->begun);
+    if (prefix->is_early)
+        sha256_update(&message->begun, end->extranonce, COINBASE_EXTRANONCE_SIZE);
+    message->middle = prefix->rest;
+    message->middle_size = prefix->is_early ? prefix->rest_size : 0;
+}
+
 void coinbase_txid(const struct coinbase_prefix *prefix, const struct coinbase_end *end,
                    struct hash256 *txid)
 {
-    uint8_t tail[COINBASE_TAIL_SIZE];
-    struct buffer out;
-    buffer_init_fixed(&out, tail, sizeof tail);
-    write_end(prefix, end, &out);
-    assert(!out.failed && out.size == sizeof tail);
-
-    struct sha256 sha;
-    sha256_init_from_midstate(&sha, &prefix->state, prefix->blocks);
-    hash_from(prefix, (size_t)prefix->blocks * 64, &sha);
-    if (prefix->is_early) {
-        sha256_update(&sha, end->extranonce, COINBASE_EXTRANONCE_SIZE);
-        sha256_update(&sha, prefix->rest, prefix->rest_size);
-    }
-    sha256_update(&sha, tail, sizeof tail);
-    sha256d_final(&sha, txid);
+    struct roots_message message;
+    coinbase_message(prefix, end, &message);
+    roots_hash(NULL, &message, 1, txid);
 }
 
 uint32_t coinbase_weight_max(size_t outputs_count)

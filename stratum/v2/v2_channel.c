@@ -17,8 +17,12 @@ static struct channel *find(const struct session *session, const uint64_t *keys,
     return place < session->channels_count && keys[place] == key ? session->channels[place] : NULL;
 }
 
+// Numbers count from 1, so they tell the place until a channel closes.
 struct channel *v2_channel_find(const struct session *session, uint32_t number)
 {
+    if (session->v2->next_number == session->channels_count + 1 &&
+        number - 1 < session->channels_count)
+        return session->channels[number - 1];
     return find(session, session->v2->numbers, number);
 }
 

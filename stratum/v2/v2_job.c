@@ -92,15 +92,15 @@ void v2_job_write_batch(struct stratum *stratum)
     if (stratum->batch.count == 0)
         return;
     const struct job_batch batch = stratum->batch; // events of the writes may begin the next one
-    const struct merkle_branch *branch = &batch.items[0].sent.job->work->branch;
-    struct hash256 roots[ROOTS_MAX] = {{{0}}};
+    struct roots_message coinbases[ROOTS_MAX];
+    struct hash256 roots[ROOTS_MAX];
     stratum->batch.count = 0;
     for (size_t i = 0; i < batch.count; i++) {
         uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
         job_complete_extranonce(&batch.items[i].sent, batch.items[i].channel->number, extranonce);
-        job_txid(batch.items[i].sent.job, extranonce, &roots[i]);
+        job_coinbase_message(batch.items[i].sent.job, extranonce, &coinbases[i]);
     }
-    roots_compute(roots, batch.count, branch->hashes, branch->count);
+    workbase_roots(batch.items[0].sent.job->work, coinbases, batch.count, roots);
     for (size_t i = 0; i < batch.count; i++) {
         const struct batched_job *item = &batch.items[i];
         write_standard_job(item->channel, &item->sent, &roots[i], item->is_future);

@@ -179,7 +179,9 @@ static void receive_frame(struct session *session, const struct v2_frame *frame)
     }
     session->line_at = session->engine->now.mono;
     v2_handler *handler = result == V2_MESSAGE_OK ? find_handler(message.type) : NULL;
-    if (handler != NULL)
+    if (handler != v2_share_submit)
+        gather_check(session->engine);
+    if (handler != NULL && !session->is_closed)
         handler(session, &message);
     // A proxy stays connected while its miners are off, and some end if they lose the connection.
     if (session->v2->is_set_up && session->channels_count == 0)

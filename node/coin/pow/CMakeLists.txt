@@ -5,10 +5,15 @@ set(sources cpu.c pow.c roots.c scrypt.c scrypt_portable.c sha256.c sha256_opens
 set_source_files_properties(scrypt_portable.c sha256.c sha256_openssl.c
   PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS}")
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
-  list(APPEND sources roots_avx2.c scrypt_avx2.c scrypt_avx512.c scrypt_sse2.c sha256_sha_ni.c)
+  list(APPEND sources roots_avx2.c roots_avx512.c scrypt_avx2.c scrypt_avx512.c scrypt_sse2.c
+    sha256_sha_ni.c)
   set_source_files_properties(cpu.c PROPERTIES COMPILE_OPTIONS "-mxsave")
   set_source_files_properties(scrypt_sse2.c PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS}")
-  set_source_files_properties(roots_avx2.c scrypt_avx2.c
+  set_source_files_properties(roots_avx2.c
+    PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-funroll-loops;-mavx2")
+  set_source_files_properties(roots_avx512.c PROPERTIES
+    COMPILE_OPTIONS "${KERNEL_OPTIONS};-funroll-loops;-mavx512vl;-mprefer-vector-width=256")
+  set_source_files_properties(scrypt_avx2.c
     PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-mavx2")
   set_source_files_properties(scrypt_avx512.c
     PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS};-mavx512f")

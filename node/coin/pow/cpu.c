@@ -30,7 +30,7 @@ static unsigned detect_features(void)
     if ((ebx & bit_AVX2) && system_saves(leaf1_ecx, XCR0_AVX))
         features |= CPU_AVX2;
     if ((ebx & bit_AVX512F) && system_saves(leaf1_ecx, XCR0_AVX512))
-        features |= CPU_AVX512F;
+        features |= CPU_AVX512F | (ebx & bit_AVX512VL ? CPU_AVX512VL : 0);
     return features;
 }
 

@@ -13,6 +13,7 @@ enum cpu_feature {
     CPU_AVX2 = 2,
     CPU_AVX512F = 4,
     CPU_ARM_SHA2 = 8,
+    CPU_AVX512VL = 16,
 };
 
 // The features that the operating system supports, too, as a bit set. Later calls return the cached

@@ -1,5 +1,5 @@
 // SHA-256 of eight messages at once, one in each lane of a vector (FIPS 180-4, section 6.2.2). Only
-// files that are compiled with -mavx2 include it.
+// files that are compiled with -mavx2 or -mavx512vl include it.
 #ifndef SHOAL_NODE_COIN_POW_SHA256_AVX2_H
 #define SHOAL_NODE_COIN_POW_SHA256_AVX2_H
 
@@ -16,21 +16,28 @@ static inline __m256i add(__m256i a, __m256i b)
     return _mm256_add_epi32(a, b);
 }
 
-static inline __m256i rotate(__m256i x, int bits)
-{
-    return _mm256_or_si256(_mm256_srli_epi32(x, bits), _mm256_slli_epi32(x, 32 - bits));
-}
+#ifdef __AVX512VL__
+#define ROTATE(x, bits)   _mm256_rorv_epi32(x, _mm256_set1_epi32(bits))
+#define PARITY(a, b, c)   _mm256_ternarylogic_epi32(a, b, c, 0x96)
+#define CHOICE(a, b, c)   _mm256_ternarylogic_epi32(a, b, c, 0xca)
+#define MAJORITY(a, b, c) _mm256_ternarylogic_epi32(a, b, c, 0xe8)
+#else
+#define ROTATE(x, bits)                                                                            \
+    _mm256_or_si256(_mm256_srli_epi32(x, bits), _mm256_slli_epi32(x, 32 - (bits)))
+#define PARITY(a, b, c) _mm256_xor_si256(_mm256_xor_si256(a, b), c)
+#define CHOICE(a, b, c) _mm256_xor_si256(_mm256_and_si256(a, b), _mm256_andnot_si256(a, c))
+#define MAJORITY(a, b, c)                                                                          \
+    _mm256_or_si256(_mm256_and_si256(a, b), _mm256_and_si256(c, _mm256_or_si256(a, b)))
+#endif
 
 static inline __m256i big_sigma(__m256i x, int first, int second, int third)
 {
-    return _mm256_xor_si256(_mm256_xor_si256(rotate(x, first), rotate(x, second)),
-                            rotate(x, third));
+    return PARITY(ROTATE(x, first), ROTATE(x, second), ROTATE(x, third));
 }
 
 static inline __m256i small_sigma(__m256i x, int first, int second, int shift)
 {
-    return _mm256_xor_si256(_mm256_xor_si256(rotate(x, first), rotate(x, second)),
-                            _mm256_srli_epi32(x, shift));
+    return PARITY(ROTATE(x, first), ROTATE(x, second), _mm256_srli_epi32(x, shift));
 }
 
 static inline __m256i swap_bytes(__m256i x)
@@ -49,9 +56,7 @@ static inline void compress_from(const __m256i start[8], __m256i w[64])
     __m256i d = start[3], e = start[4], f = start[5];
     __m256i g = start[6], h = start[7];
     for (size_t t = 0; t < 64; t++) {
-        __m256i choice = _mm256_xor_si256(_mm256_and_si256(e, f), _mm256_andnot_si256(e, g));
-        __m256i majority =
-            _mm256_or_si256(_mm256_and_si256(a, b), _mm256_and_si256(c, _mm256_or_si256(a, b)));
+        __m256i choice = CHOICE(e, f, g), majority = MAJORITY(a, b, c);
         __m256i sum = add(add(add(h, w[t]), all_lanes(sha256_constants[t])),
                           add(big_sigma(e, 6, 11, 25), choice));
         h = g;

@@ -12,12 +12,14 @@
 #include "node/mining/work/jobs.h"
 #include "node/mining/miners/miners_tls.h"
 #include "node/io/net/tls_stream.h"
+#include "node/io/net/turn.h"
 #include "node/mining/miners/own_shares.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/work/work.h"
+#include "stratum/gather.h"
 #include "stratum/save.h"
 #include "stratum/v2/v2_detect.h"
 
@@ -34,8 +36,9 @@ struct miner_socket {
 
 static struct miner_socket *find_socket(const struct node_miners *miners, uint64_t session)
 {
-    if (miners->receiving != NULL && miners->receiving->session == session && session != 0)
-        return miners->receiving;
+    struct miner_socket *recent = miners->recent[session % MINERS_RECENT];
+    if (recent != NULL && recent->session == session)
+        return recent;
     return map_find_number(miners->sockets, session);
 }
 
@@ -47,6 +50,12 @@ struct net_connection *miners_connection(const struct node_miners *miners,
     return socket == NULL ? NULL : socket->connection;
 }
 
+static unsigned on_batch_ended(void *context)
+{
+    const struct node_miners *miners = context;
+    return gather_end(miners->stratum, net_loop_now(miners->core->loop));
+}
+
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
                         size_t size)
 {
@@ -56,9 +65,10 @@ static void on_received(void *context, struct net_connection *connection, const 
     stopwatch_received(miners->stopwatch);
     if (socket->session == 0)
         return;
-    miners->receiving = socket;
+    miners->recent[socket->session % MINERS_RECENT] = socket;
+    if (net_turn_after_batch(miners->core->loop, on_batch_ended, miners))
+        gather_begin(miners->stratum);
     stratum_receive(miners->stratum, socket->session, data, size, net_loop_now(miners->core->loop));
-    miners->receiving = NULL;
 }
 
 static void on_drained(void *context, struct net_connection *connection)
@@ -72,6 +82,7 @@ static void on_drained(void *context, struct net_connection *connection)
 
 static void forget_session(struct miner_socket *socket)
 {
+    socket->miners->recent[socket->session % MINERS_RECENT] = NULL;
     map_remove_number(socket->miners->sockets, socket->session);
     socket->session = 0;
 }
@@ -560,8 +571,7 @@ static void close_sockets(struct node_miners *miners)
     void *value;
     while (map_next(miners->sockets, &cursor, &key, &value)) {
         struct miner_socket *socket = value;
-        map_remove(miners->sockets, &key);
-        socket->session = 0;
+        forget_session(socket);
         net_connection_reset(socket->connection);
     }
 }

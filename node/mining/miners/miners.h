@@ -8,6 +8,8 @@
 #include "node/mining/core.h"
 #include "stratum/stratum.h"
 
+#define MINERS_RECENT 256
+
 struct books;
 struct devices;
 struct feeds;
@@ -37,9 +39,9 @@ struct node_miners {
     struct devices *devices; // NULL unless configured
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
-    struct map *sockets;            // session id -> struct miner_socket
-    struct miner_socket *receiving; // while its bytes are processed; saves the look-ups
-    struct net_timer *timer;        // next deadline of the engine
+    struct map *sockets;                        // session id -> struct miner_socket
+    struct miner_socket *recent[MINERS_RECENT]; // read last, by session id; saves look-ups
+    struct net_timer *timer;                    // next deadline of the engine
     struct hasher *hasher;
     struct handshakes *handshakes;    // NULL before miners_open
     struct miners_tls *tls;           // NULL before miners_open

@@ -372,9 +372,8 @@ static void every_reason_has_a_text_of_its_own(void **state)
     assert_texts_differ(texts, STRATUM_REFUSALS_COUNT);
 }
 
-static void roots_computed_together_equal_single_ones(void **state)
+static void assert_roots(const struct roots_engine *engine)
 {
-    (void)state;
     struct merkle_branch branch = {.count = 0};
     for (; branch.count < 2 * ROOTS_MAX; branch.count++) {
         struct hash256 leaves[ROOTS_MAX], roots[ROOTS_MAX], expected[ROOTS_MAX];
@@ -384,15 +383,50 @@ static void roots_computed_together_equal_single_ones(void **state)
             merkle_branch_root(&branch, &leaves[i], &expected[i]);
             roots[i] = leaves[i];
         }
-        roots_compute(roots, count, branch.hashes, branch.count);
+        roots_compute(engine, roots, count, branch.hashes, branch.count);
         assert_memory_equal(roots, expected, count * sizeof(roots[0]));
-#ifdef __x86_64__
-        if ((cpu_features() & CPU_AVX2) != 0) {
-            roots_compute_avx2(leaves, branch.hashes, branch.count);
-            assert_memory_equal(leaves, expected, sizeof(leaves));
-        }
-#endif
         branch.hashes[branch.count] = expected[0];
+    }
+}
+
+// The parts end at all places of a block, and the messages of one call differ in length.
+static void assert_hashes(const struct roots_engine *engine)
+{
+    uint8_t bytes[512];
+    for (size_t i = 0; i < sizeof(bytes); i++)
+        bytes[i] = (uint8_t)(i * i / 7);
+    for (size_t round = 0, n = 0; round < 4000; round++) {
+        struct roots_message messages[ROOTS_MAX];
+        struct hash256 hashes[ROOTS_MAX], expected[ROOTS_MAX];
+        size_t count = 1 + round % ROOTS_MAX;
+        for (size_t i = 0; i < count; i++, n++) {
+            size_t begun = n % 71, middle = n * 37 % 263, tail = n % 81;
+            messages[i] = (struct roots_message){
+                .middle = bytes + begun, .middle_size = middle, .tail_size = tail};
+            sha256_init(&messages[i].begun);
+            sha256_update(&messages[i].begun, bytes, begun);
+            memcpy(messages[i].tail, bytes + begun + middle, tail);
+            sha256d(bytes, begun + middle + tail, &expected[i]);
+        }
+        roots_hash(engine, messages, count, hashes);
+        assert_memory_equal(hashes, expected, count * sizeof(hashes[0]));
+    }
+}
+
+static void roots_computed_together_equal_single_ones(void **state)
+{
+    (void)state;
+    const struct roots_engine *engines[3] = {NULL};
+    size_t count = 1;
+#ifdef __x86_64__
+    if ((cpu_features() & CPU_AVX2) != 0)
+        engines[count++] = &roots_engine_avx2;
+    if ((cpu_features() & CPU_AVX512VL) != 0)
+        engines[count++] = &roots_engine_avx512;
+#endif
+    for (size_t i = 0; i < count; i++) {
+        assert_roots(engines[i]);
+        assert_hashes(engines[i]);
     }
 }
 
