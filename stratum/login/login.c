@@ -206,7 +206,7 @@ bool login_read(struct channel *channel, const struct line_value *name,
     struct error why;
     memset(login, 0, sizeof(*login));
     struct login_cuts cuts = login_cut_find(channel->session->user_agent, name, password);
-    login_fields_parse_cut(name, password, config->aux_chain, cuts, fields);
+    login_fields_parse(name, password, config->aux_chain, cuts, fields);
     if (!has_address(channel, &fields->name, &login->payee.payout)) {
         address_typed_explain(config->chain, fields->name.text, &why);
         explain_cut(&cuts, &why);

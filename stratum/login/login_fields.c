@@ -587,9 +587,9 @@ static void list_cut(const struct parser *parser)
     memcpy(parser->out->ignored, list, strlen(list) + 1);
 }
 
-void login_fields_parse_cut(const struct line_value *user, const struct line_value *password,
-                            const struct aux_chain *aux, struct login_cuts cuts,
-                            struct login_fields *fields)
+void login_fields_parse(const struct line_value *user, const struct line_value *password,
+                        const struct aux_chain *aux, struct login_cuts cuts,
+                        struct login_fields *fields)
 {
     static const struct line_value absent = {.kind = LINE_ABSENT};
     struct option_text name, text;
@@ -611,10 +611,4 @@ void login_fields_parse_cut(const struct line_value *user, const struct line_val
         fail(&parser, LOGIN_FIELDS_UNCLEAR_SOLO);
     if (name.is_cut || text.is_cut)
         fail(&parser, LOGIN_FIELDS_TOO_LONG);
-}
-
-void login_fields_parse(const struct line_value *user, const struct line_value *password,
-                        const struct aux_chain *aux, struct login_fields *fields)
-{
-    login_fields_parse_cut(user, password, aux, (struct login_cuts){.user.size = 0}, fields);
 }

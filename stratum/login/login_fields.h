@@ -35,13 +35,11 @@ struct login_fields {
 
 // `password` is NULL if the protocol has none, `aux` without an auxiliary chain. Where both fields
 // set a difficulty, a team or a percentage, the password has priority.
-void login_fields_parse(const struct line_value *user, const struct line_value *password,
-                        const struct aux_chain *aux, struct login_fields *fields);
-// The same for fields that firmware may have cut, which the list of ignored options then says.
+// Firmware may have cut the fields, which the list of ignored options then says.
 // After a likely cut, a last option that could have been longer does not take effect.
-void login_fields_parse_cut(const struct line_value *user, const struct line_value *password,
-                            const struct aux_chain *aux, struct login_cuts cuts,
-                            struct login_fields *fields);
+void login_fields_parse(const struct line_value *user, const struct line_value *password,
+                        const struct aux_chain *aux, struct login_cuts cuts,
+                        struct login_fields *fields);
 // The same for the user name of a share, without the check of the worker name.
 void login_fields_parse_name(const struct line_value *user, const struct aux_chain *aux,
                              struct login_fields *fields);
