@@ -27,7 +27,7 @@ struct notify_message {
     char coin[12]; // of that amount
     int64_t height;
     char device[IP_TEXT_SIZE]; // for a program: the address of the worker's machine; else ""
-    // Names of the first workers, each followed by a newline. Last, because most of it is unused.
+    // Names of the first workers, each followed by a newline.
     char workers[MESSAGE_WORKERS_SIZE];
 };
 

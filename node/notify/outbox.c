@@ -17,11 +17,23 @@
 #define RETRY_MS_MAX (INT64_C(30) * 60 * 1000)
 #define WAIT_MS_MAX  (INT64_C(24) * 3600 * 1000) // whatever the receiver asks for
 
+// A message waits as its record, usually a tenth of its struct: a site can have thousands.
+struct outbox_item {
+    uint64_t number;
+    uint64_t sequence; // of its put into the store; 0: it was loaded
+    struct receiver_id receiver;
+    const struct notify_kind *kind;
+    bool is_guest;
+    size_t size;
+    uint8_t record[];
+};
+
 struct outbox {
     struct store *store;
-    struct waiting_message **items; // by number
+    struct outbox_item **items; // by number
     size_t count, capacity;
     uint64_t last_number;
+    struct waiting_message *lent;
 };
 
 static bool is_same(const struct receiver_id *a, const struct receiver_id *b)
@@ -84,28 +96,59 @@ static void message_fields(struct codec *codec, struct waiting_message *waiting)
     codec_text(codec, "device", message->device, sizeof(message->device));
 }
 
-static void save(const struct outbox *outbox, struct waiting_message *waiting)
+static bool decode(struct bytes_view record, uint64_t number, struct waiting_message *waiting)
 {
-    uint8_t key[KEY_SIZE];
+    struct codec codec = codec_reader(CODEC_PACKED, record.data, record.size);
+    *waiting = (struct waiting_message){.number = number};
+    message_fields(&codec, waiting);
+    if (codec_has_more(&codec))
+        codec_bool(&codec, "is_guest", &waiting->message.is_guest);
+    return codec_is_done(&codec);
+}
+
+static const struct waiting_message *lend(const struct outbox *outbox,
+                                          const struct outbox_item *item)
+{
+    decode((struct bytes_view){item->record, item->size}, item->number, outbox->lent);
+    return outbox->lent;
+}
+
+static struct outbox_item *item_new(const struct waiting_message *waiting, struct bytes_view record)
+{
+    struct outbox_item *item = memory_new(1, sizeof(*item) + record.size);
+    *item = (struct outbox_item){.number = waiting->number,
+                                 .receiver = waiting->receiver,
+                                 .kind = waiting->message.kind,
+                                 .is_guest = waiting->message.is_guest,
+                                 .size = record.size};
+    memcpy(item->record, record.data, record.size);
+    return item;
+}
+
+static void append(struct outbox *outbox, struct outbox_item *item)
+{
+    outbox->items =
+        memory_grow(outbox->items, outbox->count, &outbox->capacity, sizeof(struct outbox_item *));
+    outbox->items[outbox->count++] = item;
+}
+
+// Puts the record into the store, and returns a new item with it.
+static struct outbox_item *save(const struct outbox *outbox, struct waiting_message *waiting)
+{
+    static_assert(sizeof(*waiting) + 1024 < RECORD_SIZE_MAX, "every message fits");
+    uint8_t key[KEY_SIZE], bytes[RECORD_SIZE_MAX];
     struct buffer out;
-    buffer_init(&out, RECORD_SIZE_MAX);
+    buffer_init_fixed(&out, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     message_fields(&codec, waiting);
     // Earlier releases drop a longer record, so only that of a guest has this field.
     if (waiting->message.is_guest)
         codec_bool(&codec, "is_guest", &waiting->message.is_guest);
-    if (codec_is_ok(&codec))
-        waiting->sequence =
-            record_put(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(waiting->number, key),
-                       (struct bytes_view){out.data, out.size});
-    buffer_clear(&out);
-}
-
-static void append(struct outbox *outbox, struct waiting_message *waiting)
-{
-    outbox->items = memory_grow(outbox->items, outbox->count, &outbox->capacity,
-                                sizeof(struct waiting_message *));
-    outbox->items[outbox->count++] = waiting;
+    const struct bytes_view record = {bytes, out.size};
+    struct outbox_item *item = item_new(waiting, record);
+    item->sequence =
+        record_put(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(item->number, key), record);
+    return item;
 }
 
 static void drop(struct outbox *outbox, size_t i)
@@ -115,19 +158,19 @@ static void drop(struct outbox *outbox, size_t i)
     free(outbox->items[i]);
     outbox->count--;
     memmove(&outbox->items[i], &outbox->items[i + 1],
-            (outbox->count - i) * sizeof(struct waiting_message *));
+            (outbox->count - i) * sizeof(struct outbox_item *));
 }
 
 // A lower rank is sent earlier and dropped later. A trouble and its end have the same rank, so that
 // the last message that arrives describes the present state.
-static int rank_of(const struct waiting_message *waiting, const struct outbox_queue *queue)
+static int rank_of(const struct outbox_item *waiting, const struct outbox_queue *queue)
 {
-    const struct notify_kind *kind = waiting->message.kind;
+    const struct notify_kind *kind = waiting->kind;
     if (kind->level == NOTIFY_INFO && strcmp(kind->name, "test") == 0)
         return 0;
     if (queue->keeps_order)
         return 1;
-    int first = waiting->message.is_guest ? 4 : 1;
+    int first = waiting->is_guest ? 4 : 1;
     if (kind->level == NOTIFY_INFO)
         return first + 2;
     return kind->subject == NOTIFY_OF_COINS ? first + 1 : first;
@@ -138,15 +181,15 @@ static bool is_of(const struct outbox *outbox, size_t i, const struct outbox_que
     return is_same(&outbox->items[i]->receiver, &queue->id);
 }
 
-static bool may_send(const struct outbox *outbox, const struct waiting_message *waiting)
+static bool may_send(const struct outbox *outbox, const struct outbox_item *waiting)
 {
-    return !waiting->message.kind->awaits_disk || waiting->sequence <= store_durable(outbox->store);
+    return !waiting->kind->awaits_disk || waiting->sequence <= store_durable(outbox->store);
 }
 
-const struct waiting_message *outbox_find_first(const struct outbox *outbox,
-                                                const struct outbox_queue *queue)
+static const struct outbox_item *find_first(const struct outbox *outbox,
+                                            const struct outbox_queue *queue)
 {
-    const struct waiting_message *first = NULL;
+    const struct outbox_item *first = NULL;
     for (size_t i = 0; i < outbox->count; i++) {
         if (is_of(outbox, i, queue) &&
             (first == NULL || rank_of(outbox->items[i], queue) < rank_of(first, queue)) &&
@@ -156,14 +199,21 @@ const struct waiting_message *outbox_find_first(const struct outbox *outbox,
     return first;
 }
 
-// Chooses the message to send in place of the disputed one. The others take turns, because the
-// receiver may refuse several of them, and one that it accepts has to come up in the end.
-static const struct waiting_message *find_probe(const struct outbox *outbox,
+const struct waiting_message *outbox_find_first(const struct outbox *outbox,
                                                 const struct outbox_queue *queue)
 {
-    const struct waiting_message *oldest = NULL;
+    const struct outbox_item *first = find_first(outbox, queue);
+    return first == NULL ? NULL : lend(outbox, first);
+}
+
+// Chooses the message to send in place of the disputed one. The others take turns, because the
+// receiver may refuse several of them, and one that it accepts has to come up in the end.
+static const struct outbox_item *find_probe(const struct outbox *outbox,
+                                            const struct outbox_queue *queue)
+{
+    const struct outbox_item *oldest = NULL;
     for (size_t i = 0; i < outbox->count; i++) {
-        const struct waiting_message *waiting = outbox->items[i];
+        const struct outbox_item *waiting = outbox->items[i];
         if (!is_of(outbox, i, queue) || waiting->number == queue->dispute.number ||
             !may_send(outbox, waiting))
             continue;
@@ -180,16 +230,9 @@ static bool load_message(void *context, struct bytes_view key, struct bytes_view
     if (key.size != KEY_SIZE)
         return true;
     struct reader number = reader_init(key.data, key.size);
-    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
-    waiting->number = outbox->last_number = read_u64_be(&number);
-    message_fields(&codec, waiting);
-    if (codec_has_more(&codec))
-        codec_bool(&codec, "is_guest", &waiting->message.is_guest);
-    if (codec_is_done(&codec))
-        append(outbox, waiting);
-    else
-        free(waiting);
+    outbox->last_number = read_u64_be(&number);
+    if (decode(value, outbox->last_number, outbox->lent))
+        append(outbox, item_new(outbox->lent, value));
     return true;
 }
 
@@ -197,6 +240,7 @@ struct outbox *outbox_new(struct store *store)
 {
     struct outbox *outbox = memory_new(1, sizeof(*outbox));
     outbox->store = store;
+    outbox->lent = memory_new(1, sizeof(*outbox->lent));
     const struct record_walk walk = {
         .kind = RECORD_NOTIFY_OUTBOX, .visitor = load_message, .context = outbox};
     if (record_each(store, &walk) != FOUND_LATER)
@@ -212,6 +256,7 @@ void outbox_free(struct outbox *outbox)
     for (size_t i = 0; i < outbox->count; i++)
         free(outbox->items[i]);
     free(outbox->items);
+    free(outbox->lent);
     free(outbox);
 }
 
@@ -220,7 +265,7 @@ void outbox_withdraw(struct outbox *outbox,
                      void *context)
 {
     for (size_t i = outbox->count; i > 0; i--) {
-        if (is_withdrawn(context, &outbox->items[i - 1]->message))
+        if (is_withdrawn(context, &lend(outbox, outbox->items[i - 1])->message))
             drop(outbox, i - 1);
     }
 }
@@ -234,7 +279,7 @@ void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue)
 
 static bool is_before(const void *item, const void *number)
 {
-    return (*(struct waiting_message *const *)item)->number < *(const uint64_t *)number;
+    return (*(struct outbox_item *const *)item)->number < *(const uint64_t *)number;
 }
 
 // Returns the index of the oldest message of this rank that may be dropped, or outbox->count. Each
@@ -243,11 +288,11 @@ static bool is_before(const void *item, const void *number)
 static size_t find_oldest(const struct outbox *outbox, struct outbox_queue *queue, int rank)
 {
     uint64_t *from = &queue->rank_from[rank];
-    size_t i = sorted_index(from, outbox->items, outbox->count, sizeof(struct waiting_message *),
-                            is_before);
+    size_t i =
+        sorted_index(from, outbox->items, outbox->count, sizeof(struct outbox_item *), is_before);
     bool has_passed_one = false;
     for (; i < outbox->count; i++) {
-        const struct waiting_message *waiting = outbox->items[i];
+        const struct outbox_item *waiting = outbox->items[i];
         if (!has_passed_one)
             *from = waiting->number;
         if (!is_of(outbox, i, queue) || rank_of(waiting, queue) != rank)
@@ -284,21 +329,15 @@ static void end_pause_of_guests(struct outbox_queue *queue)
 void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *topic,
                 const struct notify_message *message)
 {
-    struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
+    struct waiting_message waiting = {.receiver = queue->id, .message = *message};
     // Receivers recognise a repeated message by its number. An empty outbox stores no last number,
     // so numbers begin at the time in order to rise over a restart.
     uint64_t number = (uint64_t)message->at.ms;
-    waiting->number = number > outbox->last_number ? number : outbox->last_number + 1;
-    outbox->last_number = waiting->number;
-    waiting->receiver = queue->id;
-    memcpy(waiting->topic, topic, strnlen(topic, sizeof(waiting->topic) - 1));
-    // The unused end of `workers` is not copied, so that its pages stay untouched while thousands
-    // of messages wait.
-    memcpy(&waiting->message, message,
-           offsetof(struct notify_message, workers) + strlen(message->workers));
-    append(outbox, waiting);
+    waiting.number = number > outbox->last_number ? number : outbox->last_number + 1;
+    outbox->last_number = waiting.number;
+    memcpy(waiting.topic, topic, strnlen(topic, sizeof(waiting.topic) - 1));
+    append(outbox, save(outbox, &waiting));
     queue->waiting++;
-    save(outbox, waiting);
     trim(outbox, queue);
     if (queue->has_only_guests && !message->is_guest)
         end_pause_of_guests(queue);
@@ -320,18 +359,18 @@ const struct waiting_message *outbox_take(const struct outbox *outbox, struct ou
 {
     if (queue->state != OUTBOX_READY || queue->waiting == 0 || !mono_is_due(queue->next_at, now))
         return NULL;
-    const struct waiting_message *next =
+    const struct outbox_item *next =
         queue->dispute.state == OUTBOX_PROBING ? find_probe(outbox, queue) : NULL;
     if (next != NULL) {
         queue->dispute.probe = next->number;
     } else {
         cancel_probe(queue);
-        next = outbox_find_first(outbox, queue);
-        queue->has_only_guests = next != NULL && next->message.is_guest;
+        next = find_first(outbox, queue);
+        queue->has_only_guests = next != NULL && next->is_guest;
     }
     queue->state = next == NULL ? OUTBOX_READY : OUTBOX_SENDING;
     queue->sending = next == NULL ? 0 : next->number;
-    return next;
+    return next == NULL ? NULL : lend(outbox, next);
 }
 
 // Moves the dispute on by one answer. Returns OUTBOX_REFUSED instead of OUTBOX_DISPUTED once the
@@ -409,16 +448,18 @@ void outbox_pass(struct outbox *outbox, struct receiver_id id, uint64_t number_m
                  struct outbox_queue *heir)
 {
     for (size_t i = outbox->count; i > 0; i--) {
-        struct waiting_message *waiting = outbox->items[i - 1];
+        struct outbox_item *waiting = outbox->items[i - 1];
         if (!is_same(&waiting->receiver, &id))
             continue;
         if (waiting->number > number_max) {
             drop(outbox, i - 1);
             continue;
         }
-        waiting->receiver = heir->id;
+        struct waiting_message passed = *lend(outbox, waiting);
+        passed.receiver = heir->id;
         heir->waiting++;
-        save(outbox, waiting);
+        outbox->items[i - 1] = save(outbox, &passed);
+        free(waiting);
     }
     // The moved messages may be older than the places where the searches of trim have stopped.
     memset(heir->rank_from, 0, sizeof(heir->rank_from));

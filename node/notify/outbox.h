@@ -55,9 +55,9 @@ struct receiver_id {
     uint8_t bytes[8];
 };
 
+// The outbox lends one at a time: any call that finds, takes or moves messages overwrites it.
 struct waiting_message {
     uint64_t number;
-    uint64_t sequence; // of its put into the store; 0: it was loaded
     struct receiver_id receiver;
     char topic[65]; // instead of the receiver's own; "" for none
     struct notify_message message;

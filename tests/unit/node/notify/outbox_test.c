@@ -1,5 +1,6 @@
 // Messages wait for their receivers: in order, with growing pauses, over a restart.
 #include "node/notify/outbox.h"
+#include <malloc.h>
 #include "node/notify/roster.h"
 #include "tests/unit/node/notify/small_farm.h"
 
@@ -65,6 +66,17 @@ static void expect(struct fixture *fixture, struct outbox_queue *queue, const ch
     assert_null(outbox_take(fixture->outbox, queue, fixture->now)); // one at a time
     struct outbox_answer answer = {.result = result, .at = fixture->now.wall, .wait_ms = wait_ms};
     outbox_answered(fixture->outbox, queue, &answer, fixture->now);
+}
+
+// A sanitizer has a heap of its own, which this does not count.
+static void short_message_takes_little_memory(void **state)
+{
+    struct fixture *fixture = *state;
+    size_t before = mallinfo2().uordblks;
+    fixture->queue.waiting_max = 100;
+    for (int i = 0; i < 100; i++)
+        add(fixture, &fixture->queue, "short");
+    assert_in_range(mallinfo2().uordblks - before, 0, 100 * 1000);
 }
 
 static void messages_are_sent_in_order_with_a_pause(void **state)
@@ -444,6 +456,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         OUTBOX_TEST(messages_are_sent_in_order_with_a_pause),
+        OUTBOX_TEST(short_message_takes_little_memory),
         OUTBOX_TEST(failed_message_is_repeated_at_growing_intervals),
         OUTBOX_TEST(troubles_go_first_and_keep_their_order_and_summaries_make_room),
         OUTBOX_TEST(answer_belongs_to_the_message_that_was_sent),
