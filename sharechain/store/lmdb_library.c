@@ -4,6 +4,7 @@
 #include <lmdb.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include "sharechain/store/lmdb_format.h"
 
 // A put reported as durable must survive a power failure. Each commit therefore uses LMDB's slow
@@ -24,9 +25,8 @@
 // Touched pages of the mapped file count towards the resident size of this process, although the
 // system can reclaim them at any time. Monitoring by resident size would see the whole file. The
 // map is therefore renewed after this many bytes.
-#define TOUCHED_MAX     (16u << 20)
-#define TOUCHED_COMMIT  (256u << 10) // besides the entries: the system maps neighbouring pages
-#define TOUCHED_REMOVAL 1024u
+#define TOUCHED_MAX   (16u << 20)
+#define TOUCHED_FAULT (64u << 10) // Linux also maps the neighbours of a missing page
 
 // LMDB 1.0 has another file format, and so have its previews, which call themselves 0.9.90.
 // node/dependencies.cmake has the same limit.
@@ -162,11 +162,9 @@ static int write_entries(struct lmdb_env *env, const struct store_entry *first,
         return result;
     if (env->has_old_schema)
         result = write_schema(txn, env->tables[STORE_META]);
-    env->touched += TOUCHED_COMMIT;
     // Do not read last->next: the event loop may be setting it.
     for (const struct store_entry *entry = first; result == 0; entry = entry->next) {
         result = write_entry(env, txn, entry);
-        env->touched += entry->is_removal ? TOUCHED_REMOVAL : store_entry_size(entry);
         if (entry == last)
             break;
     }
@@ -181,9 +179,18 @@ static int map_anew(struct lmdb_env *env, uint64_t map_size)
     return mdb_env_set_mapsize(env->env, (size_t)map_size);
 }
 
+// The size of a commit does not tell how much it maps: scattered keys touch far more.
+static uint64_t count_page_faults(void)
+{
+    struct rusage usage = {.ru_minflt = 0};
+    (void)getrusage(RUSAGE_THREAD, &usage);
+    return (uint64_t)(usage.ru_minflt + usage.ru_majflt);
+}
+
 int lmdb_library_write(struct lmdb_env *env, const struct store_entry *first,
                        const struct store_entry *last)
 {
+    uint64_t faults = count_page_faults();
     int result = env->touched >= TOUCHED_MAX ? map_anew(env, env->map_size) : 0;
     while (result == 0) {
         result = write_entries(env, first, last);
@@ -191,6 +198,7 @@ int lmdb_library_write(struct lmdb_env *env, const struct store_entry *first,
             break;
         result = env->map_size > SIZE_MAX / 2 ? ENOMEM : map_anew(env, env->map_size * 2);
     }
+    env->touched += (count_page_faults() - faults) * TOUCHED_FAULT;
     if (result != 0) // if writing the meta page failed, LMDB refuses all further transactions
         lmdb_library_close(env);
     return result;

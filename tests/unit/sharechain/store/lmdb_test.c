@@ -321,10 +321,12 @@ static void what_was_looked_at_does_not_stay_in_memory(void **state)
     for (unsigned round = 0; round < ROUNDS; round++) {
         for (unsigned n = round; n < COUNT; n += ROUNDS)
             assert_true(has_number(store, STORE_SHARES, n, VALUE));
-        put_number(store, STORE_META, round, 10);
+        // Few bytes, but each put maps the pages around its record.
+        for (unsigned n = round * COUNT / ROUNDS; n < (round + 1) * COUNT / ROUNDS; n += 8)
+            put_number(store, STORE_SHARES, n, VALUE);
         assert_true(store_settle(store, SETTLE_MS));
+        assert_true(mapped_file_kb() - before_kb < 32000);
     }
-    assert_true(mapped_file_kb() - before_kb < 32000);
     for (unsigned n = 0; n < COUNT; n += 97)
         assert_true(has_number(store, STORE_SHARES, n, VALUE));
     store_close(store);
