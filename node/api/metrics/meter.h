@@ -21,8 +21,8 @@ struct report_sources;
 
 #define METER_CONTENT_TYPE     "text/plain; version=0.0.4; charset=utf-8"
 #define METER_SIZE_MAX         (256u << 10)
-#define METER_WORKERS_AT_ONCE  8192       // workers in one part, counted again for each metric
-#define METER_WORKERS_SIZE_MAX (8u << 20) // of one part, with the longest names
+#define METER_WORKERS_AT_ONCE  4096       // workers in one part, counted again for each metric
+#define METER_WORKERS_SIZE_MAX (4u << 20) // of one part, with the longest names
 
 struct meter *meter_new(const struct report_sources *sources, const struct log_output *log_output);
 void meter_free(struct meter *meter);

@@ -9,7 +9,7 @@ static struct http_body *make_part(const struct web_workers *workers, struct met
     struct buffer text;
     buffer_init(&text, METER_WORKERS_SIZE_MAX);
     meter_write_workers(workers->sources, place, &text);
-    struct http_body *body = http_body_new(text.data, text.size);
+    struct http_body *body = http_body_new_part(text.data, text.size);
     buffer_clear(&text);
     return body;
 }

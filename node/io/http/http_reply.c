@@ -8,15 +8,22 @@
 
 #define TEXT_KEPT_MAX 65536 // memory that a text keeps for the next reply
 
-struct http_body *http_body_new(const void *data, size_t size)
+struct http_body *http_body_new_part(const void *data, size_t size)
 {
     struct http_body *body = memory_resize(NULL, 1, sizeof(*body) + size);
-    uint8_t hash[16];
     atomic_init(&body->references, 1);
     body->size = size;
     body->gzip = NULL;
     if (size > 0)
         memcpy(body->data, data, size);
+    body->etag[0] = '\0';
+    return body;
+}
+
+struct http_body *http_body_new(const void *data, size_t size)
+{
+    struct http_body *body = http_body_new_part(data, size);
+    uint8_t hash[16];
     crypto_generichash(hash, sizeof(hash), body->data, size, NULL, 0);
     body->etag[0] = '"';
     hex_encode(hash, sizeof(hash), body->etag + 1);

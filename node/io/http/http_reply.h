@@ -23,6 +23,8 @@ struct http_body {
 
 // Copies the data. The caller owns the one reference.
 struct http_body *http_body_new(const void *data, size_t size);
+// The same without an ETag, for a part of an answer.
+struct http_body *http_body_new_part(const void *data, size_t size);
 struct http_body *http_body_ref(struct http_body *body);
 void http_body_unref(struct http_body *body); // accepts NULL
 
