@@ -60,9 +60,17 @@ static void watch(struct net_readers *readers)
         uv_poll_stop(&readers->poll);
 }
 
+// libuv would remove the set from its own and add it again, for which the kernel visits each of its
+// sockets. So libuv watches a gate, whose only member is the set.
+static int set_gate(const struct net_readers *readers, int operation, bool is_open)
+{
+    struct epoll_event event = {.events = is_open ? EPOLLIN : 0};
+    return epoll_ctl(readers->watched, operation, readers->epoll, &event);
+}
+
 static void on_rest_over(uv_timer_t *timer)
 {
-    watch(timer->data);
+    set_gate(timer->data, EPOLL_CTL_MOD, true);
 }
 
 // The end of a connection has no bytes, but costs its owner as much as many.
@@ -80,7 +88,7 @@ static void on_preferred_ready(uv_poll_t *poll, int status, int events)
     turn->batch_bytes = reads.bytes;
     unsigned rest_ms = turn->batch_ended != NULL ? turn->batch_ended(turn->batch_context) : 0;
     if (rest_ms > 0 && !reads.has_more) {
-        uv_poll_stop(poll);
+        set_gate(&turn->preferred, EPOLL_CTL_MOD, false);
         uv_timer_start(&turn->rest, on_rest_over, rest_ms, 0);
     }
 }
@@ -157,14 +165,9 @@ void net_turn_leave(struct net_connection *connection)
 
 static int open_readers(struct net_loop *loop, struct net_readers *readers, uv_poll_cb ready)
 {
-    readers->epoll = epoll_create1(EPOLL_CLOEXEC);
-    if (readers->epoll < 0)
-        return uv_translate_sys_error(errno);
-    int result = uv_poll_init(&loop->uv, &readers->poll, readers->epoll);
-    if (result != 0) {
-        close(readers->epoll);
+    int result = uv_poll_init(&loop->uv, &readers->poll, readers->watched);
+    if (result != 0)
         return result;
-    }
     readers->poll.data = &loop->turn;
     readers->ready = ready;
     return 0;
@@ -175,16 +178,24 @@ int net_turn_open(struct net_loop *loop)
     struct net_turn *turn = &loop->turn;
     uv_timer_init(&loop->uv, &turn->rest);
     turn->rest.data = &turn->preferred;
+    turn->others.epoll = turn->others.watched = epoll_create1(EPOLL_CLOEXEC);
+    turn->preferred.epoll = epoll_create1(EPOLL_CLOEXEC);
+    turn->preferred.watched = epoll_create1(EPOLL_CLOEXEC);
+    if (turn->others.epoll < 0 || turn->preferred.epoll < 0 || turn->preferred.watched < 0 ||
+        set_gate(&turn->preferred, EPOLL_CTL_ADD, true) != 0)
+        return uv_translate_sys_error(errno);
     int result = open_readers(loop, &turn->preferred, on_preferred_ready);
     return result != 0 ? result : open_readers(loop, &turn->others, on_others_ready);
 }
 
 static void close_readers(struct net_readers *readers)
 {
-    if (readers->ready == NULL)
-        return;
-    uv_close((uv_handle_t *)&readers->poll, NULL);
-    close(readers->epoll);
+    if (readers->ready != NULL)
+        uv_close((uv_handle_t *)&readers->poll, NULL);
+    if (readers->watched >= 0 && readers->watched != readers->epoll)
+        close(readers->watched);
+    if (readers->epoll >= 0)
+        close(readers->epoll);
 }
 
 void net_turn_close(struct net_loop *loop)

@@ -23,6 +23,7 @@ struct net_signals {
 // Patient connections that are being read.
 struct net_readers {
     int epoll;
+    int watched; // by libuv: the same, or its gate
     size_t count;
     uv_poll_t poll;
     uv_poll_cb ready; // NULL: not open
