@@ -3,11 +3,11 @@
 #include "node/books/credited_days.h"
 #include "node/coin/pow/target.h"
 
-// Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 0.8 KB of
+// Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 0.6 KB of
 // memory, and only a name with accepted work is kept.
 #define ADDRESSES_MAX 4096
 #define WORKERS_MAX   131072
-// Between two steps of books that have many links to read.
+// Between two steps of books that have much left to do.
 #define STEP_MS 5
 
 static struct now now_of(const struct books *books)
@@ -77,6 +77,11 @@ void books_save(struct books *books)
     miner_book_save(books->miner_book, now_of(books));
 }
 
+void books_save_briefly(struct books *books)
+{
+    miner_book_save_briefly(books->miner_book, now_of(books));
+}
+
 // Also of shares that no link credits, or that have left the window when the node catches up.
 static void note_pair(struct books *books, const struct share_info *info)
 {
@@ -106,8 +111,9 @@ void books_apply(struct books *books, const struct event *event)
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
     book_clock_follow(&books->clock, tips->block_s, now);
-    miner_book_tick(books->miner_book, book_clock_now(&books->clock, now));
     struct mono_time next = MONO_NEVER;
+    if (miner_book_tick(books->miner_book, book_clock_now(&books->clock, now)))
+        next = mono_after(now.mono, STEP_MS);
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);
     credited_days_follow(books->credited_days, book_clock_now(&books->clock, now));

@@ -35,13 +35,15 @@ static void add_stretch(void *context, const struct miner_stretch *stretch)
 }
 
 // The work that this node has accepted from the address since that time, or a little earlier.
+// Infinite while the read is late, so that no credit seems to exceed it.
 static double hashes_here(const struct view *view, const struct script *payout, int64_t since)
 {
     struct now now = view_now(view);
     struct hashes_sum sum = {.since = since - CREDIT_DELAY_S};
     bool is_within_day = wall_seconds(now.wall) - sum.since < 23 * 3600;
     const struct miner_span span = {is_within_day ? MINER_DAY : MINER_WEEK, now, NULL};
-    miner_book_each_stretch(view->books->miner_book, payout, &span, add_stretch, &sum);
+    if (!miner_book_each_stretch(view->books->miner_book, payout, &span, add_stretch, &sum))
+        return HUGE_VAL;
     return sum.hashes;
 }
 

@@ -182,7 +182,7 @@ static void run(struct node_operate *operate, const struct api_identity *who,
         (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
         store_copy_end(operate->copy);
         swarm_save(operate->mining->swarm);
-        books_save(operate->mining->books);
+        books_save_briefly(operate->mining->books);
         operate->copy = store_copy_begin(operate->core->store);
         operate->copy_ticket = caller->ticket;
         if (is_download)

@@ -75,20 +75,6 @@ static bool read_payout(struct operation *operation, struct script *payout)
                            "address: \"%.90s\": %s", text, why.text);
 }
 
-struct absentees {
-    const char *name; // NULL: all
-    size_t known, absent;
-};
-
-static void count_absent(void *context, const struct worker_view *worker)
-{
-    struct absentees *absentees = context;
-    if (absentees->name != NULL && strcmp(absentees->name, worker->name) != 0)
-        return;
-    absentees->known++;
-    absentees->absent += worker->connections == 0 ? 1 : 0;
-}
-
 static const char *worker_name(const struct operation *operation)
 {
     const struct api_value *value = &operation->values[WORKER_NAME];
@@ -99,25 +85,28 @@ static bool check_remove_worker(struct operation *operation)
 {
     const struct node_operate *operate = operation->operate;
     struct api_problem *problem = &operation->task.change.problem;
-    struct absentees found = {.name = worker_name(operation)};
+    const struct miner_book *book = operate->mining->books->miner_book;
+    const char *name = worker_name(operation);
+    struct now now = net_loop_now(operate->core->loop);
+    struct worker_view worker;
     struct script payout;
     if (!read_payout(operation, &payout))
         return false;
-    miner_book_each_worker(operate->mining->books->miner_book, &payout,
-                           net_loop_now(operate->core->loop), count_absent, &found);
-    if (found.absent > 0)
-        return true;
-    if (found.name == NULL)
-        return api_problem_set(problem, 404, "address", "No worker of this address is absent.");
-    if (found.known == 0)
+    if (name == NULL) {
+        struct worker_counts counts = miner_book_count_workers(book, &payout, now);
+        return counts.of[WORKER_AWAY] + counts.of[WORKER_INACTIVE] > 0 ||
+               api_problem_set(problem, 404, "address", "No worker of this address is absent.");
+    }
+    if (!miner_book_find_worker(book, &payout, name, now, &worker))
         return api_problem_set(
             problem, 404, "name",
             "name: this address has no worker \"%.63s\"; \"shoal workers\" shows "
             "them.",
-            found.name);
-    return api_problem_set(problem, 409, "name",
+            name);
+    return worker.connections == 0 ||
+           api_problem_set(problem, 409, "name",
                            "name: \"%.63s\" is connected. Only absent workers can be removed.",
-                           found.name);
+                           name);
 }
 
 struct removed_row {
@@ -138,7 +127,6 @@ static void remove_worker(struct operation *operation, struct sink *answer)
     struct removed_row row = {miner_book_remove(operate->mining->books->miner_book, &payout,
                                                 worker_name(operation),
                                                 net_loop_now(operate->core->loop))};
-    store_flush(operate->core->store); // else a crash brings them back
     SINK_PUT(answer, &row);
 }
 

@@ -17,6 +17,7 @@
 #define DECIMALS_MAX 8
 #define MILLION      1000000
 #define ROWS_AT_ONCE 2048
+#define READ_AT_ONCE 16384 // workers of a day
 
 enum statement_stage { UNBEGUN, READING, GROUPING, DIVIDING, WRITING };
 
@@ -36,6 +37,7 @@ struct statement {
     size_t effort;            // rows that this attempt has handled
     int64_t day, charged_day; // the next one to read, and to charge to the budget of visitors
     struct work_list list;    // of the day that was read last
+    bool is_within_day;       // the list has only its first workers
     double counted;           // by all rows together
     struct buffer text;       // of the rows that are written
     size_t written;
@@ -140,17 +142,39 @@ static void add_day(struct statement *statement, const struct work_list *day, do
         insert(statement, day, missing, counted);
 }
 
-// Reads the workers of a day. Returns their sum, and what the share-chain has credited.
-static struct coverage_work read_day(const struct books *books, struct report_call *call,
-                                     const struct script *script, int64_t day,
-                                     struct work_list *list)
+// Adds the next workers of the day to the list. False if the day has more for the next attempt.
+static bool read_workers(const struct books *books, struct report_call *call,
+                         struct statement *statement, int64_t day)
+{
+    struct work_list *list = &statement->list, more = {0};
+    if (!statement->is_within_day)
+        list->count = 0;
+    const struct work_part part = {list->count == 0 ? NULL : list->items[list->count - 1].name,
+                                   READ_AT_ONCE};
+    report_found(call, work_days_read_part(books->work_days, &statement->script, day, part, &more));
+    if (call->status != REPORT_LATE) {
+        statement->is_within_day = more.count == READ_AT_ONCE;
+        // It holds rows from now on; see may_read.
+        if (statement->is_within_day && list->count + statement->count == 0)
+            work_days_charge(books->work_days, 0, WORK_WORKERS_MAX);
+        for (size_t i = 0; i < more.count; i++)
+            work_list_append(list, &more.items[i]);
+    }
+    if (statement->is_within_day || call->status == REPORT_LATE)
+        statement->effort += more.count;
+    work_list_clear(&more);
+    return !statement->is_within_day;
+}
+
+// The sum of the day's workers, and what the share-chain has credited.
+static struct coverage_work sum_day(const struct books *books, struct report_call *call,
+                                    const struct script *script, int64_t day,
+                                    const struct work_list *list)
 {
     struct standings_day credited;
     report_found(call, credited_days_read(books->credited_days, script, day, &credited));
     struct coverage_work work = {.credited = credited.work / books->hashes_per_difficulty,
                                  .shares = credited.shares};
-    if (!report_found(call, work_days_read(books->work_days, script, day, list)))
-        work_list_clear(list);
     for (size_t i = 0; i < list->count; i++)
         work.here += list->items[i].shares;
     return work;
@@ -165,7 +189,9 @@ static bool read_work(const struct books *books, struct report_call *call,
     size_t workers_count = 0;
     for (int64_t day = statement->day;
          day >= statement->first_day && statement->effort < ROWS_AT_ONCE; day--) {
-        struct coverage_work work = read_day(books, call, &statement->script, day, list);
+        if (!read_workers(books, call, statement, day))
+            break;
+        struct coverage_work work = sum_day(books, call, &statement->script, day, list);
         statement->effort += list->count > 0 ? list->count + statement->count : 0;
         if (call->status == REPORT_LATE)
             continue;
@@ -178,9 +204,10 @@ static bool read_work(const struct books *books, struct report_call *call,
     }
     bool is_read = statement->day < statement->first_day;
     if (is_read && coverage_needs_day_before(&statement->coverage)) {
+        is_read = read_workers(books, call, statement, statement->day);
         struct coverage_work before =
-            read_day(books, call, &statement->script, statement->day, list);
-        is_read = call->status != REPORT_LATE;
+            sum_day(books, call, &statement->script, statement->day, list);
+        is_read &= call->status != REPORT_LATE;
         if (is_read)
             coverage_finish(&statement->coverage, before);
     }
@@ -211,7 +238,7 @@ static void divide(struct statement *statement)
 static bool may_read(const struct report_sources *sources, struct report_call *call,
                      const struct statement *statement)
 {
-    if (call->role != API_PUBLIC || statement->count > 0 ||
+    if (call->role != API_PUBLIC || statement->count > 0 || statement->is_within_day ||
         work_days_may_read(sources->books->work_days, view_now(sources->view)))
         return true;
     report_fail(call, 429, NULL,

@@ -11,7 +11,6 @@
 #define TURN_MS       INT64_C(1000)
 #define TURN_LARGE_MS INT64_C(100)  // between the saves of workers in a large book
 #define COUNTS_MS     INT64_C(5000) // for a round of the counts in a large book
-#define HOUR_STEP_S   10
 #define KEEP_MS       INT64_C(60000)
 // A worker is silent after this multiple of its average time between shares.
 #define SILENT_SHARES 10
@@ -26,130 +25,10 @@ struct payout_group *miner_book_group(const struct miner_book *book, const struc
     return address == NULL ? NULL : address->group;
 }
 
-void histories_init(struct history histories[2])
-{
-    histories[MINER_DAY] = (struct history){.count = CHART_DAY_STEPS, .length_s = WORK_PERIOD_S};
-    histories[MINER_WEEK] = (struct history){.count = CHART_WEEK_STEPS, .length_s = 3600};
-}
-
-void histories_clear(struct history histories[2])
-{
-    for (size_t i = 0; i < 2; i++)
-        free(histories[i].buckets);
-}
-
-static void history_open(struct history *history)
-{
-    if (history->buckets == NULL)
-        history->buckets = memory_new((size_t)history->count, sizeof(struct bucket));
-}
-
-struct bucket history_get(const struct history *history, int64_t number)
-{
-    return history->buckets == NULL ? (struct bucket){0}
-                                    : history->buckets[number % history->count];
-}
-
-void history_set(struct history *history, int64_t number, struct bucket bucket)
-{
-    history_open(history);
-    history->buckets[number % history->count] = bucket;
-}
-
-void history_add_bucket(struct history *history, int64_t number, struct bucket more)
-{
-    struct bucket sum = history_get(history, number);
-    sum.hashes += more.hashes;
-    sum.accepted += more.accepted;
-    sum.rejected += more.rejected;
-    history_set(history, number, sum);
-}
-
-void history_settle(struct history *history)
-{
-    if (history->buckets == NULL)
-        return;
-    history_add_bucket(history, history->number, history->latest);
-    history->latest = (struct bucket){0};
-}
-
-void histories_settle(struct history histories[2])
-{
-    for (size_t i = 0; i < 2; i++)
-        history_settle(&histories[i]);
-}
-
 void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now)
 {
     if (now.wall.ms > seen_at->ms || book_clock_is_confirmed(book->options.clock))
         *seen_at = now.wall;
-}
-
-// A new bucket replaces the oldest one. With an unconfirmed clock, histories therefore advance only
-// as far as the blocks, or by the time since they were loaded.
-static int64_t history_seconds(const struct miner_book *book, struct now now)
-{
-    if (book_clock_is_confirmed(book->options.clock))
-        return wall_seconds(now.wall);
-    struct wall_time sure = book_clock_reached(book->options.clock, now);
-    int64_t continued_ms = book->loaded.wall.ms + now.mono.ms - book->loaded.mono.ms;
-    if (continued_ms > sure.ms)
-        sure.ms = continued_ms;
-    return wall_seconds(sure.ms < now.wall.ms ? sure : now.wall);
-}
-
-// Begins the bucket of this number. After the clock was set back the newest one stays, unless the
-// whole history is in the future of a confirmed clock: it then begins anew.
-static void history_move(const struct miner_book *book, struct history *history, int64_t number)
-{
-    int64_t skipped = number - history->number;
-    if (skipped > history->count ||
-        (skipped < -history->count && book_clock_is_confirmed(book->options.clock)))
-        skipped = history->count;
-    history_settle(history);
-    for (int64_t i = 0; i < skipped; i++)
-        history_set(history, number + history->count - i, (struct bucket){0});
-    if (skipped > 0)
-        history->number = number;
-}
-
-static void history_add(const struct miner_book *book, struct history *history,
-                        struct bucket shares, int64_t seconds)
-{
-    int64_t number = seconds / history->length_s;
-    history_open(history);
-    if (number != history->number)
-        history_move(book, history, number);
-    history->latest.hashes += shares.hashes;
-    history->latest.accepted += shares.accepted;
-    history->latest.rejected += shares.rejected;
-}
-
-void histories_add(const struct miner_book *book, struct history histories[2], struct bucket shares,
-                   int64_t at_s)
-{
-    for (size_t i = 0; i < 2; i++)
-        history_add(book, &histories[i], shares, at_s);
-}
-
-int64_t miner_book_jumped_s(const struct miner_book *book, struct now now)
-{
-    double jumped_ms = (double)(now.wall.ms - now.mono.ms - book->wall_ahead_ms);
-    return llround(jumped_ms / (HOUR_STEP_S * 1000)) * HOUR_STEP_S;
-}
-
-// Counts a share in the charts of its address and of the node. hashes: 0 if it was rejected.
-static void group_count(const struct miner_book *book, struct payout_group *group, double hashes,
-                        struct now now)
-{
-    const struct bucket share = {(float)hashes, hashes > 0 ? 1 : 0, hashes > 0 ? 0 : 1};
-    struct payout_group *groups[] = {group, book->whole};
-    int64_t at_s = history_seconds(book, now);
-    int64_t steady_s = wall_seconds(now.wall) - miner_book_jumped_s(book, now);
-    for (size_t i = 0; i < 2; i++) {
-        histories_add(book, groups[i]->histories, share, at_s);
-        history_add(book, &groups[i]->hour, share, steady_s);
-    }
 }
 
 static struct payout_group *group_new(struct now now)
@@ -158,15 +37,14 @@ static struct payout_group *group_new(struct now now)
     group->seen_at = now.wall;
     rate_init(&group->tally.rate, now.mono);
     rate_init(&group->foreign_rate, now.mono);
-    histories_init(group->histories);
-    group->hour = (struct history){.count = 3600 / HOUR_STEP_S, .length_s = HOUR_STEP_S};
+    TAILQ_INIT(&group->idle);
     return group;
 }
 
 static void group_free(struct payout_group *group)
 {
-    free(group->hour.buckets);
-    histories_clear(group->histories);
+    free(group->hour.steps);
+    free(group->tally.carried);
     worker_order_clear(&group->workers);
     free(group);
 }
@@ -215,6 +93,18 @@ static void release_guest_group(struct miner_book *book, struct now now)
     }
 }
 
+// A large farm takes many turns to forget. Until then, a later address gives way in its place.
+static struct payout_group *pass_large_groups(struct miner_book *book, struct payout_group *idlest,
+                                              struct now now)
+{
+    if (idlest->workers.count > FORGOTTEN_AT_ONCE && book->removed_count == 0)
+        miner_book_remove(book, &idlest->payout, NULL, now);
+    struct payout_group *group = idlest;
+    while (group != NULL && group->workers.count > FORGOTTEN_AT_ONCE)
+        group = TAILQ_NEXT(group, entry);
+    return group == NULL ? idlest : group;
+}
+
 // Makes room for an address of this origin. Returns false if none can go.
 static bool forget_idlest_group(struct miner_book *book, enum miner_origin origin, struct now now)
 {
@@ -222,15 +112,18 @@ static bool forget_idlest_group(struct miner_book *book, enum miner_origin origi
         TAILQ_EMPTY(&book->idle_guest_groups))
         release_guest_group(book, now);
     struct payout_group *group = TAILQ_FIRST(&book->idle_guest_groups);
-    if (group == NULL && origin != ORIGIN_GUEST) {
+    bool is_of_owner = group == NULL && origin != ORIGIN_GUEST;
+    if (is_of_owner)
         group = TAILQ_FIRST(&book->idle_groups);
+    if (group != NULL)
+        group = pass_large_groups(book, group, now);
+    if (is_of_owner)
         miner_book_left_out(book, group == NULL ? now.wall : group->seen_at, now);
-    }
     if (group == NULL)
         return false;
     book->guest_groups_count -= group->origin == ORIGIN_GUEST ? 1 : 0;
-    while (group->idle.first != NULL)
-        worker_forget(book, group->idle.first);
+    while (!TAILQ_EMPTY(&group->idle))
+        worker_forget(book, TAILQ_FIRST(&group->idle));
     work_days_release_address(book->days, group->address);
     miner_book_drop_group(book, group);
     TAILQ_REMOVE(idle_list_of(book, group), group, entry);
@@ -261,30 +154,6 @@ struct payout_group *miner_book_add_group(struct miner_book *book, const struct 
     group->address = work_table_get_address(&book->days->table, payout);
     work_table_set_group(&book->days->table, group->address, group);
     return group;
-}
-
-size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
-                         struct now now)
-{
-    const struct payout_group *group = miner_book_group(book, payout);
-    size_t removed = 0;
-    if (name != NULL) {
-        struct worker *worker = miner_book_worker(book, payout, name);
-        if (worker == NULL || worker_connections(worker, now) > 0)
-            return 0;
-        worker_forget(book, worker);
-        return 1;
-    }
-    struct worker *next = group == NULL ? NULL : group->idle.first;
-    while (next != NULL) {
-        struct worker *worker = next;
-        next = worker->idle.after;
-        if (worker_connections(worker, now) > 0)
-            continue;
-        worker_forget(book, worker);
-        removed++;
-    }
-    return removed;
 }
 
 // Zeroes the rest of the field, so that equal facts have equal bytes. NULL changes nothing.
@@ -324,6 +193,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     group->has_new_figures = true;
     if (worker == NULL)
         return;
+    owner->entry = worker->entry;
     // Reconnecting without a share does not end a worker's silence.
     if (worker->connections == 0 && now.wall.ms - worker->seen_at.ms >= SILENT_MS_MIN)
         worker->silent_since = now.mono;
@@ -336,13 +206,6 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     set_text(facts.ignored_options, sizeof(facts.ignored_options), session->ignored_options);
     worker_facts_set(book->facts, &worker->facts, &facts);
     worker_arrive(book, worker, session->address, now);
-}
-
-void worker_leave_proxy(struct worker *worker)
-{
-    if (worker->proxy.number != 0)
-        LIST_REMOVE(worker, proxied);
-    worker->proxy.number = 0;
 }
 
 // A worker that was silent before has a fault of its own.
@@ -404,10 +267,26 @@ void miner_book_set_speed(struct miner_book *book, struct channel_id channel, do
     owner->worker->speed = hashrate;
 }
 
+void tally_count(struct tally *tally, size_t verdict, uint64_t shares)
+{
+    bool is_good = verdict == STRATUM_ACCEPTED;
+    uint64_t sum = shares + (is_good ? tally->accepted : tally->rejected[verdict - 1]);
+    if (sum > (is_good ? UINT32_MAX : UINT16_MAX)) {
+        if (tally->carried == NULL)
+            tally->carried = memory_new(STRATUM_VERDICTS_COUNT, sizeof(*tally->carried));
+        tally->carried[verdict] += sum;
+        sum = 0;
+    }
+    if (is_good)
+        tally->accepted = (uint32_t)sum;
+    else
+        tally->rejected[verdict - 1] = (uint16_t)sum;
+}
+
 static void tally_add(struct tally *tally, const struct stratum_checked_share *checked,
                       double hashes, struct now now)
 {
-    tally->shares[checked->verdict]++;
+    tally_count(tally, checked->verdict, 1);
     if (checked->verdict != STRATUM_ACCEPTED)
         return;
     // A worker behind a proxy appears with its first share. Its hashrate follows from the later
@@ -429,7 +308,7 @@ bool worker_is_silent(const struct worker *worker, struct now now)
     if (silence_ms < SILENT_MS_MIN)
         return false;
     double hashrate = rate_get(rate, RATE_1H, rate->at);
-    double share_ms = hashrate > 0 ? 1000 * worker->share_work / hashrate : 0;
+    double share_ms = hashrate > 0 ? 1000 * (double)worker->share_work / hashrate : 0;
     return (double)silence_ms >= SILENT_SHARES * share_ms;
 }
 
@@ -438,8 +317,8 @@ static uint8_t note_foreign(struct worker *worker, uint8_t percent, double hashe
 {
     double recent = worker->tally.rate.sums[RATE_1M];
     double weight = worker->connections > 1 && recent > hashes ? hashes / recent : 1;
-    worker->foreign_percent += weight * (percent - worker->foreign_percent);
-    return (uint8_t)lround(worker->foreign_percent);
+    worker->foreign_percent += (float)weight * ((float)percent - worker->foreign_percent);
+    return (uint8_t)lroundf(worker->foreign_percent);
 }
 
 // A worker behind a proxy inherits some facts from the proxy's own worker.
@@ -448,6 +327,11 @@ static void note_facts(struct miner_book *book, const struct session_owner *owne
                        double hashes)
 {
     const struct worker *own = owner->worker;
+    const struct worker_facts *known = worker->facts;
+    if (worker == own && !known->is_sent_away && checked->ignored_options == NULL &&
+        known->split_percent == checked->split_percent &&
+        worker->foreign_percent == (float)checked->foreign_percent)
+        return;
     struct worker_facts facts = *worker->facts;
     if (worker != own) {
         facts.team = owner->team;
@@ -486,7 +370,7 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
         worker_pace_add(&worker->pace, &worker->tally.rate, is_good ? hashes : 0, now);
     if (!is_good)
         return;
-    worker->share_work = hashes;
+    worker->share_work = (float)hashes;
     worker->silent_since = now.mono;
 }
 
@@ -505,14 +389,8 @@ static struct worker *worker_of_share(struct miner_book *book, struct session_ow
     // Clients can invent names: create a worker only for accepted work.
     struct worker *worker =
         group_claim_worker(book, owner, checked->worker, checked->verdict == STRATUM_ACCEPTED, now);
-    if (worker == NULL)
-        return NULL;
-    if (worker->proxy.number != checked->channel.number) {
-        worker_leave_proxy(worker);
-        worker->proxy = checked->channel;
-        LIST_INSERT_HEAD(&owner->proxied, worker, proxied);
-    }
-    worker_touch(book, worker, now);
+    if (worker != NULL)
+        worker_join_proxy(book, worker, owner, now);
     return worker;
 }
 
@@ -532,9 +410,10 @@ static void group_add(struct miner_book *book, struct payout_group *group,
     tally_add(&group->tally, checked, hashes, now);
     if (is_good && checked->foreign_percent > 0)
         rate_add(&group->foreign_rate, hashes * checked->foreign_percent / 100, now.mono);
-    group_count(book, group, is_good ? hashes : 0, now);
+    group_count_in_hour(book, group,
+                        (struct bucket){is_good ? checked->difficulty : 0, is_good, !is_good}, now);
     work_days_count_address(book->days, group->address, checked, is_best && !group->is_changed,
-                            history_seconds(book, now));
+                            wall_seconds(now.wall));
     if (is_best)
         add_best(group, checked, now);
     group->has_new_figures = true;
@@ -548,9 +427,11 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
     work_days_see_time(book->days, now.wall);
     if (owner != NULL && owner->worker != NULL) {
-        memory_prefetch(owner->group, offsetof(struct payout_group, best.items));
+        memory_prefetch(&owner->group->address, offsetof(struct payout_group, best.count) -
+                                                    offsetof(struct payout_group, address));
         memory_prefetch(owner->worker, offsetof(struct worker, speed));
-        memory_prefetch(owner->worker->entry, sizeof(struct work_entry));
+        memory_prefetch(owner->entry, sizeof(struct work_entry) + 1);
+        memory_prefetch(owner->group->address, offsetof(struct work_address, names));
     }
     if (owner != NULL)
         group_add(book, owner->group, checked, hashes, now);
@@ -616,7 +497,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->facts = map_new_of_numbered(options->env);
     book->hosts = map_new_of_numbered(options->env);
     book->sessions = map_new_of_numbered(options->env);
-    book->left_out_until = book->loaded.mono = now.mono;
+    book->left_out_until = book->loaded_at = now.mono;
     book->turn_at = book->workers_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->counts_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
@@ -626,10 +507,8 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
         discard(book); // an incomplete book must not be saved
         return NULL;
     }
-    if (book->loaded.wall.ms == 0) // a wrong clock has no history to overwrite
-        book->loaded.wall = now.wall;
     order_loaded_groups(book);
-    miner_book_derive(book, now);
+    miner_book_derive_hours(book, now);
     miner_book_recount(book, book->workers.count, now);
     return book;
 }
@@ -677,40 +556,45 @@ static void keep_groups(struct miner_book *book, size_t visits, struct now now)
 {
     for (; visits > 0; visits--) {
         struct payout_group *group = book->groups[book->groups_round.next++ % book->groups_count];
-        histories_settle(group->histories);
         correct_best(book, group, now);
         if (correct_times(book, &group->seen_at, &group->tally, now) || group->is_changed)
             miner_book_keep_group(book, group, now);
     }
 }
 
-// The walk goes on where the round has stopped, and from the end at the beginning.
-static struct worker *round_next(struct round *round, struct worker_walk *walk)
+static void keep_some(struct miner_book *book, struct worker_walk walk, size_t count,
+                      struct now now)
 {
-    struct worker *worker = worker_order_next(walk);
-    if (worker == NULL) {
-        *walk = worker_order_walk(walk->order, round->next = 0);
-        worker = worker_order_next(walk);
-    }
-    round->next++;
-    return worker;
-}
-
-static void keep_workers(struct miner_book *book, size_t visits, struct now now)
-{
-    struct worker_walk walk = worker_order_walk(&book->workers, book->workers_round.next);
     struct worker_walk ahead = walk;
-    struct round round = book->workers_round;
     // All rows first: each mark would otherwise end a record of the log.
-    for (size_t i = 0; i < visits; i++) {
-        const struct worker *worker = round_next(&round, &ahead);
+    for (size_t i = 0; i < count; i++) {
+        const struct worker *worker = worker_order_next(&ahead);
         if (worker->is_changed)
             work_days_log(book->days, worker->entry);
     }
-    for (; visits > 0; visits--) {
-        struct worker *worker = round_next(&book->workers_round, &walk);
+    for (size_t i = 0; i < count; i++) {
+        struct worker *worker = worker_order_next(&walk);
         if (correct_times(book, &worker->seen_at, &worker->tally, now) || worker->is_changed)
             miner_book_keep_worker(book, worker, now);
+    }
+}
+
+// Address by address, as in the store. In any other order each record would rewrite a page.
+static void keep_workers(struct miner_book *book, size_t visits, struct now now)
+{
+    size_t *next = &book->workers_round.next;
+    while (visits > 0) {
+        book->workers_group %= book->groups_count;
+        const struct worker_order *order = &book->groups[book->workers_group]->workers;
+        if (*next >= order->count) {
+            *next = 0;
+            book->workers_group++;
+            continue;
+        }
+        size_t count = order->count - *next < visits ? order->count - *next : visits;
+        keep_some(book, worker_order_walk(order, *next), count, now);
+        *next += count;
+        visits -= count;
     }
 }
 
@@ -718,24 +602,27 @@ static void tick_book(struct miner_book *book, struct now now)
 {
     book->turn_at = mono_after(now.mono, TURN_MS);
     miner_book_forget_inactive(book, now);
-    // A float cannot add up millions of single shares. The round settles the other histories.
-    histories_settle(book->whole->histories);
     keep_groups(book, round_take(&book->groups_round, book->groups_count, KEEP_MS, now), now);
 }
 
-void miner_book_tick(struct miner_book *book, struct now now)
+static void tick_workers(struct miner_book *book, struct now now)
 {
-    if (mono_is_due(book->turn_at, now))
-        tick_book(book, now);
-    work_days_tick(book->days, now);
-    if (!mono_is_due(book->workers_at, now))
-        return;
     size_t workers = book->workers.count;
     book->workers_at =
         mono_after(now.mono, workers >= WORKERS_COUNTED_AHEAD ? TURN_LARGE_MS : TURN_MS);
     keep_workers(book, round_take(&book->workers_round, workers, KEEP_MS, now), now);
     if (workers >= WORKERS_COUNTED_AHEAD / 2) // the counts are right when the book becomes large
         miner_book_recount(book, round_take(&book->counts_round, workers, COUNTS_MS, now), now);
+}
+
+bool miner_book_tick(struct miner_book *book, struct now now)
+{
+    if (mono_is_due(book->turn_at, now))
+        tick_book(book, now);
+    work_days_tick(book->days, now);
+    if (mono_is_due(book->workers_at, now))
+        tick_workers(book, now);
+    return miner_book_forget_removed(book);
 }
 
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now)
@@ -752,6 +639,8 @@ bool miner_book_is_full(const struct miner_book *book, struct now now)
 // The log would restore the counts, but hashrates only roughly.
 void miner_book_save(struct miner_book *book, struct now now)
 {
+    while (miner_book_forget_removed(book))
+        continue;
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
     work_days_save(book->days);
     for (size_t i = 0; i < book->groups_count; i++)
@@ -760,6 +649,19 @@ void miner_book_save(struct miner_book *book, struct now now)
         worker->is_changed |= worker->has_new_figures;
     keep_groups(book, book->groups_count, now);
     keep_workers(book, book->workers.count, now);
+}
+
+void miner_book_save_briefly(struct miner_book *book, struct now now)
+{
+    if (book->workers.count < WORKERS_COUNTED_AHEAD)
+        miner_book_save(book, now);
+    else
+        work_days_save(book->days);
+}
+
+bool miner_book_shorten_log(struct miner_book *book)
+{
+    return work_days_shorten_log(book->days);
 }
 
 void miner_book_free(struct miner_book *book, struct now now)

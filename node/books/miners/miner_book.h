@@ -55,17 +55,23 @@ void miner_book_sent_away(struct miner_book *book, struct channel_id channel, st
 double miner_book_speed(const struct miner_book *book, struct channel_id channel);
 void miner_book_set_speed(struct miner_book *book, struct channel_id channel, double hashrate);
 // Removes an absent worker, or with the name NULL all absent workers of the address. Returns their
-// number.
+// number. Of many workers, the next ticks remove the rest.
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
                          struct now now);
-// Saves a part of the changes. Call it regularly.
-void miner_book_tick(struct miner_book *book, struct now now);
+// Saves a part of the changes. Call it regularly; if it returns true, within milliseconds.
+bool miner_book_tick(struct miner_book *book, struct now now);
 // Whether a worker or address that the owner uses was left out in the last hour, because the book
 // is at its limit.
 bool miner_book_is_full(const struct miner_book *book, struct now now);
 
 // Saves all changes at once.
 void miner_book_save(struct miner_book *book, struct now now);
+// The same within a short turn. From WORKERS_COUNTED_AHEAD on, it only completes the log:
+// statements are whole, and statistics lack the logins and removals of the last minute.
+void miner_book_save_briefly(struct miner_book *book, struct now now);
+// Makes the ticks merge a long log now, so that a start replays ten minutes at most. Repeat it
+// until it returns true.
+bool miner_book_shorten_log(struct miner_book *book);
 
 struct miner_figures {
     double hashrates[RATE_SPANS];
@@ -149,11 +155,6 @@ bool miner_book_find(const struct miner_book *book, const struct script *payout,
 // The best shares of an address; with NULL those of all addresses.
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,
                             struct best_shares *best);
-// Calls `visit` for every worker of the address, in the order of their names.
-void miner_book_each_worker(const struct miner_book *book, const struct script *payout,
-                            struct now now,
-                            void (*visit)(void *context, const struct worker_view *view),
-                            void *context);
 // Parts of a hashrate, from 0 to 1, by the way in which each worker's time was divided at its last
 // share. The sum of the first three is 1.
 struct miner_parts {
@@ -183,6 +184,9 @@ struct worker_line {
     struct wall_time since;
 };
 void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view);
+// The same without the hashrates, which take most of the time; they are NAN.
+void miner_book_glance_worker(const struct worker *worker, struct now now,
+                              struct worker_view *view);
 // The last worker of a walk that takes several turns. A zeroed struct is its beginning.
 struct worker_place {
     struct script payout;
@@ -211,7 +215,7 @@ struct miner_span {
     const char *worker; // NULL: all of the address
 };
 // The periods of the span up to now, oldest first, including those without shares. The newest is
-// still running. payout: NULL for all addresses together. Only those of a worker come from
+// still running. payout: NULL for all addresses together. Day and week come from
 // the store, with the result false and no visit if the read is late.
 bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
                              const struct miner_span *span,

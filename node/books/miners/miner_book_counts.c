@@ -29,7 +29,7 @@ void worker_recount(struct miner_book *book, struct worker *worker, struct now n
     if (state == worker->counted_state && is_divided == worker->is_divided)
         return;
     worker_leave_counts(book, worker);
-    worker->counted_state = (uint8_t)state;
+    worker->counted_state = state & 7u;
     worker->is_divided = is_divided;
     worker_enter_counts(book, worker);
 }

@@ -19,7 +19,7 @@ static void replay_rate(const struct miner_book *book, struct rate *rate, double
         before.ms > end_ms - ROW_MS && before.ms <= end_ms ? before.ms : end_ms - ROW_MS;
     struct mono_time at = {(begin_ms + end_ms) / 2 - book->wall_ahead_ms};
     rate_add(rate, work * book->options.hashes_per_difficulty,
-             at.ms < rate->at.ms ? rate->at : mono_min(at, book->loaded.mono));
+             at.ms < rate->at.ms ? rate->at : mono_min(at, book->loaded_at));
 }
 
 static void replay_tally(const struct miner_book *book, struct tally *tally,
@@ -27,11 +27,11 @@ static void replay_tally(const struct miner_book *book, struct tally *tally,
 {
     const struct work_sum *sum = &row->sum;
     if (sum->verdict < STRATUM_VERDICTS_COUNT)
-        tally->shares[sum->verdict] += sum->rejected;
+        tally_count(tally, sum->verdict, sum->rejected);
     if (sum->accepted == 0)
         return;
     replay_rate(book, &tally->rate, sum->work, tally->share_at, row);
-    tally->shares[STRATUM_ACCEPTED] += sum->accepted;
+    tally_count(tally, STRATUM_ACCEPTED, sum->accepted);
     tally->work_accepted += sum->work * book->options.hashes_per_difficulty;
     if (time_of(row).ms > tally->share_at.ms)
         tally->share_at = time_of(row);
@@ -52,24 +52,19 @@ static void replay_worker(void *context, struct worker *worker, const struct log
     worker->has_new_figures = true;
     if (row->sum.accepted > 0)
         worker->share_work =
-            row->sum.work * book->options.hashes_per_difficulty / row->sum.accepted;
+            (float)(row->sum.work * book->options.hashes_per_difficulty / row->sum.accepted);
 }
 
 static void replay_group(void *context, struct payout_group *group, const struct logged_row *row)
 {
-    struct miner_book *book = context;
+    const struct miner_book *book = context;
     const struct work_sum *sum = &row->sum;
-    const struct bucket bucket = {(float)(sum->work * book->options.hashes_per_difficulty),
-                                  sum->accepted, sum->rejected};
     if (work_log_is_included(&book->days->log, group->mark))
         return;
     if (sum->work > sum->own_work)
         replay_rate(book, &group->foreign_rate, sum->work - sum->own_work, group->tally.share_at,
                     row);
     replay_tally(book, &group->tally, &group->seen_at, row);
-    histories_add(book, group->histories, bucket, sum->at_s);
-    histories_settle(group->histories);
-    miner_book_see_history(book, group);
     group->has_new_figures = true;
     if (row->best_difficulty > group->best.bar) {
         struct best_share share = {row->best_difficulty, time_of(row), ""};

@@ -20,37 +20,39 @@ enum miner_origin { ORIGIN_UNKNOWN, ORIGIN_OWNER, ORIGIN_GUEST };
 // The statistics of a worker or an address.
 struct tally {
     struct rate rate;
-    uint64_t shares[STRATUM_VERDICTS_COUNT];
+    // Shares by verdict (tally_count). Most are rare, so few tallies need `carried`, which has
+    // what did not fit.
+    uint32_t accepted;
+    uint16_t rejected[STRATUM_VERDICTS_COUNT - 1];
+    uint64_t *carried;
     double work_accepted, best_difficulty;
     struct wall_time best_at, share_at;
 };
 
-// The chart of an address, which many documents need at once, is in memory:
-// a ring of buckets. The newest is at number % count; skipped numbers have empty buckets.
-struct history {
-    int64_t number; // number of the newest bucket: seconds since 1970 / length
-    // NULL: all are empty, as for a miner that never finds a share.
-    struct bucket *buckets;
-    // Shares not yet added to the newest bucket. With thousands of addresses, the buckets are in no
-    // cache, so a share does not touch them.
-    struct bucket latest;
-    int64_t count;
-    int64_t length_s;
+static inline uint64_t tally_shares(const struct tally *tally, size_t verdict)
+{
+    return (tally->carried == NULL ? 0 : tally->carried[verdict]) +
+           (verdict == STRATUM_ACCEPTED ? tally->accepted : tally->rejected[verdict - 1]);
+}
+
+struct last_hour {
+    struct steps *steps;
+    struct bucket latest; // not yet in the list, which is in no cache
+    uint32_t number;      // of that step
 };
 
-// Workers in a list of their own.
-struct worker_list {
-    struct worker *first, *last;
-};
-
-struct worker_siblings {
-    struct worker *before, *after;
+// What only a worker without a connection, or behind a proxy, needs.
+struct worker_links {
+    TAILQ_ENTRY(worker) idle;       // in group->idle, while it is not connected
+    TAILQ_ENTRY(worker) idle_guest; // the same in book->idle_guests, if it is a guest
+    struct channel_id proxy;        // of its last share, if is_proxied
+    LIST_ENTRY(worker) proxied;     // in that session
 };
 
 // The workers of an address that connected from the same IP address, the latest change first.
 struct worker_host {
     uint64_t key;
-    struct worker_list present, absent;
+    LIST_HEAD(worker_list, worker) present, absent;
 };
 
 // The members that a list of workers reads of each one come first, in few cache lines.
@@ -60,46 +62,48 @@ struct worker {
     struct wall_time mining_since; // the last connection or end of a silence
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
-    struct channel_id proxy; // of its last share, if it belongs to another worker; else 0
     uint32_t connections;
     uint16_t first_day;               // of its chart, since 1970
-    uint8_t counted_state;            // enum worker_state, as the counts have it
+    unsigned counted_state : 3;       // enum worker_state, as the counts have it
     unsigned origin : 2;              // enum miner_origin
     bool is_divided : 1;              // it is in divided_count
     bool is_changed : 1;              // in a way that the log lacks: it is saved within a minute
     bool has_new_figures : 1;         // it is saved within an hour
     bool has_separator : 1;           // in its name
+    bool is_proxied : 1;              // it has shares in the session of another worker
+    bool is_saved : 1;                // it has a record
+    bool is_removed : 1;              // a tick will forget it
     const struct worker_facts *facts; // see worker_facts_set
     struct work_entry *entry;         // with its name
     struct tally tally;
     struct worker_pace pace; // not saved
-    double share_work;       // hashes of its last accepted share
-    double foreign_percent;  // facts.foreign_percent before it is rounded
+    float share_work;        // hashes of its last accepted share
+    float foreign_percent;   // facts.foreign_percent before it is rounded
     // What a share changes ends here.
-    double speed;                    // of one device, as several can mine under one name
-    struct worker_siblings idle;     // in group->idle, while it is not connected
-    TAILQ_ENTRY(worker) idle_guest;  // the same in book->idle_guests, if it is a guest
-    struct worker_siblings neighbor; // in one list of its host
-    struct worker_host *host;        // NULL: unknown or shared
-    uint64_t mark;                   // of its saved figures (work_log.h)
-    LIST_ENTRY(worker) proxied;      // in the session of `proxy`, unless that is 0
+    double speed;               // of one device, as several can mine under one name
+    struct worker_links *links; // NULL while it needs none
+    struct worker_host *host;   // NULL: unknown or shared
+    union {
+        LIST_ENTRY(worker) neighbor; // in one list of its host
+        uint64_t mark;               // while the book loads: of its saved figures (work_log.h)
+    };
 };
 
 // The workers of one payout address.
 struct payout_group {
     struct script payout;
-    struct work_address *address;
     struct worker_order workers;
-    struct worker_list idle; // workers without a connection, the idlest first
+    TAILQ_HEAD(, worker) idle; // workers without a connection, the idlest first
     uint32_t connections;
     enum miner_origin origin;
     size_t index;                    // in book->groups
     TAILQ_ENTRY(payout_group) entry; // in a list of idle groups, while it has no connection
     struct wall_time seen_at;
+    struct rate foreign_rate; // the part of tally.rate for fall-back pools
+    // What a share needs begins here.
+    struct work_address *address;
     struct tally tally;
-    struct rate foreign_rate;         // the part of tally.rate for fall-back pools
-    struct history histories[2];      // by enum miner_history
-    struct history hour;              // not saved
+    struct last_hour hour;            // not saved
     bool is_changed, has_new_figures; // as in struct worker
     struct best_shares best;          // most shares read only its first member
     uint64_t mark;                    // of its saved figures
@@ -117,7 +121,7 @@ struct round {
 
 struct miner_book {
     struct miner_book_options options;
-    // All addresses together. Only histories, counts and the start of its rate are used; not saved.
+    // All addresses together. Only hour, counts and the start of its rate are used; not saved.
     struct payout_group *whole;
     struct payout_group **groups;
     size_t groups_count, groups_capacity;
@@ -125,6 +129,7 @@ struct miner_book {
     struct group_list idle_guest_groups;              // the same, after those without work
     TAILQ_HEAD(, worker) idle_guests;                 // the idlest first
     size_t guest_groups_count, guest_workers_count;
+    size_t removed_count;            // workers with is_removed
     struct worker_order workers;     // of all addresses
     struct work_days *days;          // its table finds addresses and workers
     struct map *facts;               // for worker_facts_set
@@ -133,10 +138,10 @@ struct miner_book {
     struct mono_time left_out_until; // see miner_book_is_full
     struct mono_time turn_at;        // the next step of the round of groups
     struct mono_time workers_at;     // the next step of the rounds of workers and counts
-    // The beginning of the newest loaded bucket (without one, the start), and when it was loaded.
-    struct now loaded;
+    struct mono_time loaded_at;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start
     struct round groups_round, workers_round, counts_round;
+    size_t workers_group; // index of the group in which workers_round stands
 };
 
 // The address and worker that the shares of a session count for.
@@ -145,16 +150,14 @@ struct session_owner {
     struct payout_group *group;
     // NULL: over the limit of workers, or a guest with the name of one of the owner's workers
     struct worker *worker;
+    const struct work_entry *entry; // of that worker: a share loads both at the same time
     enum miner_origin origin;
     struct team team;            // of all shares of the session, also those of further workers
     LIST_HEAD(, worker) proxied; // the further workers
 };
 
 // miner_book.c
-void worker_leave_proxy(struct worker *worker);
-// How far the clock was set forward since the start, in whole steps of the last hour. The history
-// of that hour is kept without these jumps, which would show as a stop or a peak.
-int64_t miner_book_jumped_s(const struct miner_book *book, struct now now);
+void tally_count(struct tally *tally, size_t verdict, uint64_t shares);
 // At the limit an idle one is dropped; NULL if there is none.
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
                                           enum miner_origin origin, struct now now);
@@ -169,19 +172,6 @@ void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, stru
 void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now);
 // For a connected worker: no accepted share for a long time.
 bool worker_is_silent(const struct worker *worker, struct now now);
-// Histories: a day and a week, by enum miner_history.
-void histories_init(struct history histories[2]);
-void histories_clear(struct history histories[2]);
-void histories_add(const struct miner_book *book, struct history histories[2], struct bucket shares,
-                   int64_t at_s);
-// Adds the latest shares to the newest buckets. Call it before reading buckets.
-void histories_settle(struct history histories[2]);
-// The same for one history.
-void history_settle(struct history *history);
-// The bucket in the place of this number, whatever its age.
-struct bucket history_get(const struct history *history, int64_t number);
-void history_set(struct history *history, int64_t number, struct bucket bucket);
-void history_add_bucket(struct history *history, int64_t number, struct bucket more);
 
 // miner_book_workers.c
 // The worker of this name for the shares of a session, which is added if `may_add`. NULL if there
@@ -197,9 +187,14 @@ void worker_begin(struct worker *worker, struct now now);
 void worker_arrive(struct miner_book *book, struct worker *worker, const char *address,
                    struct now now);
 void worker_leave(struct miner_book *book, struct worker *worker, struct now now);
-// A worker without a connection has work: it becomes the last to be forgotten.
-void worker_touch(struct miner_book *book, struct worker *worker, struct now now);
+// It has a share in the session of another worker, and becomes the last to be forgotten.
+void worker_join_proxy(struct miner_book *book, struct worker *worker, struct session_owner *owner,
+                       struct now now);
+void worker_leave_proxy(struct worker *worker);
 void worker_forget(struct miner_book *book, struct worker *worker);
+#define FORGOTTEN_AT_ONCE 128 // workers, in a turn
+// Forgets some workers with is_removed. True if more are left.
+bool miner_book_forget_removed(struct miner_book *book);
 // Removes some of the workers that have been away for a month.
 void miner_book_forget_inactive(struct miner_book *book, struct now now);
 // For loading: adds a worker beyond the limit, if need be. Call miner_book_settle after the last.
@@ -226,21 +221,25 @@ void miner_book_recount(struct miner_book *book, size_t visits, struct now now);
 // The empty table of the book. NULL if the store cannot be read.
 struct work_days *miner_book_open_days(struct miner_book *book);
 
-// miner_book_derive.c
+// miner_book_charts.c
+// Also counts it for the node.
+void group_count_in_hour(const struct miner_book *book, struct payout_group *group,
+                         struct bucket share, struct now now);
 // Call it once, after loading.
-void miner_book_derive(struct miner_book *book, struct now now);
+void miner_book_derive_hours(struct miner_book *book, struct now now);
 
 // miner_book_store.c
 // False if the store cannot be read; nothing was written then.
 bool miner_book_load(struct miner_book *book, struct now now);
-// The time of the last share in the record of an address; 0 if it has none or is damaged.
-struct wall_time miner_book_read_share_at(struct bytes_view address);
-enum miner_origin miner_book_read_origin(struct bytes_view address);
+// From the record of an address; zero as far as that is damaged.
+struct saved_address {
+    struct wall_time share_at;
+    enum miner_origin origin;
+};
+struct saved_address miner_book_read_address(struct bytes_view value);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);
-// Advances book->loaded to the newest bucket of the address.
-void miner_book_see_history(struct miner_book *book, const struct payout_group *group);
 // Removes the records of an address without workers, or of a worker.
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group);
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker);

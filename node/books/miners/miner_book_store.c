@@ -1,15 +1,19 @@
 // Saves and loads the book of miners. The keys of its records:
 //   RECORD_ADDRESS          script
 //   RECORD_WORKER_FIGURES   size of script || script || name
-// The record of an address also contained its workers before they had records of their own. These
-// are small, so that a share in a large farm does not cause the whole farm to be written.
+// In earlier releases, the record of an address also had its rings, and at first its workers.
+#include <float.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
+#include "node/books/miners/released_rings.h"
 
-#define RECORD_SIZE_MAX (16u << 10)
+#define RECORD_SIZE_MAX 4096
 
-#define ADDRESS_VERSION 1
+#define ADDRESS_VERSION 2 // 1: of earlier releases
 #define FIGURES_VERSION 1
 
 static struct bytes_view group_key(const struct payout_group *group)
@@ -34,13 +38,14 @@ static bool read_worker_key(struct bytes_view key, struct script *payout,
 // The lengths of the arrays in a tally. A record keeps them, so that later versions can add
 // verdicts and spans.
 struct tally_shape {
-    uint8_t spans, verdicts;
+    uint8_t version, spans, verdicts;
 };
 
 static bool head_fields(struct codec *codec, uint8_t version, struct tally_shape *shape)
 {
-    *shape = (struct tally_shape){.spans = RATE_SPANS, .verdicts = STRATUM_VERDICTS_COUNT};
-    codec_version(codec, version);
+    *shape = (struct tally_shape){version, RATE_SPANS, STRATUM_VERDICTS_COUNT};
+    codec_u8(codec, "version", &shape->version);
+    codec_require(codec, shape->version >= 1 && shape->version <= version);
     codec_u8(codec, "spans", &shape->spans);
     codec_u8(codec, "verdicts", &shape->verdicts);
     return codec_is_ok(codec);
@@ -61,50 +66,20 @@ static void tally_fields(struct codec *codec, struct tally *tally, struct tally_
                          struct now now)
 {
     double unknown_sum = 0;
-    uint64_t unknown_shares = 0;
     past_field(codec, "rate_started", &tally->rate.started, now);
     past_field(codec, "rate_at", &tally->rate.at, now);
     for (size_t i = 0; i < shape.spans; i++)
         codec_double(codec, "sum", i < RATE_SPANS ? &tally->rate.sums[i] : &unknown_sum);
-    for (size_t i = 0; i < shape.verdicts; i++)
-        codec_u64(codec, "shares",
-                  i < STRATUM_VERDICTS_COUNT ? &tally->shares[i] : &unknown_shares);
+    for (size_t i = 0; i < shape.verdicts; i++) {
+        uint64_t shares = i < STRATUM_VERDICTS_COUNT ? tally_shares(tally, i) : 0;
+        codec_u64(codec, "shares", &shares);
+        if (codec_is_reading(codec) && i < STRATUM_VERDICTS_COUNT)
+            tally_count(tally, i, shares);
+    }
     codec_double(codec, "work_accepted", &tally->work_accepted);
     codec_double(codec, "best_difficulty", &tally->best_difficulty);
     codec_wall(codec, "best_at", &tally->best_at);
     codec_wall(codec, "share_at", &tally->share_at);
-}
-
-static void bucket_fields(struct codec *codec, struct bucket *bucket)
-{
-    double hashes = (double)bucket->hashes;
-    codec_double(codec, "hashes", &hashes);
-    bucket->hashes = hashes < 0 ? 0 : (float)hashes;
-    codec_u32(codec, "accepted", &bucket->accepted);
-    codec_u32(codec, "rejected", &bucket->rejected);
-}
-
-static void history_fields(struct codec *codec, struct history *history)
-{
-    int64_t number = history->number;
-    codec_i64(codec, "number", &number);
-    codec_require(codec, number >= 0 && number <= INT64_MAX / 2);
-    if (!codec_is_ok(codec))
-        return;
-    history->number = number;
-    for (int64_t i = 0; i < history->count; i++) {
-        struct bucket bucket = history_get(history, i);
-        bucket_fields(codec, &bucket);
-        if (codec_is_reading(codec))
-            history_set(history, i, bucket);
-    }
-}
-
-static void address_start_fields(struct codec *codec, struct payout_group *group,
-                                 struct tally_shape shape, struct now now)
-{
-    codec_wall(codec, "seen_at", &group->seen_at);
-    tally_fields(codec, &group->tally, shape, now);
 }
 
 // False at the end of a record of an earlier release.
@@ -122,15 +97,19 @@ static enum miner_origin origin_field(struct codec *codec, enum miner_origin ori
     return number <= ORIGIN_GUEST ? (enum miner_origin)number : ORIGIN_UNKNOWN;
 }
 
-// Returns the number of workers that follow: 0, except in the records of earlier releases.
+// Returns the number of workers that follow: 0, except in the records of earlier releases. Only
+// those need `rings`.
 static uint32_t address_fields(struct codec *codec, struct payout_group *group,
-                               struct tally_shape shape, struct now now)
+                               struct tally_shape shape, struct released_rings *rings,
+                               struct now now)
 {
     uint32_t workers = 0;
-    address_start_fields(codec, group, shape, now);
-    history_fields(codec, &group->histories[MINER_DAY]);
-    history_fields(codec, &group->histories[MINER_WEEK]);
-    codec_u32(codec, "workers", &workers);
+    codec_wall(codec, "seen_at", &group->seen_at);
+    tally_fields(codec, &group->tally, shape, now);
+    if (shape.version < ADDRESS_VERSION) {
+        released_rings_fields(codec, rings, true);
+        codec_u32(codec, "workers", &workers);
+    }
     // The records of earlier releases end here, or continue with their workers.
     if (workers == 0 && continues(codec))
         best_shares_fields(codec, &group->best);
@@ -142,27 +121,17 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
     return workers;
 }
 
-struct wall_time miner_book_read_share_at(struct bytes_view address)
+struct saved_address miner_book_read_address(struct bytes_view value)
 {
-    struct codec codec = codec_reader(CODEC_PACKED, address.data, address.size);
-    struct tally_shape shape;
-    struct payout_group group = {.seen_at = {0}};
-    if (head_fields(&codec, ADDRESS_VERSION, &shape))
-        address_start_fields(&codec, &group, shape, (struct now){.wall = {0}});
-    return codec_is_ok(&codec) ? group.tally.share_at : (struct wall_time){0};
-}
-
-enum miner_origin miner_book_read_origin(struct bytes_view address)
-{
-    struct codec codec = codec_reader(CODEC_PACKED, address.data, address.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct tally_shape shape;
     struct payout_group group = {.origin = ORIGIN_UNKNOWN};
-    histories_init(group.histories);
+    struct released_rings rings = {0};
     if (head_fields(&codec, ADDRESS_VERSION, &shape) &&
-        address_fields(&codec, &group, shape, (struct now){.wall = {0}}) == 0)
+        address_fields(&codec, &group, shape, &rings, (struct now){.wall = {0}}) == 0)
         group.origin = origin_field(&codec, ORIGIN_UNKNOWN);
-    histories_clear(group.histories);
-    return group.origin;
+    free(group.tally.carried);
+    return (struct saved_address){group.tally.share_at, group.origin};
 }
 
 // The part of a worker that the record of its address had in earlier releases.
@@ -177,19 +146,18 @@ static void worker_base_fields(struct codec *codec, struct worker *worker,
     tally_fields(codec, &worker->tally, shape, now);
 }
 
-static void hashes_field(struct codec *codec, const char *name, double *hashes)
+static double hashes_field(struct codec *codec, const char *name, double hashes)
 {
-    codec_double(codec, name, hashes);
-    if (*hashes < 0)
-        *hashes = 0;
+    codec_double(codec, name, &hashes);
+    return fmin(fmax(hashes, 0), (double)FLT_MAX);
 }
 
 static void worker_fields(struct codec *codec, struct worker *worker, struct worker_facts *facts,
                           struct tally_shape shape, struct now now)
 {
     worker_base_fields(codec, worker, facts, shape, now);
-    hashes_field(codec, "speed", &worker->speed);
-    hashes_field(codec, "share_work", &worker->share_work);
+    worker->speed = hashes_field(codec, "speed", worker->speed);
+    worker->share_work = (float)hashes_field(codec, "share_work", (double)worker->share_work);
     if (!continues(codec))
         return;
     uint8_t percent = facts->foreign_percent;
@@ -200,35 +168,35 @@ static void worker_fields(struct codec *codec, struct worker *worker, struct wor
 
 // They follow the origin.
 static void worker_end_fields(struct codec *codec, struct worker *worker,
-                              struct worker_facts *facts)
+                              struct worker_facts *facts, uint64_t *mark)
 {
+    worker->is_saved = true;
     if (!continues(codec))
         return;
-    codec_u64(codec, "mark", &worker->mark);
+    codec_u64(codec, "mark", mark);
     codec_u16(codec, "first_day", &worker->first_day);
     codec_bool(codec, "is_sent_away", &facts->is_sent_away);
 }
 
 static void put(const struct miner_book *book, enum record_kind kind, struct bytes_view key,
-                struct buffer *value)
+                const struct buffer *value)
 {
     if (!value->failed)
         record_put(book->options.store, kind, key, (struct bytes_view){value->data, value->size});
-    buffer_clear(value);
 }
 
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now)
 {
     struct tally_shape shape;
+    uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer out;
-    histories_settle(group->histories);
     work_days_log_address(book->days, group->address);
     group->mark = work_log_mark(&book->days->log);
-    buffer_init(&out, RECORD_SIZE_MAX);
+    buffer_init_fixed(&out, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, ADDRESS_VERSION, &shape);
-    address_fields(&codec, group, shape, now);
+    address_fields(&codec, group, shape, NULL, now);
     origin_field(&codec, group->origin);
     codec_u64(&codec, "mark", &group->mark);
     put(book, RECORD_ADDRESS, group_key(group), &out);
@@ -239,16 +207,17 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
 {
     const struct stored_key key = stored_key_of(&worker->group->payout, worker->entry->name);
     struct tally_shape shape;
+    uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer out;
     struct worker_facts facts = *worker->facts;
     work_days_log(book->days, worker->entry);
-    worker->mark = work_log_mark(&book->days->log);
-    buffer_init(&out, RECORD_SIZE_MAX);
+    uint64_t mark = work_log_mark(&book->days->log);
+    buffer_init_fixed(&out, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, FIGURES_VERSION, &shape);
     worker_fields(&codec, worker, &facts, shape, now);
     origin_field(&codec, worker->origin);
-    worker_end_fields(&codec, worker, &facts);
+    worker_end_fields(&codec, worker, &facts, &mark);
     put(book, RECORD_WORKER_FIGURES, (struct bytes_view){key.bytes, key.size}, &out);
     worker->is_changed = worker->has_new_figures = false;
 }
@@ -269,7 +238,62 @@ struct book_load {
     struct miner_book *book;
     struct now now;
     bool has_old_records; // addresses with their workers in one record
+    bool has_new_records; // addresses without rings
+    struct released_rings sum;
+    struct buffer *rings; // by the index of the group; empty: its record has none
 };
+
+static void encode_rings(struct released_rings *rings, struct buffer *out)
+{
+    buffer_init(out, RECORD_SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_PACKED, out);
+    codec_version(&codec, RINGS_VERSION);
+    released_rings_fields(&codec, rings, false);
+}
+
+static void put_rings(const struct miner_book *book, const struct payout_group *group,
+                      struct buffer *rings)
+{
+    const struct stored_key key = stored_key_of(&group->payout, NULL);
+    put(book, RECORD_WORKER_HISTORY, (struct bytes_view){key.bytes, key.size}, rings);
+    buffer_clear(rings);
+}
+
+// The first releases kept only one best share, without its worker.
+static void derive_best(struct payout_group *group)
+{
+    struct best_share share = {group->tally.best_difficulty, group->tally.best_at, ""};
+    struct worker_walk walk = worker_order_walk(&group->workers, 0);
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+        if (worker->tally.best_difficulty >= share.difficulty)
+            snprintf(share.worker, sizeof(share.worker), "%s", worker->entry->name);
+    }
+    best_shares_add(&group->best, &share);
+}
+
+// The record of an address is replaced after all that it contained, so a start after a kill repeats
+// the rest. The node's rings are the sum of all, and precede the first new record.
+static void migrate(struct book_load *load)
+{
+    struct miner_book *book = load->book;
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    for (struct worker *worker;
+         load->has_old_records && (worker = worker_order_next(&walk)) != NULL;)
+        miner_book_keep_worker(book, worker, load->now);
+    if (!load->has_new_records && load->sum.of[0].newest > 0) {
+        struct buffer sum;
+        encode_rings(&load->sum, &sum);
+        put_rings(book, book->whole, &sum);
+    }
+    for (size_t i = 0; i < book->groups_count; i++) {
+        if (book->groups[i]->best.count == 0)
+            derive_best(book->groups[i]);
+        if (load->rings[i].size == 0)
+            continue;
+        put_rings(book, book->groups[i], &load->rings[i]);
+        miner_book_keep_group(book, book->groups[i], load->now);
+    }
+}
 
 // Reads the workers in the record of an address. After them follow their speeds, then the work of
 // their shares; the oldest records lack both.
@@ -286,7 +310,8 @@ static void load_old_workers(struct codec *codec, struct book_load *load,
     }
     struct codec works = speeds;
     for (uint32_t i = 0; i < count && codec_is_ok(&works); i++)
-        hashes_field(&works, "speed", &skipped.speed);
+        hashes_field(&works, "speed", 0);
+    free(skipped.tally.carried);
     for (uint32_t i = 0; i < count; i++) {
         codec_text(codec, "name", name, sizeof(name));
         if (!codec_is_ok(codec) || miner_book_worker(load->book, &group->payout, name) != NULL)
@@ -295,18 +320,10 @@ static void load_old_workers(struct codec *codec, struct book_load *load,
         struct worker_facts facts = *worker->facts;
         worker_base_fields(codec, worker, &facts, shape, load->now);
         worker_facts_set(load->book->facts, &worker->facts, &facts);
-        hashes_field(&speeds, "speed", &worker->speed);
-        hashes_field(&works, "share_work", &worker->share_work);
+        worker->speed = hashes_field(&speeds, "speed", worker->speed);
+        worker->share_work = (float)hashes_field(&works, "share_work", (double)worker->share_work);
         load->has_old_records = true;
     }
-}
-
-void miner_book_see_history(struct miner_book *book, const struct payout_group *group)
-{
-    const struct history *day = &group->histories[MINER_DAY];
-    struct wall_time *newest = &book->loaded.wall;
-    if (day->number > newest->ms / 1000 / day->length_s && day->number < INT32_MAX)
-        newest->ms = day->number * day->length_s * 1000;
 }
 
 // From an incomplete record (damaged, or of another version) the readable part is used.
@@ -323,12 +340,17 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
         return false;
     struct payout_group *group =
         miner_book_add_group(load->book, &payout, ORIGIN_UNKNOWN, load->now);
-    uint32_t workers = address_fields(&codec, group, shape, load->now);
+    struct released_rings rings = {0};
+    uint32_t workers = address_fields(&codec, group, shape, &rings, load->now);
+    load->has_new_records |= shape.version == ADDRESS_VERSION;
+    if (shape.version < ADDRESS_VERSION) {
+        released_rings_add(&load->sum, &rings);
+        encode_rings(&rings, &load->rings[group->index]);
+    }
     if (workers == 0)
         group_set_origin(load->book, group, origin_field(&codec, ORIGIN_UNKNOWN));
     if (workers == 0 && continues(&codec))
         codec_u64(&codec, "mark", &group->mark);
-    miner_book_see_history(load->book, group);
     load_old_workers(&codec, load, group, workers, shape);
     return true;
 }
@@ -353,7 +375,7 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     struct worker_facts facts = *worker->facts;
     worker_fields(&codec, worker, &facts, shape, load->now);
     worker_set_origin(book, worker, origin_field(&codec, ORIGIN_UNKNOWN));
-    worker_end_fields(&codec, worker, &facts);
+    worker_end_fields(&codec, worker, &facts, &worker->mark);
     worker_facts_set(book->facts, &worker->facts, &facts);
     return true;
 }
@@ -367,16 +389,16 @@ static bool load_kind(struct book_load *load, enum record_kind kind, record_visi
 bool miner_book_load(struct miner_book *book, struct now now)
 {
     struct book_load load = {.book = book, .now = now};
-    if (!load_kind(&load, RECORD_ADDRESS, load_group) ||
-        !load_kind(&load, RECORD_WORKER_FIGURES, load_figures) || !work_days_load(book->days))
-        return false;
-    // Workers first: if the node ends meanwhile, the old record still contains all of them.
-    struct worker_walk walk = worker_order_walk(&book->workers, 0);
-    for (struct worker *worker;
-         load.has_old_records && (worker = worker_order_next(&walk)) != NULL;)
-        miner_book_keep_worker(book, worker, now);
-    for (size_t i = 0; load.has_old_records && i < book->groups_count; i++)
-        miner_book_keep_group(book, book->groups[i], now);
-    miner_book_settle(book, now);
-    return true;
+    load.rings = memory_new(book->options.addresses_max, sizeof(*load.rings));
+    bool is_read = load_kind(&load, RECORD_ADDRESS, load_group) &&
+                   load_kind(&load, RECORD_WORKER_FIGURES, load_figures) &&
+                   work_days_load(book->days);
+    if (is_read) {
+        migrate(&load);
+        miner_book_settle(book, now);
+    }
+    for (size_t i = 0; i < book->groups_count; i++)
+        buffer_clear(&load.rings[i]);
+    free(load.rings);
+    return is_read;
 }

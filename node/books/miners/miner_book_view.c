@@ -1,9 +1,10 @@
 // Views of the book of miners: figures, and the states of workers.
+#include <math.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
 
-static void view_tally(const struct tally *tally, struct now now, struct miner_figures *figures)
+static void view_tally(const struct tally *tally, struct miner_figures *figures)
 {
     *figures = (struct miner_figures){
         .work_accepted = tally->work_accepted,
@@ -12,8 +13,15 @@ static void view_tally(const struct tally *tally, struct now now, struct miner_f
         .share_at = tally->share_at,
     };
     for (int i = 0; i < RATE_SPANS; i++)
-        figures->hashrates[i] = rate_get(&tally->rate, (enum rate_span)i, now.mono);
-    memcpy(figures->shares, tally->shares, sizeof(figures->shares));
+        figures->hashrates[i] = NAN;
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        figures->shares[i] = tally_shares(tally, i);
+}
+
+static void view_rate(const struct rate *rate, struct now now, struct miner_figures *figures)
+{
+    for (int i = 0; i < RATE_SPANS; i++)
+        figures->hashrates[i] = rate_get(rate, (enum rate_span)i, now.mono);
 }
 
 static void view_group(const struct payout_group *group, struct now now, struct miner_view *view)
@@ -22,7 +30,8 @@ static void view_group(const struct payout_group *group, struct now now, struct 
     view->is_guest = group->origin == ORIGIN_GUEST;
     view->workers_count = group->workers.count;
     view->connections = group->connections;
-    view_tally(&group->tally, now, &view->figures);
+    view_tally(&group->tally, &view->figures);
+    view_rate(&group->tally.rate, now, &view->figures);
     view->foreign_hashrate_1d = rate_get(&group->foreign_rate, RATE_1D, now.mono);
 }
 
@@ -65,7 +74,7 @@ void miner_book_best_shares(const struct miner_book *book, const struct script *
 // A proxy does not report workers that left, so long silence counts as disconnected.
 uint32_t worker_connections(const struct worker *worker, struct now now)
 {
-    if (worker->connections > 0 || worker->proxy.number == 0 ||
+    if (worker->connections > 0 || !worker->is_proxied ||
         now.wall.ms - worker->tally.share_at.ms >= WORKER_INACTIVE_MS)
         return worker->connections;
     return 1;
@@ -108,7 +117,7 @@ enum worker_state worker_state_of(const struct worker *worker, struct now now)
     return find_state(worker, now, &since);
 }
 
-void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view)
+void miner_book_glance_worker(const struct worker *worker, struct now now, struct worker_view *view)
 {
     *view = (struct worker_view){
         .name = worker->entry->name,
@@ -118,7 +127,13 @@ void miner_book_view_worker(const struct worker *worker, struct now now, struct 
         .pace = &worker->pace,
     };
     view->state = find_state(worker, now, &view->since);
-    view_tally(&worker->tally, now, &view->figures);
+    view_tally(&worker->tally, &view->figures);
+}
+
+void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view)
+{
+    miner_book_glance_worker(worker, now, view);
+    view_rate(&worker->tally.rate, now, &view->figures);
 }
 
 bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
@@ -138,19 +153,6 @@ static struct worker_walk walk_of(const struct miner_book *book, const struct sc
     if (payout == NULL)
         return worker_order_walk(&book->workers, 0);
     return worker_order_walk(group == NULL ? &none : &group->workers, 0);
-}
-
-void miner_book_each_worker(const struct miner_book *book, const struct script *payout,
-                            struct now now,
-                            void (*visit)(void *context, const struct worker_view *view),
-                            void *context)
-{
-    struct worker_walk walk = walk_of(book, payout);
-    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        struct worker_view view;
-        miner_book_view_worker(worker, now, &view);
-        visit(context, &view);
-    }
 }
 
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
@@ -209,87 +211,4 @@ size_t miner_book_next_lines(const struct miner_book *book, const struct script 
         memcpy(place->name, lines[i - 1].name, strlen(lines[i - 1].name) + 1);
     }
     return i;
-}
-
-// The time before the first share does not count as idle. After a jump of the clock the whole
-// period counts.
-static int64_t passed_seconds(const struct tally *tally, const struct miner_stretch *stretch,
-                              struct now now)
-{
-    int64_t now_s = wall_seconds(now.wall);
-    int64_t came_at = wall_seconds(to_wall(tally->rate.started, now));
-    int64_t begin = stretch->begins_at, end = stretch->begins_at + stretch->length_s;
-    if (came_at >= end && stretch->accepted + stretch->rejected == 0)
-        return 0;
-    if (came_at > begin && came_at < end)
-        begin = came_at;
-    if (end > now_s)
-        end = now_s;
-    return end > begin ? end - begin : stretch->length_s;
-}
-
-// Fills the buckets of the history. False if a read is late.
-static bool read_history(const struct miner_book *book, const struct worker *worker,
-                         const struct miner_span *span, struct history *history)
-{
-    struct bucket steps[CHART_WEEK_STEPS] = {{0}};
-    const struct chart_query query = {
-        .worker = stored_key_of(&worker->group->payout, worker->entry->name),
-        .logged = worker->entry->periods,
-        .unlogged = &worker->entry->unlogged,
-        .first_day = worker->first_day,
-        .is_week = span->history == MINER_WEEK,
-        .first = history->number - history->count + 1,
-        .hashes_per_difficulty = book->options.hashes_per_difficulty,
-    };
-    if (!work_chart_read(book->options.store, &query, steps))
-        return false;
-    for (int64_t i = 0; i < history->count; i++)
-        history_set(history, history->number + 1 + i, steps[i]);
-    return true;
-}
-
-bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
-                             const struct miner_span *span,
-                             void (*visit)(void *context, const struct miner_stretch *stretch),
-                             void *context)
-{
-    struct payout_group *group = payout == NULL ? book->whole : miner_book_group(book, payout);
-    struct worker *worker = group == NULL || span->worker == NULL
-                                ? NULL
-                                : miner_book_worker(book, payout, span->worker);
-    if (group == NULL || book->groups_count == 0 || (span->worker != NULL && worker == NULL))
-        return true;
-    const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
-    struct history *history =
-        span->history == MINER_HOUR ? &group->hour : &group->histories[span->history];
-    history_settle(history);
-    int64_t jumped_s = span->history == MINER_HOUR ? miner_book_jumped_s(book, span->now) : 0;
-    int64_t last = (wall_seconds(span->now.wall) - jumped_s) / history->length_s;
-    if (history->number > last)
-        last = history->number; // the clock was set back
-    struct bucket buckets[CHART_WEEK_STEPS];
-    struct history of_worker = {
-        .number = last, .buckets = buckets, .count = history->count, .length_s = history->length_s};
-    if (worker != NULL && span->history != MINER_HOUR) {
-        history = &of_worker;
-        if (!read_history(book, worker, span, history))
-            return false;
-    }
-    for (int64_t number = last - history->count + 1; number <= last; number++) {
-        bool is_kept = history->buckets != NULL && number <= history->number &&
-                       number > history->number - history->count && number >= 0;
-        struct bucket bucket =
-            is_kept ? history_get(history, number) : (struct bucket){.hashes = 0};
-        struct miner_stretch stretch = {
-            .begins_at = number * history->length_s + jumped_s,
-            .length_s = history->length_s,
-            .hashes = (double)bucket.hashes,
-            .accepted = bucket.accepted,
-            .rejected = bucket.rejected,
-        };
-        stretch.passed_s = passed_seconds(tally, &stretch, span->now);
-        visit(context, &stretch);
-    }
-    return true;
 }

@@ -1,6 +1,5 @@
-// The workers in the book of miners. A table finds them by address and name, so that a share or a
-// connection costs the same for a farm of any size. Lists keep them in the order of their names and
-// in the order in which they are forgotten.
+// The workers in the book of miners. The table finds them by address and name. Lists keep them in
+// the order of their names and in the order in which they are forgotten.
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,27 +9,36 @@
 #include "node/books/miners/miner_book_parts.h"
 #include "node/books/miners/worker_group.h"
 
-// All workers may be due after a long stop.
-#define FORGOTTEN_AT_ONCE 256
+static void open_links(struct worker *worker)
+{
+    if (worker->links == NULL)
+        worker->links = memory_new(1, sizeof(*worker->links));
+}
+
+static void release_links(struct worker *worker)
+{
+    if (worker->connections == 0 || worker->is_proxied)
+        return;
+    free(worker->links);
+    worker->links = NULL;
+}
 
 static void idle_add(struct miner_book *book, struct worker *worker)
 {
-    struct worker_list *list = &worker->group->idle;
-    worker->idle = (struct worker_siblings){.before = list->last};
-    *(list->last == NULL ? &list->first : &list->last->idle.after) = worker;
-    list->last = worker;
+    open_links(worker);
+    TAILQ_INSERT_TAIL(&worker->group->idle, worker, links->idle);
     if (worker->origin == ORIGIN_GUEST)
-        TAILQ_INSERT_TAIL(&book->idle_guests, worker, idle_guest);
+        TAILQ_INSERT_TAIL(&book->idle_guests, worker, links->idle_guest);
 }
 
+// A worker that returns before its removal is due stays.
 static void idle_remove(struct miner_book *book, struct worker *worker)
 {
-    struct worker_list *list = &worker->group->idle;
-    const struct worker_siblings *siblings = &worker->idle;
-    *(siblings->before == NULL ? &list->first : &siblings->before->idle.after) = siblings->after;
-    *(siblings->after == NULL ? &list->last : &siblings->after->idle.before) = siblings->before;
+    book->removed_count -= worker->is_removed ? 1 : 0;
+    worker->is_removed = false;
+    TAILQ_REMOVE(&worker->group->idle, worker, links->idle);
     if (worker->origin == ORIGIN_GUEST)
-        TAILQ_REMOVE(&book->idle_guests, worker, idle_guest);
+        TAILQ_REMOVE(&book->idle_guests, worker, links->idle_guest);
 }
 
 void worker_set_origin(struct miner_book *book, struct worker *worker, enum miner_origin origin)
@@ -46,30 +54,19 @@ void worker_set_origin(struct miner_book *book, struct worker *worker, enum mine
         idle_add(book, worker);
 }
 
-static struct worker_list *neighbors(const struct worker *worker)
-{
-    return worker->connections > 0 ? &worker->host->present : &worker->host->absent;
-}
-
 static void neighbor_add(struct worker *worker)
 {
     if (worker->host == NULL)
         return;
-    struct worker_list *list = neighbors(worker);
-    worker->neighbor = (struct worker_siblings){.after = list->first};
-    *(list->first == NULL ? &list->last : &list->first->neighbor.before) = worker;
-    list->first = worker;
+    struct worker_list *list =
+        worker->connections > 0 ? &worker->host->present : &worker->host->absent;
+    LIST_INSERT_HEAD(list, worker, neighbor);
 }
 
 static void neighbor_remove(const struct worker *worker)
 {
-    if (worker->host == NULL)
-        return;
-    struct worker_list *list = neighbors(worker);
-    const struct worker_siblings *siblings = &worker->neighbor;
-    *(siblings->before == NULL ? &list->first : &siblings->before->neighbor.after) =
-        siblings->after;
-    *(siblings->after == NULL ? &list->last : &siblings->after->neighbor.before) = siblings->before;
+    if (worker->host != NULL)
+        LIST_REMOVE(worker, neighbor);
 }
 
 // The IP address of a connection, without its port. Miners of this machine have none, because many
@@ -95,7 +92,7 @@ static struct worker_host *get_host(struct miner_book *book, const struct worker
 
 static void release_host(struct miner_book *book, struct worker_host *host)
 {
-    if (host == NULL || host->present.first != NULL || host->absent.first != NULL)
+    if (host == NULL || !LIST_EMPTY(&host->present) || !LIST_EMPTY(&host->absent))
         return;
     map_remove_number(book->hosts, host->key);
     free(host);
@@ -104,7 +101,8 @@ static void release_host(struct miner_book *book, struct worker_host *host)
 struct worker *miner_book_worker(const struct miner_book *book, const struct script *payout,
                                  const char *name)
 {
-    const struct work_entry *entry = work_table_find(&book->days->table, payout, name);
+    const struct work_address *address = work_table_find_address(&book->days->table, payout);
+    const struct work_entry *entry = address == NULL ? NULL : work_address_find(address, name);
     return entry == NULL ? NULL : entry->worker;
 }
 
@@ -117,6 +115,8 @@ void worker_begin(struct worker *worker, struct now now)
 static void worker_free(struct miner_book *book, struct worker *worker)
 {
     worker_facts_set(book->facts, &worker->facts, NULL);
+    free(worker->tally.carried);
+    free(worker->links);
     free(worker);
 }
 
@@ -132,9 +132,44 @@ void worker_forget(struct miner_book *book, struct worker *worker)
         idle_remove(book, worker);
     neighbor_remove(worker);
     release_host(book, worker->host);
-    bool was_saved = worker->mark != 0 || worker->first_day == 0; // 0: by an earlier release
-    work_days_release(book->days, worker->entry, was_saved);
+    work_days_release(book->days, worker->entry, worker->is_saved);
     worker_free(book, worker);
+}
+
+bool miner_book_forget_removed(struct miner_book *book)
+{
+    struct worker *found[FORGOTTEN_AT_ONCE];
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    size_t count = 0;
+    while (count < book->removed_count && count < FORGOTTEN_AT_ONCE) {
+        found[count] = worker_order_next(&walk);
+        count += found[count]->is_removed ? 1 : 0;
+    }
+    for (size_t i = 0; i < count; i++)
+        worker_forget(book, found[i]);
+    if (count > 0 && book->removed_count == 0)
+        store_flush(book->options.store); // else a crash brings them back
+    return book->removed_count > 0;
+}
+
+size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
+                         struct now now)
+{
+    const struct payout_group *group = miner_book_group(book, payout);
+    const struct worker *named = name == NULL ? NULL : miner_book_worker(book, payout, name);
+    size_t removed = 0;
+    if (group == NULL)
+        return 0;
+    struct worker_walk walk = worker_order_walk(&group->workers, 0);
+    for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
+        if ((name != NULL && worker != named) || worker_connections(worker, now) > 0)
+            continue;
+        book->removed_count += worker->is_removed ? 0 : 1;
+        worker->is_removed = true;
+        removed++;
+    }
+    miner_book_forget_removed(book);
+    return removed;
 }
 
 static bool forget_idlest_guest(struct miner_book *book)
@@ -172,7 +207,7 @@ static struct worker *find_idlest(const struct miner_book *book, struct now now)
     struct worker *idlest = NULL;
     double most = 0;
     for (size_t i = 0; i < book->groups_count; i++) {
-        struct worker *worker = book->groups[i]->idle.first;
+        struct worker *worker = TAILQ_FIRST(&book->groups[i]->idle);
         if (worker == NULL)
             continue;
         double idle_ms = fmax((double)now.wall.ms - (double)worker->seen_at.ms, 1);
@@ -202,7 +237,7 @@ struct worker *group_load_worker(struct miner_book *book, struct payout_group *g
                                  const char *name, struct now now)
 {
     struct worker *worker = memory_new(1, sizeof(*worker));
-    worker->entry = work_table_get(&book->days->table, group->address, name);
+    worker->entry = work_address_get(group->address, name);
     worker->entry->worker = worker;
     worker_facts_set(book->facts, &worker->facts, &(struct worker_facts){.device = ""});
     worker->has_separator = worker->entry->name[worker_group_size(worker->entry->name, 0)] != '\0';
@@ -253,8 +288,8 @@ struct worker *group_claim_worker(struct miner_book *book, const struct session_
 // The first of the list, if it is the only one, or the only one since then.
 static struct worker *only_one(const struct worker_list *list, struct wall_time since)
 {
-    struct worker *first = list->first;
-    const struct worker *second = first == NULL ? NULL : first->neighbor.after;
+    struct worker *first = LIST_FIRST(list);
+    const struct worker *second = first == NULL ? NULL : LIST_NEXT(first, neighbor);
     bool is_alone = second == NULL || second->seen_at.ms <= since.ms;
     return first != NULL && first->seen_at.ms > since.ms && is_alone ? first : NULL;
 }
@@ -279,10 +314,10 @@ void miner_book_forget_inactive(struct miner_book *book, struct now now)
     int64_t limit_ms = book_clock_reached(book->options.clock, now).ms - WORKER_FORGOTTEN_MS;
     size_t left = FORGOTTEN_AT_ONCE;
     for (size_t i = 0; i < book->groups_count; i++) {
-        struct worker *idlest = book->groups[i]->idle.first;
+        struct worker *idlest = TAILQ_FIRST(&book->groups[i]->idle);
         for (; left > 0 && idlest != NULL && idlest->seen_at.ms <= limit_ms; left--) {
             worker_forget(book, idlest);
-            idlest = book->groups[i]->idle.first;
+            idlest = TAILQ_FIRST(&book->groups[i]->idle);
         }
     }
 }
@@ -295,6 +330,7 @@ void worker_arrive(struct miner_book *book, struct worker *worker, const char *a
         idle_remove(book, worker);
     neighbor_remove(worker);
     worker->connections++;
+    release_links(worker);
     miner_book_see(book, &worker->seen_at, now);
     worker->is_changed = true;
     worker->host = get_host(book, worker, address);
@@ -322,8 +358,25 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
         forget_renamed(book, worker->host, now);
 }
 
-void worker_touch(struct miner_book *book, struct worker *worker, struct now now)
+void worker_leave_proxy(struct worker *worker)
 {
+    if (!worker->is_proxied)
+        return;
+    LIST_REMOVE(worker, links->proxied);
+    worker->is_proxied = false;
+    release_links(worker);
+}
+
+void worker_join_proxy(struct miner_book *book, struct worker *worker, struct session_owner *owner,
+                       struct now now)
+{
+    if (!worker->is_proxied || worker->links->proxy.number != owner->channel.number) {
+        worker_leave_proxy(worker);
+        open_links(worker);
+        worker->is_proxied = true;
+        worker->links->proxy = owner->channel;
+        LIST_INSERT_HEAD(&owner->proxied, worker, links->proxied);
+    }
     miner_book_see(book, &worker->seen_at, now);
     if (worker->connections > 0)
         return;

@@ -10,7 +10,7 @@ static bool add_address(void *merge, struct bytes_view script, struct bytes_view
 {
     static const uint8_t is_owner = 1;
     const struct merge_place place = {.kind = RECORD_MINED_HERE};
-    if (miner_book_read_origin(value) == ORIGIN_GUEST)
+    if (miner_book_read_address(value).origin == ORIGIN_GUEST)
         pool_merge_add(merge, place, script, RECORD_NO_KEY);
     else
         pool_merge_put(merge, place, script, (struct bytes_view){&is_owner, 1});
@@ -19,7 +19,7 @@ static bool add_address(void *merge, struct bytes_view script, struct bytes_view
 
 static bool see_last_share(void *context, struct bytes_view script, struct bytes_view value)
 {
-    int64_t *last_s = context, share_s = wall_seconds(miner_book_read_share_at(value));
+    int64_t *last_s = context, share_s = wall_seconds(miner_book_read_address(value).share_at);
     (void)script;
     *last_s = share_s > *last_s ? share_s : *last_s;
     return true;

@@ -1,33 +1,18 @@
 #include "node/books/miners/work_chart.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
 #include "node/base/memory.h"
+#include "node/books/miners/released_rings.h"
 
 #define VERSION       1
-#define RINGS_VERSION 1
-#define HOUR_PERIODS  (3600 / WORK_PERIOD_S)
 #define QUARTERS      4
 #define QUARTER_STEPS (CHART_DAY_STEPS / QUARTERS)
 #define DAYS_KEPT     7 // besides today
 #define SWEPT_AT_ONCE 64
 #define VALUE_SIZE    4096
 
-// A period with more shares than fit has several items.
-struct chart_periods {
-    uint32_t count;
-    struct chart_period {
-        uint32_t number; // seconds since 1970 / WORK_PERIOD_S
-        float work;
-        uint16_t accepted, rejected;
-    } items[];
-};
-
 struct chart_quarter {
-    struct chart_step {
-        float work;
-        size_t accepted, rejected;
-    } steps[QUARTER_STEPS];
+    struct bucket steps[QUARTER_STEPS];
 };
 
 struct chart_key {
@@ -37,81 +22,39 @@ struct chart_key {
 
 struct stored_key stored_key_of(const struct script *payout, const char *name)
 {
-    size_t size = strnlen(name, LIMIT_WORKER_NAME);
+    size_t size = name == NULL ? 1 : strnlen(name, LIMIT_WORKER_NAME);
     struct stored_key key = {{payout->size}, 1 + (size_t)payout->size + size};
     memcpy(key.bytes + 1, payout->bytes, payout->size);
-    memcpy(key.bytes + 1 + payout->size, name, size);
+    memcpy(key.bytes + 1 + payout->size, name == NULL ? "" : name, size);
     return key;
 }
 
-static struct bytes_view key_of(const struct stored_key *worker, int64_t quarter,
+static struct bytes_view key_of(const struct stored_key *owner, int64_t quarter,
                                 struct chart_key *key)
 {
     struct buffer out;
     buffer_init_fixed(&out, key->bytes, sizeof(key->bytes));
     write_u32_be(&out, (uint32_t)quarter);
-    write_bytes(&out, worker->bytes, worker->size);
+    write_bytes(&out, owner->bytes, owner->size);
     key->size = out.size;
     return (struct bytes_view){key->bytes, key->size};
 }
 
-static uint32_t count_of(const struct chart_periods *list)
+void work_chart_add(struct steps **periods, const struct work_sum *sum)
 {
-    return list == NULL ? 0 : list->count;
+    steps_add(periods, sum->at_s / WORK_PERIOD_S,
+              (struct bucket){sum->work, sum->accepted, sum->rejected});
 }
 
-void chart_periods_add(struct chart_periods **list, const struct work_sum *sum)
-{
-    uint32_t count = count_of(*list), number = sum->at_s / WORK_PERIOD_S;
-    struct chart_period *last = count == 0 ? NULL : &(*list)->items[count - 1];
-    if (last == NULL || last->number != number || last->accepted + sum->accepted > UINT16_MAX ||
-        last->rejected + sum->rejected > UINT16_MAX) {
-        // Room for an hour and the period of its merge: growing in steps would fragment the heap.
-        size_t room = count > HOUR_PERIODS ? count + 1 : HOUR_PERIODS + 1;
-        *list = memory_resize(*list, 1, sizeof(**list) + room * sizeof(*last));
-        (*list)->count = count + 1;
-        last = &(*list)->items[count];
-        *last = (struct chart_period){.number = number};
-    }
-    last->work += (float)sum->work;
-    last->accepted += sum->accepted;
-    last->rejected += sum->rejected;
-}
-
-void chart_periods_keep(struct chart_periods **list, uint32_t first, uint32_t last)
-{
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < count_of(*list); i++) {
-        if ((*list)->items[i].number >= first && (*list)->items[i].number <= last)
-            (*list)->items[kept++] = (*list)->items[i];
-    }
-    if (kept > 0) {
-        (*list)->count = kept;
-        return;
-    }
-    free(*list);
-    *list = NULL;
-}
-
-static size_t shares_of(const struct chart_step *step)
+static size_t shares_of(const struct bucket *step)
 {
     return step->accepted + step->rejected;
 }
 
-static void step_add(struct chart_step *step, struct chart_step more)
-{
-    step->work += more.work;
-    step->accepted += more.accepted;
-    step->rejected += more.rejected;
-}
-
-static void step_fields(struct codec *codec, size_t *index, struct chart_step *step)
+static void step_fields(struct codec *codec, size_t *index, struct bucket *step)
 {
     codec_count(codec, "period", index, QUARTER_STEPS - 1);
-    codec_float(codec, "work", &step->work);
-    codec_count(codec, "accepted", &step->accepted, UINT32_MAX);
-    codec_count(codec, "rejected", &step->rejected, UINT32_MAX);
-    codec_require(codec, step->work >= 0);
+    bucket_fields(codec, step);
 }
 
 // Keeps the steps that have more shares than those of the record.
@@ -120,7 +63,7 @@ static void decode_quarter(struct bytes_view value, struct chart_quarter *quarte
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     codec_version(&codec, VERSION);
     while (codec_has_more(&codec)) {
-        struct chart_step step = {0};
+        struct bucket step = {0};
         size_t index = 0;
         step_fields(&codec, &index, &step);
         if (codec_is_ok(&codec) && shares_of(&step) > shares_of(&quarter->steps[index]))
@@ -143,19 +86,13 @@ static void put_quarter(struct store *store, struct bytes_view key, struct chart
 }
 
 // The record of a quarter, merged with the periods of the log. False if the read is late.
-static bool read_quarter(struct store *store, struct bytes_view key,
-                         const struct chart_periods *list, int64_t number,
-                         struct chart_quarter *quarter)
+static bool read_quarter(struct store *store, struct bytes_view key, const struct steps *list,
+                         int64_t number, struct chart_quarter *quarter)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     memset(quarter, 0, sizeof(*quarter));
-    for (uint32_t i = 0; i < count_of(list); i++) {
-        const struct chart_period *period = &list->items[i];
-        if (period->number / QUARTER_STEPS == number)
-            step_add(&quarter->steps[period->number % QUARTER_STEPS],
-                     (struct chart_step){period->work, period->accepted, period->rejected});
-    }
+    steps_read(list, number * QUARTER_STEPS, quarter->steps, QUARTER_STEPS);
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORKER_CHART, key, &value);
     if (found == FOUND_YES)
@@ -163,17 +100,18 @@ static bool read_quarter(struct store *store, struct bytes_view key,
     return found != FOUND_LATER;
 }
 
-bool work_chart_merge(struct store *store, const struct stored_key *worker,
-                      const struct chart_periods *list)
+bool work_chart_merge(struct store *store, const struct stored_key *owner,
+                      const struct steps *periods)
 {
-    for (uint32_t i = 0; i < count_of(list); i++) {
-        uint32_t number = list->items[i].number / QUARTER_STEPS;
+    int64_t number = -1;
+    for (struct steps_walk walk = steps_walk(periods); steps_next(&walk);) {
         struct chart_key bytes;
         struct chart_quarter quarter;
-        if (i > 0 && list->items[i - 1].number / QUARTER_STEPS == number)
+        if (walk.number / QUARTER_STEPS == number)
             continue;
-        struct bytes_view key = key_of(worker, number, &bytes);
-        if (!read_quarter(store, key, list, number, &quarter))
+        number = walk.number / QUARTER_STEPS;
+        struct bytes_view key = key_of(owner, number, &bytes);
+        if (!read_quarter(store, key, periods, number, &quarter))
             return false;
         put_quarter(store, key, &quarter);
     }
@@ -188,80 +126,44 @@ void work_chart_remove(struct store *store, const struct stored_key *worker, int
     record_remove(store, RECORD_WORKER_HISTORY, (struct bytes_view){worker->bytes, worker->size});
 }
 
-static int64_t steps_count(bool is_week)
-{
-    return is_week ? CHART_WEEK_STEPS : CHART_DAY_STEPS;
-}
-
-static void add_bucket(const struct chart_query *query, struct bucket *steps, int64_t number,
-                       struct bucket more)
-{
-    if (number < query->first || number - query->first >= steps_count(query->is_week))
-        return;
-    steps[number - query->first].hashes += more.hashes;
-    steps[number - query->first].accepted += more.accepted;
-    steps[number - query->first].rejected += more.rejected;
-}
-
-// A ring is the number of its newest bucket, then each bucket at its number % count.
-static void add_ring(struct codec *codec, bool is_week, const struct chart_query *query,
-                     struct bucket *steps)
-{
-    int64_t newest = 0, count = steps_count(is_week);
-    codec_i64(codec, "number", &newest);
-    codec_require(codec, newest >= 0);
-    for (int64_t i = 0; i < count && codec_is_ok(codec); i++) {
-        struct bucket bucket = {0};
-        codec_float(codec, "hashes", &bucket.hashes);
-        codec_u32(codec, "accepted", &bucket.accepted);
-        codec_u32(codec, "rejected", &bucket.rejected);
-        if (is_week == query->is_week && bucket.hashes >= 0)
-            add_bucket(query, steps, newest - (newest - i) % count, bucket);
-    }
-}
-
 static bool read_rings(struct store *store, const struct chart_query *query, struct bucket *steps)
 {
-    const struct bytes_view key = {query->worker.bytes, query->worker.size};
+    const struct bytes_view key = {query->owner.bytes, query->owner.size};
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORKER_HISTORY, key, &value);
     struct codec codec = codec_reader(CODEC_PACKED, bytes, value.size);
-    if (found == FOUND_YES && codec_version(&codec, RINGS_VERSION)) {
-        add_ring(&codec, false, query, steps);
-        add_ring(&codec, true, query, steps);
+    if (found != FOUND_YES || !codec_version(&codec, RINGS_VERSION))
+        return found != FOUND_LATER;
+    struct released_rings rings = {0};
+    released_rings_fields(&codec, &rings, false);
+    for (int64_t i = 0; i < query->count; i++) {
+        steps[i] = released_rings_get(&rings, query->is_week, query->first + i);
+        steps[i].work /= query->hashes_per_difficulty;
     }
-    return found != FOUND_LATER;
-}
-
-static void add_period(const struct chart_query *query, struct bucket *steps, int64_t period,
-                       struct chart_step step)
-{
-    add_bucket(query, steps, query->is_week ? period / HOUR_PERIODS : period,
-               (struct bucket){(float)((double)step.work * query->hashes_per_difficulty),
-                               (uint32_t)step.accepted, (uint32_t)step.rejected});
+    return true;
 }
 
 // It goes on after a late read, so that the next attempt finds all records.
 bool work_chart_read(struct store *store, const struct chart_query *query, struct bucket *steps)
 {
-    const struct work_sum *sum = query->unlogged;
     int64_t per_quarter = query->is_week ? QUARTER_STEPS / HOUR_PERIODS : QUARTER_STEPS;
-    int64_t last = (query->first + steps_count(query->is_week) - 1) / per_quarter;
+    int64_t last = (query->first + query->count - 1) / per_quarter;
     bool is_read = read_rings(store, query, steps);
     for (int64_t number = query->first / per_quarter; number <= last; number++) {
         struct chart_key key;
         struct chart_quarter quarter;
         if (number < QUARTERS * query->first_day)
             continue;
-        is_read &= read_quarter(store, key_of(&query->worker, number, &key), query->logged, number,
+        is_read &= read_quarter(store, key_of(&query->owner, number, &key), query->periods, number,
                                 &quarter);
-        for (int64_t i = 0; i < QUARTER_STEPS; i++)
-            add_period(query, steps, number * QUARTER_STEPS + i, quarter.steps[i]);
+        for (int64_t i = 0; i < QUARTER_STEPS; i++) {
+            int64_t at = number * per_quarter + i * per_quarter / QUARTER_STEPS - query->first;
+            if (at >= 0 && at < query->count)
+                bucket_add(&steps[at], quarter.steps[i]);
+        }
     }
-    add_period(query, steps, sum->at_s / WORK_PERIOD_S,
-               (struct chart_step){(float)sum->work, sum->accepted, sum->rejected});
     return is_read;
 }
 
@@ -272,8 +174,8 @@ static bool merge_hours(struct chart_quarter *quarter)
     for (size_t i = 0; i < QUARTER_STEPS; i++) {
         if (i % HOUR_PERIODS == 0 || shares_of(&quarter->steps[i]) == 0)
             continue;
-        step_add(&quarter->steps[i - i % HOUR_PERIODS], quarter->steps[i]);
-        quarter->steps[i] = (struct chart_step){0};
+        bucket_add(&quarter->steps[i - i % HOUR_PERIODS], quarter->steps[i]);
+        quarter->steps[i] = (struct bucket){0};
         is_changed = true;
     }
     return is_changed;

@@ -8,7 +8,7 @@
 // Each address has room for this number, also if others have invented names.
 #define WORKERS_SURE  2048
 #define SAVE_MS       60000
-#define ENTRIES_AHEAD 8 // a walk loads the entry so many places ahead
+#define ENTRIES_AHEAD 16 // a walk loads the entry so many places ahead
 // A day takes about 30 us to read, and as long again for so many workers.
 #define WORKERS_PER_READ 64
 #define READS_PER_MS     2
@@ -38,13 +38,15 @@ static struct work_entry *entry_at(const struct work_address *address, size_t in
 {
     if (index + ENTRIES_AHEAD < address->count)
         memory_prefetch(address->entries[index + ENTRIES_AHEAD], sizeof(struct work_entry));
+    if (index + ENTRIES_AHEAD / 2 < address->count)
+        __builtin_prefetch(address->entries[index + ENTRIES_AHEAD / 2]->periods);
     return address->entries[index];
 }
 
 static void add_to_chart(struct work_entry *entry, const struct work_sum *sum)
 {
-    if (entry->worker != NULL && sum->accepted + sum->rejected > 0)
-        chart_periods_add(&entry->periods, sum);
+    if (entry->worker != NULL)
+        work_chart_add(&entry->periods, sum);
 }
 
 static void log_entry(struct work_days *days, struct work_entry *entry, double best_difficulty)
@@ -62,9 +64,12 @@ static void log_entry(struct work_days *days, struct work_entry *entry, double b
 static void log_address(struct work_days *days, struct work_address *address, const char *name,
                         double best_difficulty)
 {
-    if (!work_sum_is_empty(&address->unlogged))
-        work_log_append(&days->log, &(struct logged_row){WORK_OF_ADDRESS, &address->payout, name,
-                                                         address->unlogged, best_difficulty});
+    if (work_sum_is_empty(&address->unlogged))
+        return;
+    work_chart_add(&address->periods, &address->unlogged);
+    work_chart_add(&days->periods, &address->unlogged);
+    work_log_append(&days->log, &(struct logged_row){WORK_OF_ADDRESS, &address->payout, name,
+                                                     address->unlogged, best_difficulty});
     address->unlogged = (struct work_sum){0};
 }
 
@@ -92,7 +97,7 @@ static size_t log_all_of(struct work_days *days, struct work_address *address)
     if (!has_unlogged(days, address))
         return 0;
     work_days_log_address(days, address);
-    for (size_t i = work_address_seek(address, NULL); i < address->count; i++) {
+    for (size_t i = 0; i < address->count; i++) {
         rows += work_sum_is_empty(&entry_at(address, i)->unlogged) ? 0 : 1;
         work_days_log(days, address->entries[i]);
     }
@@ -123,7 +128,7 @@ static void close_day(struct work_days *days, struct work_address *address, size
     if (!day->has_work)
         return;
     day->has_work = false;
-    for (size_t i = work_address_seek(address, NULL); i < address->count; i++) {
+    for (size_t i = 0; i < address->count; i++) {
         struct work_entry *entry = entry_at(address, i);
         append_work(&list, entry, entry->day_work[place]);
         entry->day_work[place] = 0;
@@ -203,10 +208,10 @@ static struct work_entry *find_row(struct work_days *days,
         address = work_table_get_address(table, share->payout);
     }
     work_table_set_group(table, address, address->group);
-    struct work_entry *entry = work_table_find(table, share->payout, share->worker);
+    struct work_entry *entry = work_address_find(address, share->worker);
     if (entry == NULL || entry->named_day != day)
-        entry = work_table_get(table, address,
-                               has_room(days, address, share->is_guest, day) ? share->worker : "");
+        entry = work_address_get(
+            address, has_room(days, address, share->is_guest, day) ? share->worker : "");
     count_name(days, entry, day);
     return entry;
 }
@@ -302,14 +307,13 @@ void work_days_release(struct work_days *days, struct work_entry *entry, bool ha
         work_chart_remove(days->log.store, &key, days->table.names.day);
     }
     drop_periods(entry);
-    if (++address->released_count > address->count / 2)
-        work_table_tidy(&days->table, address);
+    size_t end = work_address_seek(address, entry->name);
+    work_table_tidy(&days->table, address, end - 1, end);
 }
 
 void work_days_release_address(struct work_days *days, struct work_address *address)
 {
     address->unlogged = (struct work_sum){0};
-    work_table_tidy(&days->table, address);
     if (address->count == 0) {
         work_table_remove(&days->table, address);
         return;
@@ -337,8 +341,8 @@ static struct work_entry *entry_of_row(struct days_load *load, const struct logg
         return address->entries[i];
     }
     if (row->sum.own_work <= 0)
-        return work_table_find(&load->days->table, row->payout, row->name);
-    return work_table_get(&load->days->table, address, row->name);
+        return work_address_find(address, row->name);
+    return work_address_get(address, row->name);
 }
 
 static void replay_own_work(struct days_load *load, struct work_entry *entry,
@@ -359,11 +363,24 @@ static void replay_own_work(struct days_load *load, struct work_entry *entry,
     day->has_work = true;
 }
 
+static void replay_time(struct work_days *days, const struct logged_row *row)
+{
+    uint32_t period = row->sum.at_s / WORK_PERIOD_S;
+    if (days->merge.period == 0 || period < days->merge.first_period)
+        days->merge.first_period = period;
+    if (period > days->merge.period)
+        days->merge.period = period;
+}
+
 static void replay_row(void *context, const struct logged_row *row)
 {
     struct days_load *load = context;
     struct work_days *days = load->days;
     const struct work_statistics *statistics = &days->statistics;
+    if (row->kind != WORK_FORGOTTEN)
+        replay_time(days, row);
+    if (row->kind == WORK_OF_ADDRESS)
+        work_chart_add(&days->periods, &row->sum);
     if (load->address == NULL || !script_equal(&load->address->payout, row->payout))
         load->address = row->kind == WORK_OF_WORKER && row->sum.own_work > 0
                             ? work_table_get_address(&days->table, row->payout)
@@ -372,6 +389,7 @@ static void replay_row(void *context, const struct logged_row *row)
         return;
     if (row->kind == WORK_OF_ADDRESS) {
         load->next = 0;
+        work_chart_add(&load->address->periods, &row->sum);
         if (load->address->group != NULL)
             statistics->replay_group(statistics->context, load->address->group, row);
         return;
@@ -383,11 +401,6 @@ static void replay_row(void *context, const struct logged_row *row)
         drop_periods(entry);
         return;
     }
-    uint32_t period = row->sum.at_s / WORK_PERIOD_S;
-    if (days->merge.period == 0 || period < days->merge.first_period)
-        days->merge.first_period = period;
-    if (period > days->merge.period)
-        days->merge.period = period;
     if (row->sum.own_work > 0)
         replay_own_work(load, entry, &row->sum);
     add_to_chart(entry, &row->sum);
@@ -435,6 +448,7 @@ void work_days_free(struct work_days *days)
     work_table_clear(&days->table);
     work_log_clear(&days->log);
     work_records_free(days->records);
+    free(days->periods);
     free(days);
 }
 

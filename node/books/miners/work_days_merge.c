@@ -2,15 +2,31 @@
 // in the order of their keys, so that neighbours share the pages of a commit.
 #include "node/books/miners/work_days_parts.h"
 
-#define HOUR_PERIODS   (3600 / WORK_PERIOD_S)
 #define STEP_MS        50
 #define MERGED_AT_ONCE 128 // entries
 #define ADDRESS_WEIGHT 4   // an address takes as long as so many entries
+#define SHORT_LOG      256 // records, which a start replays in some 30 ms
 // A slow or full disk delays the merge, so that only the log waits in memory.
 #define PENDING_BYTES_MAX (4u << 20)
 
 // The log is cut where a period begins. It so keeps all rows of that period, and their total can
 // replace the stored one (work_chart_merge).
+static void begin_merge(struct work_days *days)
+{
+    struct work_merge *merge = &days->merge;
+    merge->stage = MERGE_ENTRIES;
+    merge->oldest_day = merge->first_period / CHART_DAY_STEPS;
+    merge->first_period = merge->period;
+    merge->cut = merge->period_mark;
+    days->table.cursors[WALK_MERGE] =
+        (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
+}
+
+static bool is_merging(const struct work_merge *merge)
+{
+    return merge->stage == MERGE_ENTRIES || merge->stage == MERGE_LOG;
+}
+
 void work_days_see_time(struct work_days *days, struct wall_time time)
 {
     struct work_merge *merge = &days->merge;
@@ -22,38 +38,50 @@ void work_days_see_time(struct work_days *days, struct wall_time time)
     merge->period = period;
     if (days->table.names.day != period / CHART_DAY_STEPS)
         days->table.names = (struct day_names){.day = period / CHART_DAY_STEPS};
-    if (merge->stage == MERGE_ENTRIES || merge->stage == MERGE_LOG ||
-        period / HOUR_PERIODS == merge->first_period / HOUR_PERIODS)
-        return;
-    merge->stage = MERGE_ENTRIES;
-    merge->oldest_day = merge->first_period / CHART_DAY_STEPS;
-    merge->first_period = period;
-    merge->cut = work_log_mark(&days->log);
-    days->table.cursors[WALK_MERGE] =
-        (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
+    merge->period_mark = work_log_mark(&days->log);
+    if (!is_merging(merge) && period / HOUR_PERIODS != merge->first_period / HOUR_PERIODS)
+        begin_merge(days);
 }
 
-// False if a read was late.
-static bool merge_entry(struct work_days *days, struct work_entry *entry, struct now now)
+bool work_days_shorten_log(struct work_days *days)
 {
-    if (entry->worker == NULL)
+    struct work_merge *merge = &days->merge;
+    if (merge->period_mark < days->log.first + SHORT_LOG || store_is_silent(days->log.store))
         return true;
-    const struct stored_key key = stored_key_of(&entry->address->payout, entry->name);
-    if (!work_chart_merge(days->log.store, &key, entry->periods))
+    if (!is_merging(merge))
+        begin_merge(days);
+    merge->step_at = (struct mono_time){0};
+    return false;
+}
+
+// The next three return false if a read was late.
+static bool merge_chart(const struct work_days *days, const struct script *payout, const char *name,
+                        struct steps **periods)
+{
+    const struct stored_key key = stored_key_of(payout, name);
+    if (!work_chart_merge(days->log.store, &key, *periods))
         return false;
-    chart_periods_keep(&entry->periods, days->merge.first_period, days->merge.period);
-    days->statistics.save_worker(days->statistics.context, entry->worker, now);
+    steps_keep(periods, days->merge.first_period, days->merge.period);
     return true;
 }
 
-static void merge_address(struct work_days *days, struct work_address *address, struct now now)
+static bool merge_entry(struct work_days *days, struct work_entry *entry, struct now now)
 {
+    if (!merge_chart(days, &entry->address->payout, entry->name, &entry->periods))
+        return false;
+    if (entry->worker != NULL)
+        days->statistics.save_worker(days->statistics.context, entry->worker, now);
+    return true;
+}
+
+static bool merge_address(struct work_days *days, struct work_address *address, struct now now)
+{
+    if (!merge_chart(days, &address->payout, NULL, &address->periods))
+        return false;
     if (address->group != NULL)
         days->statistics.save_group(days->statistics.context, address->group, now);
     work_days_close_days(days, address);
-    work_table_tidy(&days->table, address);
-    if (address->group == NULL && address->count == 0)
-        work_table_remove(&days->table, address);
+    return true;
 }
 
 // It goes on after a late read, so that the next attempt finds all records of the step.
@@ -73,11 +101,16 @@ static void merge_entries(struct work_days *days, struct table_cursor *cursor, s
             if (!merge_entry(days, address->entries[i], now) && i < merged)
                 merged = i;
         }
-        table_cursor_move(cursor, merged);
-        if (merged < address->count)
+        bool is_whole = merged == address->count;
+        if (is_whole && !merge_address(days, address, now))
             return;
         done += address->count + ADDRESS_WEIGHT;
-        merge_address(days, address, now);
+        table_cursor_move(cursor, merged);
+        work_table_tidy(&days->table, address, first, merged);
+        if (!is_whole)
+            return;
+        if (address->group == NULL && address->count == 0)
+            work_table_remove(&days->table, address);
     }
 }
 
@@ -96,7 +129,10 @@ void work_days_merge(struct work_days *days, struct now now)
         today = merge->oldest_day + 1;
     if (merge->stage == MERGE_ENTRIES) {
         merge_entries(days, cursor, now);
-        merge->stage = cursor->address == NULL ? MERGE_LOG : MERGE_ENTRIES;
+        work_log_mark(&days->log);
+        if (cursor->address == NULL &&
+            merge_chart(days, &(struct script){.size = 0}, NULL, &days->periods))
+            merge->stage = MERGE_LOG;
     } else if (merge->stage == MERGE_LOG) {
         if (work_records_is_settled(days->records) &&
             work_log_remove_before(&days->log, merge->cut))

@@ -31,6 +31,7 @@ struct work_merge {
     uint32_t period;       // the present one; 0: no share or tick yet
     uint32_t first_period; // of the last merge; after a start, of the oldest row
     uint64_t cut;          // the mark of the log at the beginning of that period
+    uint64_t period_mark;  // the same of the present period; 0: it began before the start
     int64_t oldest_day;    // of the rows that can be in the log after the cut
     struct mono_time step_at;
     struct chart_sweep sweep;
@@ -40,6 +41,7 @@ struct work_merge {
 struct work_days {
     struct work_table table;
     struct work_log log;
+    struct steps *periods; // of the node's chart: all rows of addresses
     struct work_records *records;
     struct work_statistics statistics;
     struct work_merge merge;
@@ -76,6 +78,8 @@ void work_days_close_days(struct work_days *days, struct work_address *address);
 // work_days_merge.c
 // Begins a merge in a new hour. Call it before a share of this time is counted.
 void work_days_see_time(struct work_days *days, struct wall_time time);
+// See miner_book_shorten_log.
+bool work_days_shorten_log(struct work_days *days);
 // One short step of the merge.
 void work_days_merge(struct work_days *days, struct now now);
 

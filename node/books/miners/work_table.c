@@ -4,12 +4,9 @@
 #include "node/base/memory.h"
 #include "node/base/sorted.h"
 
-#define UNSORTED_MAX 256 // entries of an address; 100,000 would take a long turn to sort
-
 void work_table_init(struct work_table *table, const struct env *env)
 {
     *table = (struct work_table){.addresses = map_new_of_numbered(env)};
-    table->entries = map_new_of_numbered(env);
     TAILQ_INIT(&table->all);
     TAILQ_INIT(&table->unlisted);
 }
@@ -22,20 +19,17 @@ void work_table_clear(struct work_table *table)
         work_table_remove(table, address);
     }
     map_free(table->addresses);
-    map_free(table->entries);
 }
 
-static uint64_t key_of(const struct work_table *table, const struct script *payout,
-                       const char *name)
+static uint64_t key_of(const struct work_table *table, const struct script *payout)
 {
-    const struct stored_key key = stored_key_of(payout, name);
-    return map_number_of(table->entries, key.bytes, key.size);
+    return map_number_of(table->addresses, payout->bytes, payout->size);
 }
 
 struct work_address *work_table_find_address(const struct work_table *table,
                                              const struct script *payout)
 {
-    return map_find_number(table->addresses, key_of(table, payout, ""));
+    return map_find_number(table->addresses, key_of(table, payout));
 }
 
 struct work_address *work_table_get_address(struct work_table *table, const struct script *payout)
@@ -44,7 +38,7 @@ struct work_address *work_table_get_address(struct work_table *table, const stru
     if (address != NULL)
         return address;
     address = memory_new(1, sizeof(*address));
-    address->key = key_of(table, payout, "");
+    address->key = key_of(table, payout);
     address->payout = *payout;
     for (size_t i = 0; i < OPEN_DAYS; i++)
         address->days[i].number = -1;
@@ -74,68 +68,40 @@ void work_table_set_group(struct work_table *table, struct work_address *address
     table->unlisted_count++;
 }
 
-static int compare_entries(const void *a, const void *b)
-{
-    return strcmp((*(struct work_entry *const *)a)->name, (*(struct work_entry *const *)b)->name);
-}
-
 static bool is_up_to(const void *entry, const void *name)
 {
-    return strcmp((*(struct work_entry *const *)entry)->name, name) <= 0;
+    return strncmp((*(struct work_entry *const *)entry)->name, name, LIMIT_WORKER_NAME) <= 0;
 }
 
-// Sorts the new entries, and merges them into the others from the end.
-static void sort_entries(struct work_address *address)
+struct work_entry *work_address_find(const struct work_address *address, const char *name)
 {
-    const size_t size = sizeof(struct work_entry *);
-    struct work_entry **entries = address->entries;
-    size_t left = address->sorted_count, count = address->count - left;
-    if (count == 0)
-        return;
-    struct work_entry **added = memory_copy(entries + left, count * size);
-    qsort(added, count, size, compare_entries);
-    for (; count > 0; count--) {
-        size_t at = sorted_index(added[count - 1]->name, entries, left, size, is_up_to);
-        memmove(entries + at + count, entries + at, (left - at) * size);
-        entries[at + count - 1] = added[count - 1];
-        left = at;
-    }
-    free(added);
-    address->sorted_count = address->count;
+    size_t after = work_address_seek(address, name);
+    struct work_entry *entry = after == 0 ? NULL : address->entries[after - 1];
+    return entry != NULL && strncmp(entry->name, name, LIMIT_WORKER_NAME) == 0 ? entry : NULL;
 }
 
-struct work_entry *work_table_find(const struct work_table *table, const struct script *payout,
-                                   const char *name)
+struct work_entry *work_address_get(struct work_address *address, const char *name)
 {
-    return map_find_number(table->entries, key_of(table, payout, name));
-}
-
-struct work_entry *work_table_get(struct work_table *table, struct work_address *address,
-                                  const char *name)
-{
-    uint64_t key = key_of(table, &address->payout, name);
-    struct work_entry *entry = map_find_number(table->entries, key);
+    struct work_entry *entry = work_address_find(address, name);
     if (entry != NULL)
         return entry;
     size_t name_size = strnlen(name, LIMIT_WORKER_NAME);
     size_t size = offsetof(struct work_entry, name) + name_size + 1;
     entry = memory_new(1, size > sizeof(*entry) ? size : sizeof(*entry));
-    entry->key = key;
     entry->address = address;
     entry->named_day = UINT16_MAX;
     memcpy(entry->name, name, name_size);
-    map_set_number(table->entries, key, entry);
     address->entries = memory_grow(address->entries, address->count, &address->capacity,
                                    sizeof(struct work_entry *));
-    address->entries[address->count++] = entry;
-    if (address->count - address->sorted_count == UNSORTED_MAX)
-        sort_entries(address);
+    size_t at = work_address_seek(address, name);
+    memmove(address->entries + at + 1, address->entries + at,
+            (address->count++ - at) * sizeof(struct work_entry *));
+    address->entries[at] = entry;
     return entry;
 }
 
-static void entry_free(struct work_table *table, struct work_entry *entry)
+static void entry_free(struct work_entry *entry)
 {
-    map_remove_number(table->entries, entry->key);
     free(entry->periods);
     free(entry);
 }
@@ -147,18 +113,22 @@ static bool is_used(const struct work_table *table, const struct work_entry *ent
            entry->day_work[0] > 0 || entry->day_work[1] > 0 || !work_sum_is_empty(&entry->unlogged);
 }
 
-void work_table_tidy(struct work_table *table, struct work_address *address)
+void work_table_tidy(const struct work_table *table, struct work_address *address, size_t first,
+                     size_t end)
 {
-    size_t kept = 0;
-    sort_entries(address);
-    for (size_t i = 0; i < address->count; i++) {
+    size_t kept = first;
+    for (size_t i = first; i < end; i++) {
         if (is_used(table, address->entries[i]))
             address->entries[kept++] = address->entries[i];
         else
-            entry_free(table, address->entries[i]);
+            entry_free(address->entries[i]);
     }
-    address->count = address->sorted_count = kept;
-    address->released_count = 0;
+    if (kept == end)
+        return;
+    memmove(address->entries + kept, address->entries + end,
+            (address->count - end) * sizeof(struct work_entry *));
+    kept += address->count - end;
+    address->count = kept;
     if (kept >= address->capacity / 4)
         return;
     address->capacity = kept + 1;
@@ -172,17 +142,17 @@ void work_table_remove(struct work_table *table, struct work_address *address)
             table_cursor_move(&table->cursors[i], address->count);
     }
     for (size_t i = 0; i < address->count; i++)
-        entry_free(table, address->entries[i]);
+        entry_free(address->entries[i]);
     leave_unlisted(table, address);
     TAILQ_REMOVE(&table->all, address, in_all);
     map_remove_number(table->addresses, address->key);
+    free(address->periods);
     free(address->entries);
     free(address);
 }
 
-size_t work_address_seek(struct work_address *address, const char *after)
+size_t work_address_seek(const struct work_address *address, const char *after)
 {
-    sort_entries(address);
     if (after == NULL)
         return 0;
     return sorted_index(after, address->entries, address->count, sizeof(struct work_entry *),

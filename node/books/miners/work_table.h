@@ -13,10 +13,9 @@
 #define OPEN_DAYS 2
 
 struct work_entry {
-    uint64_t key;
     struct work_address *address;
-    struct worker *worker; // NULL: not in the statistics
-    struct chart_periods *periods;
+    struct worker *worker;      // NULL: not in the statistics
+    struct steps *periods;      // of its chart, as far as their rows are in the log
     double day_work[OPEN_DAYS]; // in the log, but not in the record of the day
     struct work_sum unlogged;
     uint16_t named_day; // the last one on which it had a row in the statement
@@ -41,11 +40,10 @@ struct work_address {
         uint64_t mark; // of its record, during the replay
     } days[OPEN_DAYS];
     struct day_names names;
-    struct payout_group *group; // NULL: not in the statistics
-    struct work_entry **entries;
+    struct payout_group *group;  // NULL: not in the statistics
+    struct steps *periods;       // as in an entry
+    struct work_entry **entries; // in the order of strcmp, as in the store
     size_t count, capacity;
-    size_t sorted_count;   // the first entries are in the order of strcmp, as in the store
-    size_t released_count; // entries that have lost their worker since the last tidying
     TAILQ_ENTRY(work_address) in_all, in_unlisted;
 };
 
@@ -58,7 +56,7 @@ struct table_cursor {
 enum work_walk { WALK_LOG, WALK_COMMIT, WALK_MERGE, WALKS_COUNT };
 
 struct work_table {
-    struct map *addresses, *entries;
+    struct map *addresses;
     TAILQ_HEAD(, work_address) all;
     TAILQ_HEAD(, work_address) unlisted; // those without a group, the idlest first
     size_t unlisted_count;
@@ -73,20 +71,19 @@ void work_table_clear(struct work_table *table);
 struct work_address *work_table_find_address(const struct work_table *table,
                                              const struct script *payout);
 struct work_address *work_table_get_address(struct work_table *table, const struct script *payout);
-struct work_entry *work_table_find(const struct work_table *table, const struct script *payout,
-                                   const char *name);
-struct work_entry *work_table_get(struct work_table *table, struct work_address *address,
-                                  const char *name);
+struct work_entry *work_address_find(const struct work_address *address, const char *name);
+struct work_entry *work_address_get(struct work_address *address, const char *name);
 // NULL makes it the last of the unlisted addresses.
 void work_table_set_group(struct work_table *table, struct work_address *address,
                           struct payout_group *group);
-// Frees the entries without a worker and without work.
-void work_table_tidy(struct work_table *table, struct work_address *address);
+// Frees the entries without a worker and without work, from index `first` to before `end`.
+void work_table_tidy(const struct work_table *table, struct work_address *address, size_t first,
+                     size_t end);
 // Frees an address with all its entries.
 void work_table_remove(struct work_table *table, struct work_address *address);
 
-// Sorts the entries, and returns the index of the first one after the name; for NULL, 0.
-size_t work_address_seek(struct work_address *address, const char *after);
+// The index of the first entry after the name; for NULL, 0.
+size_t work_address_seek(const struct work_address *address, const char *after);
 // The index of the next entry of the cursor's address.
 size_t table_cursor_index(const struct table_cursor *cursor);
 // Moves behind so many entries of its address; behind all, to the next address.

@@ -18,16 +18,17 @@
 void worker_pace_restart(struct worker_pace *pace, struct now now)
 {
     pace->began = now.mono;
-    pace->hashes = pace->share_hashes_max = 0;
+    pace->hashes = 0;
+    pace->share_hashes_max = 0;
 }
 
 static void check_hashrate(struct worker_pace *pace, double seconds, struct now now)
 {
     bool was_low = pace->is_low;
-    double part = was_low ? WORKER_WELL_PART : WORKER_LOW_PART;
+    float part = (float)(was_low ? WORKER_WELL_PART : WORKER_LOW_PART);
     if (!was_low)
         pace->low_since = pace->began;
-    pace->hashrate = pace->hashes / seconds;
+    pace->hashrate = (float)(pace->hashes / seconds);
     pace->is_low =
         pace->hashrate < part * pace->usual && now.mono.ms - pace->low_since.ms < LOW_MS_MAX;
     pace->is_checked = true;
@@ -40,22 +41,24 @@ void worker_pace_add(struct worker_pace *pace, const struct rate *rate, double h
     bool is_accepted = hashes > 0;
     bool is_usual_known = now.mono.ms - rate->started.ms >= USUAL_MS_MIN;
     if (pace->share_hashes_max <= 0 && !pace->is_low)
-        pace->usual = is_usual_known ? rate_get(rate, RATE_1D, now.mono) : 0;
+        pace->usual = is_usual_known ? (float)rate_get(rate, RATE_1D, now.mono) : 0;
     pace->hashes += hashes;
-    pace->accepted += is_accepted ? 1 : 0;
-    pace->rejected += is_accepted ? 0 : 1;
-    if (hashes > pace->share_hashes_max)
-        pace->share_hashes_max = hashes;
+    if (is_accepted)
+        pace->accepted++;
+    else
+        pace->rejected++;
+    if ((float)hashes > pace->share_hashes_max)
+        pace->share_hashes_max = (float)hashes;
     int64_t passed_ms = now.mono.ms - pace->began.ms;
     double seconds = (double)passed_ms / 1000;
     if (pace->accepted + pace->rejected >= VERDICTS_MIN) {
-        pace->rejected_part = (double)pace->rejected / (pace->accepted + pace->rejected);
-        pace->has_rejects = pace->rejected_part >= WORKER_REJECTED_PART;
+        pace->rejected_part = (float)pace->rejected / (float)(pace->accepted + pace->rejected);
+        pace->has_rejects = pace->rejected_part >= (float)WORKER_REJECTED_PART;
         pace->accepted = pace->rejected = 0;
     }
     if (pace->usual <= 0)
         worker_pace_restart(pace, now); // nothing to compare with yet
     else if (is_accepted && passed_ms >= STRETCH_MS_MIN &&
-             pace->usual * seconds >= SHARES_MIN * pace->share_hashes_max)
+             pace->usual * (float)seconds >= SHARES_MIN * pace->share_hashes_max)
         check_hashrate(pace, seconds, now);
 }

@@ -27,15 +27,15 @@ struct worker_pace {
     // The current stretch
     struct mono_time began;
     double hashes;
-    double share_hashes_max;     // the largest share, which limits the precision
-    uint32_t accepted, rejected; // since rejects were last checked
+    float share_hashes_max;      // the largest share, which limits the precision
+    uint16_t accepted, rejected; // since rejects were last checked
     // Results
-    bool is_checked;      // hashrate and is_low are known
-    bool is_low;          // below WORKER_LOW_PART of usual
-    bool has_rejects;     // at least WORKER_REJECTED_PART
-    double hashrate;      // hashes per second
-    double usual;         // what it was compared with; stays the same while the worker is low
-    double rejected_part; // of all shares
+    bool is_checked;     // hashrate and is_low are known
+    bool is_low;         // below WORKER_LOW_PART of usual
+    bool has_rejects;    // at least WORKER_REJECTED_PART
+    float hashrate;      // hashes per second
+    float usual;         // what it was compared with; stays the same while the worker is low
+    float rejected_part; // of all shares
     struct mono_time low_since;
 };
 

@@ -35,10 +35,9 @@ double statement_take(double *left, double shares)
     return part;
 }
 
-static int compare_names(const void *a, const void *b)
+static bool is_before(const void *row, const void *name)
 {
-    const struct statement_row *left = a, *right = b;
-    return strcmp(left->name, right->name);
+    return strcmp(((const struct statement_row *)row)->name, name) < 0;
 }
 
 size_t statement_group(struct statement_row *rows, size_t count)
@@ -47,20 +46,22 @@ size_t statement_group(struct statement_row *rows, size_t count)
     size_t common =
         count < 2 ? 0 : worker_group_common(rows[0].name, rows[count - 1].name, SIZE_MAX);
     for (size_t i = 0; i < count; i++) {
-        size_t size = worker_group_size(rows[i].name, common);
-        memset(rows[i].name + size, 0, sizeof(rows[i].name) - size);
-    }
-    // Cutting the names can change their order: "ana2-1" was between "ana-1" and "ana_2".
-    if (count > 0)
-        qsort(rows, count, sizeof(*rows), compare_names);
-    for (size_t i = 0; i < count; i++) {
-        struct statement_row *last = groups == 0 ? NULL : &rows[groups - 1];
-        if (last == NULL || strcmp(last->name, rows[i].name) != 0) {
-            rows[groups++] = rows[i];
+        struct statement_row row = rows[i];
+        size_t size = worker_group_size(row.name, common), at = groups;
+        memset(row.name + size, 0, sizeof(row.name) - size);
+        // Cutting the names can change their order: "ana2-1" was between "ana-1" and "ana_2". A
+        // group passes only those that begin with its name, so few rows move.
+        int order = groups == 0 ? 1 : strcmp(row.name, rows[groups - 1].name);
+        if (order <= 0)
+            at = order == 0 ? groups - 1
+                            : sorted_index(row.name, rows, groups, sizeof(row), is_before);
+        if (at < groups && strcmp(rows[at].name, row.name) == 0) {
+            rows[at].shares += row.shares;
+            rows[at].counted += row.counted;
             continue;
         }
-        last->shares += rows[i].shares;
-        last->counted += rows[i].counted;
+        memmove(rows + at + 1, rows + at, (groups++ - at) * sizeof(row));
+        rows[at] = row;
     }
     return groups;
 }

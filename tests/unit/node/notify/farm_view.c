@@ -43,7 +43,7 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
                                          .has_rejects = worker->has_rejects,
                                          .hashrate = worker->is_slow ? 40 : 100,
                                          .usual = worker->is_slow && !worker->is_low ? 60 : 100,
-                                         .rejected_part = worker->has_rejects ? 0.2 : 0};
+                                         .rejected_part = worker->has_rejects ? 0.2f : 0};
         enum worker_state listed = worker->is_mining ? WORKER_MINING : WORKER_AWAY;
         const struct view_worker seen = {
             .payout = &worker->payout,

@@ -467,6 +467,28 @@ static void sum_is_an_amount_with_any_number_of_decimals(void **state)
     }
 }
 
+// One day ends with a full part, and one has its work in the record.
+static void days_of_a_large_site_are_read_in_parts(void **state)
+{
+    enum { PART = 16384 };
+    struct node_fixture *fixture = *state;
+    struct work_days *days = fixture->node.books.work_days;
+    int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
+    struct answer answer;
+    for (int i = 0; i < 3 * PART + 5; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "hall%d-%05d", i % 2, i);
+        add(days, 1, name, 1, time_of(i < PART ? today - 2 : today, 0));
+    }
+    work_days_tick(days, time_of(today, 0));
+    ask_statement(fixture,
+                  ",\"since\":\"2020\",\"by\":\"group\","
+                  "\"method\":\"fixed\",\"price\":\"1000000\",\"sum\":\"50000\"",
+                  &answer);
+    assert_text_has(answer.root, "rest", "843.00000000");
+    answer_clear(&answer);
+}
+
 // Returns the status.
 static int write_three_years(struct node_fixture *fixture, enum api_role role)
 {
@@ -541,6 +563,7 @@ int main(void)
         NODE_TEST(pplns_does_not_count_the_days_before_a_day_without_work),
         cmocka_unit_test(largest_sum_is_divided_to_the_unit),
         NODE_TEST(sum_is_an_amount_with_any_number_of_decimals),
+        NODE_TEST(days_of_a_large_site_are_read_in_parts),
         NODE_TEST(visitors_cannot_keep_the_node_busy_with_statements),
         NODE_TEST(what_a_method_lacks_is_named),
     };

@@ -140,30 +140,11 @@ static inline bool has_miner(struct fixture *fixture, uint32_t script)
     return miner_book_find(fixture->book, &payout, fixture->now, &view);
 }
 
-struct found_worker {
-    const char *name;
-    bool is_found;
-    struct worker_view view;
-};
-
-static inline void match_worker(void *context, const struct worker_view *view)
-{
-    struct found_worker *found = context;
-    if (strcmp(view->name, found->name) != 0)
-        return;
-    assert_false(found->is_found); // once only
-    found->is_found = true;
-    found->view = *view;
-}
-
 static inline bool find_worker(struct fixture *fixture, uint32_t script, const char *name,
                                struct worker_view *view)
 {
-    struct found_worker found = {.name = name};
     struct script payout = maker_script(script);
-    miner_book_each_worker(fixture->book, &payout, fixture->now, match_worker, &found);
-    *view = found.view;
-    return found.is_found;
+    return miner_book_find_worker(fixture->book, &payout, name, fixture->now, view);
 }
 
 static inline void assert_near(double value, double wanted)

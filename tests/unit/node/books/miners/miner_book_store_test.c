@@ -178,19 +178,19 @@ static struct store *released_records(const char *release)
     return records;
 }
 
-// A later version may append values.
+// A later version may append values. The last one, the work of a share, is rounded to a float.
 static bool assert_saved_again(void *store, const void *key, size_t key_size, const void *value,
                                size_t value_size)
 {
     struct buffer again;
-    if (*(const uint8_t *)key == record_prefix(RECORD_WORKER_HISTORY).data[0])
+    if (*(const uint8_t *)key != record_prefix(RECORD_WORKER_FIGURES).data[0])
         return true;
     buffer_init(&again, 1 << 20);
     assert_true(raw_get(store, STORE_WORKERS, key, key_size, &again));
     assert_true(again.size >= value_size);
     // The head of figures has the lengths of their arrays, which may grow and move what follows.
     if (RATE_SPANS == released.spans && STRATUM_VERDICTS_COUNT == released.verdicts)
-        assert_memory_equal(again.data, value, value_size);
+        assert_memory_equal(again.data, value, value_size - sizeof(double));
     buffer_clear(&again);
     return true;
 }
@@ -208,14 +208,12 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
     struct worker_walk walk = worker_order_walk(&book->workers, 1);
     const struct worker *hall = worker_order_next(&walk);
     assert_string_equal(hall->entry->name, "hall-1");
-    assert_int_equal(hall->tally.shares[STRATUM_ACCEPTED], 55);
+    assert_int_equal(tally_shares(&hall->tally, STRATUM_ACCEPTED), 55);
     assert_near(hall->tally.best_difficulty, 0.04314045423022837);
     assert_int_equal(wall_seconds(hall->tally.best_at), 1798237068);
     assert_int_equal(wall_seconds(hall->tally.share_at), 1798237093);
     assert_int_equal(wall_seconds(hall->seen_at), 1798237094);
     book->options.store = fixture->store;
-    for (size_t i = 0; i < book->groups_count; i++)
-        miner_book_keep_group(book, book->groups[i], now);
     walk = worker_order_walk(&book->workers, 0);
     for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
         miner_book_keep_worker(book, worker, now);
@@ -272,6 +270,74 @@ static void mine_as_first_worker(struct fixture *fixture)
     }
 }
 
+static bool see_share(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct wall_time *last = context, at = miner_book_read_address(value).share_at;
+    (void)key;
+    *last = at.ms > last->ms ? at : *last;
+    return true;
+}
+
+static void go_to_last_share(struct fixture *fixture)
+{
+    const struct record_walk walk = {
+        .kind = RECORD_ADDRESS, .visitor = see_share, .context = &fixture->now.wall};
+    fixture->now.wall.ms = 0;
+    assert_int_equal(record_each(fixture->store, &walk), FOUND_YES);
+}
+
+// A store that loses all puts but the first ones.
+struct killed_store {
+    struct store_kind kind; // must be first
+    const struct store_kind *memory;
+    int left;
+};
+
+static uint64_t add_until_killed(struct store *store, struct store_entry *entry)
+{
+    struct killed_store *killed = (struct killed_store *)(uintptr_t)store->kind;
+    if (killed->left-- > 0)
+        return killed->memory->add(store, entry);
+    free(entry);
+    return 1;
+}
+
+static void assert_charts_have_all_shares(struct fixture *fixture)
+{
+    const struct miner_span span = {MINER_WEEK, fixture->now, NULL};
+    for (size_t i = 0; i < fixture->book->groups_count; i++) {
+        const struct payout_group *group = fixture->book->groups[i];
+        struct chart_sum sum = {.sign = 1};
+        miner_book_each_stretch(fixture->book, &group->payout, &span, add_stretch, &sum);
+        assert_int_equal(sum.seen, tally_shares(&group->tally, STRATUM_ACCEPTED));
+    }
+    assert_workers_add_up_to_the_node(fixture, MINER_DAY);
+}
+
+static void migration_that_is_killed_at_any_write_keeps_all_charts(void **state)
+{
+    struct fixture *fixture = *state;
+    struct store *records = released_records("6cc9c0f1");
+    struct killed_store killed = {.left = -1};
+    fixture->addresses_max = 100;
+    for (int writes = 0; killed.left < 0; writes++) {
+        miner_book_free(fixture->book, fixture->now);
+        store_close(fixture->store);
+        fixture->store = store_memory_new();
+        raw_each(records, STORE_WORKERS, NULL, 0, copy_record, fixture->store);
+        go_to_last_share(fixture);
+        killed = (struct killed_store){*fixture->store->kind, fixture->store->kind, writes};
+        killed.kind.add = add_until_killed;
+        fixture->store->kind = &killed.kind;
+        open_book(fixture);
+        miner_book_free(fixture->book, fixture->now);
+        fixture->store->kind = killed.memory;
+        open_book(fixture);
+        assert_charts_have_all_shares(fixture);
+    }
+    store_close(records);
+}
+
 static void charts_of_releases_go_on_and_their_rings_expire(void **state)
 {
     static const char *const releases[] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1"};
@@ -281,8 +347,8 @@ static void charts_of_releases_go_on_and_their_rings_expire(void **state)
         miner_book_free(fixture->book, fixture->now);
         store_close(fixture->store);
         fixture->store = released_records(releases[i]);
+        go_to_last_share(fixture);
         open_book(fixture);
-        fixture->now.wall = fixture->book->loaded.wall;
         for (int hours = 0; hours < 9 * 24; hours += 5) {
             restart(fixture, hours == 0 ? 0 : 5 * 3600);
             mine_as_first_worker(fixture);
@@ -300,6 +366,7 @@ int main(void)
         BOOK_TEST(old_record_of_a_large_farm_opens_whole),
         BOOK_TEST(worker_saved_with_other_verdicts_and_spans_is_kept),
         BOOK_TEST(records_of_a_release_are_read_and_written_alike),
+        BOOK_TEST(migration_that_is_killed_at_any_write_keeps_all_charts),
         BOOK_TEST(charts_of_releases_go_on_and_their_rings_expire),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -188,6 +188,10 @@ static void check_crash(const struct fixture *fixture, size_t writes, long sent)
     for (int start = 0; start < 3; start++) {
         assert_shares(&after, "rig", kept + start);
         assert_int_equal(in_statement(&after, 1, "old"), 30);
+        const struct miner_span week = {MINER_WEEK, after.now, NULL};
+        long of_node = 0;
+        assert_true(miner_book_each_stretch(after.book, NULL, &week, add_accepted, &of_node));
+        assert_int_equal(of_node, of_address + start);
         assert_int_equal(get_miner(&after, 1).figures.shares[STRATUM_ACCEPTED], of_address + start);
         connect_as(&after, 1, 1, "rig");
         submit(&after, 1, 1, "rig");
@@ -305,7 +309,8 @@ static void old_periods_merge_into_hours_and_days(void **state)
 {
     struct fixture *fixture = *state;
     mine(fixture, 30 * CHART_DAY_STEPS);
-    assert_in_range(bytes_of(fixture->store, RECORD_WORKER_CHART), 3700, 4100);
+    assert_in_range(bytes_of(fixture->store, RECORD_WORKER_CHART), 9000,
+                    11500); // with address and node
     assert_in_range(bytes_of(fixture->store, RECORD_WORK_LOG), 1, 600);
     assert_int_equal(in_chart(fixture, "rig", MINER_DAY), CHART_DAY_STEPS - 1);
     assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), in_chart(fixture, NULL, MINER_WEEK));
@@ -334,9 +339,13 @@ static void counts_of_a_period_can_exceed_16_bits(void **state)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
-    for (int i = 0; i < 70000; i++)
+    for (int i = 0; i < 70000; i++) {
         submit(fixture, 1, 1, "rig");
+        judge(fixture, 1, STRATUM_STALE, 0);
+    }
     merge_log(fixture);
+    restart(fixture, 0);
+    assert_int_equal(get_miner(fixture, 1).figures.shares[STRATUM_STALE], 70000);
     assert_shares(fixture, "rig", 70000);
 }
 
@@ -365,6 +374,114 @@ static void largest_farm_keeps_all_rows_on_the_day_of_a_new_address(void **state
     farm_mines(*state, 2, 100000);
 }
 
+static void farm_is_removed_in_steps_and_a_returning_worker_stays(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    fixture->workers_max = 999;
+    restart(fixture, 0);
+    farm_mines(fixture, 1, 999);
+    assert_int_equal(miner_book_remove(fixture->book, &payout, NULL, fixture->now), 999);
+    assert_int_equal(get_miner(fixture, 1).workers_count, 999 - FORGOTTEN_AT_ONCE);
+    connect_as(fixture, 1, 1, "s000999");
+    assert_true(miner_book_tick(fixture->book, fixture->now));
+    assert_int_equal(get_miner(fixture, 1).workers_count, 999 - 2 * FORGOTTEN_AT_ONCE);
+    restart(fixture, 0);
+    assert_int_equal(get_miner(fixture, 1).workers_count, 1);
+    assert_shares(fixture, "s000999", 1);
+    assert_int_equal(in_statement(fixture, 1, "s000998"), 1);
+}
+
+static void idlest_farm_gives_way_in_steps(void **state)
+{
+    struct fixture *fixture = *state;
+    fixture->workers_max = 999;
+    restart(fixture, 0);
+    for (uint32_t script = 1; script <= 5; script++)
+        farm_mines(fixture, script, script == 1 ? 900 : 1);
+    assert_false(has_miner(fixture, 2));
+    tick(fixture, 900 / FORGOTTEN_AT_ONCE, 0);
+    farm_mines(fixture, 6, 1);
+    assert_false(has_miner(fixture, 1));
+}
+
+static void brief_save_of_a_farm_has_few_writes_and_the_whole_statement(void **state)
+{
+    struct fixture *fixture = *state, after;
+    struct recorder recorder;
+    fixture->workers_max = 3000;
+    restart(fixture, 0);
+    recorder_init(&recorder, fixture->store);
+    farm_mines(fixture, 1, 3000);
+    miner_book_save_briefly(fixture->book, fixture->now);
+    assert_in_range(recorder.count, 1, 30);
+    start_after(fixture, recorder.count, &after);
+    assert_int_equal(in_statement(&after, 1, "s003000"), 1);
+    stop(&after);
+    recorder_clear(&recorder, fixture->store);
+}
+
+static void shortened_log_has_only_the_present_period(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct work_log *log = &fixture->book->days->log;
+    connect_as(fixture, 1, 1, "rig");
+    for (int i = 0; i < 610; i++) {
+        submit(fixture, 1, 1, "rig");
+        work_days_save(fixture->book->days);
+        tick(fixture, 1, 1);
+    }
+    while (!miner_book_shorten_log(fixture->book))
+        tick(fixture, 1, 0);
+    assert_in_range(log->next - log->first, 10, 300);
+    restart(fixture, 0);
+    assert_shares(fixture, "rig", 610);
+    connect_as(fixture, 1, 1, "rig");
+    submit(fixture, 1, 1, "rig");
+    merge_log(fixture);
+    assert_shares(fixture, "rig", 611);
+    assert_int_equal(in_chart(fixture, NULL, MINER_WEEK), 611);
+}
+
+static uint32_t draw(struct fixture *fixture, uint32_t count)
+{
+    uint32_t number;
+    env_random_bytes(&fixture->env, &number, sizeof(number));
+    return number % count;
+}
+
+static void packed_steps_agree_with_an_array(void **state)
+{
+    enum { COUNT = 700 };
+    struct steps *list = NULL;
+    struct bucket wanted[COUNT] = {{0}};
+    for (int round = 0; round < 100; round++) {
+        struct bucket read[COUNT] = {{0}};
+        uint32_t first = draw(*state, COUNT / 2), last = first + draw(*state, COUNT);
+        for (int i = 0; i < round; i++) {
+            const struct bucket more = {1, draw(*state, 400), draw(*state, 70000)};
+            uint32_t number = draw(*state, COUNT);
+            steps_add(&list, number, more);
+            bucket_add(&wanted[number], more);
+        }
+        steps_read(list, 0, read, COUNT);
+        assert_memory_equal(read, wanted, sizeof(read));
+        steps_keep(&list, first, last);
+        for (uint32_t i = 0; i < COUNT; i++)
+            wanted[i] = i < first || i > last ? (struct bucket){0} : wanted[i];
+    }
+    free(list);
+}
+
+static size_t count_entries(const struct fixture *fixture)
+{
+    size_t count = 0;
+    for (const struct work_address *address = TAILQ_FIRST(&fixture->book->days->table.all);
+         address != NULL; address = TAILQ_NEXT(address, in_all))
+        count += address->count;
+    return count;
+}
+
 static void past_addresses_give_way_to_the_new_one(void **state)
 {
     struct fixture *fixture = *state;
@@ -374,7 +491,7 @@ static void past_addresses_give_way_to_the_new_one(void **state)
         assert_int_equal(get_miner(fixture, script).workers_count, 77);
         pass_s(fixture, 7 * WORK_DAY_S);
         merge_log(fixture);
-        assert_in_range(map_count(table->entries), 77, fixture->workers_max);
+        assert_in_range(count_entries(fixture), 77, fixture->workers_max);
         assert_int_equal(table->unlisted_count, 0);
     }
     assert_int_equal(in_statement(fixture, 1, "s000077"), 1);
@@ -406,7 +523,7 @@ static void names_without_work_leave_the_table(void **state)
         judge(fixture, 1, STRATUM_MALFORMED, 0);
         miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
     }
-    assert_int_equal(map_count(fixture->book->days->table.entries), 0);
+    assert_int_equal(count_entries(fixture), 0);
     assert_int_equal(map_count(fixture->book->facts), 0);
     assert_int_equal(fixture->book->days->table.unlisted_count, 0);
 }
@@ -424,7 +541,7 @@ static void invented_names_fill_neither_the_log_nor_the_next_start(void **state)
     }
     restart(fixture, 0);
     assert_in_range(bytes_of(fixture->store, RECORD_WORK_LOG), 1, 20000);
-    assert_int_equal(map_count(fixture->book->days->table.entries), fixture->workers_max);
+    assert_int_equal(count_entries(fixture), fixture->workers_max);
 }
 
 // Each store has work in its days, and more in its log.
@@ -469,13 +586,6 @@ static void damaged_end_of_the_log_costs_no_later_work(void **state)
     submit(fixture, 1, 1, "rig");
     restart(fixture, 0);
     assert_shares(fixture, "rig", 51);
-}
-
-static uint32_t draw(struct fixture *fixture, uint32_t count)
-{
-    uint32_t number;
-    env_random_bytes(&fixture->env, &number, sizeof(number));
-    return number % count;
 }
 
 // All shares are in the log. The kill comes at any write of the next ticks or of the stop.
@@ -564,6 +674,11 @@ int main(void)
         BOOK_TEST(removed_worker_keeps_its_statement_and_loses_its_chart),
         BOOK_TEST(counts_of_a_period_can_exceed_16_bits),
         BOOK_TEST(largest_farm_keeps_all_rows_on_the_day_of_a_new_address),
+        BOOK_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays),
+        BOOK_TEST(idlest_farm_gives_way_in_steps),
+        BOOK_TEST(brief_save_of_a_farm_has_few_writes_and_the_whole_statement),
+        BOOK_TEST(shortened_log_has_only_the_present_period),
+        BOOK_TEST(packed_steps_agree_with_an_array),
         BOOK_TEST(past_addresses_give_way_to_the_new_one),
         BOOK_TEST(shares_write_nothing_after_many_addresses_have_passed),
         BOOK_TEST(names_without_work_leave_the_table),

@@ -97,14 +97,15 @@ static void jump_of_the_clock_leaves_no_gap_and_no_peak_in_the_last_hour(void **
     }
 }
 
-// The first share stands for the millions that a large farm sends in an hour.
+// The first shares stand for the millions that a large farm sends in an hour.
 static void history_of_a_large_node_loses_no_share_to_rounding(void **state)
 {
     struct fixture *fixture = *state;
     const struct stratum_checked_share many = {
-        .channel = {1}, .worker = "a", .verdict = STRATUM_ACCEPTED, .difficulty = 1 << 26};
+        .channel = {1}, .worker = "a", .verdict = STRATUM_ACCEPTED, .difficulty = 1 << 10};
     connect_as(fixture, 1, 1, "a");
-    miner_book_checked(fixture->book, &many, fixture->now);
+    for (int i = 0; i < 1 << 16; i++)
+        miner_book_checked(fixture->book, &many, fixture->now);
     for (int i = 0; i < 10 * 1024; i++) {
         if (i % 1024 == 0) {
             pass_s(fixture, 5);
@@ -112,7 +113,7 @@ static void history_of_a_large_node_loses_no_share_to_rounding(void **state)
         }
         judge(fixture, 1, STRATUM_ACCEPTED, 3);
     }
-    assert_near(sum_of(fixture, 0, MINER_WEEK).hashes / HASHES - many.difficulty, 2 * 10 * 1024);
+    assert_near(sum_of(fixture, 0, MINER_WEEK).hashes / HASHES - (1 << 26), 2 * 10 * 1024);
 }
 
 static void best_share_of_a_clock_that_was_ahead_does_not_stay_in_the_future(void **state)
