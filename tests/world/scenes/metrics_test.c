@@ -129,7 +129,8 @@ WORLD_TEST(text_of_many_workers_is_whole_although_it_comes_in_parts)
     for (int i = 0; i < 5; i++) {
         const char *text = client_get(client, "/metrics/workers").text;
         assert_contains(text, "worker=\"w0\",state=");
-        assert_contains(text, "worker=\"w2048\",result=\"rejected\"} 0\n");
+        assert_contains(text,
+                        world_text(world, "worker=\"w%d\",result=\"rejected\"} 0\n", WORKERS - 1));
     }
 }
 
