@@ -1,6 +1,5 @@
 #include "node/coin/pow/roots.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 #include "node/coin/pow/cpu.h"
 
@@ -24,6 +23,13 @@ struct lane {
     uint8_t copied[4 * 64];
 };
 
+static void store_be(uint8_t *out, uint32_t word)
+{
+    const uint8_t bytes[] = {(uint8_t)(word >> 24), (uint8_t)(word >> 16), (uint8_t)(word >> 8),
+                             (uint8_t)word};
+    memcpy(out, bytes, sizeof bytes);
+}
+
 static void fill_lane(struct lane *lane, const struct roots_message *message)
 {
     size_t size = message->begun.size % 64;
@@ -44,8 +50,8 @@ static void fill_lane(struct lane *lane, const struct roots_message *message)
     lane->copied[size] = 0x80;
     size_t blocks = (size + 8) / 64 + 1;
     uint64_t bits = 8 * (message->begun.size + message->middle_size + message->tail_size);
-    const uint32_t words[] = {htonl((uint32_t)(bits >> 32)), htonl((uint32_t)bits)};
-    memcpy(lane->copied + 64 * blocks - sizeof words, words, sizeof words);
+    store_be(lane->copied + 64 * blocks - 8, (uint32_t)(bits >> 32));
+    store_be(lane->copied + 64 * blocks - 4, (uint32_t)bits);
     lane->count = blocks + lane->direct_count;
 }
 
@@ -66,10 +72,8 @@ static void set_state(uint32_t states[8][ROOTS_MAX], size_t lane, const uint32_t
 
 static void write_digest(uint32_t states[8][ROOTS_MAX], size_t lane, uint8_t *out)
 {
-    for (size_t i = 0; i < 8; i++) {
-        uint32_t word = htonl(states[i][lane]);
-        memcpy(out + 4 * i, &word, sizeof word);
-    }
+    for (size_t i = 0; i < 8; i++)
+        store_be(out + 4 * i, states[i][lane]);
 }
 
 static void hash_in_lanes(const struct roots_engine *engine, const struct roots_message *messages,
