@@ -235,12 +235,16 @@ struct buffer *session_out(struct session *session)
     return &stratum->out;
 }
 
-static void wake_channel(struct channel *channel)
+// The queues of all proxies can drain in one turn, so most of their jobs are left to the ticks.
+static void wake_channel(struct channel *channel, uint64_t jobs_end)
 {
-    if (channel->is_job_due) {
-        channel->is_job_due = false;
+    const struct stratum *stratum = channel->session->engine;
+    bool is_due = channel->is_job_due;
+    channel->is_job_due = false;
+    if (is_due && stratum->totals.jobs_sent < jobs_end)
         assign_job(channel, false);
-    }
+    else if (is_due)
+        channel->job_until = stratum->now.mono;
     channel_reschedule(channel);
 }
 
@@ -248,11 +252,12 @@ void session_drained(struct session *session)
 {
     session->queued = 0;
     session->blocked_since = MONO_NEVER;
-    wake_channel(&session->channel);
+    uint64_t jobs_end = session->engine->totals.jobs_sent + STRATUM_JOBS_PER_TURN;
+    wake_channel(&session->channel, jobs_end);
     // Backwards, because a channel without a job is removed.
     for (size_t i = session->channels_count; i-- > 0 && !session->is_closed;) {
         if (i < session->channels_count)
-            wake_channel(session->channels[i]);
+            wake_channel(session->channels[i], jobs_end);
     }
 }
 

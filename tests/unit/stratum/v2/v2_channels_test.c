@@ -386,6 +386,15 @@ static struct scene open_thousand(struct rig *rig)
     return scene;
 }
 
+static void drain_queue(struct rig *rig, uint64_t session)
+{
+    uint64_t jobs = rig_totals(rig).jobs_sent;
+    stratum_drained(rig->stratum, session, rig->now);
+    assert_true(rig_totals(rig).jobs_sent - jobs <= STRATUM_JOBS_PER_TURN);
+    while (mono_is_due(stratum_next_deadline(rig->stratum), rig->now))
+        rig_pass_ms(rig, 0);
+}
+
 // A network that is slow for a moment must not end the connection of a large proxy.
 static void jobs_of_all_channels_go_out_in_parts(void **state)
 {
@@ -399,7 +408,7 @@ static void jobs_of_all_channels_go_out_in_parts(void **state)
         rig_assert_open(rig, scene.v2->session);
         while (rig_v2_next(scene.v2) != NULL)
             jobs++;
-        stratum_drained(rig->stratum, scene.v2->session, rig->now);
+        drain_queue(rig, scene.v2->session);
     }
     assert_int_equal(jobs, 2 * 1000);
     free_scene(&scene);
@@ -422,7 +431,7 @@ static void slow_proxy_receives_only_the_newest_jobs(void **state)
         rig_pass_ms(rig, 0);
     assert_true(stratum_next_deadline(rig->stratum).ms - rig->now.mono.ms >= 1000);
     rig->queued = 0;
-    stratum_drained(rig->stratum, scene.v2->session, rig->now);
+    drain_queue(rig, scene.v2->session);
     assert_true(stratum_next_deadline(rig->stratum).ms != MONO_NEVER.ms);
     const struct v2_message *message;
     size_t newest = 0, others = 0;
