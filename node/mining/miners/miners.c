@@ -28,10 +28,10 @@
 #define REFUSED_AT_ONCE 16
 
 struct miner_socket {
+    uint64_t session; // its key in the map; 0 after the engine has closed the session
     struct node_miners *miners;
     struct net_connection *connection;
-    uint64_t session; // 0 after the engine has closed the session
-    bool is_paused;   // by the engine, which must receive nothing meanwhile
+    bool is_paused; // by the engine, which must receive nothing meanwhile
 };
 
 static struct miner_socket *find_socket(const struct node_miners *miners, uint64_t session)
@@ -528,7 +528,7 @@ void miners_init(struct node_miners *miners)
     miners->timer = net_timer_new(miners->core->loop, on_timer, miners);
     miners->hasher =
         hasher_new(miners->core->loop, miners->core->pool->chain->pow, miners_hashed, miners);
-    miners->sockets = map_new(miners->core->env);
+    miners->sockets = map_new_of_numbered(miners->core->env);
     miners->feeds = make_feeds(miners);
 }
 
