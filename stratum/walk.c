@@ -39,7 +39,7 @@ static bool list_session(struct session *session, struct channel_id last, struct
                                  count, last.number + 1);
     while (next < count && step->count < STRATUM_LINES_AT_ONCE)
         step->channels[step->count++] = channels[next++];
-    return next == count;
+    return next >= count;
 }
 
 void walk_list(const struct stratum *stratum, struct stratum_walk *walk, struct walk_step *step)
@@ -51,6 +51,7 @@ void walk_list(const struct stratum *stratum, struct stratum_walk *walk, struct 
         if (ahead < stratum->slots_count && stratum->slots[ahead] != NULL)
             memory_prefetch(&stratum->slots[ahead]->channels_count, 1);
         if (session != NULL && !list_session(session, walk->last, step)) {
+            assert(step->count == STRATUM_LINES_AT_ONCE);
             *walk = stratum_walk_behind(step->channels[step->count - 1]->id);
             return;
         }
