@@ -1,5 +1,6 @@
 // Notifications: which receiver gets which message, when, and what happens if it fails.
 #include <string.h>
+#include "node/notify/digest.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
@@ -101,6 +102,21 @@ WORLD_TEST(receiver_of_one_address_gets_only_its_messages)
     struct json_value message = only_message(of_ana, "");
     assert_string_equal(text_at(message, "body.title"), "rig has stopped mining");
     assert_string_equal(text_at(message, "body.address"), ana);
+}
+
+WORLD_TEST(receiver_of_one_address_gets_its_worker_among_more_than_a_message_keeps)
+{
+    struct inbox *of_ana = inbox_new(world, "ana"), *of_all = inbox_new(world, "all");
+    const char *ana = owner_address(world, "devchain", "ana");
+    struct scene scene = begin_with(world, world_text(world, "%s http://ana/, http://all/", ana));
+    struct rig *rigs[DIGEST_FACTS_MAX];
+    for (size_t i = 0; i < DIGEST_FACTS_MAX; i++)
+        rigs[i] = start_worker(&scene, world_text(world, "ben.a%zu", i));
+    for (size_t i = 0; i < DIGEST_FACTS_MAX; i++)
+        rig_disconnect(rigs[i]);
+    stop_worker(&scene, scene.rig);
+    only_message(of_all, world_text(world, "%d workers have stopped", DIGEST_FACTS_MAX + 1));
+    assert_string_equal(text_at(only_message(of_ana, ""), "body.title"), "rig has stopped mining");
 }
 
 // As the page of the owner shows it.
