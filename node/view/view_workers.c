@@ -27,6 +27,7 @@ struct book_walk {
     view_miner_visit *visit_miner;
     view_worker_visit *visit_worker;
     void *context;
+    bool wants_hashrates;
 };
 
 static void see_miner(void *context, const struct miner_view *book)
@@ -114,7 +115,10 @@ static void see_next_worker(void *context, const struct script *payout, const st
 {
     struct book_walk *walk = context;
     struct worker_view book;
-    miner_book_view_worker(worker, walk->now, &book);
+    if (walk->wants_hashrates)
+        miner_book_view_worker(worker, walk->now, &book);
+    else
+        miner_book_glance_worker(worker, walk->now, &book);
     struct view_worker seen = make_worker(payout, &book);
     walk->visit_worker(walk->context, &seen);
 }
@@ -122,7 +126,8 @@ static void see_next_worker(void *context, const struct script *payout, const st
 size_t view_next_workers(const struct view *view, const struct view_step *step,
                          view_worker_visit *visit, void *context)
 {
-    struct book_walk walk = {view, step->now, .visit_worker = visit, .context = context};
+    struct book_walk walk = {view, step->now, .visit_worker = visit, .context = context,
+                             .wants_hashrates = step->wants_hashrates};
     return miner_book_next_workers(view->books->miner_book, step->place, step->most,
                                    see_next_worker, &walk);
 }

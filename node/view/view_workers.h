@@ -50,6 +50,7 @@ struct view_step {
     struct worker_place *place;
     size_t most;
     struct now now;
+    bool wants_hashrates; // else they are NAN, and the walk takes half the time
 };
 size_t view_next_workers(const struct view *view, const struct view_step *step,
                          view_worker_visit *visit, void *context);

@@ -213,7 +213,7 @@ static double notify_ns(struct farm *farm)
 {
     double begin = bench_cpu_ns();
     const struct view_step all = {&(struct worker_place){.name = ""}, SIZE_MAX,
-                                  view_now(farm->node.view)};
+                                  .now = view_now(farm->node.view)};
     view_next_workers(farm->node.view, &all, read_device, farm->node.view);
     return bench_cpu_ns() - begin;
 }

@@ -104,7 +104,7 @@ static void write_worker(void *context, const struct view_worker *worker)
 }
 
 static void write_metric(struct series *series, const struct column_metric *metric,
-                         const struct schema *schema)
+                         const struct schema *schema, bool is_hashrate)
 {
     struct meter_place *place = series->place;
     if (series->metrics_count++ != place->metric || series->workers_left == 0)
@@ -115,7 +115,8 @@ static void write_metric(struct series *series, const struct column_metric *metr
         metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
                       metric->label);
     const struct view *view = series->sources->view;
-    const struct view_step step = {&place->worker, series->workers_left, view_now(view)};
+    const struct view_step step = {&place->worker, series->workers_left, view_now(view),
+                                   is_hashrate};
     series->workers_left -= view_next_workers(view, &step, write_worker, series);
     if (series->workers_left > 0)
         *place = (struct meter_place){.metric = place->metric + 1};
@@ -133,7 +134,7 @@ static void write_columns(struct series *series, const struct schema *schema, st
         *narrow =
             (struct schema){.row_size = schema->row_size, .columns = &column, .columns_count = 1};
         if (column.metric != NULL) {
-            write_metric(series, column.metric, top);
+            write_metric(series, column.metric, top, column.unit == UNIT_HASHRATE);
         } else if (column.name == NULL) {
             column.schema = &inner;
             write_columns(series, schema->columns[i].schema, &inner, top);
@@ -149,6 +150,6 @@ void meter_write_workers(const struct report_sources *sources, struct meter_plac
         .sources = sources, .place = place, .workers_left = METER_WORKERS_AT_ONCE, .out = out};
     struct schema narrow = {.columns = NULL};
     write_columns(&series, &report_worker_schema, &narrow, &narrow);
-    write_metric(&series, &shares_metric, NULL);
+    write_metric(&series, &shares_metric, NULL, false);
     place->is_done = place->metric == series.metrics_count;
 }
