@@ -19,7 +19,7 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   world_metrics world_no_daemon world_openapi world_partition world_pool_change world_public
   world_rule_change world_search_154 world_search_292 world_search_635 world_seeds world_self_check
   world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once
-  world_scope world_watch)
+  world_notify world_scope world_watch)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
