@@ -1,5 +1,5 @@
 // The requests whose documents wait for data from the disk or have steps left (FOUND_LATER), from
-// the HTTP API and the control socket alike. Made by node.c.
+// the HTTP API and the control socket alike. Made by node.c; web_changes.c has a second one.
 //
 // A turn of the loop repeats one request, so their number does not delay miners. The first request
 // is repeated until it has its answer: the store keeps few fetched records, and many documents at

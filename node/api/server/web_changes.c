@@ -4,13 +4,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/queue.h>
 #include "node/api/accounts/access.h"
 #include "node/api/documents/report.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_documents.h"
-#include "node/api/server/web_server.h"
-#include "node/base/json_patch.h"
+#include "node/api/server/web_held.h"
+#include "node/api/server/web_versions.h"
 #include "node/base/memory.h"
 
 #define VERSIONS_MAX 16
@@ -18,8 +17,7 @@
 #define FULL_SIZE (256u << 10)
 
 struct changes_request {
-    TAILQ_ENTRY(changes_request) link;
-    uint64_t ticket;
+    struct web_documents *documents;
     enum api_role role;
     char versions[VERSIONS_MAX][HTTP_VERSION_SIZE];
     size_t count, done;
@@ -30,8 +28,10 @@ struct changes_request {
 struct web_changes {
     struct node_dashboard *dashboard;
     struct web_documents *documents;
-    struct net_timer *timer;
-    TAILQ_HEAD(, changes_request) waiting;
+    struct web_held *held;
+    // Not that of the documents, in which changes would wait behind a slow disk or a long
+    // statement.
+    struct report_queue *queue;
 };
 
 static const struct api_parameter changes_parameters[] = {
@@ -55,64 +55,47 @@ size_t web_changes_cost(const struct http_request *request)
     return count < VERSIONS_MAX ? count : VERSIONS_MAX;
 }
 
-static struct json *parse(const struct http_body *body)
+// Returns whether that was costly.
+static bool write_next_change(struct changes_request *request)
 {
-    return body == NULL ? NULL : json_parse((const char *)body->data, body->size, body->size);
-}
-
-static void write_next_change(struct web_changes *changes, struct changes_request *request)
-{
-    struct web_renewal renewal = {.before = NULL};
+    struct web_renewal renewal = {.patch = NULL};
     if (request->text.size < FULL_SIZE)
-        renewal = web_documents_renew(changes->documents, request->versions[request->done],
+        renewal = web_documents_renew(request->documents, request->versions[request->done],
                                       request->role);
-    struct json *before = parse(renewal.before), *after = parse(renewal.after);
+    const struct web_patch *patch = renewal.patch;
     write_text(&request->text, request->done++ == 0 ? "" : ",");
-    if (before == NULL || after == NULL) {
+    if (patch == NULL) {
         write_text(&request->text, "null");
     } else {
-        write_format(&request->text, "[\"%s\",", renewal.version);
-        bool has_words = json_patch_write(&request->text, json_root(before), json_root(after));
+        write_format(&request->text, "[\"%s\",", patch->version);
+        write_bytes(&request->text, patch->text.data, patch->text.size);
         write_text(&request->text, "]");
-        request->has_secret |= has_words && !renewal.is_public;
+        request->has_secret |= patch->has_words && !renewal.is_public;
     }
-    json_free(before);
-    json_free(after);
-    http_body_unref(renewal.before);
-    http_body_unref(renewal.after);
+    return renewal.was_costly;
 }
 
-static void fill_answer(void *context, struct http_reply *reply)
+// One costly document in each turn, because it can take milliseconds at a large site.
+static bool fill(void *state, struct report_progress *progress, struct http_reply *reply)
 {
-    struct changes_request *request = context;
-    write_text(&request->text, "]}");
+    struct changes_request *request = state;
+    for (bool was_costly = false; !was_costly && request->done < request->count;)
+        was_costly = write_next_change(request);
+    progress->has_steps_left = request->done < request->count;
+    if (progress->has_steps_left)
+        return false;
+    write_bytes(reply->text, request->text.data, request->text.size);
+    write_text(reply->text, "]}");
     http_reply_keep_back(reply); // no client asks the same again
     reply->may_compress = !request->has_secret;
-    reply->text = &request->text;
+    return true;
 }
 
-static void request_free(struct changes_request *request)
+static void request_free(void *state)
 {
+    struct changes_request *request = state;
     buffer_clear(&request->text);
     free(request);
-}
-
-// One document in each turn, because it can take milliseconds at a large site.
-static void on_timer(void *context, struct now now)
-{
-    struct web_changes *changes = context;
-    struct changes_request *request = TAILQ_FIRST(&changes->waiting);
-    if (request == NULL)
-        return;
-    if (request->done < request->count)
-        write_next_change(changes, request);
-    if (request->done == request->count) {
-        TAILQ_REMOVE(&changes->waiting, request, link);
-        web_server_answer(changes->dashboard, request->ticket, fill_answer, request);
-        request_free(request);
-    }
-    if (!TAILQ_EMPTY(&changes->waiting))
-        net_timer_start(changes->timer, now.mono);
 }
 
 static bool read_versions(const char *text, struct changes_request *request)
@@ -152,37 +135,25 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
         free(request);
         return;
     }
-    request->ticket = call->request->ticket;
+    request->documents = changes->documents;
     request->role = call->identity.role;
     buffer_init(&request->text, REPORT_SIZE_MAX);
     json_writer_init(&writer, &request->text);
     json_begin_object(&writer, NULL);
     write_session_mark(changes, &call->identity, &writer);
     json_begin_array(&writer, "changes");
-    TAILQ_INSERT_TAIL(&changes->waiting, request, link);
-    net_timer_start(changes->timer, call->now.mono);
-    reply->is_held = true;
-}
-
-void web_changes_forget(struct web_changes *changes, uint64_t ticket)
-{
-    struct changes_request *request = TAILQ_FIRST(&changes->waiting);
-    while (request != NULL && request->ticket != ticket)
-        request = TAILQ_NEXT(request, link);
-    if (request == NULL)
-        return;
-    TAILQ_REMOVE(&changes->waiting, request, link);
-    request_free(request);
+    const struct web_task task = {fill, request_free, request, changes->queue};
+    web_held_answer(changes->held, &task, call, reply);
 }
 
 struct web_changes *web_changes_new(struct node_dashboard *dashboard,
-                                    struct web_documents *documents)
+                                    struct web_documents *documents, struct web_held *held)
 {
     struct web_changes *changes = memory_new(1, sizeof(*changes));
     changes->dashboard = dashboard;
     changes->documents = documents;
-    changes->timer = net_timer_new(dashboard->loop, on_timer, changes);
-    TAILQ_INIT(&changes->waiting);
+    changes->held = held;
+    changes->queue = report_queue_new(dashboard->loop, dashboard->sources->store);
     return changes;
 }
 
@@ -190,11 +161,6 @@ void web_changes_free(struct web_changes *changes)
 {
     if (changes == NULL)
         return;
-    for (struct changes_request *at = TAILQ_FIRST(&changes->waiting), *next; at != NULL;
-         at = next) {
-        next = TAILQ_NEXT(at, link);
-        request_free(at);
-    }
-    net_timer_free(changes->timer);
+    report_queue_free(changes->queue);
     free(changes);
 }

@@ -11,15 +11,14 @@
 struct node_dashboard;
 struct web_changes;
 struct web_documents;
+struct web_held;
 
 extern const struct api_route web_changes_route;
 api_answer web_changes_answer;
 
 struct web_changes *web_changes_new(struct node_dashboard *dashboard,
-                                    struct web_documents *documents);
+                                    struct web_documents *documents, struct web_held *held);
 void web_changes_free(struct web_changes *changes);
-// Forgets the request if it waits: its client has left.
-void web_changes_forget(struct web_changes *changes, uint64_t ticket);
 // For the rate limit: how many requests this one replaces; 1 for other routes. From any thread.
 size_t web_changes_cost(const struct http_request *request);
 

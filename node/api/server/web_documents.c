@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/api/documents/report_queue.h"
 #include "node/api/documents/report_table.h"
+#include "node/api/server/web_held.h"
 #include "node/api/server/web_versions.h"
 #include "node/config/config.h"
 #include "node/io/http/http_server.h"
@@ -25,22 +25,17 @@ struct cached_document {
     struct mono_time good_until;
 };
 
-// A request that waits for the disk, or for its next step.
-struct late_request {
+struct document_request {
     struct web_documents *documents;
-    LIST_ENTRY(late_request) link;
-    struct report_wait wait;
-    uint64_t ticket;
     struct report_call call;
-    struct http_reply reply; // with the header fields of the API
+    bool has_missed_cache;
 };
 
 struct web_documents {
     const struct report_sources *sources;
     struct report_queue *queue;
-    struct http_server *server;
+    struct web_held *held;
     struct web_versions *versions;
-    LIST_HEAD(, late_request) late;
     struct cached_document cache[CACHE_MAX];
     size_t cache_count;
     size_t cache_bytes;
@@ -131,9 +126,11 @@ static bool is_public(const struct web_documents *documents, const struct report
 }
 
 // Fills the reply with the document or a problem. False if the document is late.
-static bool fill(struct web_documents *documents, struct report_call *call,
-                 struct report_progress *progress, struct http_reply *reply)
+static bool fill(void *state, struct report_progress *progress, struct http_reply *reply)
 {
+    struct document_request *request = state;
+    struct web_documents *documents = request->documents;
+    struct report_call *call = &request->call;
     const struct report_document *document = call->document;
     struct mono_time now = view_now(documents->sources->view).mono;
     struct cached_document wanted = {
@@ -144,6 +141,7 @@ static bool fill(struct web_documents *documents, struct report_call *call,
     forget_old(documents, now);
     const struct cached_document *cached = find(documents, &wanted);
     if (cached == NULL) {
+        request->has_missed_cache = true;
         enum found found = make(documents, call, progress, &wanted, reply);
         if (found != FOUND_YES)
             return found == FOUND_NO;
@@ -163,135 +161,57 @@ static bool fill(struct web_documents *documents, struct report_call *call,
 struct web_renewal web_documents_renew(struct web_documents *documents, const char *version,
                                        enum api_role role)
 {
-    struct report_call call;
+    struct document_request request = {.documents = documents};
+    struct web_renewal renewal = {.patch = NULL};
+    if (!web_versions_find(documents->versions, version, role, &request.call))
+        return renewal;
     struct buffer text;
     struct http_reply reply;
-    struct http_body *before = web_versions_find(documents->versions, version, role, &call);
+    struct report_progress progress = {.state = NULL};
     buffer_init(&text, REPORT_SIZE_MAX);
     http_reply_init(&reply, &text);
-    struct report_progress progress = {.state = NULL};
-    bool is_renewed =
-        before != NULL && fill(documents, &call, &progress, &reply) && reply.version[0] != '\0';
+    if (fill(&request, &progress, &reply))
+        renewal.patch =
+            web_versions_patch(documents->versions, version, &reply, &renewal.was_costly);
+    renewal.was_costly |= request.has_missed_cache;
+    renewal.is_public = is_public(documents, &request.call);
     report_progress_clear(&progress);
+    http_body_unref(reply.body);
     buffer_clear(&text);
-    if (!is_renewed) {
-        http_body_unref(before);
-        http_body_unref(reply.body);
-        return (struct web_renewal){.before = NULL};
-    }
-    struct web_renewal renewal = {
-        .before = before, .after = reply.body, .is_public = is_public(documents, &call)};
-    memcpy(renewal.version, reply.version, sizeof(renewal.version));
     return renewal;
-}
-
-static void late_request_free(struct late_request *late)
-{
-    report_queue_remove(late->documents->queue, &late->wait);
-    report_progress_clear(&late->wait.progress);
-    LIST_REMOVE(late, link);
-    free(late);
-}
-
-// Answers with the problem, or without one with the document. False if that is late.
-static bool answer_late(struct late_request *late, const struct api_problem *problem)
-{
-    struct buffer text;
-    struct http_reply reply = late->reply;
-    buffer_init(&text, REPORT_SIZE_MAX);
-    reply.text = &text;
-    if (problem != NULL)
-        api_problem_reply(problem, &reply);
-    bool is_answered =
-        problem != NULL || fill(late->documents, &late->call, &late->wait.progress, &reply);
-    if (is_answered) {
-        struct http_server *server = late->documents->server;
-        uint64_t ticket = late->ticket;
-        late_request_free(late);
-        http_server_answer(server, ticket, &reply);
-    }
-    buffer_clear(&text);
-    return is_answered;
-}
-
-static bool repeat_late(void *context)
-{
-    return answer_late(context, NULL);
-}
-
-static void refuse_late(void *context, const struct api_problem *problem)
-{
-    answer_late(context, problem);
-}
-
-static void hold(struct web_documents *documents, const struct report_call *call,
-                 struct report_progress progress, uint64_t ticket, struct http_reply *reply)
-{
-    struct api_problem problem = {.status = 0};
-    struct late_request *late = memory_new(1, sizeof(*late));
-    *late = (struct late_request){.documents = documents,
-                                  .wait = {.repeat = repeat_late,
-                                           .refuse = refuse_late,
-                                           .context = late,
-                                           .role = call->role,
-                                           .progress = progress},
-                                  .ticket = ticket,
-                                  .call = *call,
-                                  .reply = *reply};
-    LIST_INSERT_HEAD(&documents->late, late, link);
-    reply->is_held = report_queue_add(documents->queue, &late->wait, &problem);
-    if (reply->is_held)
-        return;
-    late_request_free(late);
-    api_problem_reply(&problem, reply);
 }
 
 static void answer_document(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    struct report_call report;
-    struct report_progress progress = {.state = NULL};
-    report_call_init(&report, (const struct report_document *)call->route, call->identity.role);
-    memcpy(report.values, call->values, sizeof(report.values));
-    (void)ip_parse(call->identity.address, &report.client);
-    if (!fill(context, &report, &progress, reply))
-        hold(context, &report, progress, call->request->ticket, reply);
+    struct web_documents *documents = context;
+    struct document_request *request = memory_new(1, sizeof(*request));
+    struct report_call *report = &request->call;
+    request->documents = documents;
+    report_call_init(report, (const struct report_document *)call->route, call->identity.role);
+    memcpy(report->values, call->values, sizeof(report->values));
+    (void)ip_parse(call->identity.address, &report->client);
+    const struct web_task task = {fill, free, request, documents->queue};
+    web_held_answer(documents->held, &task, call, reply);
 }
 
 struct web_documents *web_documents_new(const struct report_sources *sources,
-                                        struct report_queue *queue, struct api_router *router)
+                                        struct report_queue *queue, struct web_held *held,
+                                        struct api_router *router)
 {
     struct web_documents *documents = memory_new(1, sizeof(*documents));
     documents->sources = sources;
     documents->queue = queue;
+    documents->held = held;
     documents->versions = web_versions_new();
     for (size_t i = 0; report_route(i) != NULL; i++)
         api_router_add(router, report_route(i), answer_document, documents);
     return documents;
 }
 
-void web_documents_serve(struct web_documents *documents, struct http_server *server)
-{
-    documents->server = server;
-}
-
-void web_documents_forget(struct web_documents *documents, uint64_t ticket)
-{
-    struct late_request *late = LIST_FIRST(&documents->late);
-    while (late != NULL && late->ticket != ticket)
-        late = LIST_NEXT(late, link);
-    if (late != NULL)
-        late_request_free(late);
-}
-
 void web_documents_free(struct web_documents *documents)
 {
     if (documents == NULL)
         return;
-    for (struct late_request *late = LIST_FIRST(&documents->late), *next; late != NULL;
-         late = next) {
-        next = LIST_NEXT(late, link);
-        late_request_free(late);
-    }
     while (documents->cache_count > 0)
         forget(documents, 0);
     web_versions_free(documents->versions);

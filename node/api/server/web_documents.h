@@ -5,28 +5,27 @@
 
 #include "node/api/routing/route.h"
 
-struct http_server;
 struct report_queue;
 struct report_sources;
+struct web_held;
+struct web_patch;
 
 struct web_documents;
 // Adds the routes of all documents to the router.
 struct web_documents *web_documents_new(const struct report_sources *sources,
-                                        struct report_queue *queue, struct api_router *router);
-// Sets the server that gets the answers of requests that have waited for the disk.
-void web_documents_serve(struct web_documents *documents, struct http_server *server);
-// Forgets the request if it waits: its client has left.
-void web_documents_forget(struct web_documents *documents, uint64_t ticket);
+                                        struct report_queue *queue, struct web_held *held,
+                                        struct api_router *router);
 void web_documents_free(struct web_documents *documents);
 
-// A document as a client has it, and as it is now. The caller owns a reference to each body.
+// What turns a document that a client has into the current one.
 struct web_renewal {
-    struct http_body *before, *after;
-    char version[HTTP_VERSION_SIZE]; // of `after`
-    bool is_public;                  // clients without credentials may read the same
+    // Valid until the next request or renewal. NULL if the client must request the document itself:
+    // the version is unknown or of another role, or the document is now late, too large or a
+    // problem.
+    const struct web_patch *patch;
+    bool is_public;  // clients without credentials may read the same
+    bool was_costly; // a document was written or compared for it
 };
-// Without bodies if the client must request the document itself: the version is unknown or of
-// another role, or the document is now late, too large or a problem.
 struct web_renewal web_documents_renew(struct web_documents *documents, const char *version,
                                        enum api_role role);
 

@@ -14,6 +14,7 @@
 #include "node/api/server/web_documents.h"
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_files.h"
+#include "node/api/server/web_held.h"
 #include "node/api/server/web_public_pool.h"
 #include "node/api/server/web_restore.h"
 #include "node/api/server/web_routes.h"
@@ -29,6 +30,7 @@ struct web_server {
     struct http_server *http;
     struct api_router *router;
     struct api_rate *rate, *probe_rate; // used only by the HTTP thread
+    struct web_held *held;
     struct web_documents *documents;
     struct web_changes *changes;
     struct web_events *events;
@@ -274,8 +276,7 @@ static void on_stream_closed(void *context, uint64_t ticket)
 static void on_abandoned(void *context, uint64_t ticket)
 {
     struct web_server *web = context;
-    web_documents_forget(web->documents, ticket);
-    web_changes_forget(web->changes, ticket);
+    web_held_forget(web->held, ticket);
 }
 
 static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
@@ -365,8 +366,10 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
     web->probe_rate = api_rate_new_like(web->rate);
     web->files = web_files_new();
     web->public_pool = web_public_pool_router_new(dashboard->sources);
-    web->documents = web_documents_new(dashboard->sources, dashboard->queue, web->router);
-    web->changes = web_changes_new(dashboard, web->documents);
+    web->held = web_held_new();
+    web->documents =
+        web_documents_new(dashboard->sources, dashboard->queue, web->held, web->router);
+    web->changes = web_changes_new(dashboard, web->documents, web->held);
     api_router_add(web->router, &web_changes_route, web_changes_answer, web->changes);
     web->events = web_events_new(dashboard);
     api_router_add(web->router, &web_events_route, web_events_answer, web->events);
@@ -376,7 +379,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, struct error
         web_server_free(web);
         return NULL;
     }
-    web_documents_serve(web->documents, web->http);
+    web_held_serve(web->held, web->http);
     web_events_serve(web->events, web->http);
     web->backup = (struct web_backup){.dashboard = dashboard, .http = web->http};
     serve_restore(web);
@@ -395,6 +398,7 @@ void web_server_free(struct web_server *web)
     web_restore_free(web->restore);
     http_server_close(web->http);
     web_events_free(web->events);
+    web_held_free(web->held);
     web_changes_free(web->changes);
     web_documents_free(web->documents);
     api_router_free(web->router);

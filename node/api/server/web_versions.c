@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/queue.h>
 #include "node/base/hex.h"
+#include "node/base/json_patch.h"
 #include "node/base/memory.h"
 
 #define KEPT_MS       15000
@@ -16,6 +17,7 @@ struct web_version {
     char name[HTTP_VERSION_SIZE];
     struct mono_time kept_until;
     struct http_body *body;
+    struct web_patch patch; // the last one that a client has asked for
     const struct report_document *document;
     enum api_role role;
     struct api_value values[];
@@ -39,7 +41,8 @@ static struct web_version *forget(struct web_versions *versions, struct web_vers
     struct web_version *next = TAILQ_NEXT(version, link);
     TAILQ_REMOVE(&versions->all, version, link);
     versions->count--;
-    versions->bytes -= version->body->size;
+    versions->bytes -= version->body->size + version->patch.text.size;
+    buffer_clear(&version->patch.text);
     http_body_unref(version->body);
     free(version);
     return next;
@@ -104,6 +107,7 @@ void web_versions_add(struct web_versions *versions, const struct report_call *c
         version = memory_new(1, sizeof(*version) + values_size(document));
         memcpy(version->name, reply->version, sizeof(version->name));
         version->body = http_body_ref(reply->body);
+        buffer_init(&version->patch.text, REPORT_SIZE_MAX);
         version->document = document;
         version->role = call->role;
         memcpy(version->values, call->values, values_size(document));
@@ -118,13 +122,46 @@ void web_versions_add(struct web_versions *versions, const struct report_call *c
         oldest = forget(versions, oldest);
 }
 
-struct http_body *web_versions_find(const struct web_versions *versions, const char *name,
-                                    enum api_role role, struct report_call *call)
+bool web_versions_find(const struct web_versions *versions, const char *name, enum api_role role,
+                       struct report_call *call)
 {
     const struct web_version *version = find(versions, name);
     if (version == NULL || version->role != role)
-        return NULL;
+        return false;
     report_call_init(call, version->document, role);
     memcpy(call->values, version->values, values_size(version->document));
-    return http_body_ref(version->body);
+    return true;
+}
+
+static struct json *parse(const struct http_body *body)
+{
+    return json_parse((const char *)body->data, body->size, body->size);
+}
+
+static void write_patch(struct web_version *version, const struct http_reply *reply)
+{
+    struct web_patch *patch = &version->patch;
+    struct json *before = parse(version->body), *after = parse(reply->body);
+    memcpy(patch->version, reply->version, sizeof(patch->version));
+    buffer_clear(&patch->text);
+    buffer_init(&patch->text, REPORT_SIZE_MAX);
+    if (before != NULL && after != NULL)
+        patch->has_words = json_patch_write(&patch->text, json_root(before), json_root(after));
+    json_free(before);
+    json_free(after);
+}
+
+const struct web_patch *web_versions_patch(struct web_versions *versions, const char *name,
+                                           const struct http_reply *reply, bool *is_new)
+{
+    struct web_version *version = find(versions, name);
+    if (version == NULL || reply->version[0] == '\0')
+        return NULL;
+    if (strcmp(version->patch.version, reply->version) != 0) {
+        versions->bytes -= version->patch.text.size;
+        write_patch(version, reply);
+        versions->bytes += version->patch.text.size;
+        *is_new = true;
+    }
+    return version->patch.text.size > 0 ? &version->patch : NULL;
 }

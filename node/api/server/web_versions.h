@@ -1,6 +1,6 @@
 // The documents that clients have received lately, by the name in their header field Shoal-Version.
-// web_documents.c adds them, and web_changes.c compares them with the current ones. Bounded: a
-// client whose version is gone reads the whole document again.
+// web_documents.c adds them, and asks for their patches to the current ones. Bounded: a client
+// whose version is gone reads the whole document again.
 #ifndef SHOAL_NODE_API_SERVER_WEB_VERSIONS_H
 #define SHOAL_NODE_API_SERVER_WEB_VERSIONS_H
 
@@ -13,8 +13,18 @@ void web_versions_free(struct web_versions *versions);
 // Keeps reply->body as the answer to the call, and sets reply->version, if the document suits.
 void web_versions_add(struct web_versions *versions, const struct report_call *call,
                       struct mono_time now, struct http_reply *reply);
-// A new reference to the body, and the call that it answered. NULL unless this role received it.
-struct http_body *web_versions_find(const struct web_versions *versions, const char *name,
-                                    enum api_role role, struct report_call *call);
+// The call that the version has answered. False unless this role received it.
+bool web_versions_find(const struct web_versions *versions, const char *name, enum api_role role,
+                       struct report_call *call);
+
+struct web_patch {
+    char version[HTTP_VERSION_SIZE]; // to which it leads
+    struct buffer text;
+    bool has_words; // see json_patch_write
+};
+// The patch from a version to the reply, valid until the next call; NULL if there is none. All
+// clients with that version share it. Sets *is_new only if it had to compare the documents.
+const struct web_patch *web_versions_patch(struct web_versions *versions, const char *name,
+                                           const struct http_reply *reply, bool *is_new);
 
 #endif

@@ -1,10 +1,27 @@
 // The request "changes", and which answers may be compressed. tests/e2e/web/changes.mjs applies
 // patches, and has gzip on the wire.
 #include <string.h>
+#include "node/base/json_patch.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 
 #define UNKNOWN "0123456789ab"
+
+static size_t *comparisons(void)
+{
+    static size_t count;
+    return &count;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(json_patch_write) __real_json_patch_write, __wrap_json_patch_write;
+
+bool __wrap_json_patch_write(struct buffer *out, struct json_value before, struct json_value after)
+{
+    ++*comparisons();
+    return __real_json_patch_write(out, before, after);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 static struct answer renew(struct world *world, struct client *client, const struct answer *read)
 {
@@ -33,6 +50,27 @@ WORLD_TEST(full_charts_that_move_on_have_a_small_patch)
     assert_string_equal(text_at(changes.json, "changes.0.0"), next.reply.version);
     assert_contains(changes.text, "\"shift\":1");
     assert_in_range(changes.size, 1, whole.size / 15);
+}
+
+WORLD_TEST(visitors_share_a_patch_until_the_document_changes)
+{
+    struct scene scene = scene_begin(world);
+    struct client *first = client_new(scene.node, "first");
+    struct answer status = client_get(first, "status"), workers = client_get(first, "workers");
+    const char *path =
+        world_text(world, "changes?since=%s,%s", status.reply.version, workers.reply.version);
+    for (int round = 0; round < 2; round++) {
+        world_advance(world, 3 * SECOND);
+        *comparisons() = 0;
+        struct answer changes = client_get(first, path);
+        for (int i = 0; i < 5; i++) {
+            struct client *other = client_new(scene.node, world_text(world, "visitor%d", i));
+            assert_string_equal(client_get(other, path).text, changes.text);
+        }
+        assert_int_equal(*comparisons(), 2);
+        workers = client_get(first, "workers");
+        assert_string_equal(text_at(changes.json, "changes.1.0"), workers.reply.version);
+    }
 }
 
 WORLD_TEST(version_serves_only_its_role_and_question_and_expires)
@@ -83,6 +121,7 @@ WORLD_TEST(closed_node_compresses_changed_numbers_but_no_texts)
     struct answer changes = renew(world, viewer, &workers);
     assert_contains(changes.text, "guess");
     assert_false(changes.reply.may_compress);
+    assert_false(renew(world, viewer, &workers).reply.may_compress); // the kept patch
 }
 
 WORLD_TEST(each_version_is_checked_and_counts_as_a_request)

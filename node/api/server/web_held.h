@@ -1,0 +1,32 @@
+// Requests of the HTTP API that may need several turns of the loop: documents and their changes.
+// Keeps each until it is answered or its client has left; a report_queue decides when it continues.
+// Created by web_server.c.
+#ifndef SHOAL_NODE_API_SERVER_WEB_HELD_H
+#define SHOAL_NODE_API_SERVER_WEB_HELD_H
+
+#include "node/api/documents/report_queue.h"
+
+struct http_server;
+struct web_held;
+
+// The work on one request.
+struct web_task {
+    // One attempt. Fills the reply, or leaves it unchanged and returns false to be called again.
+    bool (*fill)(void *state, struct report_progress *progress, struct http_reply *reply);
+    void (*free)(void *state);
+    void *state;
+    struct report_queue *queue; // in which it waits
+};
+
+struct web_held *web_held_new(void);
+// Drops the waiting requests. Call it before their queues are freed.
+void web_held_free(struct web_held *held);
+// Sets the server that gets the late answers.
+void web_held_serve(struct web_held *held, struct http_server *server);
+// Makes the first attempt, and holds the request if it needs more. Takes over task->state.
+void web_held_answer(struct web_held *held, const struct web_task *task,
+                     const struct api_call *call, struct http_reply *reply);
+// Forgets the request if it waits: its client has left.
+void web_held_forget(struct web_held *held, uint64_t ticket);
+
+#endif
