@@ -69,6 +69,7 @@ static const struct config_row rows[] = {
      .range = "at most 63 letters from A to Z, digits, dots, hyphens and underscores",
      .help =
          "Name of this node in notifications, metrics and exports, for sites with several nodes. "
+         "A node with a name raises no alarm for a worker that it has sent away. "
          "Without it, the name is the beginning of the node id, and notifications have none",
      .reload = CONFIG_AT_ONCE},
     {"seed", "", CONFIG_SEEDS, FIELD(seed), "", NO_RANGE, .value_name = "HOST[:PORT][/KEY]",

@@ -16,6 +16,7 @@ struct notify_fact {
     struct wall_time since;      // when the worker stopped, or the problem began
     struct wall_time until;      // when that ended; 0: not yet
     bool is_after_outage;        // it has not returned since the node served no miners
+    bool is_sent_away;           // the node has disconnected it; the same in all facts of an event
     // Hashrates; difficulties; income and cost of a day. `value` alone: a part of shares.
     double value, usual;
     uint64_t sats;

@@ -37,8 +37,32 @@ static void examine_presence(const struct examined_worker *worker, struct worker
     trouble->since = worker->stopped_at;
 }
 
+static void examine_return(const struct examined_worker *worker, struct worker_trouble *trouble)
+{
+    examine_presence(worker, trouble);
+    trouble->is_present = worker->is_away && worker->figures->is_sent_away;
+    trouble->is_sent_away = true;
+}
+
+static void write_sent_away(const struct draft *draft)
+{
+    char duration[UNITS_TEXT_SIZE];
+    bool is_one = draft->count == 1;
+    duration_since(draft, draft->message->since, duration);
+    draft_head(draft, "has not returned to this node", "have not returned to this node");
+    draft_text(draft,
+               "The node disconnected %s %s ago. %s at another node or a backup pool. If not, "
+               "check %s power and network.",
+               is_one ? "it" : "them", duration, is_one ? "It may mine" : "They may mine",
+               is_one ? "its" : "their");
+}
+
 static void write_away(const struct draft *draft)
 {
+    if (draft->facts[0]->is_sent_away) {
+        write_sent_away(draft);
+        return;
+    }
     char duration[UNITS_TEXT_SIZE];
     bool is_one = draft->count == 1;
     duration_since(draft, draft->message->since, duration);
@@ -55,25 +79,6 @@ static void write_away(const struct draft *draft)
                    "No work for %s. Check what they share: power, a switch or the internet "
                    "connection.",
                    duration);
-}
-
-static void examine_return(const struct examined_worker *worker, struct worker_trouble *trouble)
-{
-    examine_presence(worker, trouble);
-    trouble->is_present = worker->is_away && worker->figures->is_sent_away;
-}
-
-static void write_sent_away(const struct draft *draft)
-{
-    char duration[UNITS_TEXT_SIZE];
-    bool is_one = draft->count == 1;
-    duration_since(draft, draft->message->since, duration);
-    draft_head(draft, "has not returned to this node", "have not returned to this node");
-    draft_text(draft,
-               "The node disconnected %s %s ago. %s at another node or a backup pool. If not, "
-               "check %s power and network.",
-               is_one ? "it" : "them", duration,
-               is_one ? "It probably mines" : "They probably mine", is_one ? "its" : "their");
 }
 
 static void write_back(const struct draft *draft)
@@ -536,7 +541,8 @@ static const struct notify_kind kinds[] = {
     {"worker_away", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_away, .examine = examine_presence,
      .end = "worker_back", .is_absence = true},
     {"worker_sent_away", NOTIFY_INFO, NOTIFY_OF_WORKERS, .write = write_sent_away,
-     .examine = examine_return, .is_absence = true},
+     .examine = examine_return, .end = "worker_back", .if_alone = "worker_away",
+     .is_absence = true},
     {"worker_back", NOTIFY_GOOD, NOTIFY_OF_WORKERS, .write = write_back},
     {"worker_low", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_low, .examine = examine_hashrate,
      .end = "worker_usual", .ends_when_away = true},

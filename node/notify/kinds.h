@@ -35,6 +35,7 @@ struct worker_trouble {
     bool is_reported;         // set by the caller
     bool is_present, is_over; // neither: unknown for now
     bool ends_silently;
+    bool is_sent_away;      // for the text
     struct wall_time since; // when it began, if that is earlier than its discovery; else 0
     double value, usual;    // for the text (notify_fact)
 };
@@ -49,7 +50,8 @@ struct notify_kind {
     // The rest describes a trouble of workers, which watch_workers.c finds, groups and reports.
     void (*examine)(const struct examined_worker *worker, struct worker_trouble *trouble);
     const char *end;      // the kind that reports its end; NULL: none
-    bool is_absence;      // the worker does not mine here
+    const char *if_alone; // the kind that reports it at a lone node; NULL: the same
+    bool is_absence;      // the worker does not mine here; it replaces another absence
     bool ends_when_away;  // silently
     bool outlasts_worker; // its end is found also after the node has forgotten the worker
 };

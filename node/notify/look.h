@@ -10,7 +10,8 @@ struct look {
     const struct book_clock *clock;
     // A worker is reported when it has not mined for this time. The other delays follow from it.
     int64_t away_ms;
-    struct now now; // by the clock
+    struct now now;         // by the clock
+    bool is_one_of_several; // its site has other nodes, at which a worker may continue
 };
 
 #endif

@@ -51,6 +51,7 @@ struct notify {
     uint64_t dropped; // by receivers that are removed, and over guests_limit
     struct token_bucket guests_budget;
     int64_t away_ms;
+    bool is_one_of_several;
     struct mono_time look_at;
     uint8_t secret[NOTIFY_SECRET_SIZE]; // of the owners' topics, unless one is configured
 };
@@ -369,7 +370,8 @@ static void finish_look(struct notify *notify, struct now now)
 
 static void continue_look(struct notify *notify, struct now now)
 {
-    const struct look look = {notify->options.view, notify->options.clock, notify->away_ms, now};
+    const struct look look = {notify->options.view, notify->options.clock, notify->away_ms, now,
+                              notify->is_one_of_several};
     notify->is_looking = !watches_look(notify->watches, &look);
     if (!notify->is_looking)
         look_for_failures(notify, &look);
@@ -528,6 +530,7 @@ static void add_program(struct notify *notify, const char *path)
 void notify_configure(struct notify *notify, const struct config *config)
 {
     notify->away_ms = (int64_t)(config->notify_away_minutes * 60000);
+    notify->is_one_of_several = config->node_name[0] != '\0';
     notify->means.config = config;
     for (size_t i = notify->to_count; i > 0; i--) {
         if (notify->to[i - 1]->is_configured && !is_in_config(notify->to[i - 1], config))

@@ -115,6 +115,7 @@ struct workers_check {
     int64_t away_ms;
     struct now now;
     size_t visits_left; // in this call
+    bool is_one_of_several;
 };
 
 static void reset_saving(struct save_progress *saving)
@@ -427,17 +428,19 @@ static struct notify_fact fact_of(const struct watched *watched,
                                .since = trouble->began_at,
                                .until = trouble->ended_at,
                                .is_after_outage = watched->is_after_outage,
+                               .is_sent_away = trouble->finding.is_sent_away,
                                .value = trouble->finding.value,
                                .usual = trouble->finding.usual};
     memcpy(fact.name, watched->name, strlen(watched->name) + 1);
     return fact;
 }
 
-// No news about a machine that is off.
+// No news about a machine that is off, and only one message about its return.
 static void end_troubles_of_absent(const struct watch_workers *watch, struct watched *watched)
 {
     for (size_t i = 0; i < watch->kinds_count; i++) {
-        if (watch->kinds[i]->ends_when_away)
+        const struct notify_kind *kind = watch->kinds[i];
+        if (kind->ends_when_away || (kind->is_absence && i != watch->progress.group / 2))
             end_trouble(watched, i);
     }
 }
@@ -522,8 +525,10 @@ static void report_group(struct workers_check *look)
     struct watch_workers *watch = look->watch;
     struct look_progress *progress = &watch->progress;
     const struct notify_kind *kind = watch->kinds[progress->group / 2];
+    const char *name =
+        look->is_one_of_several || kind->if_alone == NULL ? kind->name : kind->if_alone;
     struct notify_event event = digest_event(
-        &progress->digest, stage_of(progress) == FOUND ? kind->name : kind->end, look->now.wall);
+        &progress->digest, stage_of(progress) == FOUND ? name : kind->end, look->now.wall);
     event.all = (struct fact_source){read_gathered, progress};
     if (event.count > 0 && event.kind != NULL)
         watch->happened(watch->context, &event);
@@ -618,8 +623,13 @@ static bool begin_look(struct watch_workers *watch, const struct look *look)
 
 bool watch_workers_look(struct watch_workers *watch, const struct look *look)
 {
-    struct workers_check check = {watch,         look->view, look->clock,
-                                  look->away_ms, look->now,  WATCH_WORKERS_AT_ONCE};
+    struct workers_check check = {watch,
+                                  look->view,
+                                  look->clock,
+                                  look->away_ms,
+                                  look->now,
+                                  WATCH_WORKERS_AT_ONCE,
+                                  look->is_one_of_several};
     struct look_progress *progress = &watch->progress;
     const struct view_step step = {&progress->place, check.visits_left, .now = look->now};
     if (progress->pass == NOT_LOOKING && !begin_look(watch, look))

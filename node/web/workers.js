@@ -39,8 +39,8 @@ export const STATES = {
 
 /** @param {Worker} worker @returns {{ tone: Tone, advice: string }} */
 export function stateOf({ state, is_sent_away: isSentAway }) {
-    return isSentAway ? { tone: 'none', advice: 'This node disconnected it. It probably mines at ' +
-        'another node or a backup pool.' } : STATES[state];
+    return isSentAway ? { tone: 'none', advice: 'This node disconnected it. It may mine at ' +
+        'another node or a backup pool. If not, check its power and network.' } : STATES[state];
 }
 
 /** @param {Worker} worker @returns {boolean} */

@@ -196,6 +196,9 @@ def helm_replicas(check: Check, folder: pathlib.Path) -> None:
     check("they have names, avoid each other, and leave one by one",
           all(word in alone for word in ("NODE_NAME", "podAntiAffinity", "DisruptionBudget")),
           alone)
+    single = render(folder, {"replicas": 1}).stdout
+    check("a single one has no name, which would silence alarms",
+          "StatefulSet" in single and "NODE_NAME" not in single, single)
     sums = re.findall(r"checksum/settings: \w+", alone + seeded + site())
     check("only changed settings restart them", sums[0] == sums[2] != sums[1], sums)
     said = site(SHOAL_NODE_NAME="a")

@@ -136,6 +136,7 @@ static void check_sent_away(struct world *world, void (*send_away)(struct shoal 
 
     assert_true(rig_connect(scene.rig));
     rig_submit(scene.rig, SHARE_PLAIN);
+    world_until(world, inbox_count(hook, "worker_back") == 1, MINUTE);
     rig_disconnect(scene.rig);
     world_until(world, inbox_count(hook, "rig has stopped mining") == 1, 2 * MINUTE);
 }
@@ -171,6 +172,40 @@ WORLD_TEST(restart_raises_an_alarm_only_for_the_worker_that_had_stopped)
 WORLD_TEST(live_upgrade_remembers_the_workers_that_were_sent_away)
 {
     check_sent_away(world, drain_and_upgrade);
+}
+
+WORLD_TEST(lone_node_raises_the_alarm_for_a_worker_that_dies_in_a_restart)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_named(world, "stratum-public = 0");
+    shoal_configure(scene.node, "node-name =");
+    for (int i = 0; i < 2; i++) {
+        restart(scene.node);
+        world_advance(world, 4 * MINUTE);
+        assert_int_equal(inbox_count(hook, "worker_away"), 1);
+    }
+    struct json_value message = value_at(inbox_messages(hook, "worker_away"), "0.body");
+    assert_string_equal(text_at(message, "level"), "problem");
+    assert_string_equal(text_at(message, "title"), "rig has not returned to this node");
+    assert_true(rig_connect(scene.rig));
+    rig_submit(scene.rig, SHARE_PLAIN);
+    world_until(world, inbox_count(hook, "worker_back") == 1, MINUTE);
+    assert_int_equal(inbox_count(hook, "worker_sent_away"), 0);
+}
+
+WORLD_TEST(worker_that_was_sent_away_and_then_fails_returns_once)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_named(world, "stratum-public = 0");
+    restart(scene.node);
+    world_until(world, inbox_count(hook, "worker_sent_away") == 1, 4 * MINUTE);
+    assert_true(rig_connect(scene.rig));
+    rig_disconnect(scene.rig);
+    world_until(world, inbox_count(hook, "worker_away") == 1, 4 * MINUTE);
+    assert_true(rig_connect(scene.rig));
+    rig_submit(scene.rig, SHARE_PLAIN);
+    world_advance(world, MINUTE);
+    assert_int_equal(inbox_count(hook, "worker_back"), 1);
 }
 
 static void mine_after(struct cluster *cluster, int64_t down_ms)

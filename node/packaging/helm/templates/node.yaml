@@ -121,7 +121,7 @@ spec:
             - {name: SHOAL_SETUP, value: "0"}
             - {name: SHOAL_UPNP, value: "0"}
             - {name: SHOAL_HTTP_LISTEN, value: "0.0.0.0:8080"}
-            {{- if not .Values.config.SHOAL_NODE_NAME }}
+            {{- if gt (int .Values.replicas) 1 }}
             - {name: SHOAL_NODE_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             {{- end }}
           envFrom:
