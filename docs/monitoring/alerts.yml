@@ -292,9 +292,21 @@ groups:
           count by (instance) (shoal:worker_listed:timestamp
             and on (address, worker) shoal:worker_state:best{state=~"mining|low"})
 
-      # Without node and state in its labels, the alert stays the same one when these change.
+      # The labels of the node at which a worker last mined. They stay until it mines again, so that
+      # its alert stays the same one while nodes fail and return.
+      - record: shoal:worker_node:last
+        expr: |
+          topk by (address, worker) (1,
+            group without (state) (shoal_worker_state{state=~"mining|low"}) * time()
+              or on (address, worker) shoal:worker_node:last
+              or on (address, worker) shoal_worker_last_share_timestamp_seconds > 0
+              or on (address, worker) group without (state) (shoal:worker_listed:timestamp))
+            and on (address, worker) shoal:worker_state:best
+
       - alert: ShoalWorkerStopped
-        expr: group without (state) (shoal:worker_state:best{state=~"away|silent"})
+        expr: |
+          group without () (shoal:worker_node:last
+            and on (address, worker) shoal:worker_state:best{state=~"away|silent"})
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -824,6 +824,30 @@ tests:
         exp_samples:
           - {labels: '{worker="stops"}', value: 20}
 
+  - name: the alert has all labels of the worker's last node, and keeps them when that node dies
+    interval: 1m
+    input_series:
+      - series: 'shoal_worker_state{instance="a",hall="1",address="x",worker="moved",state="mining"}'
+        values: 1x1 stale
+      - series: 'shoal_worker_state{instance="a",hall="1",address="x",worker="moved",state="away"}'
+        values: _x2 1x30
+      - series: 'shoal_worker_state{instance="b",hall="2",address="x",worker="moved",state="mining"}'
+        values: _x2 1x2 stale
+      - series: 'shoal_worker_state{instance="a",hall="1",address="x",worker="early",state="away"}'
+        values: 1x30
+      - series: 'shoal_worker_state{instance="b",hall="2",address="x",worker="early",state="away"}'
+        values: 1x4 stale
+      - series: 'shoal_worker_last_share_timestamp_seconds{instance="a",hall="1",address="x",worker="early"}'
+        values: 5x30
+      - series: 'shoal_worker_last_share_timestamp_seconds{instance="b",hall="2",address="x",worker="early"}'
+        values: 9x4 stale
+    promql_expr_test:
+      - expr: count by (instance, hall, worker) (count_over_time(ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"}[1h]))
+        eval_time: 29m
+        exp_samples:
+          - {labels: '{instance="b",hall="2",worker="moved"}', value: 1}
+          - {labels: '{instance="b",hall="2",worker="early"}', value: 1}
+
   - name: of the workers of a node that is dead or no longer a target, those that do not move are reported
     interval: 1m
     input_series:
