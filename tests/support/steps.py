@@ -124,6 +124,8 @@ ALL = [
          count_one, is_patient=True),
     Step("search-devices", ["unit-build"], [[SEARCH, "--devices", "real", "--last-seed", "200"]],
          is_patient=True),
+    Step("search-failing", ["unit-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],
+         is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),

@@ -50,6 +50,10 @@
 // notifications.md, "Events"
 #define DELAY_NOTIFY        MINUTE
 #define DELAY_NOTIFY_BLOCKS (10 * MINUTE) // between two messages about blocks
+#define DELAY_WORKER_RETURN (30 * MINUTE)
+#define DELAY_WORKER_BACK   (2 * MINUTE)
+// api-reference.md, "WorkerState"
+#define DELAY_WORKER_SILENT (5 * MINUTE)
 // ledger.md, "Lost blocks": a verdict waits for the coin's next blocks. hashing.c finds two by
 // then.
 #define DELAY_BLOCK_LOST (450 * SECOND)

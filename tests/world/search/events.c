@@ -46,8 +46,28 @@ static void note_end_of_process(struct stage *stage, struct site *site)
     forget(stage, site, stage->plan->age_ms + full->at_ms - DELAY_SAVE);
 }
 
+// A device without a recent share may count as silent, and thus as stopped before.
+static void note_departure(struct stage *stage, struct device *device, enum departure departure)
+{
+    if (!rig_has_job(device->rig) || stage_now(stage) - device->shared_ms >= DELAY_WORKER_SILENT)
+        return;
+    device->departure = departure;
+    device->departed_ms = stage_now(stage);
+}
+
+static void note_outage(struct stage *stage, const struct site *site, bool is_kill)
+{
+    for (struct device *at = stage->devices; at < stage->devices + stage->devices_count; at++) {
+        if (at->site == site && !is_kill)
+            note_departure(stage, at, DEPARTURE_SENT);
+        else if (at->site == site && stage_now(stage) - at->departed_ms < DELAY_SAVE)
+            at->departure = DEPARTURE_UNSURE;
+    }
+}
+
 static void end_node(struct stage *stage, struct site *site, const struct plan_event *event)
 {
+    note_outage(stage, site, event->way != OFF_STOPPED);
     if (event->way == OFF_STOPPED && shoal_is_running(site->node))
         shoal_stop(site->node);
     while (shoal_is_running(site->node)) // an upgrade has two processes
@@ -199,6 +219,8 @@ static void drain(struct stage *stage, struct site *site, const struct plan_even
     if (!shoal_is_running(site->node))
         return;
     site->is_drained = lasts(stage, event);
+    if (site->is_drained)
+        note_outage(stage, site, false);
     shoal_ask(site->node, site->is_drained ? "drain" : "undrain");
 }
 
@@ -362,6 +384,12 @@ static void disconnect(struct stage *stage, struct site *site, const struct plan
     rig_disconnect(device_of(stage, site, event->part)->rig);
 }
 
+static void switch_off(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    note_departure(stage, device_of(stage, site, event->part), DEPARTURE_OWN);
+    disconnect(stage, site, event);
+}
+
 static void find_block(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     hashing_find_block(stage, device_of(stage, site, event->part));
@@ -476,6 +504,10 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                        .each_step = disturb,
                        .ways = {"stays connected without hashing"}},
     [DEVICE_IS_TRIED] = {.part = PART_DEVICE, .begin = try_anyway, .ways = {"is tried anyway"}},
+    [DEVICE_IS_OFF] = {.part = PART_DEVICE,
+                       .lasts_max_ms = 70 * MINUTE,
+                       .begin = switch_off,
+                       .ways = {"is switched off"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

@@ -195,8 +195,11 @@ void hashing_step(struct stage *stage, uint64_t step)
         stage->pool.chain->bits_rule == BITS_CONSTANT ? REGTEST_LINK_STEPS : LINK_STEPS;
     for (size_t i = 0; i < stage->devices_count; i++) {
         struct device *device = &stage->devices[i];
-        if (!rig_is_connected(device->rig) && step % DIAL_STEPS == 0)
+        if (!rig_is_connected(device->rig) && step % DIAL_STEPS == 0 &&
+            !stage_is_off(stage, device))
             rig_dial(device->rig);
+        if (rig_has_job(device->rig))
+            device->departure = DEPARTURE_UNSURE;
         if (device->kind != NULL)
             hash_steadily(stage, device);
         if (step % steps == 0 && step / steps % stage->devices_count == i)

@@ -8,7 +8,7 @@
 
 static const struct judge_rule *const rules[] = {&rule_needs,    &rule_work,    &rule_blocks,
                                                  &rule_problems, &rule_figures, &rule_tax,
-                                                 &rule_backup,   &rule_news};
+                                                 &rule_backup,   &rule_news,    &rule_absence};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)

@@ -27,8 +27,10 @@ static const struct option options[] = {
     {"fast-blocks", OPTION_CHOICE, offsetof(struct wishes, activation), 0, 0, "never",
      "never|during|before", NULL,
      "Stories on Bitcoin Cash, whose blocks become fast in them or before them."},
-    {"devices", OPTION_CHOICE, offsetof(struct wishes, devices), 0, 0, "plain", "plain|real", NULL,
-     "Real devices have needs, and mine in a growing pool on Bitcoin."},
+    {"devices", OPTION_CHOICE, offsetof(struct wishes, devices), 0, 0, "plain",
+     "plain|real|failing", NULL,
+     "Real devices have needs, and mine in a growing pool on Bitcoin. A failing one is switched "
+     "off around an outage of its node."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
      "Seeds that run at once; 0: one for each core."},
     {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
@@ -44,7 +46,8 @@ static const struct option_set option_set = {
 
 static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
 {
-    struct plan_origin origin = {seed, ACTIVATION_NEVER, strcmp(wishes->devices, "real") == 0};
+    struct plan_origin origin = {seed, ACTIVATION_NEVER, strcmp(wishes->devices, "real") == 0,
+                                 strcmp(wishes->devices, "failing") == 0};
     if (strcmp(wishes->activation, "during") == 0)
         origin.activation = ACTIVATION_DURING;
     if (strcmp(wishes->activation, "before") == 0)
@@ -101,9 +104,10 @@ int main(int argc, char **argv)
     if (result != OPTIONS_OK)
         return options_end(&option_set, result, error.text);
     const struct plan_origin origin = origin_of(&wishes, wishes.seed);
-    if (origin.has_real_devices && origin.activation != ACTIVATION_NEVER)
+    if ((origin.has_real_devices || origin.has_failing_device) &&
+        origin.activation != ACTIVATION_NEVER)
         return options_end(&option_set, OPTIONS_BAD,
-                           "--devices real is for Bitcoin: leave out --fast-blocks");
+                           "--fast-blocks needs plain devices: leave out --devices");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

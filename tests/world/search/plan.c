@@ -254,6 +254,28 @@ static void draw_real_devices(struct seeded *rng, struct plan *plan, unsigned si
     draw_device_events(rng, plan, sites);
 }
 
+// A device is switched off just before or after its node is killed, stopped or drained. These two
+// events take the places of the last ones before the move.
+static void draw_failing_device(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event outage = {.is_present = true, .site = below(rng, sites)};
+    struct plan_event off = outage;
+    struct plan_site *site = &plan->sites[outage.site];
+    plan->age_ms = 10 * MINUTE; // for its first shares
+    site->has_name = chance(rng, 50);
+    site->devices[0].is_present = site->devices[0].fails = true;
+    outage.kind = chance(rng, 60) ? NODE_IS_OFF : NODE_IS_DRAINED;
+    outage.way = below(rng, event_ways(outage.kind));
+    outage.at_ms = MINUTE + below(rng, STARTS_MS / 2);
+    outage.lasts_ms = 10 * SECOND + below(rng, 3 * MINUTE);
+    off.kind = DEVICE_IS_OFF;
+    off.at_ms = outage.at_ms + (chance(rng, 75) ? 5 : -5) * SECOND;
+    off.lasts_ms = event_type(off.kind)->lasts_max_ms - below(rng, STARTS_MS);
+    if (can_add(plan, &outage, EVENTS_MAX))
+        plan->events[EVENTS_MAX - 2] = outage;
+    plan->events[EVENTS_MAX - 1] = off;
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -281,6 +303,8 @@ struct plan plan_draw(struct plan_origin origin)
         draw_activation(&rng, &plan, sites);
     if (origin.has_real_devices)
         draw_real_devices(&rng, &plan, sites);
+    if (origin.has_failing_device)
+        draw_failing_device(&rng, &plan, sites);
     return plan;
 }
 

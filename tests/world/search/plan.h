@@ -27,6 +27,7 @@ struct plan_origin {
     uint64_t seed;
     enum plan_activation activation;
     bool has_real_devices;
+    bool has_failing_device;
 };
 
 // The part of a node's configuration that a reload can change.
@@ -41,6 +42,7 @@ struct plan_settings {
 
 struct plan_device {
     bool is_present, is_solo, keeps_extranonce;
+    bool fails; // at most one device of a plan
     enum rig_protocol protocol;
     const struct device_kind *kind; // NULL: a plain one, which can use any job
     bool has_vardiff;
@@ -58,7 +60,7 @@ struct plan_terms {
 
 // Site 0 is always present and reachable. It is the first node and the seed of the others.
 struct plan_site {
-    bool is_present, has_router;
+    bool is_present, has_router, has_name;
     struct plan_settings settings;
     struct plan_device devices[PLAN_DEVICES_MAX];
 };
@@ -88,6 +90,7 @@ enum plan_event_kind {
     FALL_BACK_CHANGES_TERMS,
     DEVICE_PAUSES,
     DEVICE_IS_TRIED,
+    DEVICE_IS_OFF,
     PLAN_EVENT_KINDS
 };
 

@@ -208,7 +208,8 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
     const struct stage *stage = judge->stage;
     const struct site_sources *own = &judge->sources.sites[site->number];
     for (size_t i = 0; i < stage->devices_count; i++) {
-        if (stage->devices[i].site != site || (skips_unfit && may_be_listed_unfit(judge, i)))
+        if (stage->devices[i].site != site || stage_is_off(stage, &stage->devices[i]) ||
+            (skips_unfit && may_be_listed_unfit(judge, i)))
             continue;
         if (judge->jobs[i] == JOB_NONE ||
             (judge->jobs[i] == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on))

@@ -88,7 +88,8 @@ static void look(struct judge *judge, void *context)
         if (device->refusal != NULL)
             judge_fail(judge, "refused share", "device %s gets \"%s\" for a valid share",
                        device->name, device->refusal);
-        check_job(judge, device, &memory->debts_ms[i]);
+        if (!stage_is_off(judge->stage, device))
+            check_job(judge, device, &memory->debts_ms[i]);
         if (judge->stage->coins == 2 && judge->are_statuses_new)
             check_aux_job(judge, device, &memory->aux_debts_ms[i]);
         check_return(judge, device, &memory->is_kept_away[i]);

@@ -141,7 +141,8 @@ static void add_device(struct stage *stage, struct site *site, unsigned part)
     double wish = difficulty(stage) * (drawn->kind != NULL ? 0.998 : 1);
     // Its host is the node's, which no router separates from it.
     const struct rig_options options = {
-        .name = world_text(stage->world, "%s%u.rig", site->name, part + 1),
+        .name = world_text(stage->world, "%s%u.%s", site->name, part + 1,
+                           drawn->fails ? STAGE_FAILING_WORKER : "rig"),
         .host = site->name,
         .protocol = drawn->protocol,
         .password = world_text(stage->world, "d=%.12f%s", wish, drawn->is_solo ? ",solo" : ""),
@@ -155,6 +156,7 @@ static void add_device(struct stage *stage, struct site *site, unsigned part)
                         .site = site,
                         .rig = rig_new(site->node, &options),
                         .is_solo = drawn->is_solo,
+                        .fails = drawn->fails,
                         .protocol = drawn->protocol,
                         .kind = drawn->kind,
                         .model = model};
@@ -190,6 +192,8 @@ static void add_site(struct stage *stage, unsigned number)
                     "stratum-difficulty-min = %g\nstratum-public = 1\nstratum-connections = %d\n"
                     "notify = http://%s-phone/",
                     DIFFICULTY_MIN, STAGE_PLACES, site->name);
+    if (stage->plan->sites[number].has_name)
+        shoal_configure(site->node, "node-name = %s", site->name);
     stage_configure(stage, site);
     stage_write_setup(stage, site);
     shoal_start(site->node);
@@ -272,6 +276,11 @@ struct json_value stage_find_refusal(const struct device *device)
     while (json_exists(row) && strncmp(text_at(row, "user"), address, strlen(address)) != 0)
         row = json_next(row);
     return row;
+}
+
+bool stage_is_off(const struct stage *stage, const struct device *device)
+{
+    return stage_find_event(stage, DEVICE_IS_OFF, device->site->number, device->part) != NULL;
 }
 
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,

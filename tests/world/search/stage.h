@@ -16,6 +16,8 @@
 #define STAGE_PAYOUT_SIZE   31 // bytes in the coinbase, for each address of a story on Bitcoin
 #define STAGE_SHARE_HASHES  16 // of the difficulty that a real device asks for
 
+#define STAGE_FAILING_WORKER "frail" // messages tell it from the others by this name
+
 struct site_backup {
     const char *path; // NULL: none
     int64_t at_ms;
@@ -48,13 +50,18 @@ struct site {
     bool has_lost_marks;
 };
 
+// Which side has ended the last connection of a device, as far as its node must know.
+enum departure { DEPARTURE_UNSURE, DEPARTURE_OWN, DEPARTURE_SENT };
+
 struct device {
     unsigned number; // on the stage
     unsigned part;   // at its site
     const char *name;
     struct site *site;
     struct rig *rig;
-    bool is_solo;
+    bool is_solo, fails;
+    enum departure departure;
+    int64_t departed_ms;
     enum rig_protocol protocol;
     const struct device_kind *kind; // NULL: a plain one
     struct device_model model;      // its true needs
@@ -118,6 +125,7 @@ struct pace stage_pace(const struct coin_daemon *daemon);
 bool stage_has_control(const struct device *device, int64_t payouts);
 // The device's row in the list of refused miners of its running node; absent if it has none.
 struct json_value stage_find_refusal(const struct device *device);
+bool stage_is_off(const struct stage *stage, const struct device *device);
 // The event of this kind that the subject is in; NULL if there is none.
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
                                           unsigned site, unsigned part);

@@ -37,6 +37,7 @@ static void print_site(const struct plan *plan, unsigned number)
     printf("  node %c: %s", 'a' + number, settings->has_daemon[COIN_OWN] ? "daemon" : "no daemon");
     print_if(settings->has_daemon[COIN_AUX], "Dogecoin daemon");
     print_if(plan_coins(plan) == 2 && !settings->requires_aux, "aux-required = 0");
+    print_if(site->has_name, "has a name");
     print_if(site->has_router, "behind a router");
     print_if(settings->lends, "lends");
     print_if(settings->borrows, "borrows");
