@@ -100,3 +100,8 @@ foreach(seed
   set_tests_properties(world_search_devices_${seed} PROPERTIES COST 100)
   shoal_label_test(world_search_devices_${seed} world_search)
 endforeach()
+
+# A node forgets that it has sent away a device, which then stays off.
+add_test(NAME world_search_failing COMMAND world_search --devices failing --seed 8)
+set_tests_properties(world_search_failing PROPERTIES COST 100)
+shoal_label_test(world_search_failing world_search)
