@@ -77,9 +77,9 @@ void books_save(struct books *books)
     miner_book_save(books->miner_book, now_of(books));
 }
 
-void books_save_briefly(struct books *books)
+bool books_save_some(struct books *books, size_t *done)
 {
-    miner_book_save_briefly(books->miner_book, now_of(books));
+    return miner_book_save_some(books->miner_book, done, now_of(books));
 }
 
 // Also of shares that no link credits, or that have left the window when the node catches up.

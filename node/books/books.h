@@ -41,8 +41,8 @@ bool books_open(struct books *books, struct error *error);
 void books_close(struct books *books);
 // Puts into the store what is otherwise saved once a minute.
 void books_save(struct books *books);
-// The same within a short turn; see miner_book_save_briefly.
-void books_save_briefly(struct books *books);
+// The same in several turns; see miner_book_save_some.
+bool books_save_some(struct books *books, size_t *done);
 
 void books_apply(struct books *books, const struct event *event);
 

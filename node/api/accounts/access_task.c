@@ -209,9 +209,14 @@ static void on_turn(void *context, struct now now)
     struct access_tasks *tasks = &access->tasks;
     if (tasks->running != NULL || tasks->ring.count == 0)
         return;
-    struct access_task *task = take_first(tasks);
+    struct access_task *task = tasks->waiting[tasks->ring.first];
     task->change.now = now;
-    begin(task);
+    if (task->prepare != NULL && !task->prepare(task)) {
+        task->until = mono_after(now.mono, ACCESS_TASK_MS);
+        net_timer_start(tasks->turn, mono_after(now.mono, 1));
+        return;
+    }
+    begin(take_first(tasks));
 }
 
 static void refuse_first(struct access_tasks *tasks, const char *reason)
@@ -228,6 +233,8 @@ void access_task_run(struct access *access, struct access_task *task)
     struct access_tasks *tasks = &access->tasks;
     task->access = access;
     if (tasks->loop == NULL) {
+        while (task->prepare != NULL && !task->prepare(task))
+            continue;
         begin(task);
         return;
     }

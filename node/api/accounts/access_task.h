@@ -36,6 +36,8 @@ struct access_task {
     struct api_identity who;     // change.who points to it
     struct buffer document;
 
+    // Called first, once a turn until it returns true. It may set the problem and what follows.
+    bool (*prepare)(struct access_task *task);
     net_task_run *read; // gets `files`, and uses nothing else
     void (*free_files)(void *files);
     void *files;

@@ -17,7 +17,8 @@
 struct backup_task {
     struct access_task task; // must be first
     struct node_operate *operate;
-    bool is_first;
+    bool is_first, is_download;
+    size_t saved; // for books_save_some
 };
 
 // A part of the store, read on another thread, which owns it meanwhile.
@@ -168,6 +169,40 @@ void backup_end(struct node_operate *operate, uint64_t ticket)
     operate->copy_ticket = 0;
 }
 
+static void plan_part(struct backup_task *task)
+{
+    struct node_operate *operate = task->operate;
+    if (operate->copy == NULL || operate->copy_ticket != task->task.caller.ticket) {
+        api_problem_set(&task->task.change.problem, 409, NULL,
+                        "%s is in progress. Try again when it has ended.",
+                        operate->upgrade->attempt != NULL ? "An upgrade" : "Another backup");
+        return;
+    }
+    task->task.read = read_part;
+    task->task.free_files = free_part;
+    task->task.files = make_part(operate, task->is_first);
+    task->task.check = check;
+}
+
+// The books of a large site take many turns to save. The client may leave meanwhile.
+static bool prepare_copy(struct access_task *base)
+{
+    struct backup_task *task = (struct backup_task *)base;
+    struct node_operate *operate = task->operate;
+    if (operate->copy_ticket == base->caller.ticket && operate->upgrade->attempt == NULL) {
+        if (!books_save_some(operate->mining->books, &task->saved))
+            return false;
+        store_copy_end(operate->copy);
+        swarm_save(operate->mining->swarm);
+        operate->copy = store_copy_begin(operate->core->store);
+        if (task->is_download)
+            operate->archive =
+                backup_archive_new(operate->config, operate->core->pool, base->change.now.wall);
+    }
+    plan_part(task);
+    return true;
+}
+
 static void run(struct node_operate *operate, const struct api_identity *who,
                 const struct access_caller *caller, bool is_first, bool is_download)
 {
@@ -176,27 +211,14 @@ static void run(struct node_operate *operate, const struct api_identity *who,
     task->task.caller = *caller;
     task->operate = operate;
     task->is_first = is_first;
+    task->is_download = is_download;
     // An upgrade ends this process.
-    bool is_upgrading = operate->upgrade->attempt != NULL;
-    if (is_first && !is_upgrading &&
+    if (is_first && operate->upgrade->attempt == NULL &&
         (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
-        store_copy_end(operate->copy);
-        swarm_save(operate->mining->swarm);
-        books_save_briefly(operate->mining->books);
-        operate->copy = store_copy_begin(operate->core->store);
         operate->copy_ticket = caller->ticket;
-        if (is_download)
-            operate->archive = backup_archive_new(operate->config, operate->core->pool, now.wall);
-    }
-    if (operate->copy != NULL && operate->copy_ticket == caller->ticket) {
-        task->task.read = read_part;
-        task->task.free_files = free_part;
-        task->task.files = make_part(operate, is_first);
-        task->task.check = check;
+        task->task.prepare = prepare_copy;
     } else {
-        api_problem_set(&task->task.change.problem, 409, NULL,
-                        "%s is in progress. Try again when it has ended.",
-                        is_upgrading ? "An upgrade" : "Another backup");
+        plan_part(task);
     }
     access_task_run(operate->access, &task->task);
 }

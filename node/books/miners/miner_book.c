@@ -17,7 +17,8 @@
 // Time for which a worker that was left out counts as a problem.
 #define LEFT_OUT_MS (INT64_C(3600) * 1000)
 // After a stall of the loop, a round goes on without catching up.
-#define VISITS_MAX 4096
+#define VISITS_MAX    4096
+#define SAVED_AT_ONCE 1024 // workers or addresses
 
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout)
 {
@@ -651,12 +652,18 @@ void miner_book_save(struct miner_book *book, struct now now)
     keep_workers(book, book->workers.count, now);
 }
 
-void miner_book_save_briefly(struct miner_book *book, struct now now)
+bool miner_book_save_some(struct miner_book *book, size_t *done, struct now now)
 {
-    if (book->workers.count < WORKERS_COUNTED_AHEAD)
+    size_t workers = book->workers.count, groups = book->groups_count;
+    if (workers + groups < SAVED_AT_ONCE) {
         miner_book_save(book, now);
-    else
-        work_days_save(book->days);
+        return true;
+    }
+    bool is_logged = work_days_log_some(book->days, *done == 0);
+    keep_groups(book, *done < groups ? SAVED_AT_ONCE : 0, now);
+    keep_workers(book, *done < workers ? SAVED_AT_ONCE : 0, now);
+    *done += SAVED_AT_ONCE;
+    return is_logged && *done >= groups && *done >= workers;
 }
 
 bool miner_book_shorten_log(struct miner_book *book)

@@ -66,9 +66,9 @@ bool miner_book_is_full(const struct miner_book *book, struct now now);
 
 // Saves all changes at once.
 void miner_book_save(struct miner_book *book, struct now now);
-// The same within a short turn. From WORKERS_COUNTED_AHEAD on, it only completes the log:
-// statements are whole, and statistics lack the logins and removals of the last minute.
-void miner_book_save_briefly(struct miner_book *book, struct now now);
+// The same in short turns: repeat it with the same counter, from 0, until it returns true. A large
+// book leaves its hashrates to the log.
+bool miner_book_save_some(struct miner_book *book, size_t *done, struct now now);
 // Makes the ticks merge a long log now, so that a start replays ten minutes at most. Repeat it
 // until it returns true.
 bool miner_book_shorten_log(struct miner_book *book);

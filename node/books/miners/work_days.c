@@ -485,8 +485,13 @@ void work_days_join_commit(struct work_days *days, struct now now)
     work_log_mark(&days->log);
 }
 
-static void log_some(struct work_days *days, struct table_cursor *cursor)
+bool work_days_log_some(struct work_days *days, bool is_first)
 {
+    struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
+    if (is_first && cursor->has_name)
+        cursor->address->has_unlogged = true;
+    if (is_first)
+        *cursor = (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
     for (size_t left = WORK_SAVED_AT_ONCE; cursor->address != NULL && left > 0;) {
         struct work_address *address = cursor->address;
         size_t i = has_unlogged(days, address) ? table_cursor_index(cursor) : address->count;
@@ -499,11 +504,12 @@ static void log_some(struct work_days *days, struct table_cursor *cursor)
         table_cursor_move(cursor, i);
     }
     work_log_mark(&days->log);
+    return cursor->address == NULL;
 }
 
 void work_days_tick(struct work_days *days, struct now now)
 {
-    struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
+    const struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
     work_days_see_time(days, now.wall);
     work_records_settle(days->records);
     work_days_merge(days, now);
@@ -512,10 +518,9 @@ void work_days_tick(struct work_days *days, struct now now)
     if (cursor->address == NULL) {
         int64_t today = wall_seconds(book_clock_reached(days->statistics.clock, now)) / WORK_DAY_S;
         days->log_at = mono_after(now.mono, SAVE_MS);
-        cursor->address = TAILQ_FIRST(&days->table.all);
         work_records_remove_before(days->records, today - WORK_DAYS_KEPT);
     }
-    log_some(days, cursor);
+    work_days_log_some(days, cursor->address == NULL);
 }
 
 bool work_days_may_read(struct work_days *days, struct now now)

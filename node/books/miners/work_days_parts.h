@@ -69,6 +69,8 @@ void work_days_count_address(struct work_days *days, struct work_address *addres
 // Appends the unlogged sum. Figures that include it can then be saved with work_log_mark.
 void work_days_log(struct work_days *days, struct work_entry *entry);
 void work_days_log_address(struct work_days *days, struct work_address *address);
+// A step of the walk that logs all entries; is_first begins it anew. True at its end.
+bool work_days_log_some(struct work_days *days, bool is_first);
 // The statistics have removed the worker or the group. Both may free their argument.
 void work_days_release(struct work_days *days, struct work_entry *entry, bool has_chart);
 void work_days_release_address(struct work_days *days, struct work_address *address);

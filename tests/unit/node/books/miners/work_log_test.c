@@ -405,18 +405,23 @@ static void idlest_farm_gives_way_in_steps(void **state)
     assert_false(has_miner(fixture, 1));
 }
 
-static void brief_save_of_a_farm_has_few_writes_and_the_whole_statement(void **state)
+static void farm_is_saved_whole_in_short_turns(void **state)
 {
     struct fixture *fixture = *state, after;
     struct recorder recorder;
-    fixture->workers_max = 3000;
+    fixture->workers_max = 5000;
     restart(fixture, 0);
     recorder_init(&recorder, fixture->store);
-    farm_mines(fixture, 1, 3000);
-    miner_book_save_briefly(fixture->book, fixture->now);
-    assert_in_range(recorder.count, 1, 30);
+    farm_mines(fixture, 1, 5000);
+    tick(fixture, 1, 0); // the walk of the minute stands within the address
+    size_t done = 0;
+    for (bool is_saved = false; !is_saved;) {
+        size_t before = recorder.count;
+        is_saved = miner_book_save_some(fixture->book, &done, fixture->now);
+        assert_in_range(recorder.count - before, 0, 1100);
+    }
     start_after(fixture, recorder.count, &after);
-    assert_int_equal(in_statement(&after, 1, "s003000"), 1);
+    assert_shares(&after, "s005000", 1);
     stop(&after);
     recorder_clear(&recorder, fixture->store);
 }
@@ -676,7 +681,7 @@ int main(void)
         BOOK_TEST(largest_farm_keeps_all_rows_on_the_day_of_a_new_address),
         BOOK_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays),
         BOOK_TEST(idlest_farm_gives_way_in_steps),
-        BOOK_TEST(brief_save_of_a_farm_has_few_writes_and_the_whole_statement),
+        BOOK_TEST(farm_is_saved_whole_in_short_turns),
         BOOK_TEST(shortened_log_has_only_the_present_period),
         BOOK_TEST(packed_steps_agree_with_an_array),
         BOOK_TEST(past_addresses_give_way_to_the_new_one),
