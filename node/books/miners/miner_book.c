@@ -44,6 +44,8 @@ static struct payout_group *group_new(struct now now)
 
 static void group_free(struct payout_group *group)
 {
+    free(group->best);
+    free(group->parts);
     free(group->hour.steps);
     free(group->tally.carried);
     worker_order_clear(&group->workers);
@@ -395,19 +397,24 @@ static struct worker *worker_of_share(struct miner_book *book, struct session_ow
     return worker;
 }
 
-static void add_best(struct payout_group *group, const struct stratum_checked_share *checked,
-                     struct now now)
+void group_add_best(struct payout_group *group, double difficulty, struct wall_time at,
+                    const char *worker)
 {
-    struct best_share share = {checked->hash_difficulty, now.wall, ""};
-    snprintf(share.worker, sizeof(share.worker), "%s", checked->worker);
-    best_shares_add(&group->best, &share);
+    if (!(difficulty > group->best_bar))
+        return;
+    struct best_share share = {difficulty, at, ""};
+    snprintf(share.worker, sizeof(share.worker), "%s", worker);
+    if (group->best == NULL)
+        group->best = memory_new(1, sizeof(*group->best));
+    best_shares_add(group->best, &share);
+    group->best_bar = group->best->bar;
 }
 
 static void group_add(struct miner_book *book, struct payout_group *group,
                       const struct stratum_checked_share *checked, double hashes, struct now now)
 {
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
-    bool is_best = is_good && checked->hash_difficulty > group->best.bar;
+    bool is_best = is_good && checked->hash_difficulty > group->best_bar;
     tally_add(&group->tally, checked, hashes, now);
     if (is_good && checked->foreign_percent > 0)
         rate_add(&group->foreign_rate, hashes * checked->foreign_percent / 100, now.mono);
@@ -416,7 +423,7 @@ static void group_add(struct miner_book *book, struct payout_group *group,
     work_days_count_address(book->days, group->address, checked, is_best && !group->is_changed,
                             wall_seconds(now.wall));
     if (is_best)
-        add_best(group, checked, now);
+        group_add_best(group, checked->hash_difficulty, now.wall, checked->worker);
     group->has_new_figures = true;
 }
 
@@ -428,7 +435,7 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
     work_days_see_time(book->days, now.wall);
     if (owner != NULL && owner->worker != NULL) {
-        memory_prefetch(&owner->group->address, offsetof(struct payout_group, best.count) -
+        memory_prefetch(&owner->group->address, offsetof(struct payout_group, best) -
                                                     offsetof(struct payout_group, address));
         memory_prefetch(owner->worker, offsetof(struct worker, speed));
         memory_prefetch(owner->entry, sizeof(struct work_entry) + 1);
@@ -493,6 +500,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     struct miner_book *book = memory_new(1, sizeof(*book));
     book->options = *options;
     book->whole = group_new(now);
+    book->whole->parts = memory_new(1, sizeof(struct summed_parts));
     book->wall_ahead_ms = now.wall.ms - now.mono.ms;
     book->days = miner_book_open_days(book);
     book->facts = map_new_of_numbered(options->env);
@@ -544,8 +552,8 @@ static bool correct_times(const struct miner_book *book, struct wall_time *seen_
 // The same for the best shares.
 static void correct_best(const struct miner_book *book, struct payout_group *group, struct now now)
 {
-    for (size_t i = 0; i < group->best.count; i++) {
-        struct wall_time *at = &group->best.items[i].at;
+    for (size_t i = 0; group->best != NULL && i < group->best->count; i++) {
+        struct wall_time *at = &group->best->items[i].at;
         if (at->ms <= now.wall.ms || !book_clock_is_confirmed(book->options.clock))
             continue;
         *at = now.wall;

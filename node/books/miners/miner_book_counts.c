@@ -1,6 +1,7 @@
 // Sums over the workers of an address or of the whole book: their states, and the parts of their
 // hashrate. A question walks only a few workers. For more, events keep the counts, and a round
 // finds what time alone changes.
+#include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
 
 static void count(struct miner_book *book, const struct worker *worker, size_t change)
@@ -15,6 +16,8 @@ static void count(struct miner_book *book, const struct worker *worker, size_t c
 void worker_enter_counts(struct miner_book *book, const struct worker *worker)
 {
     count(book, worker, 1);
+    if (worker->group->parts == NULL && worker->group->workers.count >= WORKERS_COUNTED_AHEAD / 2)
+        worker->group->parts = memory_new(1, sizeof(struct summed_parts));
 }
 
 void worker_leave_counts(struct miner_book *book, const struct worker *worker)
@@ -46,9 +49,9 @@ static void add_parts(struct miner_parts *sums, const struct worker *worker, dou
 
 static void finish_parts(struct payout_group *group)
 {
-    for (size_t span = 0; span < RATE_SPANS; span++) {
-        group->parts[span] = group->next_parts[span];
-        group->next_parts[span] = (struct miner_parts){.pool = 0};
+    for (size_t span = 0; group->parts != NULL && span < RATE_SPANS; span++) {
+        group->parts->last[span] = group->parts->next[span];
+        group->parts->next[span] = (struct miner_parts){.pool = 0};
     }
 }
 
@@ -61,8 +64,9 @@ void miner_book_recount(struct miner_book *book, size_t visits, struct now now)
         worker_recount(book, worker, now);
         for (int span = 0; book->whole->divided_count > 0 && span < RATE_SPANS; span++) {
             double hashrate = rate_get(&worker->tally.rate, (enum rate_span)span, now.mono);
-            add_parts(&worker->group->next_parts[span], worker, hashrate);
-            add_parts(&book->whole->next_parts[span], worker, hashrate);
+            if (worker->group->parts != NULL)
+                add_parts(&worker->group->parts->next[span], worker, hashrate);
+            add_parts(&book->whole->parts->next[span], worker, hashrate);
         }
     }
     if (book->counts_round.next < book->workers.count)
@@ -82,9 +86,10 @@ struct miner_parts miner_book_parts(const struct miner_book *book, const struct 
         return (struct miner_parts){.pool = 1};
     struct worker_walk walk =
         worker_order_walk(payout == NULL ? &book->workers : &group->workers, 0);
-    struct miner_parts sums = group->parts[span];
-    if (walk.order->count < WORKERS_COUNTED_AHEAD) {
-        sums = (struct miner_parts){.pool = 0};
+    struct miner_parts sums = {.pool = 0};
+    if (walk.order->count >= WORKERS_COUNTED_AHEAD) {
+        sums = group->parts->last[span];
+    } else {
         for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
             add_parts(&sums, worker, rate_get(&worker->tally.rate, span, now.mono));
     }

@@ -1,6 +1,5 @@
 // The statistics' side of the log of work. Saved figures have a mark (work_log.h); after a crash,
 // the later rows bring them up to date.
-#include <stdio.h>
 #include "node/books/miners/miner_book_parts.h"
 
 #define ROW_MS 60000 // the usual time that a row covers
@@ -66,11 +65,7 @@ static void replay_group(void *context, struct payout_group *group, const struct
                     row);
     replay_tally(book, &group->tally, &group->seen_at, row);
     group->has_new_figures = true;
-    if (row->best_difficulty > group->best.bar) {
-        struct best_share share = {row->best_difficulty, time_of(row), ""};
-        snprintf(share.worker, sizeof(share.worker), "%s", row->name);
-        best_shares_add(&group->best, &share);
-    }
+    group_add_best(group, row->best_difficulty, time_of(row), row->name);
 }
 
 static void save_worker(void *book, struct worker *worker, struct now now)

@@ -105,12 +105,16 @@ struct payout_group {
     struct tally tally;
     struct last_hour hour;            // not saved
     bool is_changed, has_new_figures; // as in struct worker
-    struct best_shares best;          // most shares read only its first member
+    double best_bar;                  // that of `best`, which most shares then need not load
+    struct best_shares *best;         // NULL: none yet
     uint64_t mark;                    // of its saved figures
     struct worker_counts counts;
     size_t divided_count; // workers with time for solo mining or for a fall-back pool
-    // Hashrates, as the last round of counts has summed them, and the present one so far.
-    struct miner_parts parts[RATE_SPANS], next_parts[RATE_SPANS];
+    // Hashrates, as the last round of counts has summed them, and the present one so far. NULL
+    // until it has many workers.
+    struct summed_parts {
+        struct miner_parts last[RATE_SPANS], next[RATE_SPANS];
+    } *parts;
 };
 
 // A walk through a list that grows and shrinks. It reaches each item about once in its period.
@@ -158,6 +162,8 @@ struct session_owner {
 
 // miner_book.c
 void tally_count(struct tally *tally, size_t verdict, uint64_t shares);
+void group_add_best(struct payout_group *group, double difficulty, struct wall_time at,
+                    const char *worker);
 // At the limit an idle one is dropped; NULL if there is none.
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
                                           enum miner_origin origin, struct now now);

@@ -4,7 +4,6 @@
 // In earlier releases, the record of an address also had its rings, and at first its workers.
 #include <float.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -110,9 +109,12 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
         released_rings_fields(codec, rings, true);
         codec_u32(codec, "workers", &workers);
     }
+    struct best_shares best = group->best == NULL ? (struct best_shares){.count = 0} : *group->best;
     // The records of earlier releases end here, or continue with their workers.
     if (workers == 0 && continues(codec))
-        best_shares_fields(codec, &group->best);
+        best_shares_fields(codec, &best);
+    for (size_t i = 0; codec_is_reading(codec) && i < best.count; i++)
+        group_add_best(group, best.items[i].difficulty, best.items[i].at, best.items[i].worker);
     group->foreign_rate.started = group->tally.rate.started;
     if (workers == 0 && continues(codec)) {
         past_field(codec, "foreign_at", &group->foreign_rate.at, now);
@@ -130,6 +132,7 @@ struct saved_address miner_book_read_address(struct bytes_view value)
     if (head_fields(&codec, ADDRESS_VERSION, &shape) &&
         address_fields(&codec, &group, shape, &rings, (struct now){.wall = {0}}) == 0)
         group.origin = origin_field(&codec, ORIGIN_UNKNOWN);
+    free(group.best);
     free(group.tally.carried);
     return (struct saved_address){group.tally.share_at, group.origin};
 }
@@ -262,13 +265,13 @@ static void put_rings(const struct miner_book *book, const struct payout_group *
 // The first releases kept only one best share, without its worker.
 static void derive_best(struct payout_group *group)
 {
-    struct best_share share = {group->tally.best_difficulty, group->tally.best_at, ""};
+    const char *name = "";
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
-        if (worker->tally.best_difficulty >= share.difficulty)
-            snprintf(share.worker, sizeof(share.worker), "%s", worker->entry->name);
+        if (worker->tally.best_difficulty >= group->tally.best_difficulty)
+            name = worker->entry->name;
     }
-    best_shares_add(&group->best, &share);
+    group_add_best(group, group->tally.best_difficulty, group->tally.best_at, name);
 }
 
 // The record of an address is replaced after all that it contained, so a start after a kill repeats
@@ -286,7 +289,7 @@ static void migrate(struct book_load *load)
         put_rings(book, book->whole, &sum);
     }
     for (size_t i = 0; i < book->groups_count; i++) {
-        if (book->groups[i]->best.count == 0)
+        if (book->groups[i]->best == NULL)
             derive_best(book->groups[i]);
         if (load->rings[i].size == 0)
             continue;

@@ -63,10 +63,11 @@ void miner_book_best_shares(const struct miner_book *book, const struct script *
                             struct best_shares *best)
 {
     const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
-    *best = group != NULL ? group->best : (struct best_shares){.count = 0};
+    *best = group != NULL && group->best != NULL ? *group->best : (struct best_shares){.count = 0};
     for (size_t i = 0; payout == NULL && i < book->groups_count; i++) {
-        const struct best_shares *part = &book->groups[i]->best;
-        for (size_t n = 0; n < part->count && part->items[n].difficulty > best->bar; n++)
+        const struct best_shares *part = book->groups[i]->best;
+        for (size_t n = 0; part != NULL && n < part->count && part->items[n].difficulty > best->bar;
+             n++)
             best_shares_add(best, &part->items[n]);
     }
 }

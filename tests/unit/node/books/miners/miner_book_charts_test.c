@@ -163,7 +163,7 @@ static void record_of_an_earlier_release_gives_its_best_share(void **state)
     connect_as(fixture, 2, 1, "b");
     judge(fixture, 1, STRATUM_ACCEPTED, 9);
     judge(fixture, 2, STRATUM_ACCEPTED, 4);
-    miner_book_group(fixture->book, &payout)->best.count = 0;
+    miner_book_group(fixture->book, &payout)->best->count = 0;
     miner_book_save(fixture->book, fixture->now);
     buffer_init(&value, SIZE_MAX);
     assert_int_equal(record_get(fixture->store, RECORD_ADDRESS, key, &value), FOUND_YES);
