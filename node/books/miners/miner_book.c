@@ -592,7 +592,7 @@ static void keep_some(struct miner_book *book, struct worker_walk walk, size_t c
 static void keep_workers(struct miner_book *book, size_t visits, struct now now)
 {
     size_t *next = &book->workers_round.next;
-    while (visits > 0) {
+    while (visits > 0 && book->groups_count > 0) {
         book->workers_group %= book->groups_count;
         const struct worker_order *order = &book->groups[book->workers_group]->workers;
         if (*next >= order->count) {

@@ -145,7 +145,7 @@ static void derive_hour(const struct miner_book *book, struct payout_group *grou
         int64_t end = clamp(last_s, begin, (period + 1) * WORK_PERIOD_S);
         size_t from = (size_t)(clamp(at, begin, end) - begin), length = (size_t)(end - begin);
         size_t to = (size_t)(clamp(at + HOUR_STEP_S, begin, end) - begin);
-        if (from == to)
+        if (from == to || length == 0)
             continue;
         const struct bucket whole = periods[period - query.first];
         const struct bucket part = {whole.work * (double)(to - from) / (double)length,
