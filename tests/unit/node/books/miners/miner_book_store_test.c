@@ -305,19 +305,22 @@ static uint64_t add_until_killed(struct store *store, struct store_entry *entry)
 static void assert_charts_have_all_shares(struct fixture *fixture)
 {
     const struct miner_span span = {MINER_WEEK, fixture->now, NULL};
+    struct chart_sum node = {.sign = 1};
+    miner_book_each_stretch(fixture->book, NULL, &span, add_stretch, &node);
+    assert_true(node.seen > 0);
     for (size_t i = 0; i < fixture->book->groups_count; i++) {
         const struct payout_group *group = fixture->book->groups[i];
         struct chart_sum sum = {.sign = 1};
         miner_book_each_stretch(fixture->book, &group->payout, &span, add_stretch, &sum);
         assert_int_equal(sum.seen, tally_shares(&group->tally, STRATUM_ACCEPTED));
+        node.seen -= sum.seen;
     }
-    assert_workers_add_up_to_the_node(fixture, MINER_DAY);
+    assert_int_equal(node.seen, 0);
 }
 
-static void migration_that_is_killed_at_any_write_keeps_all_charts(void **state)
+static void kill_migration_at_each_write(struct fixture *fixture, const char *release)
 {
-    struct fixture *fixture = *state;
-    struct store *records = released_records("6cc9c0f1");
+    struct store *records = released_records(release);
     struct killed_store killed = {.left = -1};
     fixture->addresses_max = 100;
     for (int writes = 0; killed.left < 0; writes++) {
@@ -334,8 +337,17 @@ static void migration_that_is_killed_at_any_write_keeps_all_charts(void **state)
         fixture->store->kind = killed.memory;
         open_book(fixture);
         assert_charts_have_all_shares(fixture);
+        if (strcmp(release, "7ad9790") != 0) // it had no charts of workers
+            assert_workers_add_up_to_the_node(fixture, MINER_DAY);
     }
     store_close(records);
+}
+
+static void migration_that_is_killed_at_any_write_keeps_all_charts(void **state)
+{
+    static const char *const releases[] = {"7ad9790", "7abf79fc", "b0f5d6d9", "6cc9c0f1"};
+    for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
+        kill_migration_at_each_write(*state, releases[i]);
 }
 
 static void charts_of_releases_go_on_and_their_rings_expire(void **state)

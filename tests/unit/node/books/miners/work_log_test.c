@@ -668,6 +668,57 @@ static void statements_stay_exact_in_any_order_of_failures(void **state)
     }
 }
 
+static void disturb_merge(struct fixture *fixture, struct recorder *recorder)
+{
+    struct hanging_store hanging;
+    uint32_t event = draw(fixture, 12);
+    if (event == 0) {
+        kill_and_start(fixture, recorder);
+    } else if (event == 1) {
+        recorder->pending_bytes = draw(fixture, 3) == 0 ? 100 << 20 : 0;
+    } else if (event == 2) {
+        pass_s(fixture, draw(fixture, 6 * 3600));
+    } else if (event == 3) {
+        miner_book_shorten_log(fixture->book);
+    } else if (event < 6) {
+        hanging_store_delay(&hanging, fixture->store, 1 + draw(fixture, 3));
+        tick(fixture, 1, 70);
+        hanging_store_respond(&hanging, fixture->store);
+    } else if (event < 10) {
+        tick(fixture, 1, draw(fixture, 600));
+    }
+}
+
+static void charts_stay_exact_in_any_order_of_failures(void **state)
+{
+    struct fixture *fixture = *state;
+    for (int run = 0; run < 3; run++) {
+        long sent[3] = {0};
+        struct recorder recorder;
+        recorder_init(&recorder, fixture->store);
+        for (uint32_t script = 1; script <= 2; script++)
+            connect_as(fixture, script, script, "rig");
+        restart(fixture, 0);
+        for (int64_t last_day = today(fixture) + 4; today(fixture) < last_day;) {
+            uint32_t script = 1 + draw(fixture, 2);
+            connect_as(fixture, script, script, "rig");
+            submit(fixture, script, script, "rig");
+            sent[script]++;
+            disturb_merge(fixture, &recorder);
+            const struct miner_span week = {MINER_WEEK, fixture->now, NULL};
+            long of_node = 0;
+            miner_book_each_stretch(fixture->book, NULL, &week, add_accepted, &of_node);
+            assert_int_equal(of_node, sent[1] + sent[2]);
+            assert_int_equal(in_chart(fixture, NULL, MINER_WEEK), sent[1]);
+            assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), sent[1]);
+        }
+        recorder_clear(&recorder, fixture->store);
+        stop(fixture);
+        fixture->store = store_memory_new();
+        open_book(fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -690,6 +741,7 @@ int main(void)
         BOOK_TEST(invented_names_fill_neither_the_log_nor_the_next_start),
         BOOK_TEST(changes_of_the_pool_count_each_share_once),
         BOOK_TEST(damaged_end_of_the_log_costs_no_later_work),
+        BOOK_TEST(charts_stay_exact_in_any_order_of_failures),
         BOOK_TEST(statements_stay_exact_in_any_order_of_failures),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
