@@ -276,6 +276,7 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     bool is_whole = make_slots(stratum, outline.slots_count) && restore_records(&restoring, codec);
     settle_works(&restoring);
     offer_restore(stratum);
+    stratum->balance.is_limited = true;  // The saved rates hold until all miners are counted.
     saved_engine_fields(codec, stratum); // last: opening sessions counts, too
     engine_leave(stratum);
     return is_whole && codec_is_ok(codec);

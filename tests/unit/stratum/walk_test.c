@@ -130,9 +130,11 @@ static void rates_are_lowered_in_steps_and_stay_low_during_the_next_count(void *
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
-    rig->stratum->config.shares_per_second_max = 500;
     double wanted = channel_at(site, 0)->vardiff.rate_wanted;
-    for (int round = 0; round < 2; round++) {
+    for (int round = 0; round < 3; round++) {
+        if (round == 2)
+            rig_pass_on(rig, NULL);
+        rig->stratum->config.shares_per_second_max = 500;
         balance_begin(rig->stratum);
         assert_int_equal(channel_at(site, 0)->vardiff.rate_wanted < wanted, round > 0);
         finish(rig);
