@@ -81,8 +81,7 @@ static void check_some(struct stratum *stratum, struct gathered_share *shares, s
     }
     roots_hash(roots_find_engine(count), headers, count, hashes);
     for (size_t i = 0; i < count; i++) {
-        if (!shares[i].channel->is_closed) // by an earlier share
-            submit_hashed(shares[i].channel, &shares[i].submit, &hashes[i]);
+        submit_hashed(shares[i].channel, &shares[i].submit, &hashes[i]);
         engine_release_job(stratum, shares[i].submit.sent.job);
     }
 }

@@ -289,11 +289,21 @@ void session_return_token(struct session *session)
     token_bucket_charge(&session->lines, &limit, -1);
 }
 
-bool session_take_token(struct session *session)
+static bool take_token(struct session *session)
 {
     struct token_limit limit = lines_limit(session);
-    if (limit.count <= 0 ||
-        token_bucket_take(&session->lines, &limit, 1, session->engine->now.mono))
+    return limit.count <= 0 ||
+           token_bucket_take(&session->lines, &limit, 1, session->engine->now.mono);
+}
+
+bool session_take_token(struct session *session)
+{
+    if (take_token(session))
+        return true;
+    gather_check(session->engine); // Credited shares return their tokens.
+    if (session->is_closed)
+        return false;
+    if (take_token(session))
         return true;
     session_offend(session, BAN_FLOOD, STRATUM_CLOSE_FLOOD);
     session_close(session, STRATUM_CLOSE_FLOOD);

@@ -478,8 +478,12 @@ void submit_hashed(struct channel *channel, struct submit *submit, const struct 
         submit_reject(channel, submit, STRATUM_JOB_UNKNOWN);
         return;
     }
+    // An earlier share may have closed the channel. Then only a block still counts.
+    if (channel->is_closed && !target_is_met(hash, &kept->job->work->network_target) &&
+        !is_aux_block(kept->job, hash))
+        return;
     note_share(channel, kept, submit);
-    finish(channel->session->engine, channel, submit, hash);
+    finish(channel->session->engine, channel->is_closed ? NULL : channel, submit, hash);
 }
 
 // Each share is hashed, because a refused one may be a block. That includes a duplicate: its print

@@ -105,6 +105,45 @@ static void share_is_acknowledged_before_its_channel_closes(void **state)
     rig_free(rig);
 }
 
+static void block_is_reported_though_earlier_shares_get_its_miner_banned(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    rig->network_target = rig_target(rig, 1e-7);
+    rig_work(rig, 0x22, true);
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution repeated = rig_miner_mine(&miner, miner.difficulty);
+    rig_miner_submit(&miner, &repeated);
+    for (size_t blocks = 2; !rig_tap(rig, miner.session)->is_closed; blocks++) {
+        assert_true(blocks < RIG_SHARES_MAX);
+        gather_begin(rig->stratum);
+        for (size_t i = 0; i < GATHER_SHARES_MAX - 1; i++)
+            rig_miner_submit(&miner, &repeated);
+        send_share(&miner);
+        gather_end(rig->stratum, rig->now);
+        assert_int_equal(rig->shares_count, blocks);
+        assert_true(rig->shares[blocks - 1].share.is_block);
+    }
+    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_INVALID_SHARES);
+    rig_free(rig);
+}
+
+static void grains_that_wait_are_no_flood(void **state)
+{
+    (void)state;
+    struct rig *rig = working_rig();
+    rig->stratum->config.lines_burst = 10;
+    rig->grain_target = rig_target(rig, 1e-7);
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    gather_begin(rig->stratum);
+    for (size_t i = 0; i < 20; i++)
+        send_share(&miner);
+    gather_end(rig->stratum, rig->now);
+    rig_assert_open(rig, miner.session);
+    assert_int_equal(rig_totals(rig).grains, 20);
+    rig_free(rig);
+}
+
 static void only_a_large_site_rests_between_reads(void **state)
 {
     (void)state;
@@ -125,6 +164,8 @@ int main(void)
         cmocka_unit_test(answers_keep_the_order_of_the_requests),
         cmocka_unit_test(share_counts_for_its_worker_before_the_session_closes),
         cmocka_unit_test(share_is_acknowledged_before_its_channel_closes),
+        cmocka_unit_test(block_is_reported_though_earlier_shares_get_its_miner_banned),
+        cmocka_unit_test(grains_that_wait_are_no_flood),
         cmocka_unit_test(only_a_large_site_rests_between_reads),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
