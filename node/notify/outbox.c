@@ -171,7 +171,7 @@ static int rank_of(const struct outbox_item *waiting, const struct outbox_queue 
     if (queue->keeps_order)
         return 1;
     int first = waiting->is_guest ? 4 : 1;
-    if (kind->level == NOTIFY_INFO)
+    if (kind->level == NOTIFY_INFO && kind->end == NULL)
         return first + 2;
     return kind->subject == NOTIFY_OF_COINS ? first + 1 : first;
 }

@@ -219,6 +219,20 @@ static void troubles_go_first_and_keep_their_order_and_summaries_make_room(void 
     assert_int_equal(fixture->queue.waiting, 0);
 }
 
+static void no_end_overtakes_its_trouble(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        if (kind->end == NULL)
+            continue;
+        add_kind(fixture, &fixture->queue, kind->name, kind->name);
+        add_kind(fixture, &fixture->queue, kind->end, kind->end);
+        expect_later(fixture, kind->name, OUTBOX_DELIVERED);
+        expect_later(fixture, kind->end, OUTBOX_DELIVERED);
+    }
+}
+
 static void answer_belongs_to_the_message_that_was_sent(void **state)
 {
     struct fixture *fixture = *state;
@@ -459,6 +473,7 @@ int main(void)
         OUTBOX_TEST(short_message_takes_little_memory),
         OUTBOX_TEST(failed_message_is_repeated_at_growing_intervals),
         OUTBOX_TEST(troubles_go_first_and_keep_their_order_and_summaries_make_room),
+        OUTBOX_TEST(no_end_overtakes_its_trouble),
         OUTBOX_TEST(answer_belongs_to_the_message_that_was_sent),
         OUTBOX_TEST(receiver_that_refuses_everything_loses_nothing),
         OUTBOX_TEST(messages_that_are_refused_beside_an_accepted_one_are_dropped),
