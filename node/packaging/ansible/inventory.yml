@@ -13,9 +13,10 @@ shoal:
     # How long a node may take until it serves miners.
     shoal_wait_s: 900
 
-    # Replaces /etc/shoal/shoal.conf. The pool is a public one, or an invitation.
+    # Replaces /etc/shoal/shoal.conf. The pool is a public one, or an invitation. A single node gets
+    # no name, so that it raises the alarm for a worker that does not return after a restart.
     shoal_config: |
-      node-name = {{ inventory_hostname }}
+      node-name = {{ inventory_hostname if groups.shoal | length > 1 else '' }}
       pool = bitcoin
       daemon = http://user:password@10.0.0.2:8332
       seed = {{ groups.shoal | map('extract', hostvars, 'ansible_host') | join(', ') }}
