@@ -431,6 +431,8 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
         (void)net_connection_demote(connection); // it has its descriptor already
     net_connection_begin(connection, session.may_begin_tls ? &first_events : &connection_events,
                          socket);
+    if (session.has_accepted_share && !session.is_guest)
+        net_connection_prefer(connection);
     return true;
 }
 

@@ -38,7 +38,6 @@ struct host {
     int64_t long_turn_ms; // see host_take_long
     uint64_t late_seed;   // see shoal_delay_reads
     bool is_disk_full;
-    bool is_preferred;
     uint16_t last_port; // of those that the system selects
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;

@@ -58,6 +58,7 @@ struct net_connection {
     size_t send_bytes_max;
     int64_t give_up_ms; // while dialing, or while the route is cut; otherwise 0
     bool is_paused, is_behind, was_closed_here;
+    bool is_preferred;
 };
 
 static TAILQ_HEAD(, net_connection) connections = TAILQ_HEAD_INITIALIZER(connections);
@@ -473,13 +474,18 @@ void net_connection_begin(struct net_connection *connection,
 
 void net_connection_prefer(struct net_connection *connection)
 {
-    for (size_t i = 0; i < the_world->hosts_count; i++)
-        the_world->hosts[i].is_preferred |= ip_equal(&the_world->hosts[i].ip, &connection->peer.ip);
+    connection->is_preferred = true;
 }
 
 bool host_is_preferred(const struct host *host)
 {
-    return host->is_preferred;
+    const struct net_connection *connection;
+    TAILQ_FOREACH(connection, &connections, link)
+    {
+        if (connection->is_preferred && ip_equal(&host->ip, &connection->peer.ip))
+            return true;
+    }
+    return false;
 }
 
 bool net_connection_demote(struct net_connection *connection)

@@ -49,7 +49,11 @@ WORLD_TEST(connection_is_preferred_from_its_first_valid_share)
     struct rig_share easy = rig_find(scene.rig, SHARE_TOO_EASY);
     rig_send(scene.rig, &easy);
     assert_false(host_is_preferred(world_host(world, "rigs")));
+    assert_true(shoal_upgrade(scene.node));
+    assert_false(host_is_preferred(world_host(world, "rigs")));
     rig_submit(scene.rig, SHARE_PLAIN);
+    assert_true(host_is_preferred(world_host(world, "rigs")));
+    assert_true(shoal_upgrade(scene.node));
     assert_true(host_is_preferred(world_host(world, "rigs")));
 }
 
