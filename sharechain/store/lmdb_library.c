@@ -4,7 +4,6 @@
 #include <lmdb.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include "sharechain/store/lmdb_format.h"
 
 // A put reported as durable must survive a power failure. Each commit therefore uses LMDB's slow
@@ -22,11 +21,6 @@
 #define ENV_FLAGS (MDB_NOLOCK | MDB_NOSUBDIR)
 
 #define MAP_SIZE_NEW (1u << 20)
-// Touched pages of the mapped file count towards the resident size of this process, although the
-// system can reclaim them at any time. Monitoring by resident size would see the whole file. The
-// map is therefore renewed after this many bytes.
-#define TOUCHED_MAX   (16u << 20)
-#define TOUCHED_FAULT (64u << 10) // Linux also maps the neighbours of a missing page
 
 // LMDB 1.0 has another file format, and so have its previews, which call themselves 0.9.90.
 // node/dependencies.cmake has the same limit.
@@ -174,31 +168,23 @@ static int write_entries(struct lmdb_env *env, const struct store_entry *first,
 // After a failure LMDB has no map, so the environment must be closed.
 static int map_anew(struct lmdb_env *env, uint64_t map_size)
 {
-    env->touched = 0;
     env->map_size = map_size;
     return mdb_env_set_mapsize(env->env, (size_t)map_size);
 }
 
-// The size of a commit does not tell how much it maps: scattered keys touch far more.
-static uint64_t count_page_faults(void)
-{
-    struct rusage usage = {.ru_minflt = 0};
-    (void)getrusage(RUSAGE_THREAD, &usage);
-    return (uint64_t)(usage.ru_minflt + usage.ru_majflt);
-}
-
+// Touched pages of the map count towards the resident size of this process, so monitoring would
+// see the whole file. Each commit therefore begins with a new map, which costs far less than its
+// flush. No count could tell when one is due: a single page fault can map up to 2 MB.
 int lmdb_library_write(struct lmdb_env *env, const struct store_entry *first,
                        const struct store_entry *last)
 {
-    uint64_t faults = count_page_faults();
-    int result = env->touched >= TOUCHED_MAX ? map_anew(env, env->map_size) : 0;
+    int result = map_anew(env, env->map_size);
     while (result == 0) {
         result = write_entries(env, first, last);
         if (result != MDB_MAP_FULL)
             break;
         result = env->map_size > SIZE_MAX / 2 ? ENOMEM : map_anew(env, env->map_size * 2);
     }
-    env->touched += (count_page_faults() - faults) * TOUCHED_FAULT;
     if (result != 0) // if writing the meta page failed, LMDB refuses all further transactions
         lmdb_library_close(env);
     return result;

@@ -15,7 +15,6 @@ struct lmdb_env {
     struct MDB_env *env; // NULL: closed
     unsigned tables[STORE_TABLES_COUNT];
     uint64_t map_size;
-    uint64_t touched; // roughly the bytes of the memory map that LMDB has used since it was made
     // The caller may set these two.
     bool has_old_schema; // a write also raises the schema to STORE_SCHEMA
     bool keeps_values;   // a put of a key that exists is ignored
