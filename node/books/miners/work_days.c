@@ -488,7 +488,7 @@ void work_days_join_commit(struct work_days *days, struct now now)
 bool work_days_log_some(struct work_days *days, bool is_first)
 {
     struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
-    if (is_first && cursor->has_name)
+    if (is_first && cursor->address != NULL && cursor->has_name)
         cursor->address->has_unlogged = true;
     if (is_first)
         *cursor = (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
