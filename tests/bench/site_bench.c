@@ -61,7 +61,7 @@ struct site {
     double long_turns;
     double connect_us, share_us; // for each miner or share
     double block_ms;
-    double shares_per_minute, written_mb, memory_mb, wrong_workers;
+    double shares_per_minute, written_mb, memory_mb, wrong_workers, stale;
 };
 
 static void send_share(const struct site *site, const struct work_band *band)
@@ -158,10 +158,15 @@ static double connect_all(struct site *site)
     return (bench_now_ns() - begin) / 1e3 / (double)site->miners;
 }
 
+static uint64_t count_unanswered(const struct site *site)
+{
+    return site->counts->sent - site->counts->accepted - site->counts->stale;
+}
+
 // True if the shares of more than half a second await their answers.
 static bool is_behind(const struct site *site)
 {
-    return site->counts->sent - site->counts->accepted > site->miners * 500 / SITE_SHARE_MS;
+    return count_unanswered(site) > site->miners * 500 / SITE_SHARE_MS;
 }
 
 // Returns the milliseconds from the share that is a block to the last one's job.
@@ -209,8 +214,7 @@ static void mine(struct site *site, size_t rounds, double idle_part)
     }
     site->block_ms = bench_median(block_ms, BLOCKS);
     site_load_mine(site->load, false);
-    for (double end_ns = bench_now_ns() + WAIT_MS * 1e6;
-         site->counts->accepted < site->counts->sent;) {
+    for (double end_ns = bench_now_ns() + WAIT_MS * 1e6; count_unanswered(site) > 0;) {
         if (bench_now_ns() > end_ns)
             process_fail("the node has not answered all shares");
         site_load_step(site->load);
@@ -279,6 +283,7 @@ static void measure_site(struct site *site, size_t rounds)
     await_all(site, &site->counts->lowered, "have a lower difficulty");
     end_phase(site, CONNECTING);
     mine(site, rounds, idle_part);
+    site->stale = (double)site->counts->stale;
     check_statements(site);
     end_phase(site, MINING);
     leave(site);
@@ -315,6 +320,10 @@ static void print_results(struct bench *bench, const struct site *site)
            "turns over %d ms, %.0f workers with a wrong statement, %.0f MB of records a minute\n",
            site->miners, site->devices, site->shares_per_minute, site->long_turns, TURN_BAR_MS,
            site->wrong_workers, site->written_mb);
+    printf("%.0f stale shares\n", site->stale);
+    // A baseline that falls behind after a block must still give its figures.
+    if (site->stale > 0 && getenv("SHOAL_MEASURED") == NULL)
+        process_fail("the node has refused shares as stale");
     if (site->wrong_workers > 0)
         process_fail("the statements lack shares");
 }

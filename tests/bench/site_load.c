@@ -162,6 +162,12 @@ static struct json *parse(const void *line, size_t size)
     return json;
 }
 
+static void count_stale(struct site_load *load, struct site_miner *miner)
+{
+    miner->work -= miner->difficulty;
+    load->counts.stale++;
+}
+
 static void receive_line(struct site_load *load, struct site_miner *miner, const char *line,
                          size_t size)
 {
@@ -177,9 +183,12 @@ static void receive_line(struct site_load *load, struct site_miner *miner, const
     struct json *json = parse(line, size);
     struct json_value root = json_root(json), result = json_get(root, "result");
     uint64_t id = 0;
-    if (json_is_array(json_get(root, "error")))
+    bool is_error = json_is_array(json_get(root, "error"));
+    if (is_error && memmem(line, size, "Stale share", 11) != NULL)
+        count_stale(load, miner);
+    else if (is_error)
         process_fail("the node says %.*s", (int)size, line);
-    if (json_text_equals(json_get(root, "method"), "mining.set_difficulty"))
+    else if (json_text_equals(json_get(root, "method"), "mining.set_difficulty"))
         miner->difficulty_next = strtod((const char *)memchr(line, '[', size) + 1, NULL);
     else if (json_is_array(result))
         load_read_extranonce(result, &miner->extranonce);
@@ -335,6 +344,8 @@ static void receive_message(struct site_load *load, struct site_connection *conn
     const struct v2_bytes *code = &message->submit_error.error_code;
     if (type == V2_SUBMIT_SUCCESS)
         load->counts.accepted += message->submit_success.new_submits_accepted_count;
+    else if (type == V2_SUBMIT_ERROR && memmem(code->data, code->size, "stale-share", 11) != NULL)
+        count_stale(load, &connection->miners[message->submit_error.channel_id - 1]);
     else if (type == V2_NEW_JOB || type == V2_NEW_EXTENDED_JOB || type == V2_SET_NEW_PREV_HASH)
         receive_work(load, connection, message);
     else if (type == V2_SET_TARGET)

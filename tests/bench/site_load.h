@@ -20,7 +20,7 @@ struct site_counts {
     size_t told;    // have had a job for a new block since site_load_mark
     size_t closed;  // by the node, after site_load_expect_close
     double told_last_ns;
-    uint64_t sent, accepted;
+    uint64_t sent, accepted, stale;
 };
 
 struct site_load;
