@@ -184,7 +184,7 @@ static void receive_line(struct site_load *load, struct site_miner *miner, const
     struct json_value root = json_root(json), result = json_get(root, "result");
     uint64_t id = 0;
     bool is_error = json_is_array(json_get(root, "error"));
-    if (is_error && memmem(line, size, "Stale share", 11) != NULL)
+    if (is_error && memmem(line, size, "[21,", 4) != NULL)
         count_stale(load, miner);
     else if (is_error)
         process_fail("the node says %.*s", (int)size, line);
@@ -337,6 +337,13 @@ static void receive_work(struct site_load *load, struct site_connection *connect
     }
 }
 
+// Stratum V1 has error 21 for both.
+static bool is_stale(const struct v2_bytes *code)
+{
+    return memmem(code->data, code->size, "stale-share", 11) != NULL ||
+           memmem(code->data, code->size, "invalid-job-id", 14) != NULL;
+}
+
 static void receive_message(struct site_load *load, struct site_connection *connection,
                             const struct v2_message *message)
 {
@@ -344,7 +351,7 @@ static void receive_message(struct site_load *load, struct site_connection *conn
     const struct v2_bytes *code = &message->submit_error.error_code;
     if (type == V2_SUBMIT_SUCCESS)
         load->counts.accepted += message->submit_success.new_submits_accepted_count;
-    else if (type == V2_SUBMIT_ERROR && memmem(code->data, code->size, "stale-share", 11) != NULL)
+    else if (type == V2_SUBMIT_ERROR && is_stale(code))
         count_stale(load, &connection->miners[message->submit_error.channel_id - 1]);
     else if (type == V2_NEW_JOB || type == V2_NEW_EXTENDED_JOB || type == V2_SET_NEW_PREV_HASH)
         receive_work(load, connection, message);
