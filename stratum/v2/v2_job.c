@@ -3,6 +3,7 @@
 #include <math.h>
 #include <string.h>
 #include "node/coin/pow/target.h"
+#include "stratum/gather.h"
 #include "stratum/login/login.h"
 #include "stratum/submit.h"
 #include "stratum/v2/v2_session.h"
@@ -354,7 +355,10 @@ void v2_share_submit(struct session *session, const struct v2_message *message)
     struct channel *channel = v2_channel_find(session, share->channel_id);
     struct user_name other;
     if (channel == NULL) {
-        write_share_error(session, share->channel_id, share->sequence_number, "invalid-channel-id");
+        gather_check(session->engine); // Earlier shares are answered first.
+        if (!session->is_closed)
+            write_share_error(session, share->channel_id, share->sequence_number,
+                              "invalid-channel-id");
         return;
     }
     engine_prefetch_channel(channel);

@@ -72,6 +72,25 @@ static void answers_keep_the_order_of_the_requests(void **state)
     rig_free(rig);
 }
 
+static void share_of_an_unknown_channel_overtakes_no_other(void **state)
+{
+    (void)state;
+    struct rig *rig = working_rig();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
+    struct rig_v2_channel channel = rig_v2_channel(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    struct v2_message share = rig_v2_mine(&channel, miner.difficulty);
+    gather_begin(rig->stratum);
+    rig_v2_send(proxy, &share);
+    assert_int_equal(rig->judged_count, 0);
+    share.submit.channel_id += 1000;
+    rig_v2_send(proxy, &share);
+    assert_int_equal(rig->judged_count, 1);
+    gather_end(rig->stratum, rig->now);
+    rig_v2_free(proxy);
+    rig_free(rig);
+}
+
 static void share_counts_for_its_worker_before_the_session_closes(void **state)
 {
     (void)state;
@@ -162,6 +181,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shares_of_all_kinds_and_several_works_are_accepted),
         cmocka_unit_test(answers_keep_the_order_of_the_requests),
+        cmocka_unit_test(share_of_an_unknown_channel_overtakes_no_other),
         cmocka_unit_test(share_counts_for_its_worker_before_the_session_closes),
         cmocka_unit_test(share_is_acknowledged_before_its_channel_closes),
         cmocka_unit_test(block_is_reported_though_earlier_shares_get_its_miner_banned),
