@@ -10,6 +10,12 @@
 #define REST_MINERS_PER_MS 5000
 #define REST_MS_MAX        8
 
+// A miner on the old block loses all of its work, while a share that waits keeps its credit. So
+// shares yield to the jobs of a new block, but only while they are far from becoming stale.
+#define YIELD_JOBS_PER_MS 128 // about what one core sends, so that the wait ends with the jobs
+#define YIELD_MS_MAX      100
+#define YIELD_UNTIL_MS    (FEED_UNDER_WAY_MS / 3)
+
 // Whatever can close a channel checks the shares first, and engine_leave frees none before that.
 struct gathered {
     size_t count;
@@ -114,4 +120,15 @@ unsigned gather_end(struct stratum *stratum, struct now now)
     size_t miners = stratum->channels_authorized;
     size_t ms = miners > REST_FROM_MINERS ? miners / REST_MINERS_PER_MS : 0;
     return ms < REST_MS_MAX ? (unsigned)ms : REST_MS_MAX;
+}
+
+unsigned gather_yield_ms(const struct stratum *stratum)
+{
+    const struct offers *offers = &stratum->offers;
+    if (stratum->channels_authorized <= REST_FROM_MINERS ||
+        offers->next >= offers->queue.first_count ||
+        stratum->now.mono.ms - stratum->own->era_begun.ms >= YIELD_UNTIL_MS)
+        return 0;
+    size_t ms = (offers->queue.first_count - offers->next) / YIELD_JOBS_PER_MS;
+    return ms < YIELD_MS_MAX ? (unsigned)ms : YIELD_MS_MAX;
 }

@@ -13,5 +13,8 @@ void gather_begin(struct stratum *stratum);
 // Checks and answers those shares. Returns the milliseconds for which the caller should let further
 // ones arrive before it reads again; 0 except at a large site.
 unsigned gather_end(struct stratum *stratum, struct now now);
+// The milliseconds for which even shares that have arrived should wait, because the jobs of a new
+// block are going out; 0 except at a large site.
+unsigned gather_yield_ms(const struct stratum *stratum);
 
 #endif

@@ -86,8 +86,11 @@ static void on_preferred_ready(uv_poll_t *poll, int status, int events)
         read_some(&turn->preferred, PREFERRED_READS, PREFERRED_SIZE, &reads);
     turn->is_in_batch = false;
     turn->batch_bytes = reads.bytes;
-    unsigned rest_ms = turn->batch_ended != NULL ? turn->batch_ended(turn->batch_context) : 0;
-    if (rest_ms > 0 && !reads.has_more) {
+    if (turn->batch_ended == NULL)
+        return;
+    const struct net_rest rest = turn->batch_ended(turn->batch_context);
+    unsigned rest_ms = reads.has_more || rest.ms < rest.least_ms ? rest.least_ms : rest.ms;
+    if (rest_ms > 0) {
         set_gate(&turn->preferred, EPOLL_CTL_MOD, false);
         uv_timer_start(&turn->rest, on_rest_over, rest_ms, 0);
     }

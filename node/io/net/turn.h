@@ -9,9 +9,13 @@
 #define NET_TURN_BYTES      24576
 #define NET_TURN_READ_BYTES 64
 
-// Returns the milliseconds until the next batch, in which more bytes can arrive for it. The loop
-// does not wait if bytes are left.
-typedef unsigned net_batch_ended(void *context);
+// The time until the next batch.
+struct net_rest {
+    unsigned least_ms; // for more urgent work of the owner
+    unsigned ms;       // if no bytes are left, so that more can arrive
+};
+
+typedef struct net_rest net_batch_ended(void *context);
 // Has `ended` called once when the present batch ends. False outside of a batch, or if it has
 // another context already.
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context);

@@ -176,6 +176,40 @@ static void only_a_large_site_rests_between_reads(void **state)
     rig_free(rig);
 }
 
+static unsigned yield_with(struct rig *rig, uint32_t miners)
+{
+    uint32_t before = rig->stratum->channels_authorized;
+    rig->stratum->channels_authorized = miners;
+    unsigned ms = gather_yield_ms(rig->stratum);
+    rig->stratum->channels_authorized = before;
+    return ms;
+}
+
+static void shares_of_a_large_site_yield_briefly_to_a_new_block(void **state)
+{
+    (void)state;
+    enum { CHANNELS = 600, LARGE = 20000 };
+    struct rig *rig = rig_new("regtest");
+    rig->config.sessions_max = rig->config.sessions_per_address_max = CHANNELS + 1;
+    rig->is_work_left = true;
+    rig_start(rig);
+    rig_work(rig, 0x11, true);
+    struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
+    for (size_t i = 0; i < CHANNELS; i++)
+        rig_v2_channel(proxy, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
+    rig_work(rig, 0x11, false);
+    assert_int_equal(yield_with(rig, LARGE), 0);
+    rig_work(rig, 0x22, true);
+    assert_int_equal(yield_with(rig, LARGE), 4);
+    assert_int_equal(yield_with(rig, CHANNELS), 0);
+    stratum_defer_jobs(rig->stratum, true);
+    rig_pass_ms(rig, FEED_UNDER_WAY_MS / 2);
+    assert_true(stratum_owes_clean_jobs(rig->stratum));
+    assert_int_equal(yield_with(rig, LARGE), 0);
+    rig_v2_free(proxy);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -187,6 +221,7 @@ int main(void)
         cmocka_unit_test(block_is_reported_though_earlier_shares_get_its_miner_banned),
         cmocka_unit_test(grains_that_wait_are_no_flood),
         cmocka_unit_test(only_a_large_site_rests_between_reads),
+        cmocka_unit_test(shares_of_a_large_site_yield_briefly_to_a_new_block),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

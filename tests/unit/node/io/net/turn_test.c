@@ -23,14 +23,14 @@ struct crowd {
     size_t unread_count;          // when the noted connection is served
     size_t turn_begun, turn_most; // of bytes and ends
     size_t batches;
-    unsigned rest_ms;
+    struct net_rest rest;
 };
 
-static unsigned on_batch_ended(void *context)
+static struct net_rest on_batch_ended(void *context)
 {
     struct crowd *crowd = context;
     crowd->batches++;
-    return crowd->rest_ms;
+    return crowd->rest;
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -169,12 +169,28 @@ static void next_batch_follows_the_rest_that_the_owner_wants(void **state)
     assert_false(net_turn_after_batch(crowd.pair.loop, on_batch_ended, &crowd));
     for (size_t i = 0; i < CLIENTS; i++)
         net_connection_prefer(crowd.connections[i]);
-    crowd.rest_ms = 20;
+    crowd.rest.ms = 20;
     int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
     send_and_run(&crowd, 1);
     send_and_run(&crowd, 1);
     assert_in_range(crowd.batches, 2, CLIENTS / 4);
-    assert_true(net_loop_now(crowd.pair.loop).mono.ms >= begun_ms + crowd.rest_ms);
+    assert_true(net_loop_now(crowd.pair.loop).mono.ms >= begun_ms + crowd.rest.ms);
+    close_crowd(&crowd);
+}
+
+static void backlog_waits_for_urgent_work_of_the_owner(void **state)
+{
+    (void)state;
+    struct crowd crowd;
+    open_crowd(&crowd, true);
+    for (size_t i = 0; i < CLIENTS; i++)
+        net_connection_prefer(crowd.connections[i]);
+    crowd.rest.least_ms = 10;
+    int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
+    send_and_run(&crowd, 1000);
+    assert_true(crowd.batches > 3);
+    assert_true(net_loop_now(crowd.pair.loop).mono.ms >=
+                begun_ms + 2 * (int64_t)crowd.rest.least_ms);
     close_crowd(&crowd);
 }
 
@@ -197,6 +213,7 @@ int main(void)
         cmocka_unit_test(demoted_connections_wait_and_get_half_of_the_descriptors),
         cmocka_unit_test(backlog_takes_many_turns_and_lets_a_new_connection_in),
         cmocka_unit_test(next_batch_follows_the_rest_that_the_owner_wants),
+        cmocka_unit_test(backlog_waits_for_urgent_work_of_the_owner),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
