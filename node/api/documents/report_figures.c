@@ -110,7 +110,10 @@ static void put_stretches(struct sink *sink, const struct report_history *of,
 {
     const struct report_sources *sources = sink->context;
     struct miner_span span = {history, view_now(sources->view), of->worker};
-    if (!miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch, sink))
+    // With a hanging disk, a chart with gaps is better than no page.
+    if (!miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch,
+                                 sink) &&
+        !store_is_silent(sources->store))
         sink_found(sink, FOUND_LATER);
 }
 

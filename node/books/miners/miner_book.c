@@ -83,7 +83,7 @@ static void release_guest_group(struct miner_book *book, struct now now)
     const struct payout_group *least = NULL;
     for (size_t i = 0; i < book->groups_count; i++) {
         const struct payout_group *group = book->groups[i];
-        if (group->origin == ORIGIN_GUEST &&
+        if (group->origin == ORIGIN_GUEST && !group->is_evicted &&
             (least == NULL || group->tally.work_accepted < least->tally.work_accepted))
             least = group;
     }
@@ -96,16 +96,45 @@ static void release_guest_group(struct miner_book *book, struct now now)
     }
 }
 
-// A large farm takes many turns to forget. Until then, a later address gives way in its place.
-static struct payout_group *pass_large_groups(struct miner_book *book, struct payout_group *idlest,
-                                              struct now now)
+static void forget_group(struct miner_book *book, struct payout_group *group)
 {
-    if (idlest->workers.count > FORGOTTEN_AT_ONCE && book->removed_count == 0)
-        miner_book_remove(book, &idlest->payout, NULL, now);
-    struct payout_group *group = idlest;
-    while (group != NULL && group->workers.count > FORGOTTEN_AT_ONCE)
-        group = TAILQ_NEXT(group, entry);
-    return group == NULL ? idlest : group;
+    book->evicted_count -= group->is_evicted ? 1 : 0;
+    book->guest_groups_count -= group->origin == ORIGIN_GUEST ? 1 : 0;
+    while (!TAILQ_EMPTY(&group->idle))
+        worker_forget(book, TAILQ_FIRST(&group->idle));
+    // For the node's chart. Addresses without any work could fill the log.
+    if (group->tally.work_accepted > 0)
+        work_days_log_address(book->days, group->address);
+    work_days_release_address(book->days, group->address);
+    miner_book_drop_group(book, group);
+    if (!group->is_evicted)
+        TAILQ_REMOVE(idle_list_of(book, group), group, entry);
+    book->groups[group->index] = book->groups[--book->groups_count];
+    book->groups[group->index]->index = group->index;
+    group_free(group);
+}
+
+// A large farm takes many turns to forget, but gives up its place at once, also in the store.
+static void evict_in_steps(struct miner_book *book, struct payout_group *group, struct now now)
+{
+    TAILQ_REMOVE(idle_list_of(book, group), group, entry);
+    group->is_evicted = true;
+    group->is_changed = group->has_new_figures = false;
+    book->evicted_count++;
+    miner_book_drop_group(book, group);
+    miner_book_remove(book, &group->payout, NULL, now);
+}
+
+// True if more is left.
+static bool forget_some(struct miner_book *book)
+{
+    if (miner_book_forget_removed(book))
+        return true;
+    for (size_t i = book->groups_count; i > 0 && book->evicted_count > 0; i--) {
+        if (book->groups[i - 1]->is_evicted)
+            forget_group(book, book->groups[i - 1]);
+    }
+    return false;
 }
 
 // Makes room for an address of this origin. Returns false if none can go.
@@ -115,24 +144,29 @@ static bool forget_idlest_group(struct miner_book *book, enum miner_origin origi
         TAILQ_EMPTY(&book->idle_guest_groups))
         release_guest_group(book, now);
     struct payout_group *group = TAILQ_FIRST(&book->idle_guest_groups);
-    bool is_of_owner = group == NULL && origin != ORIGIN_GUEST;
-    if (is_of_owner)
+    if (group == NULL && origin != ORIGIN_GUEST) {
         group = TAILQ_FIRST(&book->idle_groups);
-    if (group != NULL)
-        group = pass_large_groups(book, group, now);
-    if (is_of_owner)
         miner_book_left_out(book, group == NULL ? now.wall : group->seen_at, now);
+    }
     if (group == NULL)
         return false;
-    book->guest_groups_count -= group->origin == ORIGIN_GUEST ? 1 : 0;
-    while (!TAILQ_EMPTY(&group->idle))
-        worker_forget(book, TAILQ_FIRST(&group->idle));
-    work_days_release_address(book->days, group->address);
-    miner_book_drop_group(book, group);
-    TAILQ_REMOVE(idle_list_of(book, group), group, entry);
-    book->groups[group->index] = book->groups[--book->groups_count];
-    book->groups[group->index]->index = group->index;
-    group_free(group);
+    if (group->workers.count > FORGOTTEN_AT_ONCE)
+        evict_in_steps(book, group, now);
+    else
+        forget_group(book, group);
+    return true;
+}
+
+// An evicted address that returns needs a place again. False if there is none.
+static bool readmit(struct miner_book *book, struct payout_group *group, enum miner_origin origin,
+                    struct now now)
+{
+    if (!forget_idlest_group(book, origin, now))
+        return false;
+    group->is_evicted = false;
+    group->is_changed = true;
+    book->evicted_count--;
+    add_idle_group(book, group);
     return true;
 }
 
@@ -140,7 +174,7 @@ struct payout_group *miner_book_add_group(struct miner_book *book, const struct 
                                           enum miner_origin origin, struct now now)
 {
     size_t most = book->options.addresses_max;
-    bool is_full = book->groups_count >= most ||
+    bool is_full = book->groups_count - book->evicted_count >= most ||
                    (origin == ORIGIN_GUEST && book->guest_groups_count >= most / 2);
     if (is_full && !forget_idlest_group(book, origin, now))
         return NULL;
@@ -178,7 +212,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     bool is_new = group == NULL || (group->origin != ORIGIN_OWNER && group->origin != origin);
     if (group == NULL)
         group = miner_book_add_group(book, session->payout, origin, now);
-    if (group == NULL)
+    if (group == NULL || (group->is_evicted && !readmit(book, group, origin, now)))
         return;
     if (is_new) {
         group_set_origin(book, group, origin);
@@ -365,8 +399,9 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
     // A new worker is saved soon anyway, so invented names cause no rows.
     work_days_count(book->days, worker->entry, checked, is_best && !worker->is_changed, at_s);
     worker->has_new_figures = true;
-    if (at_s / WORK_DAY_S < worker->first_day) { // the clock was set back
-        worker->first_day = (uint16_t)(at_s / WORK_DAY_S);
+    uint16_t day = (uint16_t)(book->days->merge.period / CHART_DAY_STEPS);
+    if (day < worker->first_day) { // the clock was set back
+        worker->first_day = day;
         worker->is_changed = true;
     }
     if (checked->verdict != STRATUM_BUSY) // the fault of this node
@@ -433,7 +468,7 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     struct session_owner *owner = map_find_number(book->sessions, checked->channel.number);
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
-    work_days_see_time(book->days, now.wall);
+    work_days_see_time(book->days, now);
     if (owner != NULL && owner->worker != NULL) {
         memory_prefetch(&owner->group->address, offsetof(struct payout_group, best) -
                                                     offsetof(struct payout_group, address));
@@ -631,7 +666,7 @@ bool miner_book_tick(struct miner_book *book, struct now now)
     work_days_tick(book->days, now);
     if (mono_is_due(book->workers_at, now))
         tick_workers(book, now);
-    return miner_book_forget_removed(book);
+    return forget_some(book);
 }
 
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now)
@@ -648,7 +683,7 @@ bool miner_book_is_full(const struct miner_book *book, struct now now)
 // The log would restore the counts, but hashrates only roughly.
 void miner_book_save(struct miner_book *book, struct now now)
 {
-    while (miner_book_forget_removed(book))
+    while (forget_some(book))
         continue;
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
     work_days_save(book->days);

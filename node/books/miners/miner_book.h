@@ -216,7 +216,7 @@ struct miner_span {
 };
 // The periods of the span up to now, oldest first, including those without shares. The newest is
 // still running. payout: NULL for all addresses together. Day and week come from
-// the store, with the result false and no visit if the read is late.
+// the store. False if a read is late: periods without shares in memory then have no passed_s.
 bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
                              const struct miner_span *span,
                              void (*visit)(void *context, const struct miner_stretch *stretch),

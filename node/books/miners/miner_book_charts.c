@@ -94,13 +94,14 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
     int64_t length_s = is_hour ? HOUR_STEP_S : is_week ? 3600 : WORK_PERIOD_S;
     int64_t shift_s = is_hour ? jumped_s(book, span->now) : 0;
     int64_t last = (wall_seconds(span->now.wall) - shift_s) / length_s;
-    if (is_hour && group->hour.number > last)
-        last = group->hour.number; // the clock was set back by less than a step
+    int64_t newest =
+        is_hour ? group->hour.number : book->days->merge.open_period / (length_s / WORK_PERIOD_S);
+    if (newest > last)
+        last = newest; // the clock was set back
     int64_t count = is_hour ? HOUR_STEPS : CHART_STEPS(is_week), first = last - count + 1;
     const struct chart_query query = {.is_week = is_week, .first = first, .count = count};
     struct bucket steps[HOUR_STEPS] = {{0}};
-    if (!is_hour && !read_chart(book, group, worker, query, steps))
-        return false;
+    bool is_read = is_hour || read_chart(book, group, worker, query, steps);
     if (is_hour && group->hour.number >= first) {
         steps[group->hour.number - first] = group->hour.latest;
         steps_read(group->hour.steps, first, steps, count);
@@ -113,11 +114,12 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
             .accepted = (uint32_t)steps[i].accepted,
             .rejected = (uint32_t)steps[i].rejected,
         };
-        stretch.passed_s =
-            passed_seconds(worker == NULL ? &group->tally : &worker->tally, &stretch, span->now);
+        if (is_read || stretch.accepted + stretch.rejected > 0)
+            stretch.passed_s = passed_seconds(worker == NULL ? &group->tally : &worker->tally,
+                                              &stretch, span->now);
         visit(context, &stretch);
     }
-    return true;
+    return is_read;
 }
 
 static int64_t clamp(int64_t value, int64_t low, int64_t high)

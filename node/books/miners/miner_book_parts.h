@@ -96,6 +96,7 @@ struct payout_group {
     TAILQ_HEAD(, worker) idle; // workers without a connection, the idlest first
     uint32_t connections;
     enum miner_origin origin;
+    bool is_evicted;                 // it has lost its place, and goes after its workers
     size_t index;                    // in book->groups
     TAILQ_ENTRY(payout_group) entry; // in a list of idle groups, while it has no connection
     struct wall_time seen_at;
@@ -133,6 +134,7 @@ struct miner_book {
     struct group_list idle_guest_groups;              // the same, after those without work
     TAILQ_HEAD(, worker) idle_guests;                 // the idlest first
     size_t guest_groups_count, guest_workers_count;
+    size_t evicted_count;            // groups with is_evicted
     size_t removed_count;            // workers with is_removed
     struct worker_order workers;     // of all addresses
     struct work_days *days;          // its table finds addresses and workers

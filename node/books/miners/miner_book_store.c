@@ -285,6 +285,8 @@ static void migrate(struct book_load *load)
         miner_book_keep_worker(book, worker, load->now);
     if (!load->has_new_records && load->sum.of[0].newest > 0) {
         struct buffer sum;
+        work_days_see_period(book->days, (uint32_t)load->sum.of[0].newest);
+        work_log_put_open_period(&book->days->log, book->days->merge.open_period);
         encode_rings(&load->sum, &sum);
         put_rings(book, book->whole, &sum);
     }

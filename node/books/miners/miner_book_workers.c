@@ -276,7 +276,8 @@ struct worker *group_claim_worker(struct miner_book *book, const struct session_
     struct worker *worker = miner_book_worker(book, &owner->group->payout, name);
     if (worker == NULL && may_add && find_room(book, owner->origin, now)) {
         worker = group_load_worker(book, owner->group, name, now);
-        worker->first_day = (uint16_t)(wall_seconds(now.wall) / WORK_DAY_S);
+        work_days_see_time(book->days, now);
+        worker->first_day = (uint16_t)(book->days->merge.period / CHART_DAY_STEPS);
     }
     if (worker == NULL || (owner->origin == ORIGIN_GUEST && is_reserved(worker, now)))
         return NULL;

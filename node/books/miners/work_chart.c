@@ -42,8 +42,7 @@ static struct bytes_view key_of(const struct stored_key *owner, int64_t quarter,
 
 void work_chart_add(struct steps **periods, const struct work_sum *sum)
 {
-    steps_add(periods, sum->at_s / WORK_PERIOD_S,
-              (struct bucket){sum->work, sum->accepted, sum->rejected});
+    steps_add(periods, sum->period, (struct bucket){sum->work, sum->accepted, sum->rejected});
 }
 
 static size_t shares_of(const struct bucket *step)

@@ -216,30 +216,36 @@ static struct work_entry *find_row(struct work_days *days,
     return entry;
 }
 
-static bool fits(const struct work_sum *sum, enum stratum_verdict verdict, int64_t at_s)
+static bool fits(const struct work_days *days, const struct work_sum *sum,
+                 enum stratum_verdict verdict, int64_t at_s)
 {
-    if (sum->at_s / WORK_PERIOD_S != (uint32_t)at_s / WORK_PERIOD_S)
+    if (sum->period != days->merge.period || sum->at_s / WORK_DAY_S != (uint32_t)at_s / WORK_DAY_S)
         return false;
     if (verdict == STRATUM_ACCEPTED)
         return sum->accepted < UINT16_MAX;
     return sum->rejected < UINT8_MAX;
 }
 
+static void set_time(struct work_days *days, struct work_sum *sum, int64_t at_s)
+{
+    sum->at_s = (uint32_t)at_s;
+    sum->period = days->merge.open_period = days->merge.period;
+}
+
 void work_days_add_at(struct work_days *days, struct work_entry *entry,
                       const struct stratum_checked_share *share, struct now now)
 {
     uint32_t at_s = (uint32_t)wall_seconds(now.wall), day = at_s / WORK_DAY_S;
-    work_days_see_time(days, now.wall);
     if (entry == NULL || entry->named_day != day ||
         !script_equal(share->payout, &entry->address->payout))
         entry = find_row(days, share, day, now);
     if (entry == NULL)
         return;
     open_day(days, entry->address, day)->has_work = true;
-    if (!fits(&entry->unlogged, STRATUM_ACCEPTED, at_s))
+    if (!fits(days, &entry->unlogged, STRATUM_ACCEPTED, at_s))
         work_days_log(days, entry);
     entry->unlogged.own_work += share->difficulty;
-    entry->unlogged.at_s = at_s;
+    set_time(days, &entry->unlogged, at_s);
     entry->address->has_unlogged = true;
     entry->address->is_of_owner |= !share->is_guest;
 }
@@ -247,14 +253,16 @@ void work_days_add_at(struct work_days *days, struct work_entry *entry,
 void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
                    struct now now)
 {
+    work_days_see_time(days, now);
     work_days_add_at(days, NULL, share, now);
 }
 
 // A row names one reason for its rejected shares. A row for each change of the reason would let a
 // client fill the log without any work.
-static void add_share(struct work_sum *sum, const struct stratum_checked_share *share, int64_t at_s)
+static void add_share(struct work_days *days, struct work_sum *sum,
+                      const struct stratum_checked_share *share, int64_t at_s)
 {
-    sum->at_s = (uint32_t)at_s;
+    set_time(days, sum, at_s);
     if (share->verdict == STRATUM_ACCEPTED) {
         sum->work += share->difficulty;
         sum->accepted++;
@@ -266,9 +274,9 @@ static void add_share(struct work_sum *sum, const struct stratum_checked_share *
 void work_days_count(struct work_days *days, struct work_entry *entry,
                      const struct stratum_checked_share *share, bool is_best, int64_t at_s)
 {
-    if (!fits(&entry->unlogged, share->verdict, at_s))
+    if (!fits(days, &entry->unlogged, share->verdict, at_s))
         work_days_log(days, entry);
-    add_share(&entry->unlogged, share, at_s);
+    add_share(days, &entry->unlogged, share, at_s);
     entry->address->has_unlogged = true;
     if (is_best)
         log_entry(days, entry, share->hash_difficulty);
@@ -277,9 +285,9 @@ void work_days_count(struct work_days *days, struct work_entry *entry,
 void work_days_count_address(struct work_days *days, struct work_address *address,
                              const struct stratum_checked_share *share, bool is_best, int64_t at_s)
 {
-    if (!fits(&address->unlogged, share->verdict, at_s))
+    if (!fits(days, &address->unlogged, share->verdict, at_s))
         work_days_log_address(days, address);
-    add_share(&address->unlogged, share, at_s);
+    add_share(days, &address->unlogged, share, at_s);
     if (share->verdict == STRATUM_ACCEPTED)
         address->unlogged.own_work += share->difficulty * (1 - share->foreign_percent / 100.0);
     address->has_unlogged = true;
@@ -297,14 +305,15 @@ void work_days_release(struct work_days *days, struct work_entry *entry, bool ha
 {
     struct work_address *address = entry->address;
     entry->worker = NULL;
-    entry->unlogged =
-        (struct work_sum){.own_work = entry->unlogged.own_work, .at_s = entry->unlogged.at_s};
+    entry->unlogged = (struct work_sum){.own_work = entry->unlogged.own_work,
+                                        .at_s = entry->unlogged.at_s,
+                                        .period = entry->unlogged.period};
     if (entry->periods != NULL || has_chart) {
         const struct stored_key key = stored_key_of(&address->payout, entry->name);
         work_log_append(&days->log, &(struct logged_row){.kind = WORK_FORGOTTEN,
                                                          .payout = &address->payout,
                                                          .name = entry->name});
-        work_chart_remove(days->log.store, &key, days->table.names.day);
+        work_chart_remove(days->log.store, &key, days->merge.period / CHART_DAY_STEPS);
     }
     drop_periods(entry);
     size_t end = work_address_seek(address, entry->name);
@@ -363,22 +372,13 @@ static void replay_own_work(struct days_load *load, struct work_entry *entry,
     day->has_work = true;
 }
 
-static void replay_time(struct work_days *days, const struct logged_row *row)
-{
-    uint32_t period = row->sum.at_s / WORK_PERIOD_S;
-    if (days->merge.period == 0 || period < days->merge.first_period)
-        days->merge.first_period = period;
-    if (period > days->merge.period)
-        days->merge.period = period;
-}
-
 static void replay_row(void *context, const struct logged_row *row)
 {
     struct days_load *load = context;
     struct work_days *days = load->days;
     const struct work_statistics *statistics = &days->statistics;
     if (row->kind != WORK_FORGOTTEN)
-        replay_time(days, row);
+        work_days_see_period(days, row->sum.period);
     if (row->kind == WORK_OF_ADDRESS)
         work_chart_add(&days->periods, &row->sum);
     if (load->address == NULL || !script_equal(&load->address->payout, row->payout))
@@ -426,8 +426,8 @@ bool work_days_load(struct work_days *days)
 {
     struct days_load load = {.days = days};
     bool is_read = work_log_replay(&days->log, replay_row, &load);
-    int64_t day = days->merge.period / CHART_DAY_STEPS;
-    days->table.names = (struct day_names){day, names_of(&days->table.names, day)};
+    if (days->log.open_period > 0)
+        work_days_see_period(days, days->log.open_period);
     return is_read && !load.has_failed;
 }
 
@@ -510,7 +510,7 @@ bool work_days_log_some(struct work_days *days, bool is_first)
 void work_days_tick(struct work_days *days, struct now now)
 {
     const struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
-    work_days_see_time(days, now.wall);
+    work_days_see_time(days, now);
     work_records_settle(days->records);
     work_days_merge(days, now);
     if (cursor->address == NULL && !mono_is_due(days->log_at, now))

@@ -18,6 +18,8 @@ static void begin_merge(struct work_days *days)
     merge->oldest_day = merge->first_period / CHART_DAY_STEPS;
     merge->first_period = merge->period;
     merge->cut = merge->period_mark;
+    if (merge->open_period > 0 && merge->open_period < merge->period)
+        merge->open_period++;
     days->table.cursors[WALK_MERGE] =
         (struct table_cursor){.address = TAILQ_FIRST(&days->table.all)};
 }
@@ -27,18 +29,57 @@ static bool is_merging(const struct work_merge *merge)
     return merge->stage == MERGE_ENTRIES || merge->stage == MERGE_LOG;
 }
 
-void work_days_see_time(struct work_days *days, struct wall_time time)
+void work_days_see_period(struct work_days *days, uint32_t period)
 {
     struct work_merge *merge = &days->merge;
-    uint32_t period = (uint32_t)wall_seconds(time) / WORK_PERIOD_S;
+    if (merge->period == 0 || period < merge->first_period)
+        merge->first_period = period;
+    if (period > merge->period)
+        merge->period = merge->open_period = period;
+}
+
+static uint32_t period_of(int64_t ms)
+{
+    return (uint32_t)(ms / 1000) / WORK_PERIOD_S;
+}
+
+// With an unconfirmed clock, charts advance only as far as the blocks, or by the time since the
+// start. A merged period cannot take more shares, so they wait for a clock that was set back. They
+// follow it only if it is confirmed, and the whole chart of a day is in its future.
+static uint32_t find_period(const struct work_days *days, struct now now)
+{
+    const struct book_clock *clock = days->statistics.clock;
+    uint32_t period = period_of(now.wall.ms), open = days->merge.open_period;
+    bool is_far_back = period + CHART_DAY_STEPS < open;
+    if (book_clock_is_confirmed(clock))
+        return period > open || is_far_back ? period : open;
+    int64_t reached_ms = book_clock_reached(clock, now).ms;
+    int64_t continued_ms = now.mono.ms + days->merge.continued_ms;
+    uint32_t sure = period_of(reached_ms > continued_ms ? reached_ms : continued_ms);
+    if (sure < period || is_far_back)
+        period = sure;
+    return period > open ? period : open;
+}
+
+void work_days_see_time(struct work_days *days, struct now now)
+{
+    struct work_merge *merge = &days->merge;
+    int64_t day = (uint32_t)wall_seconds(now.wall) / WORK_DAY_S;
+    if (days->table.names.day != day)
+        days->table.names = (struct day_names){.day = day};
+    if (merge->continued_ms == 0) {
+        int64_t stored_ms = INT64_C(1000) * WORK_PERIOD_S * merge->open_period;
+        merge->continued_ms = (stored_ms > 0 ? stored_ms : now.wall.ms) - now.mono.ms;
+    }
+    uint32_t period = find_period(days, now);
     if (period == merge->period)
         return;
-    if (merge->period == 0)
+    if (merge->period == 0 || (is_merging(merge) && period < merge->first_period))
         merge->first_period = period;
     merge->period = period;
-    if (days->table.names.day != period / CHART_DAY_STEPS)
-        days->table.names = (struct day_names){.day = period / CHART_DAY_STEPS};
-    merge->period_mark = work_log_mark(&days->log);
+    merge->period_mark = period == merge->open_period ? 0 : work_log_mark(&days->log);
+    if (period < merge->open_period)
+        merge->open_period = period;
     if (!is_merging(merge) && period / HOUR_PERIODS != merge->first_period / HOUR_PERIODS)
         begin_merge(days);
 }
@@ -134,6 +175,8 @@ void work_days_merge(struct work_days *days, struct now now)
             merge_chart(days, &(struct script){.size = 0}, NULL, &days->periods))
             merge->stage = MERGE_LOG;
     } else if (merge->stage == MERGE_LOG) {
+        if (days->log.first < merge->cut || days->log.open_period > merge->open_period)
+            work_log_put_open_period(&days->log, merge->open_period);
         if (work_records_is_settled(days->records) &&
             work_log_remove_before(&days->log, merge->cut))
             merge->stage = today == merge->swept_day ? MERGE_IDLE : MERGE_OLD_CHARTS;

@@ -28,11 +28,13 @@ struct work_statistics {
 
 struct work_merge {
     enum { MERGE_IDLE, MERGE_ENTRIES, MERGE_LOG, MERGE_OLD_CHARTS } stage;
-    uint32_t period;       // the present one; 0: no share or tick yet
+    uint32_t period;       // the present one of the charts; 0: no share or tick yet
+    uint32_t open_period;  // no later one has shares, and the log has all of its rows; 0: none
     uint32_t first_period; // of the last merge; after a start, of the oldest row
     uint64_t cut;          // the mark of the log at the beginning of that period
-    uint64_t period_mark;  // the same of the present period; 0: it began before the start
+    uint64_t period_mark;  // the same of the present period; 0: unknown
     int64_t oldest_day;    // of the rows that can be in the log after the cut
+    int64_t continued_ms;  // the charts' time at the start, less the monotonic one; 0: not yet
     struct mono_time step_at;
     struct chart_sweep sweep;
     int64_t swept_day;
@@ -78,8 +80,10 @@ void work_days_release_address(struct work_days *days, struct work_address *addr
 void work_days_close_days(struct work_days *days, struct work_address *address);
 
 // work_days_merge.c
-// Begins a merge in a new hour. Call it before a share of this time is counted.
-void work_days_see_time(struct work_days *days, struct wall_time time);
+// While loading: the store has shares of this period.
+void work_days_see_period(struct work_days *days, uint32_t period);
+// Sets the period, and begins a merge in a new hour. Call it before a share is counted.
+void work_days_see_time(struct work_days *days, struct now now);
 // See miner_book_shorten_log.
 bool work_days_shorten_log(struct work_days *days);
 // One short step of the merge.

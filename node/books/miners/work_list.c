@@ -16,7 +16,7 @@ static void reserve(struct work_list *list, size_t count)
     list->items = memory_resize(list->items, list->capacity, sizeof(*list->items));
 }
 
-bool work_part_skips(struct work_part part, const struct worker_work *work)
+static bool work_part_skips(struct work_part part, const struct worker_work *work)
 {
     return part.after != NULL && strcmp(work->name, part.after) <= 0;
 }

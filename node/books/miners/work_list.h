@@ -23,7 +23,6 @@ struct work_part {
     size_t count_max;
 };
 #define WORK_WHOLE ((struct work_part){NULL, SIZE_MAX})
-bool work_part_skips(struct work_part part, const struct worker_work *work);
 
 void work_list_clear(struct work_list *list);
 // The name must come after all names of the list.

@@ -15,6 +15,7 @@
 // The first byte of a row: its kind, and the fields that follow.
 enum {
     KIND_BITS = 3,
+    OTHER_PERIOD = 3, // no kind: this byte and a period precede a row whose time is not in it
     HAS_PAYOUT = 4,
     HAS_DOUBLE = 8, // a float would round the work
     HAS_OWN_WORK = 16,
@@ -93,12 +94,22 @@ static void sum_fields(struct codec *codec, uint8_t flags, struct work_sum *sum,
 static void row_fields(struct codec *codec, struct logged_row *row, struct work_log_context *last)
 {
     uint8_t flags = codec_is_reading(codec) ? 0 : flags_of(row, last);
-    codec_u8(codec, "flags", &flags);
+    uint8_t first = row->sum.period == row->sum.at_s / WORK_PERIOD_S ? flags : OTHER_PERIOD;
+    codec_u8(codec, "first", &first);
+    if (first == OTHER_PERIOD) {
+        codec_u32(codec, "period", &row->sum.period);
+        codec_require(codec, row->sum.period <= UINT32_MAX / WORK_PERIOD_S);
+        codec_u8(codec, "flags", &flags);
+    } else {
+        flags = first;
+    }
     codec_require(codec, (flags & KIND_BITS) <= WORK_FORGOTTEN);
     row->kind = (enum logged_row_kind)(flags & KIND_BITS);
     owner_fields(codec, flags, row, last);
     sum_fields(codec, flags, &row->sum, last->at_s);
     last->at_s = row->sum.at_s;
+    if (first != OTHER_PERIOD)
+        row->sum.period = row->sum.at_s / WORK_PERIOD_S;
     if (flags & HAS_BEST)
         codec_double(codec, "best", &row->best_difficulty);
 }
@@ -131,6 +142,8 @@ static bool replay_record(void *context, struct bytes_view key, struct bytes_vie
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct work_log_context last = {.at_s = 0};
     uint64_t number = read_u64_be(&reader);
+    if (key.size == 0)
+        codec_u32(&codec, "open_period", &replay->log->open_period);
     if (!reader_is_done(&reader))
         return true;
     if (!replay->has_begun || number - replay->log->first > LENGTH_MAX)
@@ -196,6 +209,18 @@ bool work_log_is_included(struct work_log *log, uint64_t mark)
     if (is_included && mark > log->highest_mark)
         log->highest_mark = mark;
     return is_included;
+}
+
+void work_log_put_open_period(struct work_log *log, uint32_t period)
+{
+    uint8_t bytes[sizeof(period)];
+    struct buffer value;
+    if (period == log->open_period)
+        return;
+    log->open_period = period;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    write_u32(&value, period);
+    record_put(log->store, RECORD_WORK_LOG, RECORD_NO_KEY, (struct bytes_view){bytes, value.size});
 }
 
 bool work_log_remove_before(struct work_log *log, uint64_t mark)

@@ -27,6 +27,9 @@ struct work_records {
     struct store *store;
     struct map *rests; // SHA-256 of the key -> struct work_rest
     bool has_failed;   // a read at the start
+                       // The record of a day that is being read in parts; a key of size 0: none.
+    struct day_key copied;
+    struct buffer copy;
 };
 
 static struct day_key key_of(const struct script *payout, int64_t day)
@@ -125,6 +128,18 @@ struct work_records *work_records_new(const struct env *env, struct store *store
     return NULL;
 }
 
+static void drop_copy(struct work_records *records)
+{
+    buffer_clear(&records->copy);
+    records->copied.size = 0;
+}
+
+static bool is_copied(const struct work_records *records, const struct day_key *key)
+{
+    return records->copied.size == key->size &&
+           memcmp(records->copied.bytes, key->bytes, key->size) == 0;
+}
+
 void work_records_free(struct work_records *records)
 {
     size_t cursor = 0;
@@ -135,36 +150,43 @@ void work_records_free(struct work_records *records)
     while (map_next(records->rests, &cursor, &hash, &rest))
         rest_free(rest);
     map_free(records->rests);
+    drop_copy(records);
     free(records);
 }
 
-// The record of the day plus its rest.
-static MUST_USE enum found read_day(const struct work_records *records, const struct day_key *key,
-                                    struct work_part part, struct work_list *list)
+static MUST_USE enum found read_record(struct work_records *records, const struct day_key *key,
+                                       struct work_part part, struct work_list *list)
 {
-    struct buffer value;
-    buffer_init(&value, VALUE_SIZE_MAX);
-    enum found found = record_get(records->store, RECORD_WORK_DAY, view_of(key), &value);
+    enum found found = FOUND_YES;
+    if (part.after == NULL || !is_copied(records, key)) {
+        drop_copy(records);
+        buffer_init(&records->copy, VALUE_SIZE_MAX);
+        records->copied = *key;
+        found = record_get(records->store, RECORD_WORK_DAY, view_of(key), &records->copy);
+    }
     list->count = 0;
     if (found == FOUND_YES)
-        work_list_decode_part(list, (struct bytes_view){value.data, value.size}, part);
-    buffer_clear(&value);
+        work_list_decode_part(list, (struct bytes_view){records->copy.data, records->copy.size},
+                              part);
+    if (found != FOUND_YES || list->count < part.count_max)
+        drop_copy(records);
+    return found;
+}
+
+enum found work_records_read(struct work_records *records, const struct script *payout, int64_t day,
+                             struct work_part part, struct work_list *list)
+{
+    struct day_key key = key_of(payout, day);
+    enum found found = read_record(records, &key, part, list);
     if (found == FOUND_LATER || map_count(records->rests) == 0)
         return found;
-    struct hash256 hash = hash_of(key);
+    struct hash256 hash = hash_of(&key);
     const struct work_rest *rest = map_find(records->rests, &hash);
     if (rest == NULL)
         return found;
     work_list_add(list, &rest->work);
     work_list_cut(list, part);
     return FOUND_YES;
-}
-
-enum found work_records_read(const struct work_records *records, const struct script *payout,
-                             int64_t day, struct work_part part, struct work_list *list)
-{
-    struct day_key key = key_of(payout, day);
-    return read_day(records, &key, part, list);
 }
 
 void work_records_add(struct work_records *records, const struct work_key *day,
@@ -184,6 +206,8 @@ static size_t put_day(struct work_records *records, const struct work_rest *rest
     buffer_init(&value, VALUE_SIZE_MAX);
     work_list_encode(&rest->work, stored, rest->mark, &value);
     size_t size = value.size;
+    if (is_copied(records, &rest->key))
+        drop_copy(records);
     if (!value.failed)
         record_put(records->store, RECORD_WORK_DAY, view_of(&rest->key),
                    (struct bytes_view){value.data, value.size});
@@ -253,6 +277,7 @@ void work_records_remove_before(struct work_records *records, int64_t day)
                                      .count_max = REMOVED_AT_ONCE,
                                      .visitor = gather_old,
                                      .context = &old};
+    drop_copy(records); // also that of a reader who has given up
     // The keys that a late walk has seen are old too, and the next call finds the others.
     if (record_each(records->store, &walk) == FOUND_NO)
         return;

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/address.h"
+#include "tests/support/hanging_store.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
 
@@ -161,6 +162,28 @@ static void worker_has_a_document_with_its_history(void **state)
     answer_clear(&answer);
 }
 
+static void hanging_disk_leaves_the_charts_that_are_in_memory(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct hanging_store hanging;
+    struct answer answer;
+    char address[128], page[256];
+    add_farm(fixture);
+    ask(&fixture->node, &answer, "{\"command\":\"workers\"}");
+    struct json_value worker = json_first(json_get(answer.root, "workers"));
+    assert_true(json_to_text(json_get(worker, "address"), address, sizeof(address)));
+    answer_clear(&answer);
+    snprintf(page, sizeof(page), "{\"command\":\"address\",\"address\":\"%s\"}", address);
+    for (int i = 0; i < 2; i++) {
+        hanging_store_hang(&hanging, fixture->node.store);
+        ask(&fixture->node, &answer, i == 0 ? page : "{\"command\":\"activity\"}");
+        hanging_store_respond(&hanging, fixture->node.store);
+        assert_true(hanging.late_count > 0);
+        assert_true(json_exists(json_first(json_get(json_get(answer.root, "history"), "day"))));
+        answer_clear(&answer);
+    }
+}
+
 int main(void)
 {
 #define NODE_TEST(name)                                                                            \
@@ -171,6 +194,7 @@ int main(void)
         NODE_TEST(groups_follow_from_names),
         NODE_TEST(all_workers_of_a_large_farm_are_listed_also_after_a_restart),
         NODE_TEST(worker_has_a_document_with_its_history),
+        NODE_TEST(hanging_disk_leaves_the_charts_that_are_in_memory),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -503,7 +503,7 @@ static void clock_that_is_set_back_breaks_nothing(void **state)
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     struct stretch_list list = get_history(fixture, MINER_DAY);
     assert_int_equal(list.count, 144);
-    assert_int_equal(list.items[143].accepted, 1); // the other is in the future
+    assert_int_equal(list.items[143].accepted, 2);
     restart(fixture, 0);
     assert_int_equal(get_miner(fixture, 1).figures.shares[STRATUM_ACCEPTED], 2);
     assert_true(isfinite(get_miner(fixture, 1).figures.hashrates[RATE_1M]));

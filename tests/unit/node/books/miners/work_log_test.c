@@ -277,7 +277,10 @@ static void late_reads_for_days_lose_nothing(void **state)
         hanging_store_hang(&hanging, fixture->store);
         mine(fixture, 400);
         const struct miner_span span = {MINER_DAY, fixture->now, "rig"};
-        assert_false(miner_book_each_stretch(fixture->book, &payout, &span, NULL, NULL));
+        long in_memory = 0;
+        assert_false(
+            miner_book_each_stretch(fixture->book, &payout, &span, add_accepted, &in_memory));
+        assert_int_equal(in_memory, CHART_DAY_STEPS - 1);
         hanging_store_respond(&hanging, fixture->store);
         if (round == 2)
             restart(fixture, 0);
@@ -301,7 +304,7 @@ static void full_disk_holds_back_all_but_the_log(void **state)
     recorder_clear(&recorder, fixture->store);
     merge_log(fixture);
     merge_log(fixture);
-    assert_int_equal(bytes_of(fixture->store, RECORD_WORK_LOG), 0);
+    assert_int_equal(bytes_of(fixture->store, RECORD_WORK_LOG), sizeof(uint32_t)); // no row
     assert_shares(fixture, "rig", 30);
 }
 
@@ -399,10 +402,74 @@ static void idlest_farm_gives_way_in_steps(void **state)
     restart(fixture, 0);
     for (uint32_t script = 1; script <= 5; script++)
         farm_mines(fixture, script, script == 1 ? 900 : 1);
-    assert_false(has_miner(fixture, 2));
+    assert_int_equal(get_miner(fixture, 1).workers_count, 900 - FORGOTTEN_AT_ONCE);
     tick(fixture, 900 / FORGOTTEN_AT_ONCE, 0);
-    farm_mines(fixture, 6, 1);
-    assert_false(has_miner(fixture, 1));
+    for (uint32_t script = 1; script <= 5; script++)
+        assert_int_equal(has_miner(fixture, script), script > 1);
+}
+
+static void evicted_farm_that_returns_displaces_the_next(void **state)
+{
+    struct fixture *fixture = *state;
+    fixture->workers_max = 9999;
+    restart(fixture, 0);
+    for (uint32_t script = 1; script <= 5; script++)
+        farm_mines(fixture, script, 400);
+    connect_as(fixture, 1, 1, "s000400");
+    assert_int_equal(fixture->book->workers.count, 2000 - 2 * FORGOTTEN_AT_ONCE);
+    restart(fixture, 0);
+    for (uint32_t script = 1; script <= 5; script++)
+        assert_int_equal(has_miner(fixture, script), script != 2);
+    assert_shares(fixture, "s000400", 1);
+}
+
+static void evicted_address_stays_in_the_chart_of_the_node(void **state)
+{
+    struct fixture *fixture = *state;
+    long of_node = 0;
+    for (uint32_t script = 1; script <= 9; script++)
+        farm_mines(fixture, script, 1);
+    restart(fixture, 0);
+    const struct miner_span day = {MINER_DAY, fixture->now, NULL};
+    assert_true(miner_book_each_stretch(fixture->book, NULL, &day, add_accepted, &of_node));
+    assert_int_equal(of_node, 9);
+}
+
+static void clock_that_is_set_back_into_merged_periods_adds_to_the_charts(void **state)
+{
+    struct fixture *fixture = *state;
+    mine(fixture, 12);
+    for (int round = 1; round <= 3; round++) {
+        merge_log(fixture);
+        merge_log(fixture);
+        fixture->now.wall.ms = 1000 * BEGIN_S;
+        if (round > 1)
+            restart(fixture, 0);
+        mine(fixture, 12);
+        assert_shares(fixture, "rig", 12 + 12 * round);
+        assert_int_equal(in_chart(fixture, NULL, MINER_DAY), 12 + 12 * round);
+    }
+}
+
+static void parts_of_a_day_share_one_read_until_it_changes(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    struct work_days *days = fixture->book->days;
+    struct hanging_store hanging;
+    struct work_list list = {0};
+    const struct work_part first = {NULL, 1}, second = {"s000001", 1};
+    farm_mines(fixture, 1, 3);
+    merge_log(fixture);
+    assert_int_equal(work_days_read_part(days, &payout, FIRST_DAY, first, &list), FOUND_YES);
+    hanging_store_hang(&hanging, fixture->store);
+    assert_int_equal(work_days_read_part(days, &payout, FIRST_DAY, second, &list), FOUND_YES);
+    hanging_store_respond(&hanging, fixture->store);
+    work_records_add(days->records, &(struct work_key){FIRST_DAY, payout}, &list, 1);
+    assert_true(work_records_settle(days->records));
+    assert_int_equal(work_days_read_part(days, &payout, FIRST_DAY, second, &list), FOUND_YES);
+    assert_near(list.items[0].shares, 2 * DIFFICULTY);
+    work_list_clear(&list);
 }
 
 static void farm_is_saved_whole_in_short_turns(void **state)
@@ -686,6 +753,8 @@ static void disturb_merge(struct fixture *fixture, struct recorder *recorder)
         hanging_store_respond(&hanging, fixture->store);
     } else if (event < 10) {
         tick(fixture, 1, draw(fixture, 600));
+    } else if (event == 10) {
+        fixture->now.wall.ms -= 1000 * (int64_t)draw(fixture, 2 * 3600);
     }
 }
 
@@ -732,6 +801,10 @@ int main(void)
         BOOK_TEST(largest_farm_keeps_all_rows_on_the_day_of_a_new_address),
         BOOK_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays),
         BOOK_TEST(idlest_farm_gives_way_in_steps),
+        BOOK_TEST(evicted_farm_that_returns_displaces_the_next),
+        BOOK_TEST(evicted_address_stays_in_the_chart_of_the_node),
+        BOOK_TEST(clock_that_is_set_back_into_merged_periods_adds_to_the_charts),
+        BOOK_TEST(parts_of_a_day_share_one_read_until_it_changes),
         BOOK_TEST(farm_is_saved_whole_in_short_turns),
         BOOK_TEST(shortened_log_has_only_the_present_period),
         BOOK_TEST(packed_steps_agree_with_an_array),
