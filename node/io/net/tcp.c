@@ -118,6 +118,13 @@ static void stop_reading(struct net_connection *connection)
     net_turn_leave(connection);
 }
 
+void net_connection_settle(const struct net_connection *connection)
+{
+    const struct net_turn *turn = &connection->loop->turn;
+    if (turn->is_in_batch && turn->batch_ended != NULL)
+        (void)turn->batch_ended(turn->batch_context);
+}
+
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size)
 {
     if (size > 0 && connection->state == CONNECTION_OPEN) {
@@ -134,6 +141,9 @@ void net_connection_deliver(struct net_connection *connection, const uint8_t *da
         end_connection(connection, uv_strerror((int)size), false);
         return;
     }
+    net_connection_settle(connection);
+    if (connection->state == CONNECTION_GONE)
+        return;
     stop_reading(connection);
     connection->has_peer_ended = true;
     // A peer that has closed only its sending side still receives queued answers.

@@ -141,8 +141,10 @@ static void read_records(struct tls_stream *stream)
     if (size > 0)
         stream->events->received(stream->context, connection, plain, size);
     // The client has closed its side, or sent something else than records.
-    if (result != GNUTLS_E_AGAIN)
+    if (result != GNUTLS_E_AGAIN) {
+        net_connection_settle(connection);
         tls_stream_close(connection);
+    }
 }
 
 // The client's reason for ending the handshake; -1 if it gave none. With TLS 1.3, OpenSSL refuses a

@@ -132,6 +132,9 @@ struct net_connection *net_connection_of_socket(struct net_loop *loop, int descr
                                                 size_t send_bytes_max);
 // Call it when is_patient or is_preferred has changed.
 void net_connection_regroup(struct net_connection *connection);
+// The peer has ended its stream: lets the owner of the present batch answer what it has deferred
+// (turn.h). That may close the connection.
+void net_connection_settle(const struct net_connection *connection);
 // Processes what was read: bytes, or the end of the connection if size is negative.
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size);
 // Closes the handle at once. `closed` follows with this reason, unless an earlier one is set.

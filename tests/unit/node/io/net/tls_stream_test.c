@@ -1,6 +1,8 @@
 // TLS over real loopback sockets: the server on the loop, a GnuTLS client on a thread.
 #include "node/io/net/tls_stream.h"
 #include <gnutls/gnutls.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,6 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "node/io/net/turn.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
 #define TLS_1_2    "NORMAL:-VERS-ALL:+VERS-TLS1.2"
@@ -26,6 +29,7 @@ struct client {
     size_t wanted;         // bytes to read; 0: until the end
     size_t step;           // bytes of one send; 0: all
     bool is_checking;      // verifies the certificate
+    bool has_last_word;    // after the answer, sends the text again together with its end
     gnutls_datum_t ticket; // of an earlier session
     // Results
     int result;   // of the handshake
@@ -56,6 +60,16 @@ static ssize_t send_slowly(gnutls_transport_ptr_t pointer, const void *data, siz
     return send(descriptor_of(pointer), data, 1, MSG_NOSIGNAL);
 }
 
+static void send_last_word(struct client *client, gnutls_session_t session)
+{
+    int descriptor = gnutls_transport_get_int(session);
+    setsockopt(descriptor, IPPROTO_TCP, TCP_CORK, &(int){1}, sizeof(int));
+    gnutls_record_send(session, client->text, strlen(client->text));
+    gnutls_bye(session, GNUTLS_SHUT_WR);
+    setsockopt(descriptor, IPPROTO_TCP, TCP_CORK, &(int){0}, sizeof(int));
+    client->last = gnutls_record_recv(session, client->bytes, sizeof(client->bytes));
+}
+
 static void talk(struct client *client, gnutls_session_t session)
 {
     do {
@@ -80,7 +94,10 @@ static void talk(struct client *client, gnutls_session_t session)
     client->is_resumed = gnutls_session_is_resumed(session) != 0;
     gnutls_free(client->ticket.data);
     gnutls_session_get_data2(session, &client->ticket);
-    gnutls_bye(session, GNUTLS_SHUT_WR);
+    if (client->has_last_word)
+        send_last_word(client, session);
+    else
+        gnutls_bye(session, GNUTLS_SHUT_WR);
 }
 
 static void *run_client(void *context)
@@ -337,6 +354,35 @@ static void connection_can_end_during_a_handshake(void **state)
     }
 }
 
+static struct net_rest answer_late(void *connection)
+{
+    tls_stream_write(connection, "late", 4);
+    return (struct net_rest){.ms = 0};
+}
+
+static void echo_then_defer(void *context, struct net_connection *connection, const uint8_t *data,
+                            size_t size)
+{
+    const struct side *side = context;
+    if (net_turn_after_batch(side->pair->loop, answer_late, connection))
+        return;
+    (void)net_connection_demote(connection); // makes it patient
+    net_connection_prefer(connection);
+    echo(context, connection, data, size);
+}
+
+static void deferred_answer_precedes_an_end_in_the_same_read(void **state)
+{
+    (void)state;
+    struct tls_pair *pair = open_pair(echo_then_defer);
+    struct client *client = client_new(TLS_1_3);
+    client->has_last_word = true;
+    run(pair, client);
+    assert_int_equal(client->last, 4);
+    client_free(client);
+    close_pair(pair);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -346,6 +392,7 @@ int main(void)
         cmocka_unit_test(returning_client_resumes_its_session),
         cmocka_unit_test(refusals_name_the_cause),
         cmocka_unit_test(connection_can_end_during_a_handshake),
+        cmocka_unit_test(deferred_answer_precedes_an_end_in_the_same_read),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -23,6 +23,7 @@ struct crowd {
     size_t unread_count;          // when the noted connection is served
     size_t turn_begun, turn_most; // of bytes and ends
     size_t batches;
+    struct net_connection *unanswered; // until the batch ends
     struct net_rest rest;
 };
 
@@ -30,6 +31,9 @@ static struct net_rest on_batch_ended(void *context)
 {
     struct crowd *crowd = context;
     crowd->batches++;
+    if (crowd->unanswered != NULL)
+        net_connection_write(crowd->unanswered, "!", 1);
+    crowd->unanswered = NULL;
     return crowd->rest;
 }
 
@@ -206,6 +210,22 @@ static void demoted_connections_wait_and_get_half_of_the_descriptors(void **stat
     assert_preferred_is_read_early(false);
 }
 
+static void deferred_answer_precedes_an_end_in_the_same_batch(void **state)
+{
+    (void)state;
+    static char bytes[4096]; // Full reads prolong the batch.
+    struct crowd crowd;
+    open_crowd(&crowd, true);
+    crowd.unanswered = crowd.connections[0];
+    net_connection_prefer(crowd.unanswered);
+    crowd.wanted_count = sizeof(bytes);
+    assert_int_equal(send(crowd.clients[0], bytes, sizeof(bytes), 0), sizeof(bytes));
+    assert_int_equal(shutdown(crowd.clients[0], SHUT_WR), 0);
+    run_crowd(&crowd);
+    assert_int_equal(recv(crowd.clients[0], bytes, 1, 0), 1);
+    close_crowd(&crowd);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -213,6 +233,7 @@ int main(void)
         cmocka_unit_test(demoted_connections_wait_and_get_half_of_the_descriptors),
         cmocka_unit_test(backlog_takes_many_turns_and_lets_a_new_connection_in),
         cmocka_unit_test(next_batch_follows_the_rest_that_the_owner_wants),
+        cmocka_unit_test(deferred_answer_precedes_an_end_in_the_same_batch),
         cmocka_unit_test(backlog_waits_for_urgent_work_of_the_owner),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
