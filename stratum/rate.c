@@ -55,6 +55,7 @@ double rate_get(const struct rate *rate, enum rate_span span, struct mono_time n
 // several false alarms per hour, so the second applies.
 #define IDLE_EXPECTED_FAST 4.6
 #define IDLE_EXPECTED_CALM 9.2
+#define BACKLOG_GAP        0.25 // longest time between two shares of a backlog, in the same unit
 // Half-widths of the credible interval in standard deviations: 90 % for the few checks of the fast
 // phase, 3.5 where each share is a check. (Decay makes the count worth twice as much, so 3.5
 // appears as 2.5.)
@@ -115,11 +116,30 @@ static void pass_time(struct vardiff *vardiff, struct mono_time now)
     vardiff->updated = now;
 }
 
+// Shares that have piled up during a stall of the node or the network arrive together, and tell
+// nothing about the speed. True for such a share. A real burst is soon larger than the silence
+// explains. If the silence has lowered the difficulty, the harder job marks the backlog.
+static bool take_from_backlog(struct vardiff *vardiff, double job_difficulty, struct mono_time now)
+{
+    double gap = seconds_between(vardiff->silent_since, now) * vardiff->rate_wanted;
+    if (gap >= BACKLOG_GAP) {
+        bool is_stall = gap >= (vardiff->is_fast ? IDLE_EXPECTED_FAST : IDLE_EXPECTED_CALM);
+        vardiff->backlog = (uint8_t)(is_stall ? fmin(2 * gap, UINT8_MAX) : 0);
+        return false;
+    }
+    if (vardiff->backlog == 0)
+        return job_difficulty > vardiff->difficulty;
+    vardiff->backlog--;
+    return true;
+}
+
 void vardiff_add_share(struct vardiff *vardiff, double job_difficulty, struct mono_time now)
 {
     // A late share of an easier job proves less work. One of a harder job proves more, but counting
     // it as several shares would look like a burst in a young window.
     double weight = fmin(job_difficulty / vardiff->difficulty, 1);
+    if (!vardiff->is_fixed && take_from_backlog(vardiff, job_difficulty, now))
+        weight = 0;
     pass_time(vardiff, now);
     vardiff->shares += weight;
     vardiff->burst_shares += weight;

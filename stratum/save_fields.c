@@ -162,6 +162,7 @@ static void vardiff_fields(struct codec *codec, struct vardiff *vardiff)
     codec_u8(codec, "vardiff.share_check", &vardiff->share_check);
     codec_u8(codec, "vardiff.time_check", &vardiff->time_check);
     codec_u8(codec, "vardiff.idle_steps", &vardiff->idle_steps);
+    codec_u8(codec, "vardiff.backlog", &vardiff->backlog);
     codec_bool(codec, "vardiff.is_fast", &vardiff->is_fast);
     codec_bool(codec, "vardiff.has_shares", &vardiff->has_shares);
 }

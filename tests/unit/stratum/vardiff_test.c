@@ -452,6 +452,32 @@ static void difficulties_are_integers_from_one_on_and_powers_of_two_if_wanted(vo
     assert_true(vardiff_round(0.3, INFINITY, true) == 0.25);
 }
 
+static void assert_stall_is_no_burst(int64_t age_s, int64_t stall_s, bool is_timer_first)
+{
+    struct model_miner miner;
+    struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
+    miner_init(&miner, &start, 0, 1);
+    for (int64_t s = 0; s < age_s + stall_s; s += 4) {
+        miner.now.ms += s < age_s ? 4000 : s == age_s ? stall_s * 1000 : 0;
+        if (is_timer_first && s == age_s)
+            check(&miner);
+        vardiff_add_share(&miner.vardiff, 1000, miner.now);
+        check(&miner);
+    }
+    assert_between(miner.vardiff.difficulty, 1000.0 / 8, 1000);
+}
+
+static void shares_that_piled_up_in_a_stall_are_no_burst(void **state)
+{
+    (void)state;
+    for (int64_t age_s = 0; age_s < 800; age_s += 28) {
+        for (int64_t stall_s = 8; stall_s < 600; stall_s += 12) {
+            assert_stall_is_no_burst(age_s, stall_s, false);
+            assert_stall_is_no_burst(age_s, stall_s, true);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -474,6 +500,7 @@ int main(void)
         cmocka_unit_test(shares_of_an_easier_job_do_not_overshoot),
         cmocka_unit_test(late_share_of_a_harder_job_is_no_burst),
         cmocka_unit_test(difficulties_are_integers_from_one_on_and_powers_of_two_if_wanted),
+        cmocka_unit_test(shares_that_piled_up_in_a_stall_are_no_burst),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
