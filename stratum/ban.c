@@ -21,12 +21,17 @@
 struct ban_entry {
     struct hash256 key; // must be first: the map reads it
     uint32_t sessions;
-    bool is_listed;
+    unsigned further : 30; // channels beyond one for each session
+    bool is_listed : 1;
+    bool is_user : 1;
     struct token_bucket connections;
     double score;
     struct mono_time scored_at;
     struct mono_time banned_until;
-    int64_t backoff_ms; // for user names; 0 for addresses
+    union {
+        int64_t backoff_ms;    // of a user name
+        uint64_t expelled_end; // of an address; see ban_expel
+    };
 };
 
 struct ban_table {
@@ -100,8 +105,8 @@ static bool is_forgettable(const struct ban_table *table, const struct ban_entry
     struct token_limit limit = connection_limit(table);
     if (token_bucket_left(&entry->connections, &limit, now) < limit.burst)
         return false;
-    return entry->backoff_ms > 0 ? now.ms - entry->scored_at.ms > USER_FORGET_MS
-                                 : score_at(entry, now) <= 0;
+    return entry->is_user ? now.ms - entry->scored_at.ms > USER_FORGET_MS
+                          : score_at(entry, now) <= 0;
 }
 
 static void list_entry(struct ban_table *table, struct ban_entry *entry)
@@ -305,11 +310,38 @@ void ban_session_left(struct ban_table *table, const struct ip *address)
     list_entry(table, entry);
 }
 
+void ban_count_further(struct ban_table *table, const struct ip *address, bool is_added)
+{
+    struct hash256 key = address_key(address);
+    struct ban_entry *entry = entry_get(table, &key);
+    if (is_added)
+        entry->further++;
+    else
+        entry->further--;
+}
+
+uint32_t ban_expel(struct ban_table *table, const struct ip *address, uint64_t id_end)
+{
+    struct hash256 key = address_key(address);
+    struct ban_entry *entry = map_find(table->entries, &key);
+    if (entry == NULL)
+        return 0;
+    entry->expelled_end = id_end;
+    return entry->sessions;
+}
+
+bool ban_is_expelled(const struct ban_table *table, const struct ip *address, uint64_t id)
+{
+    struct hash256 key = address_key(address);
+    const struct ban_entry *entry = map_find(table->entries, &key);
+    return entry != NULL && id < entry->expelled_end;
+}
+
 uint32_t ban_sessions(const struct ban_table *table, const struct ip *address)
 {
     struct hash256 key = address_key(address);
     const struct ban_entry *entry = map_find(table->entries, &key);
-    return entry != NULL ? entry->sessions : 0;
+    return entry != NULL ? entry->sessions + (uint32_t)entry->further : 0;
 }
 
 int64_t ban_user_backoff_ms(struct ban_table *table, const char *user, struct mono_time now)
@@ -320,6 +352,7 @@ int64_t ban_user_backoff_ms(struct ban_table *table, const char *user, struct mo
     if (entry == NULL)
         return BACKOFF_MAX_MS;
     bool is_forgotten = now.ms - entry->scored_at.ms > USER_FORGET_MS;
+    entry->is_user = true;
     entry->backoff_ms =
         backoff_next(is_forgotten ? 0 : entry->backoff_ms, BACKOFF_FIRST_MS, BACKOFF_MAX_MS);
     entry->scored_at = now;

@@ -52,6 +52,11 @@ bool ban_add_offence(struct ban_table *table, const struct ip *address, enum ban
 // Counts the sessions of an address. Each one that joined must leave once.
 void ban_session_joined(struct ban_table *table, const struct ip *address);
 void ban_session_left(struct ban_table *table, const struct ip *address);
+// A further channel of a session counts like a session, except for ban_expel.
+void ban_count_further(struct ban_table *table, const struct ip *address, bool is_added);
+// Marks the present sessions of an address, whose ids are below id_end. Returns their number.
+uint32_t ban_expel(struct ban_table *table, const struct ip *address, uint64_t id_end);
+bool ban_is_expelled(const struct ban_table *table, const struct ip *address, uint64_t id);
 // Returns false if this address connects too often. It may open twice its number of allowed
 // sessions at once, because a whole farm can reconnect together.
 bool ban_take_connection(struct ban_table *table, const struct ip *address, struct mono_time now);

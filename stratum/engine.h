@@ -30,6 +30,7 @@
 //   needs.c        what miners need of another pool; notes.c prepares their next connection
 //   offer.c        the queue of miners that lack new work; rank.c sorts it
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
+//   spaces.c       keeps the extranonces of a feed's miners apart
 //   balance.c      the rates of shares that fit the limit of the node
 //   job.c          coinbases, headers and the texts of jobs
 //   gather.c       hashes the shares of many connections together
@@ -135,6 +136,7 @@ struct feed_miners {
     struct stratum_feed *feed;
     struct channel **items;
     size_t count, capacity;
+    struct spaces *spaces; // NULL before its first miner
     enum dismissal dismissal;
     struct stratum_mismatch mismatch; // for DISMISSAL_REFUSE
     struct error reason;              // the text of that
@@ -158,9 +160,7 @@ struct stratum_feed {
     // The node's own feed has all other miners, and does not list them.
     struct feed_miners *miners;
     uint64_t offer, clean_offer; // numbers of its latest work, and of the latest clean one
-    uint32_t rooms;              // 1, plus the changes of the size of its extranonce
     bool yields;                 // see stratum_feed_yield
-    bool has_short_spaces;       // a miner has had fewer fixed bytes than its number
     struct mono_time used_until; // by shares of miners that have left
 };
 
@@ -192,7 +192,6 @@ struct channel {
     uint8_t reject_tier;
     uint32_t answers_held;
     uint32_t feed_index; // in `list`
-    uint32_t space_room; // `rooms` of its feed, if no other miner there can have its extranonce
 
     bool is_standard;                       // receives merkle roots instead of coinbases
     uint8_t number[EXTRANONCE_NUMBER_SIZE]; // in its extranonces
@@ -241,6 +240,15 @@ struct withheld {
     struct mono_time until;
 };
 
+// Bytes that were received before reading was paused.
+struct unread_bytes {
+    struct session *session;
+    TAILQ_ENTRY(unread_bytes) waiting; // in struct hashing, if is_waiting
+    bool is_waiting;
+    size_t at, size;
+    char bytes[];
+};
+
 // A connection.
 struct session {
     struct schedule_node node; // must be first: the schedule returns it
@@ -284,11 +292,8 @@ struct session {
 
     char *partial; // an incomplete line
     size_t partial_size;
-    char *unread; // bytes received before reading was paused, starting at unread_at; NULL if not
-                  // paused
-    size_t unread_size;
-    size_t unread_at;
-    size_t queued; // bytes in the transport's queue
+    struct unread_bytes *unread; // NULL unless reading is paused
+    size_t queued;               // bytes in the transport's queue
     struct token_bucket lines;
 };
 
@@ -359,6 +364,7 @@ struct balance {
 
 enum walk_task {
     WALK_CLOSE,
+    WALK_BAN,
     WALK_CHOOSE,
     WALK_OFFER,
     WALK_COUNT_RATES,
@@ -389,7 +395,8 @@ struct hashing {
     uint32_t capacity;
     uint32_t count;
     uint32_t first_free; // index plus one
-    size_t cursor;       // slot of the last session admitted while the queue was full
+    // Sessions with unread bytes and no pending hash, the oldest first; by is_guest.
+    TAILQ_HEAD(waiting_list, unread_bytes) waiting[2];
 };
 
 // The most recently refused miners, with one entry for all workers of the same address, host and
@@ -599,6 +606,9 @@ enum log_level session_log_level(const struct session *session,
 void session_close(struct session *session, enum stratum_close reason);
 // Closes the session now, or in the next ticks if this turn has closed enough miners.
 void session_end(struct session *session, enum stratum_close reason);
+// True if the operator has banned its address while it was open. WALK_BAN then ends it.
+bool session_is_expelled(const struct session *session);
+walk_visitor session_expel_some;
 // The buffer for the session's next bytes. Write complete lines or frames only.
 struct buffer *session_out(struct session *session);
 void session_flush(struct stratum *stratum);
@@ -687,15 +697,19 @@ void extranonce_reconnect(struct channel *channel, size_t room);
 bool extranonce_adapt(struct channel *channel, size_t room);
 // True if the miner can alternate between this room and the node's own work on its connection.
 bool extranonce_can_alternate(const struct channel *channel, size_t room);
-// All extranonces that begin with the same fixed bytes.
+// All extranonces with the same fixed bytes, as a range of their first four bytes.
 struct extranonce_space {
-    bool is_used;
-    uint8_t size;
-    uint8_t fixed[EXTRANONCE_NUMBER_SIZE];
+    uint32_t first, last;
 };
-// The space that the miner would search in this room.
+// The space that the miner would search in this room. From UINT32_MAX to 0 if it has none.
 struct extranonce_space extranonce_space(const struct channel *channel, size_t room);
-bool extranonce_spaces_overlap(const struct extranonce_space *a, const struct extranonce_space *b);
+
+// spaces.c. `room` is that of the feed, and not 0.
+void spaces_add(const struct channel *channel, size_t room); // after it has joined its list
+void spaces_remove(const struct channel *channel); // before the last of the list takes its place
+// True if no other miner of the list can build the same coinbase. A member then keeps its space.
+bool spaces_check(struct feed_miners *list, const struct channel *channel, size_t room);
+void spaces_free(struct spaces *spaces); // accepts NULL
 
 // offer.c
 // Queues a job for each miner of the feed, and sends the first ones.
@@ -848,5 +862,7 @@ void gather_check(struct stratum *stratum);
 // Sends all answers up to this sequence number and those that have waited for the maximum time.
 void answers_release(struct stratum *stratum, uint64_t sequence);
 struct mono_time answers_deadline(const struct stratum *stratum);
+// Call it after reading has paused or continued, and when the session closes.
+void hashing_update_waiting(struct session *session);
 
 #endif

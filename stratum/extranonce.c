@@ -1,6 +1,5 @@
 // Divides the extranonce of a feed's work between the engine and each miner (see struct
 // extranonce_parts), so that the miner gets a size that it can use and a search space of its own.
-#include <string.h>
 #include "stratum/engine.h"
 
 // Marketplaces for hashrate divide their bytes among many devices, and need up to so many. Their
@@ -163,17 +162,14 @@ bool extranonce_adapt(struct channel *channel, size_t room)
 struct extranonce_space extranonce_space(const struct channel *channel, size_t room)
 {
     struct extranonce_parts parts;
-    struct extranonce_space space = {.is_used = false};
     // A miner that has not subscribed has no extranonce yet.
     if (channel->extranonce.rolled == 0 || !plan(channel, room, &parts))
-        return space;
-    space.is_used = true;
-    space.size = parts.fixed;
-    memcpy(space.fixed, channel->number + EXTRANONCE_NUMBER_SIZE - parts.fixed, parts.fixed);
+        return (struct extranonce_space){UINT32_MAX, 0};
+    const uint8_t *fixed = channel->number + EXTRANONCE_NUMBER_SIZE - parts.fixed;
+    struct extranonce_space space = {0, 0};
+    for (size_t i = 0; i < EXTRANONCE_NUMBER_SIZE; i++) {
+        space.first = space.first << 8 | (i < parts.fixed ? fixed[i] : 0u);
+        space.last = space.last << 8 | (i < parts.fixed ? fixed[i] : 0xffu);
+    }
     return space;
-}
-
-bool extranonce_spaces_overlap(const struct extranonce_space *a, const struct extranonce_space *b)
-{
-    return a->is_used && b->is_used && memcmp(a->fixed, b->fixed, min_size(a->size, b->size)) == 0;
 }

@@ -25,6 +25,7 @@ static void begin_list(struct stratum_feed *feed)
 
 static void free_list(struct feed_miners *list)
 {
+    spaces_free(list->spaces);
     free(list->items);
     free(list);
 }
@@ -34,7 +35,6 @@ struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events)
     struct stratum_feed *feed = memory_new(1, sizeof(*feed));
     feed->refs = 1;
     feed->events = *events;
-    feed->rooms = 1;
     begin_list(feed);
     return feed;
 }
@@ -53,10 +53,23 @@ void feed_release(struct stratum_feed *feed)
     free(feed);
 }
 
+// Bytes of the extranonce in the work of another pool; 0 for the node's own work, and without work.
+static size_t room_of(const struct stratum_feed *feed)
+{
+    const struct workbase *work = feed->work;
+    return work != NULL && work->received != NULL ? workbase_extranonce_size(work) : 0;
+}
+
+// A feed without work will probably get the latest room.
+static size_t likely_room(const struct stratum *stratum, const struct stratum_feed *feed)
+{
+    size_t room = feed->work != NULL ? room_of(feed) : stratum->foreign_room;
+    return room > 0 ? room : COINBASE_EXTRANONCE_SIZE;
+}
+
 void feed_join(struct channel *channel, struct stratum_feed *feed)
 {
     channel->assigned = feed_hold(feed);
-    channel->space_room = 0;
     if (feed == channel->session->engine->own)
         return;
     struct feed_miners *list = feed->miners;
@@ -65,7 +78,7 @@ void feed_join(struct channel *channel, struct stratum_feed *feed)
     channel->feed_index = (uint32_t)list->count++;
     list->items[channel->feed_index] = channel;
     needs_count(channel);
-    feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
+    spaces_add(channel, likely_room(channel->session->engine, feed));
 }
 
 void feed_unlist(struct channel *channel)
@@ -73,6 +86,7 @@ void feed_unlist(struct channel *channel)
     struct feed_miners *list = channel->list;
     if (list == NULL)
         return;
+    spaces_remove(channel);
     struct channel *last = list->items[--list->count];
     last->feed_index = channel->feed_index;
     list->items[last->feed_index] = last;
@@ -166,60 +180,32 @@ static void move_all(struct stratum *stratum, struct stratum_feed *from, struct 
     if (dismissal == DISMISSAL_NONE) {
         free_list(to->miners);
         to->miners = list;
-        to->has_short_spaces |= from->has_short_spaces;
     }
     report_leaving(stratum, from);
     walk_feed(stratum, WALK_CHOOSE, list, WALK_MOVE);
 }
 
-// Bytes of the extranonce in the work of another pool; 0 for the node's own work, and without work.
-static size_t room_of(const struct stratum_feed *feed)
-{
-    const struct workbase *work = feed->work;
-    return work != NULL && work->received != NULL ? workbase_extranonce_size(work) : 0;
-}
-
-// True if no other miner of the feed can build the same coinbase. Whole numbers always differ, and
-// the node's own work has room for them. A feed without work will probably get the latest room.
 static bool has_space_for(const struct stratum_feed *feed, const struct channel *channel)
 {
-    size_t room = feed->work != NULL ? room_of(feed) : channel->session->engine->foreign_room;
-    room = room > 0 ? room : COINBASE_EXTRANONCE_SIZE;
-    struct extranonce_space space = extranonce_space(channel, room);
-    bool are_all_whole = room >= 2 * EXTRANONCE_NUMBER_SIZE && !feed->has_short_spaces &&
-                         space.size == EXTRANONCE_NUMBER_SIZE;
-    // One byte has few values, so a large site has many full feeds, which must be quick to skip.
-    if (space.size == 1 && channel->assigned != feed && feed->miners->count > UINT8_MAX)
-        return false;
-    for (size_t i = 0; i < feed->miners->count && !are_all_whole; i++) {
-        struct extranonce_space other = extranonce_space(feed->miners->items[i], room);
-        if (feed->miners->items[i] != channel && extranonce_spaces_overlap(&space, &other))
-            return false;
-    }
-    return true;
+    return spaces_check(feed->miners, channel, likely_room(channel->session->engine, feed));
 }
 
 bool feed_prepare(struct channel *channel)
 {
     struct stratum_feed *feed = channel->feed;
     size_t room = room_of(feed);
-    if (feed != channel->assigned) // The node's own work has space for all.
+    if (feed == channel->session->engine->own) // The node's own work has space for all.
         return extranonce_adapt(channel, room);
-    if (channel->space_room != feed->rooms && !has_space_for(feed, channel)) {
+    if (!has_space_for(feed, channel)) {
         feed_move(channel, channel->session->engine->own); // The owner chooses another feed for it.
         return false;
     }
-    if (!extranonce_adapt(channel, room))
-        return false;
-    channel->space_room = feed->rooms;
-    feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
-    return true;
+    return extranonce_adapt(channel, room);
 }
 
 static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct workbase *work)
 {
     struct workbase *before = feed->work;
-    size_t room = room_of(feed);
     feed->work = work;
     if (feed != stratum->own && before == NULL && work != NULL)
         stratum->feeds_working++;
@@ -227,8 +213,6 @@ static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct 
         stratum->feeds_working--;
     if (room_of(feed) > 0)
         stratum->foreign_room = room_of(feed);
-    if (room != room_of(feed))
-        feed->rooms++;
     if (stratum->split_percent > 0)
         walk_feed(stratum, WALK_CHOOSE, feed->miners, WALK_LOOK);
     if (feed == stratum->own && (before == NULL) != (work == NULL) && stratum->split_percent > 0)

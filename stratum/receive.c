@@ -128,21 +128,24 @@ static void pause_reading(struct session *session, const char *bytes, size_t siz
 {
     struct stratum *stratum = session->engine;
     assert(session->unread == NULL);
-    session->unread = memory_copy(bytes, size);
-    session->unread_size = size;
-    session->unread_at = 0;
+    session->unread = memory_new(1, sizeof(*session->unread) + size);
+    session->unread->session = session;
+    session->unread->size = size;
+    memcpy(session->unread->bytes, bytes, size);
     session->partial_since = MONO_NEVER; // the delay is not caused by the miner
+    hashing_update_waiting(session);
     stratum->events.reading_paused(stratum->events.context, session->id, true);
 }
 
 void receive_unread(struct session *session)
 {
     struct stratum *stratum = session->engine;
-    size_t left = session->unread_size - session->unread_at;
-    session->unread_at += read_some(session, session->unread + session->unread_at, left);
-    if (session->is_closed || session->unread_at < session->unread_size)
+    struct unread_bytes *unread = session->unread;
+    unread->at += read_some(session, unread->bytes + unread->at, unread->size - unread->at);
+    hashing_update_waiting(session);
+    if (session->is_closed || unread->at < unread->size)
         return;
-    free(session->unread);
+    free(unread);
     session->unread = NULL;
     if (session->is_orphan)
         session_close(session, session->close_reason);

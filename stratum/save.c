@@ -127,6 +127,7 @@ static bool is_passed_on(const struct stratum_save *saving, const struct session
 {
     return session->protocol != SESSION_GREETED && session->unread == NULL &&
            session->hashes_pending == 0 && session->withheld == NULL && !session->is_orphan &&
+           !session_is_expelled(session) &&
            saving->saver->is_passed_on(saving->saver->context, session->id);
 }
 

@@ -56,13 +56,11 @@ enum log_level session_log_level(const struct session *session, enum log_level l
 void session_count_further(struct session *session, bool is_added)
 {
     struct stratum *stratum = session->engine;
-    if (is_added) {
+    if (is_added)
         stratum->channels_further++;
-        ban_session_joined(session_entrance(session)->bans, &session->peer.ip);
-    } else {
+    else
         stratum->channels_further--;
-        ban_session_left(session_entrance(session)->bans, &session->peer.ip);
-    }
+    ban_count_further(session_entrance(session)->bans, &session->peer.ip, is_added);
 }
 
 struct session *session_open(struct stratum *stratum, const struct stratum_peer *peer)
@@ -125,6 +123,7 @@ void session_close(struct session *session, enum stratum_close reason)
     stratum->slots_used--;
     resume_remove(session);
     guests_remove(session);
+    hashing_update_waiting(session);
     schedule_remove(&stratum->schedule, &session->node);
     ban_session_left(session_entrance(session)->bans, &session->peer.ip);
     for (size_t i = 1; i < session->channels_count; i++)
@@ -163,6 +162,22 @@ void session_end(struct session *session, enum stratum_close reason)
     session->is_orphan = true;
     session->close_reason = reason;
     session_reschedule(session);
+}
+
+bool session_is_expelled(const struct session *session)
+{
+    return session->engine->walks[WALK_BAN].is_running &&
+           ban_is_expelled(session_entrance(session)->bans, &session->peer.ip, session->id);
+}
+
+size_t session_expel_some(struct stratum *stratum, struct channel *const *channels, size_t count)
+{
+    (void)stratum;
+    for (size_t i = 0; i < count; i++) {
+        if (session_is_expelled(channels[i]->session))
+            session_end(channels[i]->session, STRATUM_CLOSE_OPERATOR);
+    }
+    return count;
 }
 
 // The miners of a single proxy can be too many for a turn.

@@ -86,6 +86,8 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     stratum->guests.entrance.bans = ban_table_new(env, &stratum->config);
     TAILQ_INIT(&stratum->guests.idle);
     TAILQ_INIT(&stratum->guests.working);
+    TAILQ_INIT(&stratum->hashing.waiting[false]);
+    TAILQ_INIT(&stratum->hashing.waiting[true]);
     stratum->by_resume_key = map_new(env);
     return stratum;
 }
@@ -340,17 +342,14 @@ bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct no
 
 size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms, struct now now)
 {
-    size_t count = 0;
     engine_enter(stratum, now);
     ban_lift(stratum->guests.entrance.bans, address, now.mono); // the new ban replaces it
     ban_set(stratum->entrance.bans, address, mono_after(now.mono, ms));
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        struct session *session = stratum->slots[i];
-        if (session != NULL && ip_is_same_host(&session->peer.ip, address)) {
-            session_end(session, STRATUM_CLOSE_OPERATOR);
-            count++;
-        }
-    }
+    uint64_t id_end = stratum->next_serial << SESSION_SLOT_BITS;
+    size_t count = ban_expel(stratum->entrance.bans, address, id_end);
+    count += ban_expel(stratum->guests.entrance.bans, address, id_end);
+    if (count > 0)
+        walk_begin(stratum, WALK_BAN);
     engine_leave(stratum);
     return count;
 }

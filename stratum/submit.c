@@ -608,19 +608,27 @@ static bool request_hash(struct channel *channel, const struct submit *submit)
     return true;
 }
 
-// Finds a session that waits because the queue was full: it has no pending hash of its own. NULL
-// if there is none.
-static struct session *next_waiting(struct stratum *stratum)
+void hashing_update_waiting(struct session *session)
 {
-    struct hashing *hashing = &stratum->hashing;
-    for (size_t i = 0; i < stratum->slots_count; i++) {
-        hashing->cursor = (hashing->cursor + 1) % stratum->slots_count;
-        struct session *session = stratum->slots[hashing->cursor];
-        if (session != NULL && session->unread != NULL && session->hashes_pending == 0 &&
-            hashing_has_room(session))
-            return session;
-    }
-    return NULL;
+    struct waiting_list *list = &session->engine->hashing.waiting[session->peer.is_guest];
+    struct unread_bytes *unread = session->unread;
+    if (unread == NULL)
+        return;
+    if (unread->is_waiting)
+        TAILQ_REMOVE(list, unread, waiting);
+    unread->is_waiting =
+        !session->is_closed && unread->at < unread->size && session->hashes_pending == 0;
+    if (unread->is_waiting)
+        TAILQ_INSERT_TAIL(list, unread, waiting);
+}
+
+// The next session that waits because the queue was full. NULL if none has room.
+static struct session *next_waiting(const struct stratum *stratum)
+{
+    const struct unread_bytes *first = TAILQ_FIRST(&stratum->hashing.waiting[false]);
+    if (first == NULL)
+        first = TAILQ_FIRST(&stratum->hashing.waiting[true]);
+    return first != NULL && hashing_has_room(first->session) ? first->session : NULL;
 }
 
 // The queue has room again. Sessions without a pending hash come first, in turn, then the session

@@ -15,6 +15,7 @@ static const struct {
     void (*end)(struct stratum *stratum); // may be NULL
 } tasks[WALK_TASKS_COUNT] = {
     [WALK_CLOSE] = {service_close_some, NULL},
+    [WALK_BAN] = {session_expel_some, NULL},
     [WALK_CHOOSE] = {split_choose_some, NULL},
     [WALK_OFFER] = {offer_queue_some, offer_end_search},
     [WALK_COUNT_RATES] = {balance_count_some, balance_decide},

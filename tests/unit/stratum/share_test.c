@@ -685,6 +685,25 @@ static void slow_block_is_reported_once_if_its_duplicate_is_hashed_first(void **
     rig_free(rig);
 }
 
+static void slow_miners_continue_in_the_order_in_which_they_began_to_wait(void **state)
+{
+    (void)state;
+    struct rig *rig = slow_rig_of(1);
+    struct rig_miner *miners = test_calloc(4, sizeof(*miners));
+    for (size_t i = 4; i-- > 0;)
+        miners[i] = slow_miner(rig);
+    for (size_t i = 0; i < 4; i++)
+        slow_submit(&miners[i], 1);
+    stratum_disconnect(rig->stratum, stratum_v1_channel(miners[2].session), rig->now);
+    slow_answer(rig, 20);
+    assert_false(rig_tap(rig, miners[1].session)->is_paused);
+    assert_true(rig_tap(rig, miners[3].session)->is_paused);
+    slow_answer(rig, 20);
+    assert_false(rig_tap(rig, miners[3].session)->is_paused);
+    test_free(miners);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -715,6 +734,7 @@ int main(void)
         cmocka_unit_test(block_is_not_reported_again_after_many_others),
         cmocka_unit_test(block_that_an_earlier_release_has_reported_is_not_reported_again),
         cmocka_unit_test(slow_block_is_reported_once_if_its_duplicate_is_hashed_first),
+        cmocka_unit_test(slow_miners_continue_in_the_order_in_which_they_began_to_wait),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -240,10 +240,50 @@ static void ban_closes_the_miners_of_an_address_in_steps(void **state)
     struct site *site = *state;
     struct rig *rig = site->rig;
     const struct ip address = channel_at(site, 0)->session->peer.ip;
-    assert_true(stratum_ban(rig->stratum, &address, 1000, rig->now) >= PROXIES);
+    assert_in_range(stratum_ban(rig->stratum, &address, 1000, rig->now), PROXIES, PROXIES + 1);
     assert_true(rig->closed_count <= STRATUM_MINERS_PER_TURN);
     finish(rig);
     assert_true(rig->closed_count >= PROXIES * CHANNELS);
+}
+
+static void ban_reaches_the_last_miner_later_and_spares_those_after_its_end(void **state)
+{
+    struct site *site = *state;
+    struct rig *rig = site->rig;
+    const struct ip address = {IP_V4, {192, 0, 2, 99}};
+    uint64_t early = rig_connect(rig, "192.0.2.99");
+    assert_int_equal(stratum_ban(rig->stratum, &address, 1000, rig->now), 1);
+    rig_assert_open(rig, early);
+    stratum_unban(rig->stratum, &address, rig->now);
+    uint64_t late = rig_connect(rig, "192.0.2.99");
+    finish(rig);
+    rig_assert_closed(rig, early, STRATUM_CLOSE_OPERATOR);
+    rig_assert_open(rig, late);
+    stratum_ban(rig->stratum, &address, 1000, rig->now);
+    rig_pass_on(rig, NULL);
+    assert_null(engine_session(rig->stratum, late));
+    assert_int_equal(rig_totals(rig).sessions, MINERS);
+}
+
+static void smaller_room_leaves_one_miner_for_each_space(void **state)
+{
+    struct site *site = *state;
+    struct rig *rig = site->rig;
+    struct stratum_feed *feed = assign_all(site);
+    rig_feed_work(&site->pools[0], 0x33, true);
+    assert_all_get_work_of(site, feed);
+    stratum_disconnect(rig->stratum, site->ids[MINERS - 1], rig->now);
+    site->pools[0].extranonce_size = 4;
+    rig_feed_work(&site->pools[0], 0x44, true);
+    finish(rig);
+    assert_int_equal(feed->miners->count, 256);
+    const struct channel *gone = feed->miners->items[7];
+    stratum_feed_assign(rig->stratum, gone->id, NULL, rig->now);
+    for (size_t i = 0; i < MINERS - 1; i++) {
+        const struct channel *channel = channel_at(site, i);
+        assert_int_equal(stratum_feed_has_space(rig->stratum, feed, channel->id),
+                         channel->assigned == feed || channel->number[3] == gone->number[3]);
+    }
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -262,6 +302,8 @@ int main(void)
         TEST(demand_of_a_large_feed_comes_from_the_regular_walk),
         TEST(proxy_is_drained_in_parts_and_keeps_that_reason_if_it_hangs_up),
         TEST(ban_closes_the_miners_of_an_address_in_steps),
+        TEST(ban_reaches_the_last_miner_later_and_spares_those_after_its_end),
+        TEST(smaller_room_leaves_one_miner_for_each_space),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
