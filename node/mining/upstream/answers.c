@@ -19,16 +19,29 @@
 #define CROWD_MINERS 12
 #define CROWD_MS     300000
 
+#define SECTION_BITS 8
+#define SECTIONS     (1u << SECTION_BITS)
+#define FORGET_FROM  64 // miners; fewer keep their samples, however slow they are
+#define SWEEP_VISITS 16 // at least, of sections and miners, for each new miner
+
 struct miner_answers {
     uint64_t id;
     struct answer_samples samples;
     struct mono_time suspect_since; // MONO_NEVER: it is no suspect
 };
 
+// A new miner shifts only its own section. Unlike a map, sections are freed without a walk.
+struct answers_section {
+    struct miner_answers *miners; // sorted by id
+    size_t count, capacity;
+};
+
 void answers_clear(struct pool_answers *answers)
 {
-    free(answers->miners);
-    *answers = (struct pool_answers){.miners = NULL};
+    for (size_t i = 0; answers->sections != NULL && i < SECTIONS; i++)
+        free(answers->sections[i].miners);
+    free(answers->sections);
+    *answers = (struct pool_answers){.sections = NULL};
 }
 
 static unsigned bad_among_last(const struct answer_samples *samples, unsigned last)
@@ -61,13 +74,19 @@ static bool has_answer_within(const struct miner_answers *miner, int64_t ms, str
     return !mono_is_due(mono_after(miner->samples.began_at, ms), now);
 }
 
-// The position of the miner, or the one at which it belongs.
-static size_t position_of(const struct pool_answers *answers, uint64_t id)
+// Fibonacci hashing: the ids are counters of the node.
+static struct answers_section *section_of(const struct pool_answers *answers, uint64_t id)
 {
-    size_t low = 0, high = answers->count;
+    return &answers->sections[(id * UINT64_C(0x9e3779b97f4a7c15)) >> (64 - SECTION_BITS)];
+}
+
+// The position of the miner, or the one at which it belongs.
+static size_t position_of(const struct answers_section *section, uint64_t id)
+{
+    size_t low = 0, high = section->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (answers->miners[middle].id < id)
+        if (section->miners[middle].id < id)
             low = middle + 1;
         else
             high = middle;
@@ -77,30 +96,43 @@ static size_t position_of(const struct pool_answers *answers, uint64_t id)
 
 static struct miner_answers *find(const struct pool_answers *answers, uint64_t id)
 {
-    size_t i = position_of(answers, id);
-    return i < answers->count && answers->miners[i].id == id ? &answers->miners[i] : NULL;
+    if (answers->sections == NULL)
+        return NULL;
+    const struct answers_section *section = section_of(answers, id);
+    size_t i = position_of(section, id);
+    return i < section->count && section->miners[i].id == id ? &section->miners[i] : NULL;
 }
 
 // A miner has a new id after each reconnection, so the list would otherwise grow for ever.
 static void forget_silent_miners(struct pool_answers *answers, struct now now)
 {
-    size_t kept = 0;
-    for (size_t i = 0; i < answers->count; i++) {
-        if (has_answer_within(&answers->miners[i], VOTE_MS, now))
-            answers->miners[kept++] = answers->miners[i];
+    for (size_t visits = 0; visits < SWEEP_VISITS;) {
+        answers->swept = (answers->swept + 1) % SECTIONS;
+        struct answers_section *section = &answers->sections[answers->swept];
+        size_t kept = 0;
+        for (size_t i = 0; i < section->count; i++) {
+            if (has_answer_within(&section->miners[i], VOTE_MS, now))
+                section->miners[kept++] = section->miners[i];
+        }
+        visits += 1 + section->count;
+        answers->count -= section->count - kept;
+        section->count = kept;
     }
-    answers->count = kept;
 }
 
 static struct miner_answers *add(struct pool_answers *answers, uint64_t id, struct now now)
 {
-    if (answers->count == answers->capacity)
+    if (answers->sections == NULL)
+        answers->sections = memory_new(SECTIONS, sizeof(*answers->sections));
+    struct answers_section *section = section_of(answers, id);
+    if (answers->count >= FORGET_FROM)
         forget_silent_miners(answers, now);
-    answers->miners =
-        memory_grow(answers->miners, answers->count, &answers->capacity, sizeof(*answers->miners));
-    size_t i = position_of(answers, id);
-    struct miner_answers *miner = &answers->miners[i];
-    memmove(miner + 1, miner, (answers->count++ - i) * sizeof(*miner));
+    section->miners =
+        memory_grow(section->miners, section->count, &section->capacity, sizeof(*section->miners));
+    size_t i = position_of(section, id);
+    struct miner_answers *miner = &section->miners[i];
+    memmove(miner + 1, miner, (section->count++ - i) * sizeof(*miner));
+    answers->count++;
     *miner = (struct miner_answers){.id = id, .suspect_since = MONO_NEVER};
     return miner;
 }

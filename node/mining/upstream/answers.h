@@ -31,8 +31,9 @@ struct answer_samples {
 
 // All zero at first. It outlasts connections, because pools end those whose shares they reject.
 struct pool_answers {
-    struct miner_answers *miners; // sorted by id
-    size_t count, capacity;
+    struct answers_section *sections; // of the miners; NULL before the first
+    size_t count;                     // of the miners
+    size_t swept;                     // the section that has last dropped its silent ones
     struct answer_samples all;
     struct mono_time judge_at; // the earliest time of the next verdict
 };

@@ -219,6 +219,20 @@ static void crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool(void **s
     assert_false(blames(rig, 1, 20));
 }
 
+static void large_site_is_forgotten_in_steps(void **state)
+{
+    enum { SITE = 8192 };
+    struct rig *rig = *state;
+    for (uint64_t miner = SITE; miner > 0; miner--)
+        answer(rig, miner << 24 | miner, false);
+    rig->now.mono.ms += 60 * MINUTE_MS;
+    answer(rig, 0, false);
+    assert_in_range(rig->answers.count, SITE - SITE / 50, SITE);
+    for (uint64_t miner = 0; miner < 300; miner++)
+        answer(rig, miner, false);
+    assert_int_equal(rig->answers.count, 300);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -241,6 +255,7 @@ int main(void)
         TEST(miners_without_recent_answers_are_forgotten),
         TEST(verdict_is_due_only_for_a_rejection_while_something_is_suspect),
         TEST(crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool),
+        TEST(large_site_is_forgotten_in_steps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
