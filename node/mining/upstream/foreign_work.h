@@ -1,5 +1,5 @@
 // Turns a job of a fall-back pool into work for the Stratum engine, and a share of that work into a
-// share for the pool. No I/O; pool_logins.c owns the feeds and connections.
+// share for the pool. No I/O; pool_connection.c owns the feeds and connections.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_FOREIGN_WORK_H
 #define SHOAL_NODE_MINING_UPSTREAM_FOREIGN_WORK_H
 

@@ -1,5 +1,5 @@
 // One connection to a pool: a socket (net/client_stream) with the Stratum client
-// (stratum/upstream). Used by pool_logins.c, which decides where to connect and when.
+// (stratum/upstream). Used by pool_connection.c.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 

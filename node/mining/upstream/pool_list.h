@@ -1,5 +1,5 @@
-// The configured fall-back pools, and the experience with each. No I/O: pool_logins.c reports jobs,
-// answers and failures, and asks which pool a login should use.
+// The configured fall-back pools, and the experience with each. No I/O: pool_connection.c reports
+// jobs, answers and failures, and pool_logins.c asks which pool a login should use.
 //
 // choice.h has the states of a pool, and chooses the one for all logins. This part decides when a
 // pool has failed, and finds another one for a login that cannot use the chosen pool:

@@ -1,0 +1,532 @@
+// A connection to a fall-back pool: passes its jobs to a feed and the shares back, and acts on its
+// failures. pool_logins.c decides which connections a login needs.
+//
+// States of a connection:
+//
+//   CONNECTING -> SERVING  its first job has arrived, and suits the login
+//   CONNECTING -> freed    it has failed, is no longer wanted, or was a test and has had a job
+//   SERVING    -> LEAVING  the pool has asked to connect again, or has lowered the difficulty of an
+//                          idle connection; it serves until `next` has a job
+//   SERVING, LEAVING -> RETIRED
+//                          it has failed or been replaced, its pool is suspended, or its login ends
+//   RETIRED    -> freed    no share of its jobs is under way or unanswered
+//
+// A failure affects only as much as it proves:
+//
+// - A connection closes after STEADY_MS, or in a split after QUIET_MS without a share: its login
+//   connects again at once.
+// - The pool refuses a user name, or its terms do not suit the miners: that login uses another.
+// - A new connection gets no job, but the pool serves other logins: that login prefers another.
+// - A connection fails in another way: its login waits RETRY_MS. At the node's own pool it first
+//   tries other nodes, without a wait.
+// - The pool has failed (pool_list.h): each login changes as soon as another pool has a job for it.
+// - The pool is suspended: all logins leave it at once.
+#include <assert.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/mining/upstream/foreign_work.h"
+#include "node/mining/upstream/pool_logins_state.h"
+
+#define STEADY_MS  60000  // A connection that has lasted so long does not count as a failure.
+#define QUIET_MS   10000  // In a split, neither does one that has had no share for so long.
+#define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
+#define AVOIDED_MS 300000 // Then a login tries a pool again that served only the others.
+
+#define WISH_FACTOR  2 // The pool is told again when the wished difficulty has changed so much.
+#define FADED_FACTOR 8 // A pool's difficulty that is so far below that of the miners is too low.
+
+#define REDIRECTS_MAX    5     // More requests to reconnect in quick succession are a loop.
+#define REDIRECT_CALM_MS 10000 // After so much work, the next request begins a new count.
+#define REDIRECT_WAIT_MS 30000 // The pool may ask for more, but miners may have no work.
+
+// A retired connection may have no pool any more: see pool_logins_remove_all.
+static struct listed_pool *pool_of(const struct pool_connection *connection)
+{
+    assert(connection->pool < connection->logins->pools->count);
+    return &connection->logins->pools->items[connection->pool];
+}
+
+size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now)
+{
+    if (feed == NULL)
+        return CHOICE_NONE;
+    struct stratum_feed_view view = stratum_feed_view(feed, now);
+    return view.has_work ? ((const struct pool_connection *)view.context)->pool : CHOICE_NONE;
+}
+
+static bool is_in_split(const struct pool_connection *connection)
+{
+    return connection->login != NULL &&
+           pool_login_use(connection->logins, connection->login) == UPSTREAMS_SPLIT;
+}
+
+static void count_lost(const struct pool_connection *connection, uint64_t count)
+{
+    struct pool_logins *logins = connection->logins;
+    logins->shares->lost += count;
+    if (count > 0)
+        warnings_lost(&logins->pools->warnings, &connection->url, logins->shares->lost,
+                      pool_logins_now(logins));
+}
+
+// The unanswered shares of a failed connection are lost, and so are all further ones.
+static void close_client(struct pool_connection *connection)
+{
+    count_lost(connection, connection->unanswered);
+    connection->logins->shares->unanswered -= connection->unanswered;
+    connection->unanswered = 0;
+    pool_client_close(connection->client);
+    connection->client = NULL;
+}
+
+static void retire(struct pool_connection *connection)
+{
+    connection->state = CONNECTION_RETIRED;
+    connection->login = NULL;
+    connection->next_retired = connection->logins->retired;
+    connection->logins->retired = connection;
+}
+
+void pool_connection_free_retired(struct pool_logins *logins, bool is_all)
+{
+    struct now now = pool_logins_now(logins);
+    for (struct pool_connection **at = &logins->retired; *at != NULL;) {
+        struct pool_connection *connection = *at;
+        bool is_used =
+            connection->unanswered > 0 || stratum_feed_view(connection->feed, now).expects_shares;
+        if (is_used && !is_all) {
+            at = &connection->next_retired;
+            continue;
+        }
+        *at = connection->next_retired;
+        stratum_feed_close(logins->options->stratum, connection->feed, now);
+        close_client(connection);
+        free(connection);
+    }
+}
+
+void pool_connection_drop(struct pool_connection *connection)
+{
+    if (connection == NULL)
+        return;
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct now now = pool_logins_now(logins);
+    pool_logins_wake(logins);
+    if (connection->state == CONNECTION_CONNECTING) {
+        *(login != NULL ? &login->next : &logins->tests[connection->pool]) = NULL;
+        logins->connecting--;
+        pool_client_close(connection->client);
+        free(connection);
+        return;
+    }
+    assert(login != NULL); // A test ends at its first job.
+    login->current = NULL;
+    login->idle_since = now.mono;
+    login->served_until = mono_after(now.mono, CHANGE_MS);
+    pool_of(connection)->connections--;
+    stratum_feed_move(logins->options->stratum, connection->feed, login->waiting, SIZE_MAX, now);
+    retire(connection);
+}
+
+// True if the coinbase contains the miner's script: a solo pool that pays the miner itself.
+static bool pays(const struct upstream_job *job, const struct script *payout)
+{
+    return payout->size > 0 &&
+           (memmem(job->after, job->after_size, payout->bytes, payout->size) != NULL ||
+            memmem(job->before, job->before_size, payout->bytes, payout->size) != NULL);
+}
+
+static void on_miner_left(void *context)
+{
+    const struct pool_connection *connection = context;
+    pool_logins_wake(connection->logins);
+}
+
+static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
+{
+    return connection->state != CONNECTION_CONNECTING &&
+           mono_is_due(mono_after(connection->job_since, ms), pool_logins_now(connection->logins));
+}
+
+static void pass_wish(struct pool_connection *connection, double wished)
+{
+    double sent = connection->difficulty_wished;
+    if (wished <= 0 || (wished < sent * WISH_FACTOR && sent < wished * WISH_FACTOR))
+        return;
+    connection->difficulty_wished = wished;
+    pool_client_suggest(connection->client, wished);
+}
+
+// The first wish goes out at once. Changes wait for the pool's next job, which limits their rate.
+static void on_miner_wished(void *context)
+{
+    struct pool_connection *connection = context;
+    if (connection->login != NULL && connection->difficulty_wished <= 0)
+        pass_wish(connection,
+                  stratum_feed_demand(connection->feed, pool_logins_now(connection->logins))
+                      .difficulty_wished);
+}
+
+bool pool_connection_check_terms(struct pool_connection *connection,
+                                 const struct stratum_needs *needs, uint32_t rolled)
+{
+    struct pool_login *login = connection->login;
+    struct now now = pool_logins_now(connection->logins);
+    struct error reason;
+    enum stratum_lack lack = terms_find_lack(&connection->terms, needs, rolled, &reason);
+    if (lack == STRATUM_LACKS_NOTHING)
+        return true;
+    // A new connection asks for the minimum again, and some pools heed only the first request.
+    if (lack != STRATUM_LACKS_DIFFICULTY || !has_worked_for(connection, STEADY_MS)) {
+        warnings_terms(&pool_of(connection)->warnings, login->profile.credentials.user, lack,
+                       reason.text, now);
+        login->unsuited_until = mono_after(now.mono, REFUSED_MS);
+        if (lack == STRATUM_LACKS_DIFFICULTY || lack == STRATUM_LACKS_SHORT_COINBASE) {
+            login->unsuitable |= 1u << connection->pool;
+            login->unsuitable_terms = connection->terms;
+        }
+    }
+    pool_connection_drop(connection);
+    return false;
+}
+
+// public-pool lowers the difficulty of an idle connection each minute, to below the least that
+// chips report. So the feed keeps its difficulty while the miners of a split work here, and they
+// begin their turn on a new connection. Returns the difficulty for the feed.
+static double hold_difficulty(struct pool_connection *connection,
+                              const struct stratum_demand *demand, double offered)
+{
+    double least = fmax(demand->needs.difficulty_min, demand->difficulty_here / FADED_FACTOR);
+    connection->renew_at = MONO_NEVER;
+    if (offered >= fmin(least, connection->terms.difficulty) ||
+        demand->turn_at.ms == MONO_NEVER.ms ||
+        mono_is_due(demand->turn_at, pool_logins_now(connection->logins)))
+        return offered;
+    connection->login->has_faded = true;
+    connection->renew_at.ms = demand->turn_at.ms - CHANGE_MS;
+    return connection->terms.difficulty;
+}
+
+static uint64_t on_share_found(void *context, const struct stratum_share *share);
+
+static struct stratum_feed *open_feed(struct pool_connection *connection)
+{
+    struct stratum_feed_events events = foreign_work_events();
+    events.context = connection;
+    events.share_found = on_share_found;
+    events.miner_left = on_miner_left;
+    events.miner_wished = on_miner_wished;
+    return stratum_feed_open(&events);
+}
+
+// The connection replaces the login's present one.
+static void begin_work(struct pool_connection *connection, const struct upstream_job *job)
+{
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct listed_pool *pool = pool_of(connection);
+    bool is_paid_directly = pays(job, &login->profile.payout);
+    pool_connection_drop(login->current);
+    if (error_is_set(&login->obstacle))
+        error_clear(&pool->warnings.terms);
+    error_clear(&login->obstacle);
+    login->current = connection;
+    login->next = NULL;
+    logins->connecting--;
+    pool->connections++;
+    connection->job_since = connection->quiet_since = pool_logins_now(logins).mono;
+    log_event(logins->options->env->log, LOG_INFO, "upstream", "connected to fall-back pool",
+              LOG_TEXT("pool", pool->text), LOG_TEXT("user", login->profile.credentials.user),
+              LOG_NUMBER("difficulty", job->difficulty),
+              LOG_BOOL("pays_miner_directly", is_paid_directly));
+    // A pool is expected to hold the pay if the operator has chosen an account there.
+    if (!is_paid_directly && !pool->url.is_own_pool &&
+        strstr(logins->pools->patterns.user, UPSTREAM_ADDRESS) != NULL)
+        warnings_payment(&pool->warnings, login->profile.credentials.user);
+    if ((login->reduced >> connection->pool & 1) != 0)
+        warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner);
+    connection->state = CONNECTION_SERVING;
+    connection->feed = open_feed(connection);
+    stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
+                      pool_logins_now(logins));
+    pool_logins_wake(logins);
+}
+
+static void on_job(void *context, const struct upstream_job *job)
+{
+    struct pool_connection *connection = context;
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    if (connection->state == CONNECTION_RETIRED)
+        return;
+    bool is_first = connection->state == CONNECTION_CONNECTING;
+    pool_list_note_job(logins->pools, connection->pool, job, is_first, pool_logins_now(logins));
+    if (login == NULL) { // A test has done its work.
+        pool_connection_drop(connection);
+        return;
+    }
+    const struct stratum_demand demand = pool_login_update_needs(login, pool_logins_now(logins));
+    const struct pool_needs needs = pool_login_needs(logins, login);
+    struct upstream_job passed = *job;
+    passed.difficulty = hold_difficulty(connection, &demand, job->difficulty);
+    connection->terms = terms_of(&passed);
+    if (!pool_connection_check_terms(connection, &needs.miners, needs.rolled))
+        return;
+    pass_wish(connection, demand.difficulty_wished);
+    if (is_first)
+        begin_work(connection, job);
+    pool_logins_store_room(logins, job->extranonce2_size);
+    foreign_work_set(logins->options->stratum, connection->feed, &passed, logins->options->pow,
+                     pool_logins_now(logins));
+    pool_logins_schedule(logins);
+}
+
+static bool is_quiet_in_split(const struct pool_connection *connection)
+{
+    const struct pool_logins *logins = connection->logins;
+    return is_in_split(connection) && connection->state != CONNECTION_CONNECTING &&
+           mono_is_due(mono_after(connection->quiet_since, QUIET_MS), pool_logins_now(logins));
+}
+
+static void fail(struct pool_connection *connection, enum upstream_end end, const char *reason)
+{
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    struct now now = pool_logins_now(logins);
+    const struct pool_failure failure = {
+        .pool = connection->pool,
+        .end = end,
+        .opened_at = connection->opened_at,
+        .is_test = login == NULL,
+        .had_job = connection->state != CONNECTION_CONNECTING,
+        .is_steady = end == UPSTREAM_CLOSED &&
+                     (has_worked_for(connection, STEADY_MS) || is_quiet_in_split(connection)),
+        .is_vain_redirect =
+            connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS)};
+    // Pools close idle connections, and a split leaves each one idle for a part of the time.
+    if (!failure.is_steady || !is_in_split(connection))
+        warnings_failed(&pool_of(connection)->warnings, end, reason);
+    if (login != NULL && login->current == connection)
+        login->wait_until = now.mono;
+    pool_connection_drop(connection);
+    bool is_ignored =
+        login != NULL && login->profile.is_guest && pool_logins_find_owner(logins) < logins->count;
+    bool must_wait =
+        is_ignored ? !failure.is_steady : pool_list_note_failure(logins->pools, &failure, now);
+    if (login != NULL && must_wait)
+        pool_login_delay(login, failure.pool, mono_after(now.mono, RETRY_MS));
+    if (login != NULL && must_wait && !failure.had_job &&
+        logins->pools->items[failure.pool].connections > 0) {
+        login->avoided |= 1u << failure.pool;
+        login->avoided_until = mono_after(now.mono, AVOIDED_MS);
+    }
+    if (login != NULL && end == UPSTREAM_REFUSED) {
+        login->refusing |= 1u << failure.pool;
+        login->refusing_until = mono_after(now.mono, REFUSED_MS);
+    }
+}
+
+static void leave_pool(struct pool_logins *logins, size_t pool)
+{
+    pool_connection_drop(logins->tests[pool]);
+    for (size_t i = 0; i < logins->count; i++) {
+        struct pool_login *login = logins->items[i];
+        if (login->next != NULL && login->next->pool == pool)
+            pool_connection_drop(login->next);
+        if (login->current != NULL && login->current->pool == pool)
+            pool_connection_drop(login->current);
+    }
+}
+
+void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool)
+{
+    if (ballot_continue(&logins->ballots[pool], logins->pools, logins->options->stratum,
+                        pool_logins_pool_of, pool_logins_now(logins)))
+        leave_pool(logins, pool);
+    else if (logins->ballots[pool].is_open)
+        pool_logins_schedule(logins);
+}
+
+// Counts a share for or against the connection's pool.
+static void judge(struct pool_connection *connection, const struct upstream_answer *answer)
+{
+    struct pool_logins *logins = connection->logins;
+    struct ballot *ballot = &logins->ballots[connection->pool];
+    *(answer->rejection != NULL ? &pool_of(connection)->rejected
+                                : &pool_of(connection)->accepted) += 1;
+    if (connection->is_guest ||
+        !pool_list_note_answer(logins->pools, connection->pool, answer, pool_logins_now(logins)) ||
+        ballot->is_open)
+        return;
+    ballot_open(ballot, connection->pool, answer);
+    pool_connection_continue_ballot(logins, connection->pool);
+}
+
+static uint64_t on_share_found(void *context, const struct stratum_share *share)
+{
+    struct pool_connection *connection = context;
+    if (share->verdict == STRATUM_VERSION_INVALID) {
+        // The miner's login needs a pool that grants the bits that it has rolled.
+        if (connection->state != CONNECTION_RETIRED)
+            connection->login->rolled |= foreign_work_forbidden_bits(share);
+        pool_logins_schedule(connection->logins);
+        return 0;
+    }
+    uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX];
+    const struct upstream_share found = foreign_work_share(share, extranonce2);
+    if (connection->client == NULL || !pool_client_submit(connection->client, &found)) {
+        count_lost(connection, 1);
+        return 0;
+    }
+    connection->quiet_since = pool_logins_now(connection->logins).mono;
+    connection->unanswered++;
+    connection->logins->shares->unanswered++;
+    connection->logins->shares->sent++;
+    return 0;
+}
+
+static void on_answered(void *context, const struct upstream_answer *answer)
+{
+    struct pool_connection *connection = context;
+    connection->unanswered--;
+    connection->logins->shares->unanswered--;
+    if (answer->rejection != NULL)
+        warnings_rejected(&connection->logins->pools->warnings, answer->rejection,
+                          pool_logins_now(connection->logins));
+    if (connection->pool != CHOICE_NONE)
+        judge(connection, answer);
+}
+
+// A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
+// refused login is tried once more with fewer options. It keeps solo, which decides the payee.
+// Returns false if there is no such attempt; the next one then has all options again.
+static bool reduce_options(const struct pool_connection *connection)
+{
+    const struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    if (login == NULL || pool_of(connection)->url.is_own_pool ||
+        logins->pools->patterns.password[0] != '\0' ||
+        strcmp(login->profile.miner.options, login->profile.miner.mode) == 0)
+        return false;
+    login->reduced ^= 1u << connection->pool;
+    return (login->reduced >> connection->pool & 1) != 0;
+}
+
+static void on_ended(void *context, enum upstream_end end, const struct error *error)
+{
+    struct pool_connection *connection = context;
+    enum pool_connection_state state = connection->state;
+    // A pool that has asked for a new connection is expected to close the old one.
+    if (state == CONNECTION_LEAVING || (end == UPSTREAM_REFUSED && reduce_options(connection)))
+        pool_connection_drop(connection);
+    else if (state != CONNECTION_RETIRED)
+        fail(connection, end, error->text);
+    if (state != CONNECTION_CONNECTING) // Otherwise it has been freed.
+        close_client(connection);
+}
+
+void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route)
+{
+    size_t first = pool_logins_find_owner(logins);
+    for (size_t i = 0; i < logins->count && logins->tests[route->pool] == NULL; i++) {
+        struct pool_login *login = logins->items[(first + i) % logins->count];
+        if ((login->refusing >> route->pool & 1) != 0)
+            continue;
+        logins->tests[route->pool] = pool_connection_open(logins, route, login);
+        return;
+    }
+}
+
+// A connection with a job serves its miners until the new one has a job, too.
+static void on_reconnect(void *context, uint16_t port, int64_t wait_ms)
+{
+    struct pool_connection *connection = context;
+    struct pool_logins *logins = connection->logins;
+    struct pool_login *login = connection->login;
+    if (connection->state == CONNECTION_LEAVING || connection->state == CONNECTION_RETIRED)
+        return;
+    const struct listed_pool *pool = pool_of(connection);
+    unsigned before = has_worked_for(connection, REDIRECT_CALM_MS) ? 0 : connection->redirects;
+    struct pool_route route = {connection->pool, connection->url, before + 1};
+    if (before == REDIRECTS_MAX) {
+        fail(connection, UPSTREAM_RECONNECT, "pool asks to connect again in a loop");
+        return;
+    }
+    if (port != 0)
+        route.url.port = port;
+    else if (pool->url.is_own_pool) // That node sends its miners away, so try another.
+        route.url = pool->url;
+    wait_ms = wait_ms < REDIRECT_WAIT_MS ? wait_ms : REDIRECT_WAIT_MS;
+    log_event(logins->options->env->log, login != NULL ? LOG_INFO : LOG_DEBUG, "upstream",
+              "fall-back pool asks to connect again", LOG_TEXT("pool", pool->text),
+              LOG_U64("port", port != 0 ? port : connection->url.port),
+              LOG_U64("wait_s", (uint64_t)wait_ms / 1000));
+    if (connection->state == CONNECTION_CONNECTING)
+        pool_connection_drop(connection);
+    else
+        connection->state = CONNECTION_LEAVING;
+    if (login == NULL) {
+        pool_connection_open_test(logins, &route);
+        return;
+    }
+    login->redirect = route;
+    pool_login_delay(login, route.pool, mono_after(pool_logins_now(logins).mono, wait_ms));
+    pool_logins_wake(logins);
+}
+
+static const struct pool_client_events client_events = {
+    .job = on_job, .answered = on_answered, .reconnect = on_reconnect, .ended = on_ended};
+
+struct pool_connection *pool_connection_open(struct pool_logins *logins,
+                                             const struct pool_route *route,
+                                             struct pool_login *names)
+{
+    const struct upstreams_options *whole = logins->options;
+    struct listed_pool *pool = &logins->pools->items[route->pool];
+    struct credentials credentials = names->profile.credentials;
+    struct pool_connection *connection = memory_new(1, sizeof(*connection));
+    *connection = (struct pool_connection){.logins = logins,
+                                           .pool = route->pool,
+                                           .url = route->url,
+                                           .opened_at = pool_logins_now(logins).mono,
+                                           .renew_at = MONO_NEVER,
+                                           .is_guest = names->profile.is_guest,
+                                           .redirects = route->redirects};
+    struct pool_url *url = &connection->url;
+    // For the own pool, this is another node each time. It never gets the configured password.
+    bool has_url =
+        url->host[0] != '\0' ||
+        (whole->find_node != NULL && whole->find_node(whole->find_context, url->host, &url->port));
+    if (url->is_own_pool)
+        credentials_write(NULL, &names->profile.miner, &credentials);
+    bool is_reduced = (names->reduced >> route->pool & 1) != 0;
+    connection->difficulty_wished =
+        pool_login_update_needs(names, pool_logins_now(logins)).difficulty_wished;
+    logins->connections_count++;
+    const struct pool_client_options options = {
+        .loop = whole->loop,
+        .log = whole->env->log,
+        .pool = url,
+        .user = credentials.user,
+        .password = is_reduced ? names->profile.miner.mode : credentials.password,
+        .is_password_secret = !url->is_own_pool && logins->pools->patterns.password[0] != '\0',
+        .difficulty_wished = connection->difficulty_wished,
+        .difficulty_min = names->profile.needs.difficulty_min,
+        .number = logins->connections_count};
+    connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;
+    if (connection->client != NULL) {
+        logins->connecting++;
+        return connection;
+    }
+    free(connection);
+    warnings_failed(&pool->warnings, UPSTREAM_UNREACHABLE,
+                    has_url ? "the system lacks resources for a connection"
+                            : "no known node of the pool serves miners of others");
+    if (pool->connections == 0)
+        choice_failed(&logins->pools->choice, route->pool, pool_logins_now(logins).mono,
+                      pool_logins_now(logins));
+    return NULL;
+}

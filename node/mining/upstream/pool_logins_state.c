@@ -1,0 +1,77 @@
+#include "node/mining/upstream/pool_logins_state.h"
+#include "sharechain/store/record.h"
+
+struct now pool_logins_now(const struct pool_logins *logins)
+{
+    return net_loop_now(logins->options->loop);
+}
+
+struct stratum_feed *pool_login_feed(const struct pool_login *login)
+{
+    return login->current != NULL ? login->current->feed : login->waiting;
+}
+
+void pool_logins_schedule(struct pool_logins *logins)
+{
+    logins->is_woken = true;
+    net_timer_start(logins->timer, pool_logins_now(logins).mono);
+}
+
+void pool_logins_wake(struct pool_logins *logins)
+{
+    pool_logins_schedule(logins);
+    logins->changed(logins->context);
+}
+
+enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct pool_login *login)
+{
+    return login->profile.is_diverted ? UPSTREAMS_FALL_BACK : logins->uses[login->profile.group];
+}
+
+struct pool_needs pool_login_needs(const struct pool_logins *logins, const struct pool_login *login)
+{
+    struct pool_needs needs = {.refusing = login->refusing,
+                               .present =
+                                   login->current != NULL ? login->current->pool : CHOICE_NONE};
+    if (logins->is_probing &&
+        stratum_feed_view(pool_login_feed(login), pool_logins_now(logins)).miners == 0)
+        return needs;
+    needs.miners = login->profile.needs;
+    needs.rolled = login->rolled;
+    needs.refusing |= login->unsuitable;
+    return needs;
+}
+
+struct stratum_demand pool_login_update_needs(struct pool_login *login, struct now now)
+{
+    struct stratum_demand demand = stratum_feed_demand(pool_login_feed(login), now);
+    if (demand.miners > 0)
+        login->profile.needs = demand.needs;
+    // The pool's default may be far too high for miners that no longer wait for it to fall.
+    if (login->has_faded && demand.difficulty_wished <= 0)
+        demand.difficulty_wished = demand.difficulty_here;
+    return demand;
+}
+
+void pool_logins_store_room(struct pool_logins *logins, size_t room)
+{
+    if (room == logins->stored_room)
+        return;
+    logins->stored_room = (uint8_t)room;
+    record_put(logins->options->store, RECORD_UPSTREAM_ROOM, RECORD_NO_KEY,
+               (struct bytes_view){&logins->stored_room, 1});
+}
+
+void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until)
+{
+    login->wait_pool = pool;
+    login->wait_until = until;
+}
+
+size_t pool_logins_find_owner(const struct pool_logins *logins)
+{
+    size_t number = 0;
+    while (number < logins->count && logins->items[number]->profile.is_guest)
+        number++;
+    return number;
+}

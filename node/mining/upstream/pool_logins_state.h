@@ -1,0 +1,144 @@
+// The state behind pool_logins.h, for pool_logins.c and pool_connection.c.
+//
+// A login has up to two connections: `current` provides its work, and `next` is on its way to
+// replace that one. Without `current`, its miners wait with their last job.
+//
+// Invariants:
+// - A connection has a feed of the engine from SERVING on. So each share that the engine accepts
+//   finds its connection, and is either sent or counted as lost.
+// - A login's miners are on the feed of `current`, or else on `waiting`. A retired feed has none.
+// - `connecting` counts the connections in CONNECTING, and a pool's `connections` those in SERVING
+//   and LEAVING.
+// - The engine gets only jobs whose terms suit all miners of their login.
+// - A suspended pool has only retired connections.
+// - Guests cannot take a pool from the owner's miners, by rejected shares or by failed connections.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
+#define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
+
+#include "node/mining/upstream/ballot.h"
+#include "node/mining/upstream/pool_client.h"
+#include "node/mining/upstream/pool_logins.h"
+
+#define RETRY_MS  15000 // A login whose connection has failed waits so long for the same pool.
+#define CHANGE_MS 5000  // Miners wait so long for a new connection, even if own work is back.
+
+enum pool_connection_state {
+    CONNECTION_CONNECTING,
+    CONNECTION_SERVING,
+    CONNECTION_LEAVING,
+    CONNECTION_RETIRED,
+};
+
+struct pool_connection {
+    struct pool_logins *logins;
+    enum pool_connection_state state;
+    struct pool_login *login;   // NULL: a test of a better pool, or retired
+    size_t pool;                // CHOICE_NONE: retired, and the configuration has changed since
+    struct pool_client *client; // NULL: retired, and it has failed
+    struct stratum_feed *feed;  // NULL while it is connecting
+    struct pool_url url;
+    struct mono_time opened_at;
+    struct mono_time job_since;
+    struct mono_time quiet_since; // its last share, or else its first job
+    unsigned redirects;           // requests to connect again that led to it, in quick succession
+    struct pool_terms terms;      // of its last job
+    double difficulty_wished;     // as sent last; 0: none
+    struct mono_time renew_at;    // see hold_difficulty; MONO_NEVER: no new connection is due
+    bool is_guest;                // its names are those of a guest
+    uint64_t unanswered;          // shares
+    struct pool_connection *next_retired;
+};
+
+// The target of a new connection.
+struct pool_route {
+    size_t pool;
+    struct pool_url url; // that of the pool, or the one that the pool asked for
+    unsigned redirects;
+};
+
+// The miners with one user name at the pool.
+struct pool_login {
+    struct login_profile profile;
+    uint32_t rolled;       // version bits that its miners roll even if a pool forbids it
+    struct error obstacle; // why no pool suits them; clear if that is not why they wait
+
+    struct pool_connection *current; // its feed has the miners
+    struct stratum_feed *waiting;    // has them while `current` is NULL, and never has work
+    struct mono_time idle_since;     // when it lost `current`
+    struct mono_time served_until;   // without `current`, it expects a new one until then
+    struct pool_connection *next;    // replaces `current` with its first job
+    struct pool_route redirect;      // for the next connection; none if `redirects` is 0
+    uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
+    uint32_t refusing;               // bit mask of the pools that refuse the user name
+    struct mono_time refusing_until; // then they are asked again, unless it has work
+    uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty
+    struct pool_terms unsuitable_terms; // of the latest one
+    struct mono_time unsuited_until;    // as refusing_until
+    bool has_faded;                     // see hold_difficulty
+    uint32_t avoided; // bit mask of the pools that serve others, and gave it no job
+    struct mono_time avoided_until;
+    size_t wait_pool; // the login connects to it no earlier than wait_until
+    struct mono_time wait_until;
+};
+
+struct pool_logins {
+    const struct upstreams_options *options;
+    struct pool_list *pools;
+    struct upstreams_shares *shares;
+    upstreams_changed *changed;
+    void *context;
+    struct net_timer *timer;
+    bool is_woken; // the timer is set to the next turn
+    enum upstreams_use uses[STRATUM_GROUPS_COUNT];
+    bool is_probing;
+
+    struct pool_login *items[POOL_LOGINS_MAX];
+    size_t count;
+    struct pool_connection *tests[CONFIG_LIST_MAX]; // of better pools, by number; NULL: none runs
+    struct pool_connection *retired;
+    struct ballot ballots[CONFIG_LIST_MAX]; // by the number of the pool
+    uint32_t connections_count;             // since the start
+    size_t connecting;
+    uint8_t stored_room; // the value of RECORD_UPSTREAM_ROOM, which has no key; 0: none
+};
+
+// pool_logins_state.c
+struct now pool_logins_now(const struct pool_logins *logins);
+// The feed that has the login's miners.
+struct stratum_feed *pool_login_feed(const struct pool_login *login);
+void pool_logins_schedule(struct pool_logins *logins);
+// Lets the timer act on a change in the next turn of the loop, and tells the owner.
+void pool_logins_wake(struct pool_logins *logins);
+enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct pool_login *login);
+// The login that probes the pools asks on behalf of all miners, so any terms must do.
+struct pool_needs pool_login_needs(const struct pool_logins *logins,
+                                   const struct pool_login *login);
+// Needs change with the miners, and a miner can change its own.
+struct stratum_demand pool_login_update_needs(struct pool_login *login, struct now now);
+// A pool tells its room only after a miner has logged in, and that miner has its extranonce by
+// then. So the store keeps the room of the latest work for the first miners after the next start.
+void pool_logins_store_room(struct pool_logins *logins, size_t room);
+void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until);
+// The number of the first login of the owner's miners; the count if there is none.
+size_t pool_logins_find_owner(const struct pool_logins *logins);
+
+// pool_connection.c
+// Frees the retired connections that have no share under way, or all of them. None stays for long,
+// because a connection fails when a share has no answer in time.
+void pool_connection_free_retired(struct pool_logins *logins, bool is_all);
+// Removes a connection from its login or from the tests. Its miners, if it has any, wait for the
+// next one.
+void pool_connection_drop(struct pool_connection *connection);
+// Drops a connection whose terms do not suit these needs of its login, and then returns false.
+bool pool_connection_check_terms(struct pool_connection *connection,
+                                 const struct stratum_needs *needs, uint32_t rolled);
+void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool);
+// A test needs a user name, and borrows that of the first login which the pool has not refused.
+void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);
+// Connects with the names of this login. NULL if that is not possible now: the pool has then
+// failed.
+struct pool_connection *pool_connection_open(struct pool_logins *logins,
+                                             const struct pool_route *route,
+                                             struct pool_login *names);
+
+#endif
