@@ -16,8 +16,8 @@ struct net_rest {
 };
 
 typedef struct net_rest net_batch_ended(void *context);
-// Has `ended` called once when the present batch ends. False outside of a batch, or if it has
-// another context already.
+// Has `ended` called when the present batch ends, and before that whenever a peer ends its stream.
+// Only the last result counts. False outside of a batch, or if it has another context already.
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context);
 
 #endif
